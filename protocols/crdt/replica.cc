@@ -53,7 +53,7 @@ Replica::Replica(Env& env, ReplicaOptions options)
       log_(options_.most_kept),
       has_unsaved_(env.scheduler()),
       has_saved_(env.scheduler()) {
-  if (options_.clocks) clock_.emplace(clocks::replica_of(env.self(), number(env.incarnation())));
+  if (options_.clocks) clock_.emplace(options_.rules.clock_entry(env.self(), env.incarnation()));
 }
 
 void Replica::start() {
@@ -105,6 +105,7 @@ bool Replica::make(NodeId client, const wire::Change::Request& request) {
   store(ahead_.seen(), made.mutable_seen());
   Record record;
   record.own = ahead_.make(self_, *std::move(change));
+  if (clock_) record.own->clock = clock_->tick();
   store(*record.own, record.logged.mutable_update());
   record.logged.set_own(true);
   record.logged.set_client(number(client));
@@ -113,7 +114,7 @@ bool Replica::make(NodeId client, const wire::Change::Request& request) {
   *made.mutable_request() = request;
   made.set_client(number(client));
   made.set_now(wish.now);
-  if (clock_) store(clock_->tick(), made.mutable_clock());
+  if (clock_) store(record.own->clock, made.mutable_clock());
   env_.probe(made);
   ++made_;
   if (!options_.rules.durable_before_told()) show({record});
@@ -383,6 +384,7 @@ void Replica::note_confirmed(NodeId peer, const wire::Gossip& gossip) {
 void Replica::learn(Update update, Keys* changed) {
   if (!shown_.apply(update)) return;
   for (const auto& [path, part] : update.change) changed->emplace(outermost(path));
+  if (clock_) look_for_conflict(update);
   if (!ahead_.seen().contains(update.dot)) {
     ahead_.apply(update);
     Record record;
@@ -391,6 +393,20 @@ void Replica::learn(Update update, Keys* changed) {
     has_unsaved_.notify_all();
   }
   log_.add(std::move(update));
+}
+
+void Replica::look_for_conflict(const Update& update) {
+  if (update.change.empty()) return;
+  const auto [latest, is_first] =
+      latest_.try_emplace(std::string(outermost(update.change.begin()->first)), update);
+  if (is_first) return;
+  const Update known = std::exchange(latest->second, update);
+  wire::Compared compared;
+  store(known.dot, compared.mutable_known());
+  store(update.dot, compared.mutable_arrived());
+  compared.set_conflict(options_.rules.order(known.clock, update.clock) ==
+                        clocks::Order::kConcurrent);
+  env_.probe(compared);
 }
 
 void Replica::learn(const Store& theirs, Keys* changed) {

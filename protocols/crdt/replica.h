@@ -107,6 +107,8 @@ class Replica final : public Process {
   void note_confirmed(NodeId peer, const wire::Gossip& gossip);
   void learn(Update update, Keys* changed);
   void learn(const Store& theirs, Keys* changed);
+  // Says whether it is concurrent with the last update of its object, by their vector clocks.
+  void look_for_conflict(const Update& update);
   void forget_what_all_have();
   void report(const Keys& changed);
   Keys all_objects() const;
@@ -124,6 +126,7 @@ class Replica final : public Process {
   std::map<NodeId, Confirmed> confirmed_;        // what the others will not forget
   VersionVector durable_;                        // what this one will not
   std::optional<clocks::VectorClock> clock_;     // of this process, if it has one
+  std::map<std::string, Update> latest_;         // with a clock: the last of each object
   std::set<NodeId> to_retire_;                   // an operator has said so
   std::set<NodeId> of_version_1_;                // by their latest word
   std::vector<Record> unsaved_;

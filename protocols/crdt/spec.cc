@@ -7,6 +7,7 @@
 #include "protocols/crdt/checks/carts.h"
 #include "protocols/crdt/checks/event_order.h"
 #include "protocols/crdt/checks/invariants.h"
+#include "protocols/crdt/checks/last_writer.h"
 #include "protocols/crdt/checks/names.h"
 #include "protocols/crdt/checks/possible_reads.h"
 #include "protocols/crdt/checks/traffic.h"
@@ -33,15 +34,15 @@ const wire::Options& default_options() {
 std::unique_ptr<Process> make_process(Env& env, const Setup& setup, Version version) {
   const auto& options = setup.options_as<wire::Options>();
   return std::make_unique<Replica>(
-      env,
-      ReplicaOptions{.replicas = setup.servers,
-                     .gossip_interval = std::chrono::milliseconds(options.gossip_interval_ms()),
-                     .synchronisation = options.synchronisation(),
-                     .most_kept = static_cast<size_t>(std::max(0, options.most_kept())),
-                     .clocks = options.clocks(),
-                     .keeps_name = options.keeps_name(),
-                     .version = version,
-                     .rules = Rules(find_mutant(setup.mutant).value_or(Mutant::kNone))});
+      env, ReplicaOptions{
+               .replicas = setup.servers,
+               .gossip_interval = std::chrono::milliseconds(options.gossip_interval_ms()),
+               .synchronisation = options.synchronisation(),
+               .most_kept = static_cast<size_t>(std::max(0, options.most_kept())),
+               .clocks = options.clocks(),
+               .keeps_name = options.keeps_name(),
+               .version = version,
+               .rules = Rules(find_mutant(setup.mutant).value_or(Mutant::kNone), env.self())});
 }
 
 Shown shown_of(const Setup& setup) { return setup.views->get<ShownStates>(); }
@@ -69,7 +70,23 @@ std::vector<CheckSpec> checks_of_options() {
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!setup.options_as<wire::Options>().clocks()) return nullptr;
-         return std::make_unique<ClocksTellOrder>();
+         return std::make_unique<ClocksTellOrder>(setup.views->get<HappenedBefore>());
+       }},
+      {"ConflictsAreReal", "a replica reports a conflict exactly if two updates are concurrent",
+       Evidence::kWorld,
+       [](const Setup& setup) -> std::unique_ptr<Checker> {
+         if (!setup.options_as<wire::Options>().clocks()) return nullptr;
+         return std::make_unique<ConflictsAreReal>(setup.views->get<HappenedBefore>());
+       }},
+      {"LatestWriteWins",
+       "of two concurrent writes of a cart, the later one has the later time stamp",
+       Evidence::kWorld,
+       [](const Setup& setup) -> std::unique_ptr<Checker> {
+         if (setup.options_as<wire::Options>().carts() != wire::LAST_WRITER ||
+             setup.workload != "carts") {
+           return nullptr;
+         }
+         return std::make_unique<LatestWriteWins>(history_of(setup));
        }},
       {"NothingLost", "what a device has put into a cart is there, whoever else changed it",
        Evidence::kWorld,
@@ -181,7 +198,8 @@ ProtocolSpec spec() {
   spec.survives = [](const Setup& setup) {
     return Tolerance{.servers_down = static_cast<uint32_t>(setup.servers.size()),
                      .survives_power_loss = true,
-                     .clock_drift_ppm = 1'000'000};
+                     .clock_drift_ppm = 1'000'000,
+                     .clock_error = std::chrono::hours(24)};
   };
   spec.make_process = [](Env& env, const Setup& setup) {
     return make_process(env, setup, Version::k2);
@@ -209,6 +227,8 @@ ProtocolSpec spec() {
        "of two values written at the same time, the last writer's stays, and the other is lost",
        std::nullopt},
       {"CRDT-W2", "an article that was removed reappears, as another device had not heard of that",
+       std::nullopt},
+      {"CRDT-W5", "with skewed clocks, an earlier write beats a later one that had not seen it",
        std::nullopt},
   };
   spec.caption = caption;

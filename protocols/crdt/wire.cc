@@ -5,7 +5,6 @@
 #include <utility>
 
 namespace seedbed::crdt {
-namespace {
 
 Dot dot_from(const wire::Name& name) {
   return {.replica = ReplicaId{name.replica()}, .number = name.number()};
@@ -15,8 +14,6 @@ void store(const Dot& dot, wire::Name* name) {
   name->set_replica(clocks::number(dot.replica));
   name->set_number(dot.number);
 }
-
-}  // namespace
 
 void store(const VersionVector& version, wire::Version* message) {
   for (const auto& [replica, number] : version.entries()) {
@@ -37,6 +34,7 @@ VersionVector version_from(const wire::Version& message) {
 void store(const Update& update, wire::Update* message) {
   store(update.dot, message->mutable_name());
   if (!update.after.empty()) store(update.after, message->mutable_after());
+  if (!update.clock.empty()) store(update.clock, message->mutable_clock());
   for (const auto& [path, part] : update.change) {
     wire::Part& to = *message->add_parts();
     to.set_path(path);
@@ -47,8 +45,10 @@ void store(const Update& update, wire::Update* message) {
 }
 
 Update update_from(const wire::Update& message) {
-  Update update{
-      .dot = dot_from(message.name()), .after = version_from(message.after()), .change = {}};
+  Update update{.dot = dot_from(message.name()),
+                .after = version_from(message.after()),
+                .change = {},
+                .clock = version_from(message.clock())};
   for (const wire::Part& from : message.parts()) {
     Part& part = update.change[from.path()];
     for (const wire::Name& name : from.taken()) part.taken.push_back(dot_from(name));

@@ -9,6 +9,9 @@
 
 namespace seedbed::crdt {
 
+void store(const Dot& dot, wire::Name* name);
+Dot dot_from(const wire::Name& name);
+
 void store(const VersionVector& version, wire::Version* message);
 VersionVector version_from(const wire::Version& message);
 

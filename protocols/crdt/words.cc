@@ -4,6 +4,7 @@
 
 #include "protocols/clocks/dot.h"
 #include "protocols/crdt/crdt.pb.h"
+#include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
 #include "sim/history/operation.h"
 
@@ -18,8 +19,7 @@ std::string in_words(const wire::Change::Request& request) {
 }
 
 std::string in_words(const wire::Update& update) {
-  std::string text = to_string(clocks::Dot{.replica = clocks::ReplicaId{update.name().replica()},
-                                           .number = update.name().number()});
+  std::string text = to_string(dot_from(update.name()));
   for (const wire::Part& part : update.parts()) {
     text += ' ' + part.path();
     if (part.has_put()) text += fmt::format("+{}", in_quotes(part.put()));

@@ -372,16 +372,16 @@ class ObjectsWorkload : public KeyedWorkload {
   }
 
  private:
-  static constexpr std::array<std::string_view, 12> kTypes{
-      "set",        "cart", "siblings",    "counter", "map",  "register",
-      "strict-set", "flag", "strict-flag", "log",     "text", "total"};
+  static constexpr std::array<std::string_view, 13> kTypes{
+      "set",  "cart",        "siblings", "counter", "map",   "register", "strict-set",
+      "flag", "strict-flag", "log",      "text",    "total", "once-set"};
   static constexpr std::array<std::string_view, 4> kElements{"red", "green", "blue", "white"};
   static constexpr std::array<std::string_view, 3> kArticles{"apple", "pear", "plum"};
 
   Operation change(uint64_t number, std::string_view type, std::string object) {
     const bool undoes = draw(kTo, number, 100) < 40;
     Operation operation{.function = "write", .key = std::move(object)};
-    if (type == "set" || type == "strict-set" || type == "log") {
+    if (type.ends_with("set") || type == "log") {
       operation.function = undoes && type != "log" ? kRemove : kAdd;
       operation.argument = kElements[small(number, kElements.size())];
     } else if (type == "flag" || type == "strict-flag") {

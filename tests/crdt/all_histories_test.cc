@@ -108,7 +108,7 @@ class Explorer {
 const std::vector<Type>& types_to_try() {
   static const std::vector<Type> kTypes = [] {
     std::vector<Type> types;
-    for (const std::string set : {"set:x", "strict-set:x"}) {
+    for (const std::string set : {"set:x", "strict-set:x", "once-set:x"}) {
       types.push_back({set,
                        set,
                        {{.key = set, .function = "add", .argument = "1"},

@@ -47,6 +47,8 @@ class Crowd {
         {.key = "set:a", .function = "remove"},
         {.key = "strict-set:a", .function = "add"},
         {.key = "strict-set:a", .function = "remove"},
+        {.key = "once-set:a", .function = "add"},
+        {.key = "once-set:a", .function = "remove"},
         {.key = "register:a", .function = "write"},
         {.key = "siblings:a", .function = "write"},
         {.key = "total:a", .function = "increment", .amount = 3},

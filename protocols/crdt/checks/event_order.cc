@@ -2,73 +2,78 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <utility>
-
 #include "protocols/crdt/crdt.pb.h"
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
 
 namespace seedbed::crdt {
+namespace {
+
+// Which entry of the later clock is to blame.
+std::string what_is_due(const HappenedBefore::Update& first, const HappenedBefore::Update& second) {
+  if (!second.follows(first)) {
+    return fmt::format(
+        "concurrent with {}: no chain of messages leads from that update to this process",
+        to_string(first.clock));
+  }
+  for (const auto& [process, count] : first.clock.entries()) {
+    if (second.clock.of(process) >= count) continue;
+    return fmt::format("at least {} for {}, not {}: messages have brought that here", count,
+                       to_string(process), second.clock.of(process));
+  }
+  return "greater than " + to_string(first.clock);
+}
+
+}  // namespace
 
 void ClocksTellOrder::on_event(const TraceEvent& event) {
-  if (event.kind == EventKind::kDrop && event.id == received_) received_ = 0;
-  take_in_received();
-  if (event.kind == EventKind::kStart) {
-    processes_.erase(event.node);
-  } else if (event.kind == EventKind::kSend) {
-    if (payload_as<wire::Gossip>(event) != nullptr) messages_[event.id] = processes_[event.node];
-  } else if (event.kind == EventKind::kReceive) {
-    received_ = event.id;
-    receiver_ = event.node;
-  } else if (const auto* made = payload_as<wire::Made>(event)) {
-    Past& past = processes_[event.node];
-    const std::string name = fmt::format("makes update {} of its own", made->name().number());
-    updates_.push_back({version_from(made->clock()), past, fact(event, name)});
-    past.resize(updates_.size());
-    past.back() = true;
+  order_->follow(event);
+  if (payload_as<wire::Made>(event) == nullptr) return;
+  const auto& updates = order_->updates();
+  for (size_t first = 0; first + 1 < updates.size() && !violated(); ++first) {
+    judge(updates[first], updates.back());
   }
 }
 
-void ClocksTellOrder::take_in_received() {
-  const auto message = messages_.find(std::exchange(received_, 0));
-  if (message != messages_.end()) merge(message->second, &processes_[receiver_]);
+void ClocksTellOrder::judge(const HappenedBefore::Update& first,
+                            const HappenedBefore::Update& second) {
+  evaluated();
+  const bool before = second.follows(first);
+  const clocks::Order expected = before ? clocks::Order::kBefore : clocks::Order::kConcurrent;
+  if (compare(first.clock, second.clock) == expected) return;
+  conclude(CheckStatus::kViolation,
+           fmt::format("an update of n{} {} one of n{}, and their clocks {} and {} say otherwise",
+                       number(first.fact.node), before ? "happened before" : "is concurrent with",
+                       number(second.fact.node), to_string(first.clock), to_string(second.clock)),
+           {first.fact, second.fact}, second.fact.event,
+           {.actual = fmt::format("the clock of n{} is {}", number(second.fact.node),
+                                  to_string(second.clock)),
+            .expected = what_is_due(first, second),
+            .decided = second.fact});
 }
 
-void ClocksTellOrder::merge(const Past& more, Past* past) {
-  past->resize(std::max(past->size(), more.size()));
-  for (size_t i = 0; i < more.size(); ++i) {
-    if (more[i]) (*past)[i] = true;
-  }
-}
-
-void ClocksTellOrder::finish() {
-  for (size_t second = 0; second < updates_.size(); ++second) {
-    const Past& past = updates_[second].past;
-    for (size_t first = 0; first < second; ++first) {
-      evaluated();
-      const bool before = first < past.size() && past[first];
-      const clocks::Order order = compare(updates_[first].clock, updates_[second].clock);
-      const clocks::Order expected = before ? clocks::Order::kBefore : clocks::Order::kConcurrent;
-      if (order == expected) continue;
-      contradict(updates_[first], updates_[second], before);
-      return;
-    }
-  }
-}
-
-void ClocksTellOrder::contradict(const Update& first, const Update& second, bool before) {
-  const std::string clocks =
-      fmt::format("{} and {}", to_string(first.clock), to_string(second.clock));
-  conclude(
-      CheckStatus::kViolation,
-      fmt::format("an update of n{} {} one of n{}, and their clocks {} say otherwise",
-                  number(first.fact.node), before ? "happened before" : "is concurrent with",
-                  number(second.fact.node), clocks),
-      {first.fact, second.fact}, second.fact.event,
-      {.actual = "the clocks are " + clocks,
-       .expected = before ? "the first is less than the second" : "neither is less than the other",
-       .decided = second.fact});
+void ConflictsAreReal::on_event(const TraceEvent& event) {
+  order_->follow(event);
+  // Whoever is told whole states, or one update of each object, has nothing to compare.
+  if (payload_as<wire::Made>(event) != nullptr) evaluated();
+  const auto* compared = payload_as<wire::Compared>(event);
+  if (compared == nullptr) return;
+  const auto* first = order_->find(dot_from(compared->known()));
+  const auto* second = order_->find(dot_from(compared->arrived()));
+  if (first == nullptr || second == nullptr) return;
+  evaluated();
+  if (first->position > second->position) std::swap(first, second);
+  if (compared->conflict() != second->follows(*first)) return;
+  const std::string said = compared->conflict() ? "concurrent" : "ordered";
+  const std::string deed = fmt::format("takes the clocks {} and {} for {}", to_string(first->clock),
+                                       to_string(second->clock), said);
+  violate(
+      event, fmt::format("n{} {}", number(event.node), deed),
+      {first->fact, second->fact, fact(event, deed)},
+      {.actual = said,
+       .expected = compared->conflict() ? "ordered: the first update happened before the second"
+                                        : "concurrent: neither update happened before the other",
+       .decided = fact(event, deed)});
 }
 
 }  // namespace seedbed::crdt

@@ -15,10 +15,6 @@ namespace {
 
 std::string name_of(NodeId node) { return fmt::format("n{}", number(node)); }
 
-clocks::Dot dot_of(const wire::Name& name) {
-  return {.replica = clocks::ReplicaId{name.replica()}, .number = name.number()};
-}
-
 }  // namespace
 
 void AsHistorySays::on_event(const TraceEvent& event) {
@@ -127,7 +123,7 @@ void RequestsOnce::on_event(const TraceEvent& event) {
   const auto* made = payload_as<wire::Made>(event);
   if (made == nullptr || event.kind != EventKind::kProbe || made->client() == 0) return;
   evaluated();
-  const clocks::Dot dot = dot_of(made->name());
+  const clocks::Dot dot = dot_from(made->name());
   const auto [place, is_new] =
       made_.try_emplace({made->client(), made->request().operation()}, dot);
   if (is_new) return;
@@ -207,7 +203,7 @@ void NoUpdateLost::on_event(const TraceEvent& event) {
   if (const auto* made = payload_as<wire::Made>(event); made && event.kind == EventKind::kProbe) {
     auto& latest = latest_[NodeId{made->client()}];
     const uint64_t operation = made->request().operation();
-    if (operation >= latest.first) latest = {operation, dot_of(made->name())};
+    if (operation >= latest.first) latest = {operation, dot_from(made->name())};
   }
   if (event.kind != EventKind::kReturn || event.name == kRead) return;
   const auto latest = latest_.find(event.node);

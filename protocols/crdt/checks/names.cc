@@ -23,8 +23,7 @@ void NamesGivenTwice::on_event(const TraceEvent& event) {
   }
   const auto* made = payload_as<wire::Made>(event);
   if (made == nullptr || !given_again_.empty()) return;
-  const clocks::Dot dot{.replica = clocks::ReplicaId{made->name().replica()},
-                        .number = made->name().number()};
+  const clocks::Dot dot = dot_from(made->name());
   if (!known_.contains(dot)) return;
   given_again_.push_back(fact(
       event,

@@ -28,8 +28,7 @@ void ToldOnlyNews::on_event(const TraceEvent& event) {
     const auto heard = heard_.find({event.node, event.peer});
     for (const wire::Update& update : gossip->updates()) {
       evaluated();
-      const clocks::Dot dot{.replica = clocks::ReplicaId{update.name().replica()},
-                            .number = update.name().number()};
+      const clocks::Dot dot = dot_from(update.name());
       if (heard == heard_.end() || !heard->second.version.contains(dot)) continue;
       const std::string what = to_string(dot);
       violate(

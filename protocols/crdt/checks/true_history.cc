@@ -75,6 +75,15 @@ std::vector<std::string> elements_of(const Deeds& deeds, bool removals_win) {
   return sorted(std::move(elements));
 }
 
+std::vector<std::string> never_removed(const Deeds& deeds) {
+  std::vector<std::string> elements;
+  for (const Deed* deed : deeds) elements.push_back(deed->argument);
+  for (const Deed* deed : deeds) {
+    if (deed->function == "remove") std::erase(elements, deed->argument);
+  }
+  return sorted(std::move(elements));
+}
+
 // A flag is a set that can hold one element.
 bool is_on(const Deeds& deeds, bool removals_win) {
   std::vector<Deed> changes;
@@ -96,15 +105,6 @@ Deeds latest(const Deeds& deeds) {
     if (!replaced) latest.push_back(deed);
   }
   return latest;
-}
-
-const Deed* last_of(const Deeds& deeds) {
-  const Deeds candidates = latest(deeds);
-  const auto last =
-      std::max_element(candidates.begin(), candidates.end(), [](const Deed* a, const Deed* b) {
-        return std::pair(a->stamp, a->dot) < std::pair(b->stamp, b->dot);
-      });
-  return last == candidates.end() ? nullptr : *last;
 }
 
 int64_t sum_of(const Deeds& deeds) {
@@ -136,6 +136,14 @@ Fact fact(const Deed& deed, std::string text) {
   return {.event = deed.event, .time = deed.time, .node = deed.node, .text = std::move(text)};
 }
 
+const Deed* last_by_stamp(const Deeds& writes) {
+  const auto last =
+      std::max_element(writes.begin(), writes.end(), [](const Deed* a, const Deed* b) {
+        return std::pair(a->stamp, a->dot) < std::pair(b->stamp, b->dot);
+      });
+  return last == writes.end() ? nullptr : *last;
+}
+
 std::string_view object_of(std::string_view key) { return key.substr(0, key.find('/')); }
 
 std::string name_of(std::string_view key) {
@@ -150,8 +158,7 @@ void TrueHistory::follow(const TraceEvent& event) {
   last_ = event.index;
   const wire::Change::Request& request = made->request();
   Deed deed;
-  deed.dot = {.replica = clocks::ReplicaId{made->name().replica()},
-              .number = made->name().number()};
+  deed.dot = dot_from(made->name());
   deed.seen = version_from(made->seen());
   deed.key = request.key();
   deed.function = request.function();
@@ -187,7 +194,7 @@ void TrueHistory::add(std::vector<Deed> deeds) {
   for (Deed& deed : deeds) {
     if (type_named_by(deed.key) != "register" || deed.function != "write") continue;
     // Later than all that its writer had seen.
-    for (const Deed* before : latest(standing(deed.key, updates_of(deed.key, deed.seen)))) {
+    for (const Deed* before : concurrent_writes(deed.key, deed.seen)) {
       deed.stamp = std::max(deed.stamp, before->stamp + 1);
     }
   }
@@ -225,6 +232,11 @@ Deeds TrueHistory::updates_of(std::string_view key, const clocks::VersionVector&
   return updates;
 }
 
+Deeds TrueHistory::concurrent_writes(std::string_view key,
+                                     const clocks::VersionVector& seen) const {
+  return latest(standing(key, updates_of(key, seen)));
+}
+
 std::string TrueHistory::value(const std::string& key, const clocks::VersionVector& seen) {
   const Deeds visible = updates_of(key, seen);
   std::vector<clocks::Dot> dots;
@@ -247,6 +259,7 @@ std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) co
   if (type == "set" || type == "strict-set" || type == "log") {
     return text_of_set(elements_of(deeds, removals_win));
   }
+  if (type == "once-set") return text_of_set(never_removed(deeds));
   if (type == "flag" || type == "strict-flag") return text_of_flag(is_on(deeds, removals_win));
   if (type == "counter" || type == "total") return text_of_counter(sum_of(deeds));
   if (type == "siblings" || type == "united" || type == "orders") {
@@ -258,7 +271,7 @@ std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) co
     if (type == "united") return quoted(to_text(united(values)));
     return text_of_set(type == "orders" ? values : sorted(std::move(values)));
   }
-  const Deed* last = last_of(deeds);
+  const Deed* last = last_by_stamp(latest(deeds));
   return text_of_register(last == nullptr ? std::nullopt : std::optional(last->argument));
 }
 

@@ -9,6 +9,7 @@
 //
 //   set          has x if somebody added x, and no removal of x sees that addition
 //   strict-set   has x if somebody added x, and each removal of x is seen by an addition of x
+//   once-set     has x if somebody added x, and nobody removed it
 //   siblings     has all values whose write no other write sees; register has the last of these
 //   united       is the union of the carts that siblings would have
 //   orders       are what there was when somebody ordered, which undoes all that it sees
@@ -54,6 +55,8 @@ struct Deed : clocks::DottedVersion {
   bool replaces(const Deed& other) const { return read ? read->contains(other.dot) : sees(other); }
 };
 Fact fact(const Deed& deed, std::string text);
+// The one that a last-writer register shows; nullptr if there is none.
+const Deed* last_by_stamp(const std::vector<const Deed*>& writes);
 
 class TrueHistory {
  public:
@@ -70,6 +73,9 @@ class TrueHistory {
   // Of an object, those among `seen` that have a part in its value, in the order of their making.
   std::vector<const Deed*> updates_of(std::string_view key,
                                       const clocks::VersionVector& seen) const;
+  // Of those, the writes of a register that nothing has replaced.
+  std::vector<const Deed*> concurrent_writes(std::string_view key,
+                                             const clocks::VersionVector& seen) const;
 
  private:
   using Deeds = std::vector<const Deed*>;

@@ -72,7 +72,12 @@ std::string value_of_siblings(const Store& store, std::string_view key) {
 }
 
 std::string value_of_united(const Store& store, std::string_view key) {
-  return quoted(to_text(united(MultiValueRegister(store, key).values())));
+  Cart cart = united(MultiValueRegister(store, key).values());
+  for (const Entry& entry : store.at(key)) {
+    if (!store.rules().overrides_other_carts(entry.dot)) continue;
+    for (const auto& [article, pieces] : cart_from(entry.value)) cart[article] = pieces;
+  }
+  return quoted(to_text(cart));
 }
 
 // Each order stands for itself, also if another one was the same.
@@ -155,6 +160,7 @@ std::string value_of_map(const Store& store, std::string_view key) {
 constexpr std::array kTypes = {
     Type{"set", change_set<AddWinsSet>, value_of_set<AddWinsSet>},
     Type{"strict-set", change_set<RemoveWinsSet>, value_of_set<RemoveWinsSet>},
+    Type{"once-set", change_set<TwoPhaseSet>, value_of_set<TwoPhaseSet>},
     Type{"log", change_set<GrowOnlySet>, value_of_set<GrowOnlySet>},
     Type{"register", change_register, value_of_register},
     Type{"siblings", change_siblings, value_of_siblings},

@@ -3,6 +3,7 @@
 //
 //   set:tags            add, remove           an addition wins over a removal
 //   strict-set:banned   add, remove           a removal wins over an addition
+//   once-set:tickets    add, remove           what was removed cannot be added again
 //   log:seen            add                   nothing can be removed
 //   register:title      write                 the last writer wins
 //   siblings:title      write                 concurrent values stay side by side

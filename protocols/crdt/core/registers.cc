@@ -43,8 +43,9 @@ Change MultiValueRegister::write(std::string value,
 
 std::optional<std::string> LastWriterRegister::value() const {
   const auto last =
-      std::max_element(entries_.begin(), entries_.end(), [](const Entry& a, const Entry& b) {
-        return std::pair(stamp_of(a), a.dot) < std::pair(stamp_of(b), b.dot);
+      std::max_element(entries_.begin(), entries_.end(), [&](const Entry& a, const Entry& b) {
+        return stamp_of(a) == stamp_of(b) ? rules_.loses_tie(a.dot, b.dot)
+                                          : stamp_of(a) < stamp_of(b);
       });
   if (last == entries_.end()) return std::nullopt;
   return last->value.substr(last->value.find(' ') + 1);
@@ -54,9 +55,8 @@ Change LastWriterRegister::write(std::string_view value, int64_t now,
                                  const std::optional<VersionVector>& read) const {
   Part part;
   for (const Entry& entry : entries_) {
-    if (!was_read(entry, read)) continue;
-    now = std::max(now, stamp_of(entry) + 1);
-    part.taken.push_back(entry.dot);
+    if (rules_.stamps_after_what_it_read()) now = std::max(now, stamp_of(entry) + 1);
+    if (was_read(entry, read) && stamp_of(entry) < now) part.taken.push_back(entry.dot);
   }
   part.put = fmt::format("{} {}", now, value);
   Change change;

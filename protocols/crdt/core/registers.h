@@ -7,9 +7,9 @@
 // A write replaces what its writer had read, which he says by a version vector; without one, all
 // that the replica has.
 //
-// A time stamp is later than all that its writer had seen, however its clock goes (Kulkarni et al.:
+// A time stamp is later than all that its replica holds, however its clock goes (Kulkarni et al.:
 // "Logical Physical Clocks", 2014). But of two writers who had not heard of each other, the one
-// whose clock is fast wins, even if it wrote long before (CRDT-W1).
+// whose clock is fast wins, even if it wrote long before (CRDT-W5).
 //
 // Shapiro et al.: INRIA RR-7506, 2011, section 3.2.
 #pragma once
@@ -42,7 +42,7 @@ class MultiValueRegister {
 class LastWriterRegister {
  public:
   LastWriterRegister(const Store& store, std::string_view path)
-      : path_(path), entries_(store.at(path)) {}
+      : path_(path), entries_(store.at(path)), rules_(store.rules()) {}
 
   std::optional<std::string> value() const;
   // `now`: microseconds by the writer's clock.
@@ -52,6 +52,7 @@ class LastWriterRegister {
  private:
   std::string path_;
   const Entries& entries_;  // the time stamp, a space, and the value
+  Rules rules_;
 };
 
 }  // namespace seedbed::crdt

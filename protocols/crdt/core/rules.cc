@@ -1,11 +1,29 @@
 #include "protocols/crdt/core/rules.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace seedbed::crdt {
+namespace {
+
+clocks::VersionVector three_largest(clocks::VersionVector::Entries entries) {
+  std::stable_sort(entries.begin(), entries.end(),
+                   [](const auto& a, const auto& b) { return a.second > b.second; });
+  entries.resize(std::min<size_t>(entries.size(), 3));
+  return clocks::VersionVector(std::move(entries));
+}
+
+}  // namespace
 
 bool Rules::may_take_in(bool has_causes) const {
   // CRDT-B06: the version says then that the updates before it were seen, too. They never come, and
   // what they put there counts as taken away.
   return has_causes || mutant_ == Mutant::kB06;
+}
+
+bool Rules::edits_wait() const {
+  // CRDT-B11: the edit lands at the start or the end here, and in its place everywhere else.
+  return mutant_ != Mutant::kB11;
 }
 
 bool Rules::has_all(const clocks::VersionVector& mine, const clocks::VersionVector& theirs) const {
@@ -41,6 +59,27 @@ bool Rules::counts_one_by_one() const {
   return mutant_ != Mutant::kB04;
 }
 
+bool Rules::stamps_after_what_it_read() const {
+  // VC-B05: what a fast clock has written cannot be overwritten until the others have caught up.
+  return mutant_ != Mutant::kWallClock;
+}
+
+bool Rules::loses_tie(const clocks::Dot& write, const clocks::Dot& other) const {
+  // CRDT-B09: ties are common, as all who overwrite a value from a fast clock add one to its stamp.
+  if (mutant_ == Mutant::kB09 && is_own(write) != is_own(other)) return is_own(other);
+  return write < other;
+}
+
+bool Rules::overrides_other_carts(const clocks::Dot& cart) const {
+  // VC-B06: merge(mine, theirs) is not merge(theirs, mine).
+  return mutant_ == Mutant::kOwnCartWins && is_own(cart);
+}
+
+bool Rules::hashed_first(const clocks::Dot& entry) const {
+  // CRDT-B05: replicas that compare hashes exchange the same objects again and again.
+  return mutant_ == Mutant::kB05 && is_own(entry);
+}
+
 bool Rules::durable_before_told() const {
   // CRDT-B07: after a crash the same number stands for another update, which others take for the
   // one they know.
@@ -67,15 +106,9 @@ text::Rules Rules::of_text() const {
     case Mutant::kTextByName: return text::Rules(text::Mutant::kNoRightOrigin);
     case Mutant::kTextByArrival: return text::Rules(text::Mutant::kArrival);
     case Mutant::kTextByPosition: return text::Rules(text::Mutant::kByPosition);
+    case Mutant::kB11: return text::Rules(text::Mutant::kNoWaiting);
     default: return text::Rules();
   }
-}
-
-clocks::VersionVector Rules::learned(const clocks::VersionVector& sent,
-                                     clocks::ReplicaId sender) const {
-  // VC-B08: what the sender had heard from others happened before, too.
-  if (mutant_ != Mutant::kSenderOnly) return sent;
-  return clocks::VersionVector({{sender, sent.of(sender)}});
 }
 
 bool Rules::one_takes_orders() const {
@@ -86,6 +119,36 @@ bool Rules::one_takes_orders() const {
 bool Rules::carries_out(uint64_t last_operation, uint64_t operation) const {
   // CRDT-B14: updates may arrive twice, as they have names. Requests have none but their number.
   return operation > last_operation || mutant_ == Mutant::kB14;
+}
+
+clocks::ReplicaId Rules::clock_entry(NodeId node, Incarnation incarnation) const {
+  // VC-B04: what it does after a restart looks older than what it did before.
+  return clocks::replica_of(node, mutant_ == Mutant::kClockRestarts ? 1 : number(incarnation));
+}
+
+clocks::VersionVector Rules::learned(const clocks::VersionVector& sent,
+                                     clocks::ReplicaId sender) const {
+  // VC-B08: what the sender had heard from others happened before, too.
+  if (mutant_ == Mutant::kSenderOnly) return clocks::VersionVector({{sender, sent.of(sender)}});
+  // VC-B07: what the processes of the dropped entries did looks concurrent.
+  if (mutant_ == Mutant::kPrunesLive) return three_largest(sent.entries());
+  clocks::VersionVector learned = sent;
+  // VC-B02: the receiver claims to know the sender's next event.
+  if (mutant_ == Mutant::kReceiptCountedTwice) learned.add(sent.next(sender));
+  return learned;
+}
+
+clocks::Order Rules::order(const clocks::VersionVector& first,
+                           const clocks::VersionVector& second) const {
+  // VC-B01: {n1: 1} is before {n1: 1, n2: 1}.
+  if (mutant_ == Mutant::kAbsentIsNotZero && first.size() != second.size()) {
+    return clocks::Order::kConcurrent;
+  }
+  // VC-B03: no conflict is ever noticed.
+  if (mutant_ == Mutant::kComparedBySum) {
+    return first.updates() < second.updates() ? clocks::Order::kBefore : clocks::Order::kAfter;
+  }
+  return compare(first, second);
 }
 
 }  // namespace seedbed::crdt

@@ -12,12 +12,16 @@ namespace seedbed::crdt {
 
 class Rules {
  public:
-  explicit Rules(Mutant mutant = Mutant::kNone) : mutant_(mutant) {}
+  // `here`: where they are applied. Only mistakes depend on that.
+  explicit Rules(Mutant mutant = Mutant::kNone, NodeId here = kWorld)
+      : mutant_(mutant), here_(here) {}
 
   // --- What a store takes in ---
 
   // Whether an update may be taken in, given whether all is there that its maker had seen.
   bool may_take_in(bool has_causes) const;
+  // Whether an edit of a text waits for the edits of others that its author had seen.
+  bool edits_wait() const;
   // Whether nothing can be learned from a state that has seen `theirs`.
   bool has_all(const clocks::VersionVector& mine, const clocks::VersionVector& theirs) const;
   // Whether what is taken away at one path is taken away at all, if one update put it there.
@@ -34,6 +38,18 @@ class Rules {
   // Whether what a counter holds below a removed path was counted one by one.
   bool counts_one_by_one() const;
 
+  // Whether a write is stamped later than the values that it replaces, whatever the clock shows.
+  bool stamps_after_what_it_read() const;
+
+  // --- What is the same on all replicas ---
+
+  // Of two writes with the same time stamp, whether the first loses.
+  bool loses_tie(const clocks::Dot& write, const clocks::Dot& other) const;
+  // Whether the quantities in that cart go before those in concurrent ones.
+  bool overrides_other_carts(const clocks::Dot& cart) const;
+  // Whether an entry is hashed ahead of its place in the order of dots.
+  bool hashed_first(const clocks::Dot& entry) const;
+
   // The rules of texts.
   text::Rules of_text() const;
 
@@ -47,15 +63,26 @@ class Rules {
   size_t told_at_once() const;
   // Whether somebody who lacks what the log has forgotten gets a summary instead.
   bool falls_back_to_summary() const;
-  // What a vector clock learns from a message that `sender` has sent with that time.
-  clocks::VersionVector learned(const clocks::VersionVector& sent, clocks::ReplicaId sender) const;
   // Whether one replica alone takes the orders of a cart.
   bool one_takes_orders() const;
   // Whether a client's request is carried out, given the last of its operations that was.
   bool carries_out(uint64_t last_operation, uint64_t operation) const;
 
+  // --- Vector clocks ---
+
+  // The entry in which that incarnation of a node counts its events.
+  clocks::ReplicaId clock_entry(NodeId node, Incarnation incarnation) const;
+  // What a vector clock learns from a message that `sender` has sent with that time.
+  clocks::VersionVector learned(const clocks::VersionVector& sent, clocks::ReplicaId sender) const;
+  // What the first clock is to the second.
+  clocks::Order order(const clocks::VersionVector& first,
+                      const clocks::VersionVector& second) const;
+
  private:
+  bool is_own(const clocks::Dot& dot) const { return clocks::node_of(dot.replica) == here_; }
+
   Mutant mutant_;
+  NodeId here_;
 };
 
 }  // namespace seedbed::crdt

@@ -4,6 +4,7 @@
 //   GrowOnlySet     nothing can be removed
 //   AddWinsSet      it stays: a removal takes away the additions that it has seen, and no other
 //   RemoveWinsSet   it is gone: an addition takes back the removals that it has seen, and no other
+//   TwoPhaseSet     it is gone for good: no addition takes a removal back, not even a later one
 //
 // Each is a view of a path in a store (store.h). What changes it returns a change for
 // Store::make().
@@ -56,7 +57,7 @@ class AddWinsSet : SetView {
 };
 
 // An entry "+x" for each addition of x, and "-x" for each removal.
-class RemoveWinsSet : SetView {
+class RemoveWinsSet : protected SetView {
  public:
   using SetView::SetView;
   std::vector<std::string> elements() const;
@@ -64,6 +65,14 @@ class RemoveWinsSet : SetView {
   Change remove(const std::string& element) const {
     return replace({"+" + element, "-" + element}, "-" + element);
   }
+};
+
+class TwoPhaseSet : RemoveWinsSet {
+ public:
+  using RemoveWinsSet::elements;
+  using RemoveWinsSet::remove;
+  using RemoveWinsSet::RemoveWinsSet;
+  Change add(const std::string& element) const { return replace({"+" + element}, "+" + element); }
 };
 
 }  // namespace seedbed::crdt

@@ -60,9 +60,10 @@ text::Text& Store::text_at(const std::string& path) {
 }
 
 bool Store::is_ready_for(const Update& update) const {
-  const bool has_causes =
-      update.dot.number <= seen_.of(update.dot.replica) + 1 && seen_.contains(update.after);
-  return rules_.may_take_in(has_causes);
+  const bool is_next = update.dot.number <= seen_.of(update.dot.replica) + 1;
+  const bool is_edit = !update.change.empty() && update.change.begin()->second.edited;
+  if (is_edit && !rules_.edits_wait()) return is_next;
+  return rules_.may_take_in(is_next && seen_.contains(update.after));
 }
 
 bool Store::apply(const Update& update) {

@@ -67,6 +67,7 @@ struct Update {
   // takes in the updates of each replica in their order need look no further.
   VersionVector after;
   Change change;
+  VersionVector clock = {};  // the vector clock of its making, where replicas keep such clocks
 };
 
 class Store {

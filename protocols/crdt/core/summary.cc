@@ -13,10 +13,13 @@ Summary summary_of(const Store& store) {
   for (const auto& [path, entries] : store.paths()) {
     uint64_t& hash = summary[std::string(outermost(path))];
     hash = mix(hash, hash_bytes(path));
-    for (const Entry& entry : entries) {
-      hash = mix(hash, clocks::number(entry.dot.replica));
-      hash = mix(hash, entry.dot.number);
-      hash = mix(hash, hash_bytes(entry.value));
+    for (const bool first : {true, false}) {
+      for (const Entry& entry : entries) {
+        if (store.rules().hashed_first(entry.dot) != first) continue;
+        hash = mix(hash, clocks::number(entry.dot.replica));
+        hash = mix(hash, entry.dot.number);
+        hash = mix(hash, hash_bytes(entry.value));
+      }
     }
   }
   for (const auto& [path, text] : store.texts()) {
