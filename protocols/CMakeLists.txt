@@ -7,4 +7,4 @@ endforeach()
 seedbed_library(registry
   DEPENDS seedbed::run seedbed::calvin seedbed::choreography seedbed::crdt seedbed::crdt_counter
           seedbed::isolation seedbed::outbox seedbed::primary_backup seedbed::raft seedbed::saga
-          seedbed::two_phase_commit)
+          seedbed::two_phase_commit seedbed::maelstrom)

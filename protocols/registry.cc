@@ -5,6 +5,7 @@
 #include "protocols/crdt/spec.h"
 #include "protocols/crdt_counter/spec.h"
 #include "protocols/isolation/spec.h"
+#include "protocols/maelstrom/spec.h"
 #include "protocols/outbox/spec.h"
 #include "protocols/primary_backup/spec.h"
 #include "protocols/raft/spec.h"
@@ -14,9 +15,10 @@
 namespace seedbed {
 
 std::vector<ProtocolSpec> all_protocols() {
-  return {calvin::spec(),    choreography::spec(),    crdt::spec(),           crdt_counter::spec(),
-          isolation::spec(), outbox::spec(),          primary_backup::spec(), raft::spec(),
-          saga::spec(),      two_phase_commit::spec()};
+  return {calvin::spec(),       choreography::spec(),    crdt::spec(),
+          crdt_counter::spec(), isolation::spec(),       maelstrom::spec(),
+          outbox::spec(),       primary_backup::spec(),  raft::spec(),
+          saga::spec(),         two_phase_commit::spec()};
 }
 
 }  // namespace seedbed

@@ -22,6 +22,9 @@ bool Guard::available() {
   return guard_symbols_linked() && guard_doors_linked() && guard_locks_linked() &&
          guard_exits_linked();
 }
+ChildDoor::ChildDoor() : guarded_(guard_state::run) { guard_state::run = nullptr; }
+ChildDoor::~ChildDoor() { guard_state::run = guarded_; }
+
 bool Guard::up() { return guard_state::run != nullptr; }
 
 }  // namespace seedbed

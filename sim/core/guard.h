@@ -48,6 +48,20 @@ class [[nodiscard]] Guard {
   Scheduler* before_;
 };
 
+// The one door by which a run reaches code that is not linked into it (sim/child): while one
+// exists, the guard is down. Whatever comes back through it must enter the trace, so that a second
+// run shows whether it was the same. Nothing may block a fiber while it is open.
+class [[nodiscard]] ChildDoor {
+ public:
+  ChildDoor();
+  ~ChildDoor();
+  ChildDoor(const ChildDoor&) = delete;
+  ChildDoor& operator=(const ChildDoor&) = delete;
+
+ private:
+  Scheduler* guarded_;
+};
+
 namespace guard_state {
 
 // Whose run is guarded; null outside of runs. Plain, because a run has one thread; others look at

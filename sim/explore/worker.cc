@@ -76,7 +76,7 @@ explore::Report execute(Runner& runner, const CampaignOptions& options, const Jo
   fill(result.probes, report.mutable_probes());
   // The first seed always, so that a short campaign compares something too.
   const bool first = job.seed == options.first_seed && options.twice_permille > 0;
-  if (first || is_run_twice(job.seed, options.twice_permille)) {
+  if (!scenario.data.real_time() && (first || is_run_twice(job.seed, options.twice_permille))) {
     report.set_run_twice(true);
     report.set_nondeterminism(difference_when_run_again(runner, scenario, result));
   }

@@ -85,6 +85,8 @@ inline constexpr std::string_view kTransaction = "txn";
 inline constexpr std::string_view kTransfer = "transfer";
 inline constexpr std::string_view kWithdraw = "withdraw";
 inline constexpr std::string_view kReadAll = "read_all";
+// Reads, at the end of a run, what the server that its key names has come to.
+inline constexpr std::string_view kFinalRead = "final_read";
 
 // The output of a cas that found another value.
 inline constexpr std::string_view kMismatch = "mismatch";

@@ -28,6 +28,7 @@ EventLog::EventLog(const ProtocolSpec& protocol)
     : caption_of_probe_(protocol.make_caption ? protocol.make_caption() : protocol.caption),
       with_memory_(protocol.make_caption != nullptr),
       content_(protocol.content),
+      name_of_message_(protocol.message_name),
       leads_(protocol.leads) {
   for (const ProbeSpec& probe : protocol.probes) meanings_.emplace(probe.name, probe.meaning);
 }
@@ -86,6 +87,12 @@ std::string EventLog::content(const TraceEvent& event) const {
   return content_ && (message || written) ? content_(event) : "";
 }
 
+std::string EventLog::name_of_message(const TraceEvent& event) {
+  if (!name_of_message_) return message_name(event.name);
+  if (event.kind == EventKind::kSend) messages_[event.id] = keep(name_of_message_(event));
+  return std::string(messages_[event.id]);
+}
+
 std::string EventLog::caption(const TraceEvent& event) {
   switch (event.kind) {
     case EventKind::kProbe:
@@ -102,7 +109,7 @@ std::string EventLog::caption(const TraceEvent& event) {
     case EventKind::kReached: return std::string(event.name);
     case EventKind::kSend:
     case EventKind::kReceive:
-    case EventKind::kDrop: return message_name(event.name);
+    case EventKind::kDrop: return name_of_message(event);
     default: return "";
   }
 }

@@ -64,11 +64,14 @@ class EventLog final : public EventSink {
  private:
   std::string_view keep(std::string_view text);
   std::string caption(const TraceEvent& event);
+  std::string name_of_message(const TraceEvent& event);
   std::string content(const TraceEvent& event) const;
 
   std::function<std::string(const TraceEvent& event)> caption_of_probe_;
   bool with_memory_;  // it must see messages, too
   std::function<std::string(const TraceEvent& event)> content_;
+  std::function<std::string(const TraceEvent& event)> name_of_message_;
+  std::map<uint64_t, std::string_view> messages_;  // what that has called them
   std::function<std::optional<bool>(const TraceEvent& event)> leads_;
   std::map<std::string, std::string, std::less<>> meanings_;  // of probes
   std::vector<StoredEvent> events_;

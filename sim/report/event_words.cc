@@ -56,12 +56,14 @@ std::string EventWords::sentence(const TraceEvent& event) {
     return words_.sentence(event);
   }
   const bool sends = event.kind == EventKind::kSend;
+  const bool is_wrapped = protocol_ != nullptr && protocol_->message_name && protocol_->content;
   std::string text =
-      fmt::format("{} {} {} #{} {} {}", who, sends ? "sends" : "receives", message_name(event.name),
-                  event.id, sends ? "to" : "from", words_.name_of(event.peer));
+      fmt::format("{} {} {} #{} {} {}", who, sends ? "sends" : "receives",
+                  is_wrapped ? protocol_->message_name(event) : message_name(event.name), event.id,
+                  sends ? "to" : "from", words_.name_of(event.peer));
   if (!sends && event.value > 0) text += fmt::format(" (copy {})", event.value);
-  if (event.payload != nullptr) text += ": " + readable(*event.payload);
-  return text;
+  if (event.payload == nullptr) return text;
+  return text + ": " + (is_wrapped ? protocol_->content(event) : readable(*event.payload));
 }
 
 std::string EventWords::probe(const TraceEvent& event) const {

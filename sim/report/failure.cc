@@ -25,7 +25,7 @@ constexpr size_t kLongestPrompt = 80;
 
 // What the word of the verdict means.
 std::string opening_sentence(const ReportInput& input) {
-  const std::string& protocol = input.protocol.name;
+  const std::string protocol = input.protocol.runs_commands ? "the program" : input.protocol.name;
   switch (input.result.verdict) {
     case Verdict::kViolation: return fmt::format("A promise that {} makes was broken.", protocol);
     case Verdict::kExpectedWeakness:
@@ -179,8 +179,7 @@ void explanation(Page& page, const ReportInput& input, const CheckResult* check)
   page.hanging("  Decided: ", deed);
 }
 
-// The sentence that says what broke, and the promise that it broke.
-void sentence(Page& page, const ReportInput& input) {
+void what_broke(Page& page, const ReportInput& input) {
   const RunResult& result = input.result;
   const std::string reason = result.reason.empty() ? "No reason was given." : result.reason;
   const std::string lead =
@@ -190,7 +189,12 @@ void sentence(Page& page, const ReportInput& input) {
   } else {
     page.paragraph(2, lead.substr(2) + reason);
   }
-  const std::string promise = promise_of(input, result.reason_check);
+}
+
+// The sentence that says what broke, and the promise that it broke.
+void sentence(Page& page, const ReportInput& input) {
+  what_broke(page, input);
+  const std::string promise = promise_of(input, input.result.reason_check);
   if (!promise.empty()) page.hanging("  Promised: ", promise);
 }
 
@@ -200,6 +204,7 @@ void opening(Page& page, const ReportInput& input, const Ink& ink) {
       "{}  {}", paint(ink, result.verdict),
       cut(plain(run_name(result)), report_width() - headline(result.verdict).size() - 2)));
   page.paragraph(2, opening_sentence(input));
+  qualifications(page, input.protocol, result.probes);
   page.blank();
   sentence(page, input);
 }
@@ -328,11 +333,10 @@ void faults(Page& page, const ReportInput& input, EventIndex end, const Ink& ink
 }
 
 void diagram(Page& page, const ReportInput& input, const CheckResult* check, EventIndex at,
-             const ReportStyle& style) {
+             const ReportStyle& style, SceneLimits limits = {}) {
   if (input.events.empty()) return;
   const Ink ink(style.colour);
   const std::vector<Fact> facts = check == nullptr ? std::vector<Fact>() : check->facts;
-  SceneLimits limits;
   if (check != nullptr) {
     limits.about = fmt::format("{} {}", check->contrast.actual, check->contrast.expected);
     if (check->contrast.decided) limits.decided = check->contrast.decided->event;
@@ -388,7 +392,6 @@ void closing(Page& page, const ReportInput& input, const CheckResult* decided) {
   page.item("provenance", provenance(input));
   written_files(page, input);
   page.blank();
-  if (!input.reproduce.empty()) page.verbatim("reproduce:", input.reproduce);
   next_steps(page, input);
 }
 
@@ -501,6 +504,24 @@ std::string render_failure(const ReportInput& input, const ReportStyle& style) {
   page.blank();
   closing(page, input, decided);
   return page.take();
+}
+
+std::string render_brief(const ReportInput& input, size_t lines, const ReportStyle& style) {
+  constexpr size_t kFewestRows = 3;
+  constexpr size_t kColumns = 5;
+  const CheckResult* decided = deciding_check(input.result);
+  for (size_t rows = SceneLimits().rows;; --rows) {
+    Page page;
+    what_broke(page, input);
+    if (decided != nullptr && !decided->contrast.expected.empty()) {
+      page.hanging("  Should be: ", decided->contrast.expected);
+    }
+    diagram(page, input, decided, noticed_at(input, decided), style,
+            {.rows = rows, .columns = kColumns});
+    std::string text = page.take();
+    const auto height = static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
+    if (height <= lines || rows == kFewestRows) return text;
+  }
 }
 
 }  // namespace seedbed

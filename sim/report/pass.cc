@@ -30,6 +30,7 @@ void heading(Page& page, const ReportInput& input, const Ink& ink) {
                                    count_text(result.operations.ok, "operation"))
                      : fmt::format("The mutant was not caught: with this seed it kept {}.",
                                    count_text(held, "promise")));
+  qualifications(page, input.protocol, result.probes);
   page.blank();
 }
 
@@ -131,7 +132,6 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style) {
   page.item("provenance", provenance(input));
   written_files(page, input);
   page.blank();
-  if (!input.reproduce.empty()) page.verbatim("reproduce:", input.reproduce);
   next_steps(page, input);
   return page.take();
 }

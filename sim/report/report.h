@@ -52,7 +52,9 @@ struct ReportInput {
   // A small run that breaks the same promise, with its events and its schedule: it explains this
   // one. nullptr: there is none.
   const ReportInput* small = nullptr;
-  std::string size;  // of a small run: "2 servers, 1 client, 3 operations"
+  std::string size;          // of a small run: "2 servers, 1 client, 3 operations"
+  size_t services = 0;       // so many of the nodes, the last ones, are no clients
+  bool reproducible = true;  // false: the same command gives another run
 };
 
 struct ReportStyle {
@@ -65,6 +67,10 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style = {})
 
 // Everything else: what went wrong, the facts that show it, the faults and messages that led there.
 std::string render_failure(const ReportInput& input, const ReportStyle& style = {});
+
+// The least that explains a failure: the sentence, what should have been, and a diagram that
+// leaves it all within `lines` lines if it can.
+std::string render_brief(const ReportInput& input, size_t lines, const ReportStyle& style = {});
 
 // The one that fits the verdict.
 std::string render(const ReportInput& input, const ReportStyle& style = {});

@@ -72,18 +72,18 @@ std::string around(const ReportInput& input) {
 // What is written down first can be made small, and read.
 std::vector<NextStep> steps_after_failure(const ReportInput& input) {
   const RunResult& result = input.result;
-  const bool nothing_shown = result.verdict == Verdict::kInconclusive;
+  const bool cannot_shrink = result.verdict == Verdict::kInconclusive || !input.reproducible;
   const std::string trace = input.trace_path.empty() ? "run.seedtrace" : input.trace_path;
   const std::string record = input.record_path.empty() ? "run.repro" : input.record_path;
   std::string files = input.trace_path.empty() ? " --trace " + trace : "";
-  if (input.record_path.empty() && !nothing_shown) files += " --record " + record;
+  if (input.record_path.empty() && !cannot_shrink) files += " --record " + record;
   std::vector<NextStep> steps;
   if (!files.empty()) {
     steps.push_back({run_command(input, result.seed) + files,
-                     nothing_shown ? "write down what happened"
+                     cannot_shrink ? "write down what happened"
                                    : "write down what happened, and what went wrong"});
   }
-  if (!nothing_shown) {
+  if (!cannot_shrink) {
     steps.push_back({fmt::format("{} shrink {} --out small.repro", program_of(input), record),
                      "leave out all that it does not need"});
   }
@@ -128,8 +128,19 @@ std::string run_name(const RunResult& result) {
   return name;
 }
 
+void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probes) {
+  for (const ProbeSpec& probe : protocol.probes) {
+    const auto is_reached = [&](const auto& one) {
+      return one.first == probe.name && one.second > 0;
+    };
+    if (probe.qualifies_verdict && std::any_of(probes.begin(), probes.end(), is_reached)) {
+      page.paragraph(2, probe.meaning);
+    }
+  }
+}
+
 std::string cast(const ReportInput& input) {
-  const size_t nodes = input.node_names.empty() ? 0 : input.node_names.size() - 1;
+  const size_t nodes = input.node_names.empty() ? 0 : input.node_names.size() - 1 - input.services;
   if (input.servers == 0 || input.servers > nodes) {
     return fmt::format("{}, {}", input.protocol.name, count_text(nodes, "node"));
   }
@@ -181,6 +192,9 @@ std::vector<std::string> tally_entries(const Tally& tally) {
 }
 
 void next_steps(Page& page, const ReportInput& input) {
+  if (!input.reproduce.empty()) {
+    page.verbatim(input.reproducible ? "reproduce:" : "try again:", input.reproduce);
+  }
   next_steps(page, input.next.empty() ? usual_steps(input) : input.next);
 }
 

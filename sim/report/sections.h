@@ -43,4 +43,7 @@ void next_steps(Page& page, const ReportInput& input);
 // These; each command on a line of its own, never broken.
 void next_steps(Page& page, const std::vector<NextStep>& steps);
 
+// What those of the reached probes mean that qualify a verdict, a paragraph each.
+void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probes);
+
 }  // namespace seedbed

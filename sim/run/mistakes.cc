@@ -31,6 +31,7 @@ void look_at_functions(const ProtocolSpec& protocol, Mistakes& mistakes) {
 void look_at_workloads(const ProtocolSpec& protocol, Mistakes& mistakes) {
   std::vector<std::string> known;
   for (const WorkloadKind& kind : workload_kinds()) known.emplace_back(kind.name);
+  for (const WorkloadSpec& own : protocol.own_workloads) known.push_back(own.name);
   if (protocol.workloads.empty()) {
     mistakes.push_back(
         "workloads is empty: name what its clients understand, such as \"register\" "

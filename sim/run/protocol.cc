@@ -26,6 +26,13 @@ const google::protobuf::Message& options_of(const ProtocolSpec& protocol) {
   return google::protobuf::Empty::default_instance();
 }
 
+const WorkloadSpec* own_workload(const ProtocolSpec& protocol, std::string_view name) {
+  for (const WorkloadSpec& workload : protocol.own_workloads) {
+    if (workload.name == name) return &workload;
+  }
+  return nullptr;
+}
+
 ProtocolSpec judged_by(Evidence evidence, ProtocolSpec protocol) {
   std::erase_if(protocol.checks,
                 [&](const CheckSpec& check) { return check.evidence != evidence; });

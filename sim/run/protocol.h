@@ -22,11 +22,15 @@
 #include "sim/fault/assumption.h"
 #include "sim/fault/tolerance.h"
 #include "sim/workload/client.h"
+#include "sim/workload/workload.h"
 #include "sim/world/process.h"
 
 namespace seedbed {
 
 struct FaultInfo;
+namespace run {
+class Scenario;  // sim/run/scenario.proto
+}
 
 // What a process, client or check is made for.
 struct Setup {
@@ -39,6 +43,8 @@ struct Setup {
   Duration liveness_bound{};                           // progress is due that long after healing
   // What the checks made for this setup derive together.
   std::shared_ptr<SharedViews> views = std::make_shared<SharedViews>();
+  std::vector<NodeId> services = {};        // in the order of WorkloadSpec::services
+  const run::Scenario* scenario = nullptr;  // all that it says; null outside of runs
 
   // The options as their own type.
   template <class T>
@@ -121,6 +127,32 @@ struct WeaknessSpec {
 struct ProbeSpec {
   std::string name;
   std::string meaning;
+  bool qualifies_verdict = false;  // where it is reached, reports say so right below the verdict
+};
+
+// A machine beside the servers that they can ask, such as a database. It neither crashes nor is cut
+// off; its messages can be lost like all others.
+struct ServiceSpec {
+  std::string name;  // "lin-kv"
+  std::function<std::unique_ptr<Process>(Env& env, const Setup& setup)> make_process;
+};
+
+// A workload that a protocol brings along, beside those of sim/workload/workload.h.
+struct WorkloadSpec {
+  std::string name;
+  std::string meaning;
+  // For one client, whose operations beyond the first `operations` are its final ones.
+  std::function<std::unique_ptr<Workload>(Env& env, const Setup& setup, uint64_t operations)> make;
+  std::vector<ServiceSpec> services;
+  // Final operations read what the servers have come to: there is at least one for each server, and
+  // they begin when half of the time for progress has passed.
+  bool ends_with_reads = false;
+};
+
+// What a protocol finds impossible in a scenario.
+struct Objection {
+  std::string field;  // "options.consistency"
+  std::string what;   // in a sentence
 };
 
 // Something that goes on for a while: a transaction is in doubt, a server waits for a leader.
@@ -173,11 +205,22 @@ struct ProtocolSpec {
   // Says in a few words what is in a message, which a `send` event carries ("a4=36", "YES"), or in
   // a write, of which a `durable` event has the bytes; empty: the name is enough.
   std::function<std::string(const TraceEvent& event)> content;
-  std::vector<GuaranteeSpec> guarantees;  // one for each Guarantee, in its order
+  std::vector<GuaranteeSpec> guarantees;    // one for each Guarantee, in its order
+  std::vector<WorkloadSpec> own_workloads;  // they are named in `workloads`, too
+  // Asked when a scenario is loaded or changed; may be empty.
+  std::function<std::optional<Objection>(const Setup& setup)> objects_to;
+  // What to call the message of a `send` or `receive` event; empty: by its type.
+  std::function<std::string(const TraceEvent& event)> message_name;
+  // Its servers run the scenario's `command`. They own child processes, which only destructors can
+  // end, so its runs have no arena.
+  bool runs_commands = false;
 };
 
 // Its default options; an empty message if it has none.
 const google::protobuf::Message& options_of(const ProtocolSpec& protocol);
+
+// The workload of that name, if the protocol brings it along; else nullptr.
+const WorkloadSpec* own_workload(const ProtocolSpec& protocol, std::string_view name);
 
 // The protocol with those checks only that go by that evidence. Its runs are the same.
 ProtocolSpec judged_by(Evidence evidence, ProtocolSpec protocol);

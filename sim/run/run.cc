@@ -27,6 +27,10 @@ void build_tables_of(const google::protobuf::Descriptor* type) {
   for (int i = 0; i < type->nested_type_count(); ++i) build_tables_of(type->nested_type(i));
 }
 
+bool has_arena(const Scenario& scenario) {
+  return RunArena::enabled() && !scenario.protocol->runs_commands;
+}
+
 }  // namespace
 
 void build_message_tables(const google::protobuf::Message& any_of_the_file) {
@@ -38,7 +42,7 @@ Runner::Runner() = default;
 Runner::~Runner() = default;
 
 std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
-  if (!RunArena::enabled()) return {};
+  if (!has_arena(resolved)) return {};
   if (!rehearsed_.insert(resolved.name + " " + resolved.mutant).second) return {};
   build_message_tables(*resolved.options);
   build_message_tables(history::Operation());
@@ -67,7 +71,7 @@ RunResult Runner::run(const Scenario& scenario, uint64_t seed, const RunOptions&
 RunResult Runner::run_inside(const Scenario& resolved, uint64_t seed, const RunOptions& options) {
   RunResult result;
   script_.Clear();
-  if (!RunArena::enabled()) {
+  if (!has_arena(resolved)) {
     Simulation simulation(resolved, seed, stacks_, options.watchers, options.script,
                           options.log_choices, options.more_faults);
     if (options.enough) simulation.end_with(options.enough->check, options.enough->time);

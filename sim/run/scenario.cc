@@ -9,6 +9,7 @@
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
 #include "sim/run/rates.h"
+#include "sim/run/simulation.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"
 
@@ -157,6 +158,19 @@ void validate_version(const std::string& name, const ProtocolSpec& protocol,
                                               name, names, "seedbed list versions"));
 }
 
+void ask_the_protocol(const Scenario& scenario, const Validator& check) {
+  const ProtocolSpec& protocol = *scenario.protocol;
+  if (!scenario.data.command().empty() && !protocol.runs_commands) {
+    check.fail("command", fmt::format("the servers of {} are built in, and run no command: take a "
+                                      "scenario such as maelstrom/echo, or leave 'protocol' out",
+                                      protocol.name));
+  }
+  if (!protocol.objects_to) return;
+  if (const std::optional<Objection> objection = protocol.objects_to(make_setup(scenario))) {
+    check.fail(objection->field, objection->what);
+  }
+}
+
 void validate_expectation(const run::Expect& expect, const Validator& check) {
   static const std::vector<std::string> kVerdicts{
       "pass", "violation", "expected-weakness", "assumption-broken", "liveness", "inconclusive"};
@@ -199,6 +213,7 @@ void validate(const Scenario& scenario,
     check.within("limits.memory_mib", data.limits().memory_mib(), 1, 3500);
   }
   validate_expectation(data.expect(), check);
+  ask_the_protocol(scenario, check);
 }
 
 std::vector<Doubt> doubts_about(const Scenario& scenario) {

@@ -230,6 +230,10 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
     throw ConfigError(explain(error, text, place, scenario.data));
   }
   const auto place_of = [&](std::string_view field) { return place_of_field(text, place, field); };
+  for (const ProtocolSpec& protocol : protocols) {
+    const bool is_implied = protocol.runs_commands && !scenario.data.command().empty();
+    if (is_implied && scenario.data.protocol().empty()) scenario.data.set_protocol(protocol.name);
+  }
   scenario.protocol = &find_protocol(scenario.data.protocol(), place_of("protocol"), protocols);
   require_no_mistakes(*scenario.protocol, place);
   unpack_options(scenario, place_of("options"));

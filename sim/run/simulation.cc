@@ -156,6 +156,15 @@ class SeenEnough final : public EventSink {
   Time time_;
 };
 
+const WorkloadSpec* own_workload(const Scenario& scenario) {
+  return own_workload(*scenario.protocol, scenario.data.workload().kind());
+}
+
+std::span<const ServiceSpec> services_of(const Scenario& scenario) {
+  const WorkloadSpec* workload = own_workload(scenario);
+  return workload == nullptr ? std::span<const ServiceSpec>() : workload->services;
+}
+
 bool lists(const google::protobuf::RepeatedPtrField<std::string>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -167,9 +176,14 @@ Setup make_setup(const Scenario& scenario, const run::Script* script) {
   const int64_t servers = servers_of(scenario.data);
   const std::vector<std::string> names = node_names(scenario);
   for (uint32_t id = 1; id < names.size(); ++id) {
-    if (script != nullptr && lists(script->absent(), names[id])) continue;
-    (id <= servers ? setup.servers : setup.clients).push_back(NodeId{id});
+    const bool is_service = id > servers + clients_of(scenario.data);
+    if (!is_service && script != nullptr && lists(script->absent(), names[id])) continue;
+    (id <= servers ? setup.servers
+     : is_service  ? setup.services
+                   : setup.clients)
+        .push_back(NodeId{id});
   }
+  setup.scenario = &scenario.data;
   setup.options = scenario.options.get();
   // The protocol knows only its own.
   if (sabotage_of(scenario) == Sabotage::kNone) setup.mutant = scenario.mutant;
@@ -198,6 +212,7 @@ std::vector<std::string> node_names(const Scenario& scenario) {
   for (size_t id = 1; id <= nodes; ++id) {
     names.push_back(fmt::format("{}{}", id <= servers ? 'n' : 'c', id));
   }
+  for (const ServiceSpec& service : services_of(scenario)) names.push_back(service.name);
   return names;
 }
 
@@ -233,6 +248,7 @@ Simulation::Simulation(const Scenario& scenario, uint64_t seed, StackPool& stack
   if (script_ != nullptr) follow_script();
   add_servers();
   add_clients();
+  add_services();
   add_checkers(watchers);
   add_faults(more_faults);
 }
@@ -300,9 +316,6 @@ void Simulation::add_clients() {
   const int64_t clients = clients_of(scenario_.data);
   const Rates rates = rates_of(scenario_.data, FaultGroup::kClient);
   const Sabotage sabotage = sabotage_of(scenario_);
-  const auto keys = static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, keys));
-  const Habits habits{.odd_values = static_cast<uint64_t>(workload.odd_values_percent()),
-                      .at_once = static_cast<uint64_t>(workload.at_once_percent())};
   for (int64_t i = 0; i < clients; ++i) {
     const NodeId client{static_cast<uint32_t>(servers_of(scenario_.data) + i + 1)};
     const std::string& name = names[number(client)];
@@ -321,6 +334,12 @@ void Simulation::add_clients() {
     plan.first_id = number(client) * kOperationsOfAClient;
     plan.rates = rates;
     plan.new_identities = sabotage == Sabotage::kNewIdentity;
+    if (const WorkloadSpec* own = own_workload(scenario_); own != nullptr && own->ends_with_reads) {
+      plan.quiet = progress_bound(scenario_.data) / 2;
+      const auto share =
+          static_cast<uint64_t>((servers_of(scenario_.data) + clients - 1) / clients);
+      plan.final_operations = std::max(plan.final_operations, share);
+    }
     ClientProgress& progress = clients_progress_.emplace_back();
     if (workload.has_think_ms()) {
       plan.think_min = ms(workload.think_ms().min());
@@ -329,18 +348,41 @@ void Simulation::add_clients() {
       // Half of the fault phase goes into thinking, and leaves half for the operations.
       plan.think_max = faults_end(scenario_.data) / static_cast<int64_t>(plan.operations);
     }
-    world_.add_node(
-        {.name = name,
-         .process =
-             [this, plan, &kind = workload.kind(), name, keys, habits, &progress](Env& env) {
-               return std::make_unique<ClientProcess>(
-                   env, plan, present(scenario_.protocol->make_client(env, setup_), "make_client"),
-                   make_workload(kind, choices_, name, keys, habits), progress,
-                   [this] { clients_changed_.notify_all(); });
-             },
-         // Of what is wrong with processes, only this: how a client speaks.
-         .sabotage = sabotage == Sabotage::kLateAnswer ? sabotage : Sabotage::kNone,
-         .clock = Clock()});
+    world_.add_node({.name = name,
+                     .process =
+                         [this, plan, name, &progress](Env& env) {
+                           return std::make_unique<ClientProcess>(
+                               env, plan,
+                               present(scenario_.protocol->make_client(env, setup_), "make_client"),
+                               workload_of(env, name, plan), progress,
+                               [this] { clients_changed_.notify_all(); });
+                         },
+                     // Of what is wrong with processes, only this: how a client speaks.
+                     .sabotage = sabotage == Sabotage::kLateAnswer ? sabotage : Sabotage::kNone,
+                     .clock = Clock()});
+  }
+}
+
+std::unique_ptr<Workload> Simulation::workload_of(Env& client, std::string_view name,
+                                                  const ClientPlan& plan) {
+  if (const WorkloadSpec* own = own_workload(scenario_)) {
+    return own->make(client, setup_, plan.operations);
+  }
+  const run::Workload& workload = scenario_.data.workload();
+  return make_workload(workload.kind(), choices_, name,
+                       static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, keys)),
+                       {.odd_values = static_cast<uint64_t>(workload.odd_values_percent()),
+                        .at_once = static_cast<uint64_t>(workload.at_once_percent())});
+}
+
+void Simulation::add_services() {
+  for (const ServiceSpec& service : services_of(scenario_)) {
+    world_.add_node({.name = service.name,
+                     .process =
+                         [this, &service](Env& env) {
+                           return present(service.make_process(env, setup_), "make_process");
+                         },
+                     .clock = Clock()});
   }
 }
 
@@ -387,6 +429,7 @@ void Simulation::end_with(std::string_view check, Time time) {
 }
 
 void Simulation::execute() {
+  for (const NodeId service : setup_.services) world_.start(service);
   for (const NodeId server : setup_.servers) world_.start(server);
   for (const NodeId client : setup_.clients) world_.start(client);
   injector_->arm(kStart + faults_end(scenario_.data));

@@ -57,6 +57,8 @@ class Simulation {
   std::vector<ProcessFactory> earlier_versions() const;
   void add_servers();
   void add_clients();
+  std::unique_ptr<Workload> workload_of(Env& client, std::string_view name, const ClientPlan& plan);
+  void add_services();
   void add_checkers(const std::vector<EventSink*>& watchers);
   void add_faults(const FaultPlan& more);
   void direct();
@@ -86,6 +88,7 @@ Setup make_setup(const Scenario& scenario, const run::Script* script = nullptr);
 std::vector<std::unique_ptr<Checker>> make_checkers(const Scenario& scenario, const Setup& setup);
 
 // "n1", "n2", "c3": servers first, then clients, each with the number of its node; 0 is "world".
+// Services come last, by their own names.
 std::vector<std::string> node_names(const Scenario& scenario);
 // What each is there for ("database"), by the same numbers; empty where nodes are alike.
 std::vector<std::string> node_parts(const Scenario& scenario);

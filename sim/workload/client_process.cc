@@ -51,6 +51,7 @@ void ClientProcess::start() {
   // Outages may have kept it from its work: it makes up for that, and does not think in between.
   while (progress_.ok < plan_.needed && number < plan_.operations) perform(++number);
   number = std::max(number, plan_.operations);
+  if (plan_.quiet > Duration::zero()) env_.sleep(plan_.quiet);
   while (number < plan_.operations + plan_.final_operations) perform(++number);
   progress_.done = true;
   done_();

@@ -44,6 +44,7 @@ struct ClientPlan {
   Rates rates{};  // of these by their sites, and of whatever else there is
   // Sabotage::kNewIdentity: every attempt has a number of its own, as if it were the first.
   bool new_identities = false;
+  Duration quiet{};  // before the final operations
 };
 
 class ClientProcess final : public Process {

@@ -139,10 +139,15 @@ Json fault_rows() {
   return rows;
 }
 
-Json workload_rows() {
+Json workload_rows(const Context& context) {
   Json rows = Json::array();
   for (const WorkloadKind& kind : workload_kinds()) {
     rows.push_back({{"workload", kind.name}, {"meaning", kind.meaning}});
+  }
+  for (const ProtocolSpec& protocol : context.protocols) {
+    for (const WorkloadSpec& own : protocol.own_workloads) {
+      rows.push_back({{"workload", own.name}, {"meaning", protocol.name + ": " + own.meaning}});
+    }
   }
   return rows;
 }
@@ -232,7 +237,7 @@ Catalogue catalogue(std::string_view name, const Context& context,
     fill("isolation levels, for transactions", {"level", "promise"}, level_rows());
   } else {
     CHECK(name == "workloads");
-    fill("what clients ask for", {"workload", "meaning"}, workload_rows());
+    fill("what clients ask for", {"workload", "meaning"}, workload_rows(context));
   }
   return result;
 }

@@ -72,7 +72,7 @@ class CommandLine {
     app_.formatter(help_formatter());
     for (const auto add :
          {add_list, add_run, add_hunt, add_compare, add_replay, add_shrink, add_regress, add_check,
-          add_show, add_state, add_diff, add_export, add_completion}) {
+          add_show, add_state, add_analyze, add_diff, add_export, add_learn, add_completion}) {
       add(app_, context_, &chosen_);
     }
     app_.add_subcommand("help", "Explain a command: its arguments, options and examples")

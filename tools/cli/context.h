@@ -46,6 +46,8 @@ void add_check(CLI::App& app, const Context& context, Command* chosen);
 void add_compare(CLI::App& app, const Context& context, Command* chosen);
 void add_show(CLI::App& app, const Context& context, Command* chosen);
 void add_state(CLI::App& app, const Context& context, Command* chosen);
+void add_analyze(CLI::App& app, const Context& context, Command* chosen);
+void add_learn(CLI::App& app, const Context& context, Command* chosen);
 void add_export(CLI::App& app, const Context& context, Command* chosen);
 void add_diff(CLI::App& app, const Context& context, Command* chosen);
 void add_shrink(CLI::App& app, const Context& context, Command* chosen);

@@ -36,18 +36,6 @@ const Format& target(const std::string& name) {
                                 fmt::join(writable, ", ")));
 }
 
-// nullopt: it cannot be read, and the reasons have been printed.
-std::optional<History> load(const ExportArguments& arguments, const Context& context) {
-  const HistoryFile file(arguments.history);
-  if (file.is_trace() && !arguments.format) return history_of_trace(file);
-  HistoryReading reading = read_history(file.input(), format_of(file, arguments.format));
-  for (const Finding& finding : reading.findings) {
-    fmt::print(stderr, "{}: {}: {}\n", context.program.name, finding.fatal() ? "error" : "warning",
-               to_string(finding));
-  }
-  return std::move(reading.history);
-}
-
 std::vector<std::string> keys_of(const History& history) {
   std::set<std::string> keys;
   for (const Entry& entry : history.entries()) {
@@ -84,7 +72,8 @@ History only_key(History history, const std::string& wanted) {
 
 int export_history(const ExportArguments& arguments, const Context& context) {
   const Format& format = target(arguments.to);
-  std::optional<History> history = load(arguments, context);
+  std::optional<History> history =
+      load_history(arguments.history, arguments.format, context.program.name);
   if (!history) return kExitUsage;
   if (arguments.key) {
     history = only_key(std::move(*history), *arguments.key);

@@ -126,4 +126,17 @@ History history_of_trace(const HistoryFile& file) {
   return builder.take();
 }
 
+std::optional<History> load_history(const std::string& path,
+                                    const std::optional<std::string>& format,
+                                    std::string_view program) {
+  const HistoryFile file(path);
+  if (file.is_trace() && !format) return history_of_trace(file);
+  HistoryReading reading = read_history(file.input(), format_of(file, format));
+  for (const Finding& finding : reading.findings) {
+    fmt::print(stderr, "{}: {}: {}\n", program, finding.fatal() ? "error" : "warning",
+               to_string(finding));
+  }
+  return std::move(reading.history);
+}
+
 }  // namespace seedbed

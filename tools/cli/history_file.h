@@ -41,4 +41,10 @@ const Format& format_of(const HistoryFile& file, const std::optional<std::string
 // The history of a recorded run. Throws ConfigError if the trace is no whole one.
 History history_of_trace(const HistoryFile& file);
 
+// Of a trace or a history. What is wrong with it is printed in the name of `program`; nullopt: it
+// cannot be read.
+std::optional<History> load_history(const std::string& path,
+                                    const std::optional<std::string>& format,
+                                    std::string_view program);
+
 }  // namespace seedbed

@@ -111,11 +111,14 @@ std::unique_ptr<Store> open_store(const HuntArguments& arguments, const Context&
 
 StoreKey store_key(const Selection& selection, const std::string& code) {
   const Scenario& scenario = selection.scenario;
+  // Nobody knows which files a program is made of, so each hunt takes it for a new one.
+  const std::string program =
+      scenario.data.command().empty() ? "" : fmt::format("+{:x}", fresh_seed());
   return {.scenario = scenario.name,
           .text = to_text(scenario),
           .mutant = scenario.mutant,
           .changes = selection.changes,
-          .revision = code};
+          .revision = code + program};
 }
 
 }  // namespace seedbed

@@ -350,6 +350,7 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
   const auto found = std::find_if(result.findings.begin(), result.findings.end(), tells_of_a_bug);
   if (found != result.findings.end() && can_be_recorded(*found)) {
     const Selection& selection = hunt.selections[found->scenario];
+    if (selection.scenario.data.real_time()) return steps;
     steps.push_back({fmt::format("{} run {} --seed {} --record run.repro", context.called,
                                  selection.arguments, seed_text(found->seed)),
                      "write down what went wrong in a run"});
@@ -370,6 +371,10 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
 
 // Whether the same command goes on where this one was interrupted.
 std::string how_to_go_on(const Hunt& hunt) {
+  if (!hunt.selections.front().scenario.data.command().empty()) {
+    return "the same command begins anew, since the program may have changed; --seeds A..B takes "
+           "others";
+  }
   if (hunt.store.empty()) {
     return "the same command begins anew, since results were not kept; with --store FILE it would "
            "go on";
@@ -392,6 +397,7 @@ std::string hunt_text(const Hunt& hunt, const Context& context) {
   page.hanging(word + "  ",
                fmt::format("{}{}  {}, seeds {}", names, mutant.empty() ? "" : "  mutant " + mutant,
                            count_text(result.runs, "run"), seeds_text(hunt)));
+  qualifications(page, *hunt.selections.front().scenario.protocol, result.totals().probes);
   add_findings(page, hunt);
   page.blank();
   for (size_t i = 0; i < std::min(result.lost.size(), kLostShown); ++i) {

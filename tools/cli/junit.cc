@@ -17,10 +17,7 @@ namespace seedbed {
 
 namespace fs = std::filesystem;
 
-namespace {
-
-// With what XML 1.0 cannot hold replaced.
-std::string escaped(std::string_view text) {
+std::string xml_text(std::string_view text) {
   std::string result;
   for (const char c : as_utf8(text)) {
     switch (c) {
@@ -35,6 +32,8 @@ std::string escaped(std::string_view text) {
   }
   return result;
 }
+
+namespace {
 
 struct Case {
   std::string name;
@@ -171,12 +170,12 @@ std::string counts(const std::vector<Case>& cases, const CampaignResult& result)
 
 std::string case_xml(const std::string& suite, const std::string& file, const Case& one) {
   const std::string head = fmt::format("    <testcase classname=\"{}\" file=\"{}\" name=\"{}\"",
-                                       escaped(suite), escaped(file), escaped(one.name));
+                                       xml_text(suite), xml_text(file), xml_text(one.name));
   if (one.tag.empty()) return head + "/>\n";
   const std::string type =
-      one.tag == "skipped" ? "" : fmt::format(" type=\"{}\"", escaped(one.type));
+      one.tag == "skipped" ? "" : fmt::format(" type=\"{}\"", xml_text(one.type));
   return fmt::format("{}>\n      <{}{} message=\"{}\">{}</{}>\n    </testcase>\n", head, one.tag,
-                     type, escaped(one.message), escaped(one.text), one.tag);
+                     type, xml_text(one.message), xml_text(one.text), one.tag);
 }
 
 }  // namespace
@@ -189,13 +188,13 @@ std::string junit_xml(const Hunt& hunt, const Context& context) {
     const std::string name =
         scenario.mutant.empty() ? scenario.name : scenario.name + " " + scenario.mutant;
     const std::vector<Case> cases = cases_of(hunt, i, context);
-    suites += fmt::format("  <testsuite name=\"{}\" {}>\n    <properties>\n", escaped(name),
+    suites += fmt::format("  <testsuite name=\"{}\" {}>\n    <properties>\n", xml_text(name),
                           counts(cases, hunt.result));
     for (const auto& [property, value] :
          {std::pair<std::string_view, std::string>{"revision", context.program.revision},
           {"seeds", seeds_text(hunt)}}) {
       suites +=
-          fmt::format("      <property name=\"{}\" value=\"{}\"/>\n", property, escaped(value));
+          fmt::format("      <property name=\"{}\" value=\"{}\"/>\n", property, xml_text(value));
     }
     suites += "    </properties>\n";
     for (const Case& one : cases)
@@ -206,7 +205,7 @@ std::string junit_xml(const Hunt& hunt, const Context& context) {
   return fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"{} hunt\" {}>\n{}"
       "</testsuites>\n",
-      escaped(context.program.name), counts(all, hunt.result), suites);
+      xml_text(context.program.name), counts(all, hunt.result), suites);
 }
 
 }  // namespace seedbed

@@ -13,4 +13,7 @@ namespace seedbed {
 // the same twice ("deterministic"), and that the campaign tried what it should ("coverage").
 std::string junit_xml(const Hunt& hunt, const Context& context);
 
+// As the text of an element or attribute, with what XML 1.0 cannot hold replaced.
+std::string xml_text(std::string_view text);
+
 }  // namespace seedbed

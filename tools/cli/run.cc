@@ -38,11 +38,20 @@ struct RunArguments {
 struct Executed {
   RunResult result;
   std::string difference;  // when it was run again; empty: none, or it was not
+  bool repeated = false;
+  std::chrono::nanoseconds wall{};  // of the first run
 };
 
 // A run with no more is over in an instant, and so is another: if all is well it is made in any
 // case, since a run that is not repeatable shows nothing.
 constexpr uint64_t kFewEvents = 50'000;
+
+// No guard keeps a program from its clock, so only a second run shows that it can be reproduced.
+bool is_worth_repeating(const Scenario& scenario, const RunResult& result) {
+  if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return false;
+  if (!scenario.data.command().empty()) return true;
+  return judge(scenario, result).as_expected() && result.events <= kFewEvents;
+}
 
 Executed execute(const RunArguments& arguments, const Selection& selection, uint64_t seed,
                  const Context& context, EventLog& log, OutputFile* trace) {
@@ -53,6 +62,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   RunOptions options;
   if (!arguments.json) options.watchers.push_back(&watcher);
   Executed executed;
+  const auto begin = std::chrono::steady_clock::now();
   if (trace == nullptr) {
     executed.result = runner.run(selection.scenario, seed, options);
   } else {
@@ -60,12 +70,19 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
         runner, selection.scenario, seed, provenance(context),
         [trace](std::string_view bytes) { trace->write(bytes); }, std::move(options));
   }
-  const bool looks_good = judge(selection.scenario, executed.result).as_expected();
-  if (arguments.twice || (looks_good && executed.result.events <= kFewEvents)) {
+  executed.wall = std::chrono::steady_clock::now() - begin;
+  executed.repeated = arguments.twice || is_worth_repeating(selection.scenario, executed.result);
+  if (executed.repeated) {
     report.mute();
     executed.difference = difference_when_run_again(runner, selection.scenario, executed.result);
   }
   return executed;
+}
+
+bool tells_of_second_run(const RunArguments& arguments, const Scenario& scenario,
+                         const Executed& executed) {
+  const bool of_program = executed.repeated && !scenario.data.command().empty();
+  return arguments.twice || of_program || !executed.difference.empty();
 }
 
 // The causes of a difference are its second and further lines; they are of one width with it.
@@ -78,14 +95,13 @@ void print_difference(const std::string& difference) {
 }
 
 std::string json_text(const RunArguments& arguments, const Selection& selection,
-                      const Executed& executed, std::chrono::nanoseconds wall,
-                      const Context& context) {
+                      const Executed& executed, const Context& context) {
   const RunResult& result = executed.result;
   Json json = result_json(result, context.program.revision);
   json["faults"] = to_json(result.faults);
   json["unreached"] = judge(selection.scenario, result).unreached;
-  json["wall_ns"] = wall.count();
-  if (arguments.twice || !executed.difference.empty()) {
+  json["wall_ns"] = executed.wall.count();
+  if (tells_of_second_run(arguments, selection.scenario, executed)) {
     json["nondeterminism"] = executed.difference;
   }
   json["reproduce"] = selection.reproduce(result.seed);
@@ -116,29 +132,33 @@ std::string as_called(const Context& context, const Selection& selection, uint64
 int run_once(const RunArguments& arguments, const Context& context) {
   const Selection selection = select(context, arguments.selection, arguments.scenario);
   const uint64_t seed = arguments.seed ? parse_seed(*arguments.seed) : fresh_seed();
+  if (arguments.record && selection.scenario.data.real_time()) {
+    throw ConfigError(
+        "--record: a run in real time cannot be reproduced; --trace keeps its events");
+  }
   const InterruptReport interrupt(fmt::format("{}: interrupted; the same run again: {}\n",
                                               context.program.name, selection.reproduce(seed)));
   std::unique_ptr<OutputFile> trace;
   if (arguments.trace) trace = std::make_unique<OutputFile>(*arguments.trace);
   EventLog log(*selection.scenario.protocol);
-  const auto begin = std::chrono::steady_clock::now();
   const Executed executed = execute(arguments, selection, seed, context, log, trace.get());
   const RunResult& result = executed.result;
-  const auto wall = std::chrono::steady_clock::now() - begin;
   const auto small = arguments.json ? nullptr : explain(selection.scenario, result, context);
-  const bool says_so = arguments.twice || !executed.difference.empty();
+  const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
+  const bool says_so = tells_of_second_run(arguments, selection.scenario, executed);
   if (says_so && !arguments.json) print_difference(executed.difference);
   fmt::print(
       "{}", arguments.json
-                ? json_text(arguments, selection, executed, wall, context)
+                ? json_text(arguments, selection, executed, context)
                 : result_text(selection.scenario, result,
                               {.events = log.events(),
                                .reproduce = as_called(context, selection, seed),
                                .trace_path = arguments.trace ? shell_word(*arguments.trace) : "",
                                .arguments = selection.arguments,
-                               .wall = wall,
+                               .wall = executed.wall,
                                .record_path = arguments.record ? shell_word(*arguments.record) : "",
-                               .small = small ? &small->input() : nullptr},
+                               .small = small ? &small->input() : nullptr,
+                               .reproducible = reproducible},
                               context));
   if (trace != nullptr) trace->commit();
   if (arguments.record) {
@@ -156,6 +176,7 @@ void add_run(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed run raft/partitions\n"
                             "  seedbed run raft/partitions --seed 42 --trace failure.trace\n"
                             "  seedbed run raft/partitions --seed 42 --twice\n"
+                            "  seedbed run maelstrom/echo --command ./echo.py\n"
                             "  seedbed run raft/partitions --set faults.end_ms=5000 --json");
   verb.add_option("SCENARIO", arguments->scenario, "A path, or a name of `seedbed list scenarios`")
       ->required();

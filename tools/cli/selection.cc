@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/child/command.h"
 #include "sim/core/check.h"
 #include "sim/run/field_place.h"
 
@@ -18,6 +19,9 @@ void SelectionArguments::add_to(CLI::App& verb) {
                   "may be given several times")
       ->type_name("PATH=VALUE")
       ->allow_extra_args(false);
+  verb.add_option("--command", command, "Each server is this program, in any language")
+      ->type_name("PROGRAM");
+  verb.add_flag("--real-time", real_time, "For a program with timers of its own; not reproducible");
   verb.add_option("--scenarios", directory, "Look up scenarios there, and nowhere else")
       ->type_name("DIR");
 }
@@ -37,6 +41,35 @@ void warn_of_doubts(const Scenario& scenario, const SelectionArguments& argument
   }
 }
 
+// A command in a file starts beside that file, and one that was typed starts here.
+void locate_command(const SelectionArguments& arguments, const std::filesystem::path& file,
+                    Selection& selection) {
+  run::Scenario& data = selection.scenario.data;
+  if (arguments.command) {
+    data.set_command(*arguments.command);
+    data.clear_directory();
+    selection.options += " --command " + shell_word(*arguments.command);
+    if (data.command().empty()) throw ConfigError("--command is empty: name a program");
+    validate(selection.scenario, "--command");
+  } else if (!data.command().empty()) {
+    data.set_directory((file.parent_path() / data.directory()).string());
+  }
+  if (arguments.real_time) {
+    data.set_real_time(true);
+    selection.options += " --real-time";
+  }
+}
+
+void require_runnable(const run::Scenario& data, std::string_view place) {
+  if (data.command().empty()) {
+    if (data.real_time()) throw ConfigError("real time is for programs: name one with --command");
+    return;
+  }
+  const std::string complaint =
+      complaint_about({.line = data.command(), .directory = data.directory()});
+  if (!complaint.empty()) throw ConfigError(fmt::format("{}: {}", place, complaint));
+}
+
 }  // namespace
 
 Selection select(const Context& context, const SelectionArguments& arguments,
@@ -54,6 +87,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
     set_mutant(selection.scenario, *arguments.mutant);
     selection.options = " --mutant " + shell_word(*arguments.mutant);
   }
+  locate_command(arguments, place, selection);
   for (const std::string& setting : arguments.settings) {
     set_field(selection.scenario, setting);
     if (!selection.changes.empty()) selection.changes += ' ';
@@ -61,6 +95,8 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   }
   if (!selection.changes.empty()) selection.options += ' ' + selection.changes;
   selection.arguments = selection.where + selection.options;
+  require_runnable(selection.scenario.data,
+                   arguments.command ? "--command" : place_of_field(text, place, "command"));
   warn_of_doubts(selection.scenario, arguments, text, place, context);
   return selection;
 }

@@ -17,6 +17,8 @@ struct SelectionArguments {
   std::optional<std::string> mutant;
   std::vector<std::string> settings;
   std::optional<std::string> directory;  // --scenarios
+  std::optional<std::string> command;
+  bool real_time = false;
 
   void add_to(CLI::App& verb);
 };

@@ -57,6 +57,8 @@ std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& res
                                   const Context& context) {
   const bool broken = result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
   if (!broken || result.reason_check.empty()) return nullptr;
+  // A program that hung or died has stopped its run, and its last step is all there is to show.
+  if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return nullptr;
   std::optional<Reproducer> reproducer = find_small_run(scenario, result.seed, result);
   if (!reproducer) return nullptr;
   auto small = std::make_unique<SmallRun>(std::move(*reproducer), context);

@@ -33,7 +33,9 @@ std::string result_text(const Scenario& scenario, const RunResult& result, const
                           .passes_without = facts.passes_without,
                           .kept_bug = kept_bug(scenario, context),
                           .record_path = facts.record_path,
-                          .small = facts.small};
+                          .small = facts.small,
+                          .services = make_setup(scenario).services.size(),
+                          .reproducible = facts.reproducible};
   std::string text = render(input, {.colour = context.terminal.colour});
   const Judgement judgement = judge(scenario, result);
   if (!judgement.expected_verdict && expected_verdict(scenario) != to_string(Verdict::kPass)) {

@@ -27,6 +27,7 @@ struct ReportFacts {
   std::vector<NextStep> next;  // empty: the usual ones
   std::string record_path;     // of the reproducer that was written, for a shell
   const ReportInput* small = nullptr;
+  bool reproducible = true;
 };
 
 // What a run was, did and said (sim/report/report.h), and what its scenario expected instead.

@@ -5,6 +5,8 @@ target_link_libraries(seedbed_program_main PRIVATE seedbed::cli seedbed::run see
 function(seedbed_program name registry)
   add_executable(${name} $<TARGET_OBJECTS:seedbed_program_main>)
   target_link_libraries(${name} PRIVATE seedbed::cli ${registry} seedbed_options)
+  # A node that is a shared object finds the library in the program that loads it.
+  set_target_properties(${name} PROPERTIES ENABLE_EXPORTS ON)
   add_custom_command(TARGET ${name} POST_BUILD
     COMMAND ${CMAKE_COMMAND} -E create_symlink
       ${PROJECT_SOURCE_DIR}/scenarios $<TARGET_FILE_DIR:${name}>/seedbed-scenarios

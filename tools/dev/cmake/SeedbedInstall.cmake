@@ -27,6 +27,8 @@ foreach(folder sim protocols)
 endforeach()
 install(DIRECTORY scenarios DESTINATION share/seedbed COMPONENT command
   FILES_MATCHING PATTERN "*.textproto" PATTERN "*.repro")
+install(DIRECTORY exercises nodes DESTINATION share/seedbed USE_SOURCE_PERMISSIONS
+  COMPONENT command)
 install(FILES LICENSE DESTINATION share/doc/seedbed COMPONENT command)
 
 # A later release serves whoever asks for an earlier one: docs/reference/compatibility.md.

@@ -1,0 +1,9 @@
+package main
+
+func main() {
+	node := NewNode()
+	node.On("echo", func(request Message) {
+		node.Reply(request, Body{"echo": request.Body["echo"]})
+	})
+	node.Run()
+}

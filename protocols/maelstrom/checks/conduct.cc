@@ -1,0 +1,118 @@
+#include "protocols/maelstrom/checks/conduct.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "protocols/maelstrom/checks/judge.h"
+#include "sim/check/replicas/progress.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+Judge::Breach breach_of(const Observed& run, const Misdeed& misdeed) {
+  return {run.directory().name(misdeed.fact.node) + " " + misdeed.fact.text,
+          {misdeed.fact},
+          misdeed.due};
+}
+
+void program_runs(const Observed& run, Judge& judge) {
+  judge.evaluated(run.starts());
+  for (const Misdeed& misdeed : run.misdeeds()) {
+    if (misdeed.kind == wire::Breakdown::MISSPOKE) continue;
+    Judge::Breach breach = breach_of(run, misdeed);
+    breach.facts.front().text = "cannot go on";
+    if (misdeed.kind == wire::Breakdown::HAS_TIMERS) {
+      breach.message += ": it has timers of its own, so run it with --real-time";
+      breach.status = CheckStatus::kInconclusive;
+    }
+    return judge.find(std::move(breach));
+  }
+}
+
+void speaks_protocol(const Observed& run, Judge& judge) {
+  judge.evaluated(run.starts() + run.calls().size());
+  for (const Misdeed& misdeed : run.misdeeds()) {
+    if (misdeed.kind == wire::Breakdown::MISSPOKE) return judge.find(breach_of(run, misdeed));
+  }
+}
+
+void is_available(const Observed& run, Judge& judge) {
+  const std::chrono::milliseconds timeout(judge.options().client_timeout_ms());
+  for (const Call* call : run.calls()) {
+    const Time due = call->arrived.time + timeout;
+    const auto interrupts = [&](const Outage& outage) {
+      return outage.begin.node == call->arrived.node && outage.begin.time <= due &&
+             outage.end >= call->arrived.time - timeout;
+    };
+    if (due > run.now() || std::any_of(run.outages().begin(), run.outages().end(), interrupts))
+      continue;
+    judge.evaluated();
+    const bool is_result = call->ok() || is_error(call->reply, ErrorCode::kNoSuchKey) ||
+                           is_error(call->reply, ErrorCode::kPreconditionFailed);
+    if (is_result && call->answered.time <= due) continue;
+    std::vector<Fact> facts{call->arrived};
+    if (!call->reply.is_null()) facts.push_back(call->answered);
+    return judge.find(
+        {fmt::format("{} was up, and did not serve {} from {} within {} ms", call->server,
+                     call->type, run.directory().name(call->client), timeout.count()),
+         facts, call->type + "_ok, whether or not it can reach other nodes"});
+  }
+}
+
+// Else a node that has lost everything could hide that by silence.
+void final_reads_are_answered(const Observed& run, Judge& judge) {
+  judge.evaluated(run.calls().size());
+  std::map<std::string, const Call*> last;
+  for (const Call* call : run.calls()) {
+    if (call->is_final && (!last.contains(call->server) || !last[call->server]->ok()))
+      last[call->server] = call;
+  }
+  for (const auto& [server, call] : last) {
+    if (call->ok() || !run.completed()) continue;
+    return judge.find({server + " serves no read, long after the faults are over",
+                       {call->reply.is_null() ? call->arrived : call->answered},
+                       call->type + "_ok",
+                       CheckStatus::kLiveness});
+  }
+}
+
+void messages_are_bounded(const Observed& run, Judge& judge) {
+  const std::vector<Fact>& messages = run.messages_between_servers();
+  const auto each = static_cast<uint64_t>(judge.options().messages_per_operation());
+  const uint64_t budget = each * judge.planned_operations();
+  judge.evaluated(run.calls().size());
+  if (messages.size() <= budget) return;
+  judge.find({fmt::format("the nodes sent each other {} messages for {} requests", messages.size(),
+                          run.calls().size()),
+              {messages[budget]},
+              fmt::format("at most {}: {} for each of the scenario's {} operations", budget, each,
+                          judge.planned_operations())});
+}
+
+}  // namespace
+
+std::vector<CheckSpec> checks_of_conduct() {
+  return {check("ProgramRuns", "a program does not die, hang or flood", program_runs),
+          check("SpeaksProtocol",
+                "a program prints only messages, and its replies have the fields that the workload "
+                "asks for",
+                speaks_protocol)};
+}
+
+std::vector<CheckSpec> checks_of_service() {
+  return {
+      check("Available", "a node that is up serves every request in time, even when it is cut off",
+            is_available, [](const wire::Options& options) { return options.always_available(); }),
+      check("MessagesBounded", "nodes send each other no more messages than the scenario allows",
+            messages_are_bounded,
+            [](const wire::Options& options) { return options.messages_per_operation() > 0; }),
+      check("AllAnswer", "every node that is asked for a final read serves it",
+            final_reads_are_answered),
+      {"Progress", "once the faults are over, every client is served again", Evidence::kClients,
+       [](const Setup& setup) {
+         return std::make_unique<ProgressChecker>("Progress", setup.clients, setup.liveness_bound);
+       }}};
+}
+
+}  // namespace seedbed::maelstrom

@@ -1,0 +1,231 @@
+#include "protocols/maelstrom/host/host.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "sim/core/guard.h"
+#include "sim/core/hash.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+constexpr Site kProgramSeed("maelstrom.seed", ChoiceClass::kAmbient);
+// Sends `init` and the briefing. Programs take whoever begins with a c for a client.
+constexpr const char* kOperator = "c0";
+constexpr Duration kRealTimeTick = 1ms;
+constexpr Duration kTimeToInitialise = 10s;
+constexpr size_t kBytesPerSecond = size_t{64} << 20;
+
+std::vector<std::string> lines_in(const std::string& text) {
+  std::vector<std::string> lines;
+  if (text.empty()) return lines;
+  std::istringstream stream(text);
+  for (std::string line; std::getline(stream >> std::ws, line);) lines.push_back(line);
+  return lines;
+}
+
+// Some runtimes name the mistake at the top of a stack trace, and some at its end.
+std::string last_words(const std::string& errors) {
+  constexpr size_t kAtEachEnd = 3;
+  std::vector<std::string> lines = lines_in(errors);
+  if (lines.size() > 2 * kAtEachEnd + 1) {
+    *lines.erase(lines.begin() + kAtEachEnd, lines.end() - kAtEachEnd - 1) = "...";
+  }
+  std::string text;
+  for (const std::string& line : lines)
+    text += (text.empty() ? "; its stderr: " : " | ") + line.substr(0, 160);
+  return text;
+}
+
+}  // namespace
+
+void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due) {
+  wire::Breakdown breakdown;
+  breakdown.set_kind(kind);
+  breakdown.set_what(what);
+  breakdown.set_due(due);
+  // Not through Env, which is deaf once a crash has been set off in this step.
+  const MessageType& type = message_type<wire::Breakdown>();
+  env.scheduler().stream().emit({.kind = EventKind::kProbe,
+                                 .node = env.self(),
+                                 .id = number(env.incarnation()),
+                                 .value = type.hash,
+                                 .name = type.name,
+                                 .payload = &breakdown});
+  env.scheduler().stop(RunEnd::kStopped);
+}
+
+Host::Host(Env& env, Directory directory, HostOptions options)
+    : env_(env),
+      directory_(std::move(directory)),
+      options_(std::move(options)),
+      name_(directory_.name(env.self())),
+      alarms_(env, [this](Json reply) { receive("sim", std::move(reply)); }),
+      disk_(env, [this](Json reply) { receive("disk", std::move(reply)); }),
+      next_serial_(first_message_id(env.incarnation())) {}
+
+void Host::start() {
+  env_.on<wire::Message>([this](NodeId from, const wire::Message& message) {
+    Json body = parse_object(message.body());
+    if (!body.is_null()) receive(directory_.name(from), std::move(body));
+  });
+  try {
+    program_.emplace(options_.command, options_.limits, options_.real_time);
+  } catch (const ChildFailure& failure) {
+    return break_down(env_, wire::Breakdown::FAILED, failure.what(), "");
+  }
+  // Every language can hold 53 bits in a number.
+  const Json offer{{"v", 1},
+                   {"seed", env_.random(kProgramSeed, uint64_t{1} << 53)},
+                   {"first_msg_id", first_message_id(env_.incarnation())}};
+  hand_over(kOperator, {{"type", "init"},
+                        {"msg_id", 1},
+                        {"node_id", name_},
+                        {"node_ids", directory_.servers()},
+                        {"sim", offer}});
+  if (!program_) return;
+  if (program_->level() == Level::kCooperative) env_.reached("maelstrom.cooperative");
+  if (program_->level() == Level::kUnmodified) env_.reached("maelstrom.unmodified");
+  if (program_->level() == Level::kRealTime) env_.reached("maelstrom.real_time");
+  env_.spawn("patience", [this] {
+    if (!initialised_) env_.sleep(kTimeToInitialise);
+    if (!initialised_)
+      break_down(env_, wire::Breakdown::MISSPOKE, "never answered init", "init_ok");
+  });
+  while (options_.real_time) {
+    env_.sleep(kRealTimeTick);
+    take_step("in real time", [&] { return program_->pass(kRealTimeTick); });
+  }
+}
+
+void Host::receive(const std::string& src, Json body) {
+  const Json& request = field(body, "in_reply_to");
+  if (request.is_null() && !serves_) {
+    held_back_.emplace_back(src, std::move(body));
+    return;
+  }
+  if (!request.is_null()) alarms_.cancel(request);
+  hand_over(src, std::move(body));
+}
+
+void Host::hand_over(const std::string& src, Json body) {
+  const std::string occasion = fmt::format("on {} from {}", type_of(body), src);
+  Json message;
+  message["id"] = ++steps_;
+  message["src"] = src;
+  message["dest"] = name_;
+  message["now_ms"] = env_.now().time_since_epoch() / 1ms;
+  message["wall_ms"] = env_.wall_now().time_since_epoch() / 1ms;
+  message["body"] = std::move(body);
+  take_step(occasion, [&] { return program_->step(message); });
+}
+
+void Host::take_step(const std::string& occasion,
+                     const std::function<std::vector<Output>()>& step) {
+  if (!program_) return;
+  try {
+    std::vector<Output> outputs = step();
+    pass_on_stderr();
+    for (Output& output : outputs) carry_out(std::move(output));
+    if (initialised_ && !serves_) begin_to_serve();
+    return;
+  } catch (const BadOutput& bad) {
+    break_down(env_, wire::Breakdown::MISSPOKE, bad.what(), bad.due());
+  } catch (const ChildNeverIdle& restless) {
+    break_down(env_, wire::Breakdown::HAS_TIMERS, restless.what(), "");
+  } catch (const ChildFailure& failure) {
+    const std::string errors = program_->take_stderr();
+    if (options_.show_stderr) show(errors);
+    break_down(env_, wire::Breakdown::FAILED,
+               fmt::format("{} {}{}", failure.what(), occasion, last_words(errors)), "");
+  }
+  program_.reset();
+}
+
+void Host::begin_to_serve() {
+  serves_ = true;
+  if (!options_.briefing.is_null()) {
+    options_.briefing["msg_id"] = 2;
+    hand_over(kOperator, options_.briefing);
+  }
+  for (auto& [src, body] : std::exchange(held_back_, {})) hand_over(src, std::move(body));
+}
+
+void Host::carry_out(Output output) {
+  if (output.timeout)
+    alarms_.set(*output.timeout, reply_to(output.body, error(ErrorCode::kTimeout, "timed out")));
+  if (output.dest == kOperator) {
+    if (!initialised_ && type_of(output.body) != "init_ok") {
+      throw BadOutput("answered init with " + excerpt(output.body), "init_ok");
+    }
+    initialised_ = true;
+  } else if (output.dest == "disk") {
+    account_for(to_line(output.body));
+    disk_.submit(std::move(output.body));
+  } else if (output.dest == "sim") {
+    if (type_of(output.body) != "sleep")
+      throw BadOutput("asked sim for " + excerpt(output.body), R"({"type": "sleep", "ms": 100})");
+    account_for(to_line(output.body));
+    alarms_.set(parse_duration(field(output.body, "ms")), reply_to(output.body, Json::object()));
+  } else {
+    send(std::move(output));
+  }
+}
+
+void Host::send(Output output) {
+  const std::optional<NodeId> to = directory_.find(output.dest);
+  if (!to) {
+    throw BadOutput(fmt::format("sent {} to {}, which is not in this scenario",
+                                excerpt(field(output.body, "type")), excerpt(output.dest)),
+                    "one of node_ids, a client, or a service that the scenario offers");
+  }
+  if (directory_.is(*to, Directory::Role::kClient) &&
+      field(output.body, options_.unordered).is_array()) {
+    Json& elements = output.body[options_.unordered];
+    std::sort(elements.begin(), elements.end());
+  }
+  wire::Message message;
+  message.set_body(to_line(output.body));
+  message.set_serial(next_serial_++);
+  env_.send(*to, message);
+  account_for(message.body());
+}
+
+// What a program prints is its own choice, and so a part of the run's hash.
+void Host::account_for(const std::string& body) {
+  env_.scheduler().stream().emit({.kind = EventKind::kChoice,
+                                  .node = env_.self(),
+                                  .id = steps_,
+                                  .value = hash_bytes(body),
+                                  .name = "maelstrom.output",
+                                  .bytes = std::string_view(body).substr(0, 200)});
+  if (env_.now() - second_began_ >= 1s) {
+    second_began_ = env_.now();
+    messages_this_second_ = bytes_this_second_ = 0;
+  }
+  if (++messages_this_second_ > options_.messages_per_second) {
+    throw ChildFailure(fmt::format("sent more than {} messages in one simulated second, the last",
+                                   options_.messages_per_second));
+  }
+  if ((bytes_this_second_ += body.size()) > kBytesPerSecond) {
+    throw ChildFailure(fmt::format("sent more than {} MiB in one simulated second, the last",
+                                   kBytesPerSecond >> 20));
+  }
+}
+
+void Host::pass_on_stderr() {
+  const std::string errors = program_->take_stderr();
+  if (options_.show_stderr) show(errors);
+  // The logs of others have times of day in them, and runtimes greet when they start.
+  if (program_->level() != Level::kCooperative || steps_ == 1) return;
+  for (const std::string& line : lines_in(errors)) env_.log(line);
+}
+
+void Host::show(const std::string& errors) const {
+  const ChildDoor door;
+  for (const std::string& line : lines_in(errors)) fmt::print(stderr, "{}: {}\n", name_, line);
+}
+
+}  // namespace seedbed::maelstrom

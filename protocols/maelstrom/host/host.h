@@ -1,0 +1,70 @@
+// Host: the process of a node whose code is a program. It hands the program what arrives, and
+// carries out what it prints: messages for the network, for its "disk", and sleeps for "sim".
+//
+// The program lives as long as its host: a crash kills it, and a restart starts another. One that
+// dies, hangs, floods or prints nonsense ends the run with a Breakdown, which checks report.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocols/maelstrom/directory.h"
+#include "protocols/maelstrom/host/alarms.h"
+#include "protocols/maelstrom/host/disk_service.h"
+#include "protocols/maelstrom/host/program.h"
+#include "protocols/maelstrom/maelstrom.pb.h"
+#include "sim/world/process.h"
+
+namespace seedbed::maelstrom {
+
+struct HostOptions {
+  ChildCommand command;
+  ChildLimits limits;
+  bool real_time = false;
+  bool show_stderr = false;
+  uint64_t messages_per_second = 0;  // of virtual time, at most
+  Json briefing;                     // a request that follows `init`; null: none
+  // The field of replies to clients that is a set. It is sorted: hash tables differ from run to run.
+  std::string unordered;
+};
+
+class Host final : public Process {
+ public:
+  Host(Env& env, Directory directory, HostOptions options);
+  void start() override;
+
+ private:
+  void receive(const std::string& src, Json body);
+  void hand_over(const std::string& src, Json body);
+  void take_step(const std::string& occasion, const std::function<std::vector<Output>()>& step);
+  void carry_out(Output output);
+  void send(Output output);
+  void account_for(const std::string& body);
+  void pass_on_stderr();
+  void show(const std::string& errors) const;
+  void begin_to_serve();
+
+  Env& env_;
+  Directory directory_;
+  HostOptions options_;
+  std::string name_;
+  std::optional<Program> program_;  // none after a breakdown
+  Alarms alarms_;
+  DiskService disk_;
+  bool initialised_ = false;  // it has said init_ok
+  bool serves_ = false;
+  std::vector<std::pair<std::string, Json>> held_back_;  // requests that came before that
+  uint64_t steps_ = 0;
+  uint64_t next_serial_;
+  NodeTime second_began_{};
+  uint64_t messages_this_second_ = 0;
+  size_t bytes_this_second_ = 0;
+};
+
+// Ends the run, as this node cannot go on.
+void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due);
+
+}  // namespace seedbed::maelstrom

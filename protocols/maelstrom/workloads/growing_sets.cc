@@ -1,0 +1,134 @@
+// Sets that only grow, in two wordings:
+//
+//   broadcast   topology {topology}; broadcast {message}; read -> {messages}
+//   g-set       add {element}; read -> {value}
+#include <fmt/format.h>
+
+#include <set>
+
+#include "protocols/maelstrom/workloads/kind.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+struct SetWords {
+  const char* add;
+  const char* element;
+  const char* elements;
+};
+constexpr SetWords kBroadcastWords{"broadcast", "message", "messages"};
+constexpr SetWords kGSetWords{"add", "element", "value"};
+
+template <const SetWords& kWords>
+struct GrowingSet {
+  static Operation draw(Draw& draw) {
+    if (draw.reads()) return Operation::read("");
+    return {.function = kWords.add, .argument = std::to_string(draw.unique())};
+  }
+
+  static Response ask(Session& session, const Operation& operation) {
+    if (operation.function != kWords.add)
+      return Response::found(to_line(session.call("read")[kWords.elements]));
+    session.call(kWords.add, {{kWords.element, std::stoll(operation.argument)}});
+    return Response::done();
+  }
+
+  static Json serve(const Json& request, Json& state) {
+    if (type_of(request) == "read") return {{kWords.elements, state.value("all", Json::array())}};
+    state["all"].push_back(request[kWords.element]);
+    return Json::object();
+  }
+
+  static void reaches_all(const Observed& run, Judge& judge) {
+    for (const Call* read : run.final_reads()) {
+      judge.evaluated();
+      const std::set<Json> found(read->reply[kWords.elements].begin(),
+                                 read->reply[kWords.elements].end());
+      for (const Call* add : run.acknowledged(kWords.add)) {
+        const Json& element = add->request[kWords.element];
+        if (found.contains(element) || !judge.has_spread(*add, *read)) continue;
+        return judge.find({fmt::format("{} acknowledged {} {}, and {} still lacks it {} s later",
+                                       add->server, kWords.element, excerpt(element), read->server,
+                                       (read->answered.time - add->answered.time) / 1s),
+                           {add->answered, read->answered},
+                           "every node has it, once the faults are over"});
+      }
+    }
+  }
+
+  static void nothing_invented(const Observed& run, Judge& judge) {
+    std::map<Json, EventIndex> added;
+    for (const Call* add : run.calls(kWords.add)) {
+      if (add->may_have_happened()) added.emplace(add->request[kWords.element], add->arrived.event);
+    }
+    for (const Call* read : run.acknowledged("read")) {
+      judge.evaluated();
+      for (const Json& element : read->reply[kWords.elements]) {
+        if (added.contains(element) && added[element] < read->answered.event) continue;
+        return judge.find({fmt::format("{} returned {}, which no client had added", read->server,
+                                       excerpt(element)),
+                           {read->answered},
+                           "only what clients have added"});
+      }
+    }
+  }
+
+  static Kind kind(std::string name, std::string meaning, Replies replies) {
+    return {.name = std::move(name),
+            .meaning = std::move(meaning),
+            .replies = std::move(replies),
+            .draw = draw,
+            .ask = ask,
+            .checks = {check("NothingInvented", "a read finds only what clients have written",
+                             nothing_invented),
+                       check("ReachesAll", "in the end every node has all that was acknowledged",
+                             reaches_all)},
+            .serve = serve,
+            .ends_with_reads = true,
+            .unordered = kWords.elements};
+  }
+};
+
+// Of two positions, the first the smaller.
+bool are_neighbours(wire::Topology topology, std::pair<size_t, size_t> pair, size_t nodes) {
+  const auto [a, b] = pair;
+  size_t side = 1;
+  while (side * side < nodes) ++side;
+  switch (topology) {
+    case wire::LINE: return b == a + 1;
+    case wire::TREE: return a == (b - 1) / 2;
+    case wire::TOTAL: return true;
+    default: return b == a + side || (b == a + 1 && b % side != 0);
+  }
+}
+
+Json topology_request(const Directory& directory, const wire::Options& options) {
+  const std::vector<std::string>& nodes = directory.servers();
+  Json neighbours;
+  for (size_t b = 0; b < nodes.size(); ++b) {
+    neighbours[nodes[b]] = Json::array();
+    for (size_t a = 0; a < b; ++a) {
+      if (!are_neighbours(options.topology(), {a, b}, nodes.size())) continue;
+      neighbours[nodes[a]].push_back(nodes[b]);
+      neighbours[nodes[b]].push_back(nodes[a]);
+    }
+  }
+  return {{"type", "topology"}, {"topology", neighbours}};
+}
+
+}  // namespace
+
+Kind broadcast_kind() {
+  Kind kind =
+      GrowingSet<kBroadcastWords>::kind("broadcast", "what one node is told reaches all",
+                                        {{"broadcast", "{}"}, {"read", R"({"messages": [null]})"}});
+  kind.briefing = topology_request;
+  return kind;
+}
+
+Kind g_set_kind() {
+  return GrowingSet<kGSetWords>::kind("g-set", "a set that only grows",
+                                      {{"add", "{}"}, {"read", R"({"value": [null]})"}});
+}
+
+}  // namespace seedbed::maelstrom

@@ -1,0 +1,210 @@
+// Logs, one for each key: send {key, msg} -> {offset}; poll {offsets} -> {msgs};
+// commit_offsets {offsets}; list_committed_offsets {keys} -> {offsets}. Offsets may have gaps, and
+// a poll may return less than there is.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "protocols/maelstrom/workloads/kind.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+Operation draw_log_operation(Draw& draw) {
+  std::string key = std::to_string(draw.below(draw.keys) + 1);
+  if (!draw.reads())
+    return {.function = "send", .key = key, .argument = std::to_string(draw.unique())};
+  return {.function = draw.below(4) == 0 ? "resume" : "poll", .key = key};
+}
+
+// Moves `next` behind what it gets. False if that was nothing new.
+bool poll_log(Session& session, const std::string& key, int64_t* next) {
+  const Json reply = session.call("poll", {{"offsets", {{key, *next}}}});
+  const Json& records = field(reply["msgs"], key);
+  if (records.empty() || records.back()[0] < *next) return false;
+  *next = records.back()[0].get<int64_t>() + 1;
+  return true;
+}
+
+// The client remembers, for each key that it has used, where it goes on.
+Response ask_log(Session& session, const Operation& operation) {
+  if (operation.function == kFinalRead) {
+    for (const auto& log : session.memory().items()) {
+      for (int64_t next = 0; poll_log(session, log.key(), &next);) {
+      }
+    }
+    return Response::done();
+  }
+  const std::string& key = operation.key;
+  int64_t next = session.memory().emplace(key, 0).first.value();
+  if (operation.function == "send") {
+    return Response::number_is(
+        session.call("send", {{"key", key}, {"msg", std::stoll(operation.argument)}})["offset"]);
+  }
+  if (operation.function == "resume") {
+    next = session.call("list_committed_offsets", {{"keys", Json::array({key})}})["offsets"].value(
+        key, int64_t{0});
+  } else if (poll_log(session, key, &next)) {
+    session.call("commit_offsets", {{"offsets", {{key, next - 1}}}});
+  }
+  session.memory()[key] = next;
+  return Response::number_is(next);
+}
+
+Json serve_log(const Json& request, Json& state) {
+  const std::string type = type_of(request);
+  if (type == "send") {
+    Json& log = state["logs"][request["key"].get<std::string>()];
+    log.push_back(request["msg"]);
+    return {{"offset", log.size() - 1}};
+  }
+  if (type == "list_committed_offsets")
+    return {{"offsets", state.value("committed", Json::object())}};
+  if (type == "commit_offsets") {
+    state["committed"].update(request["offsets"]);
+    return Json::object();
+  }
+  Json found = Json::object();
+  for (const auto& [key, from] : request["offsets"].items()) {
+    const Json& log = field(field(state, "logs"), key);
+    for (size_t offset = from; offset < log.size(); ++offset)
+      found[key].push_back({offset, log[offset]});
+  }
+  return {{"msgs", found}};
+}
+
+// Somebody has said that this message stands at this offset.
+struct LogRecord {
+  std::string key;
+  int64_t offset = 0;
+  Json message;
+  const Call* said_in = nullptr;
+};
+
+// Those of sends first.
+std::vector<LogRecord> log_records(const Observed& run) {
+  std::vector<LogRecord> records;
+  for (const Call* send : run.acknowledged("send"))
+    records.push_back({send->request["key"], send->reply["offset"], send->request["msg"], send});
+  for (const Call* poll : run.acknowledged("poll")) {
+    for (const auto& [key, pairs] : poll->reply["msgs"].items()) {
+      for (const Json& pair : pairs) records.push_back({key, pair[0], pair[1], poll});
+    }
+  }
+  return records;
+}
+
+void offsets_agree(const Observed& run, Judge& judge) {
+  std::map<std::pair<std::string, int64_t>, const LogRecord*> by_offset;
+  std::map<Json, const LogRecord*> by_message;
+  for (const LogRecord& record : log_records(run)) {
+    judge.evaluated();
+    for (const LogRecord* other :
+         {by_offset.try_emplace({record.key, record.offset}, &record).first->second,
+          by_message.try_emplace(record.message, &record).first->second}) {
+      if (other->offset == record.offset && other->message == record.message) continue;
+      return judge.find(
+          {fmt::format("in log {}, {} has {} at offset {}, and {} has {} at offset {}", record.key,
+                       other->said_in->server, excerpt(other->message), other->offset,
+                       record.said_in->server, excerpt(record.message), record.offset),
+           {record.said_in->answered, other->said_in->answered},
+           "one message for each offset, and one offset for each message"});
+    }
+  }
+}
+
+void no_record_invented(const Observed& run, Judge& judge) {
+  std::set<std::pair<std::string, Json>> sent;
+  for (const Call* send : run.calls("send")) {
+    if (send->may_have_happened()) sent.emplace(send->request["key"], send->request["msg"]);
+  }
+  for (const LogRecord& record : log_records(run)) {
+    judge.evaluated();
+    if (sent.contains({record.key, record.message})) continue;
+    return judge.find({fmt::format("{} returned {} from log {}, where no client had put it",
+                                   record.said_in->server, excerpt(record.message), record.key),
+                       {record.said_in->answered},
+                       "only what was sent, and not refused"});
+  }
+}
+
+void polls_skip_nothing(const Observed& run, Judge& judge) {
+  std::map<std::string, std::map<int64_t, const Call*>> logs;
+  for (const LogRecord& record : log_records(run))
+    logs[record.key].emplace(record.offset, record.said_in);
+  for (const Call* poll : run.acknowledged("poll")) {
+    judge.evaluated();
+    const std::string key = poll->request["offsets"].begin().key();
+    const auto& log = logs[key];
+    auto due = log.lower_bound(poll->request["offsets"][key]);
+    const Json& pairs = field(poll->reply["msgs"], key);
+    bool skips = pairs.empty() && poll->is_final && due != log.end() &&
+                 judge.has_spread(*due->second, *poll);
+    for (const Json& pair : pairs) {
+      if (due == log.end() || pair[0] < due->first) {
+        return judge.find({fmt::format("{} returned offset {} of log {} out of order", poll->server,
+                                       excerpt(pair[0]), key),
+                           {poll->answered},
+                           "rising offsets, from the one that was asked for"});
+      }
+      skips = pair[0] != due->first;
+      if (skips) break;
+      ++due;
+    }
+    if (!skips) continue;
+    return judge.find(
+        {fmt::format("{} left offset {} of log {} out of a poll", poll->server, due->first, key),
+         {poll->answered, due->second->answered},
+         "every message, in the order of the offsets"});
+  }
+}
+
+void commits_are_real(const Observed& run, Judge& judge) {
+  std::set<std::pair<std::string, Json>> committed;
+  for (const Call* commit : run.calls("commit_offsets")) {
+    judge.evaluated();
+    for (const auto& [key, offset] : commit->request["offsets"].items())
+      committed.emplace(key, offset);
+  }
+  for (const Call* list : run.acknowledged("list_committed_offsets")) {
+    judge.evaluated();
+    for (const auto& [key, offset] : list->reply["offsets"].items()) {
+      if (offset == 0 || committed.contains({key, offset})) continue;
+      return judge.find(
+          {fmt::format("{} says that offset {} of log {} is committed, and no client committed it",
+                       list->server, excerpt(offset), key),
+           {list->answered},
+           "an offset that was committed, 0, or none"});
+    }
+  }
+}
+
+}  // namespace
+
+Kind kafka_kind() {
+  return {
+      .name = "kafka",
+      .meaning = "logs with offsets, which consumers poll",
+      .replies = {{"send", R"({"offset": 0})"},
+                  {"poll", R"({"msgs": {"*": [[0, null]]}})"},
+                  {"commit_offsets", "{}"},
+                  {"list_committed_offsets", R"({"offsets": {"*": 0}})"}},
+      .draw = draw_log_operation,
+      .ask = ask_log,
+      .checks = {check("NothingInvented", "a read finds only what clients have written",
+                       no_record_invented),
+                 check("OffsetsAgree",
+                       "all nodes have the same message at an offset, and there alone",
+                       offsets_agree),
+                 check("PollsSkipNothing",
+                       "polls return a log in order and without holes, and in the end all of it",
+                       polls_skip_nothing),
+                 check("CommitsAreReal",
+                       "an offset is listed as committed only if a client committed it",
+                       commits_are_real)},
+      .serve = serve_log,
+      .ends_with_reads = true};
+}
+
+}  // namespace seedbed::maelstrom

@@ -1,0 +1,90 @@
+// read {key} -> {value}; write {key, value}; cas {key, from, to}
+#include <fmt/format.h>
+
+#include "protocols/maelstrom/services/stores.h"
+#include "protocols/maelstrom/workloads/kind.h"
+#include "sim/check/linear/linearizability_checker.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+Operation draw_register(Draw& draw) {
+  std::string key = std::to_string(draw.below(draw.keys) + 1);
+  if (draw.reads()) return Operation::get(std::move(key));
+  // Few values let a cas find what it expects; unique ones show where a read got its own.
+  std::string value = std::to_string(draw.below(2) == 0 ? draw.below(2) : draw.unique() + 1);
+  if (draw.below(3) != 0) return Operation::put(std::move(key), std::move(value));
+  return Operation::cas(std::move(key), std::to_string(draw.below(2)), std::move(value));
+}
+
+Response ask_register(Session& session, const Operation& operation) {
+  const int64_t key = std::stoll(operation.key);
+  if (operation.function == kGet) {
+    const Json reply = session.try_call("read", {{"key", key}});
+    if (is_error(reply) && !is_error(reply, ErrorCode::kNoSuchKey)) return response_after(reply);
+    return is_error(reply) || reply["value"].is_null() ? Response::absent()
+                                                       : Response::found(to_line(reply["value"]));
+  }
+  const int64_t value = std::stoll(operation.argument);
+  if (operation.function == kPut) {
+    session.call("write", {{"key", key}, {"value", value}});
+    return Response::done();
+  }
+  const Json reply = session.try_call(
+      "cas", {{"key", key}, {"from", std::stoll(*operation.expected)}, {"to", value}});
+  if (is_error(reply, ErrorCode::kNoSuchKey) || is_error(reply, ErrorCode::kPreconditionFailed))
+    return Response::mismatch();
+  return is_error(reply) ? response_after(reply) : Response::done();
+}
+
+Json serve_register(const Json& request, Json& state) {
+  const std::string key = to_line(request["key"]);
+  std::optional<Json> value;
+  if (state.contains(key)) value.emplace(state[key]);
+  Json reply = apply_to_key(request, &value);
+  if (value) state[key] = *value;
+  return reply;
+}
+
+void reads_skip_disk(const Observed& run, Judge& judge) {
+  constexpr size_t kForEachChange = 2;
+  constexpr size_t kForElections = 40;
+  size_t changes = 0;
+  for (const Call* call : run.calls()) {
+    if (call->type != "read" && !is_error(call->reply, ErrorCode::kUnavailable)) ++changes;
+  }
+  const size_t budget =
+      run.directory().servers().size() * (kForEachChange * changes + kForElections);
+  const std::vector<Fact>& writes = run.durable_writes();
+  judge.evaluated(run.calls("read").size());
+  if (writes.size() <= budget) return;
+  judge.find(
+      {fmt::format(
+           "the nodes wrote to their disks {} times, though clients asked for only {} changes",
+           writes.size(), changes),
+       {writes[budget]},
+       fmt::format("at most {}: on each node {} for a change, and {} for elections", budget,
+                   kForEachChange, kForElections)});
+}
+
+}  // namespace
+
+Kind lin_kv_kind() {
+  return {.name = "lin-kv",
+          .meaning = "a linearizable store with read, write and cas",
+          .replies = {{"read", R"({"value": null})"}, {"write", "{}"}, {"cas", "{}"}},
+          .draw = draw_register,
+          .ask = ask_register,
+          .checks = {{"Linearizable",
+                      "each operation takes effect at one instant between its call and its return",
+                      Evidence::kClients,
+                      [](const Setup&) {
+                        return std::make_unique<LinearizabilityChecker>("Linearizable",
+                                                                        key_value_model());
+                      }},
+                     check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
+                           [](const wire::Options& options) { return options.reads_skip_disk(); })},
+          .serve = serve_register};
+}
+
+}  // namespace seedbed::maelstrom

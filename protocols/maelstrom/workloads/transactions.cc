@@ -1,0 +1,85 @@
+// txn {txn} -> {txn}, whose steps are ["r", key, found], and ["append", key, element] or
+// ["w", key, value].
+#include "protocols/maelstrom/workloads/kind.h"
+#include "sim/check/transactions/isolation_checker.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+using Act = TransactionStep::Act;
+
+// Keys come and go, so that what each holds has a short past.
+template <Act kReading, Act kChanging>
+Operation draw_transaction(Draw& draw) {
+  constexpr uint64_t kMostSteps = 4;
+  constexpr uint64_t kLife = 6;
+  std::vector<TransactionStep> steps(1 + draw.below(kMostSteps));
+  uint64_t value = draw.unique() * 10;
+  for (TransactionStep& step : steps) {
+    step.act = draw.reads() ? kReading : kChanging;
+    step.key = std::to_string(draw.number / kLife + draw.below(draw.keys) + 1);
+    if (step.changes()) step.value = std::to_string(++value);
+  }
+  return Operation::transaction(std::move(steps));
+}
+
+Json step_json(const TransactionStep& step) {
+  if (!step.changes()) return {"r", std::stoll(step.key), nullptr};
+  return {step.act == Act::kAppend ? "append" : "w", std::stoll(step.key), std::stoll(step.value)};
+}
+
+Response ask_transaction(Session& session, const Operation& operation) {
+  std::vector<TransactionStep> steps = operation.steps;
+  Json asked;
+  for (const TransactionStep& step : steps) asked.push_back(step_json(step));
+  const Json answered = session.call("txn", {{"txn", asked}})["txn"];
+  for (size_t i = 0; i < steps.size(); ++i) {
+    const Json& found = answered[i][2];
+    if (found.is_null()) continue;
+    if (steps[i].act == Act::kRead) steps[i].found_value = to_line(found);
+    if (steps[i].act != Act::kReadList) continue;
+    steps[i].found_list.emplace();
+    for (const Json& element : found) steps[i].found_list->push_back(to_line(element));
+  }
+  return Response::transaction(std::move(steps));
+}
+
+Json serve_transaction(const Json& request, Json& state) {
+  Json steps = request["txn"];
+  for (Json& step : steps) {
+    const std::string key = to_line(step[1]);
+    if (step[0] == "r") step[2] = field(state, key);
+    if (step[0] == "w") state[key] = step[2];
+    if (step[0] == "append") state[key].push_back(step[2]);
+  }
+  return {{"txn", steps}};
+}
+
+std::unique_ptr<Checker> isolation_checker(const Setup& setup) {
+  const LevelInfo* level =
+      find_level(setup.options_as<wire::Options>().consistency());  // validated
+  return std::make_unique<IsolationChecker>("Isolated", PromisedIsolation{.level = level->level});
+}
+
+}  // namespace
+
+Kind txn_list_append_kind() {
+  return {.name = "txn-list-append",
+          .meaning = "transactions that append to lists and read them",
+          .replies = {{"txn", R"({"txn": [["", 0, null]]})"}},
+          .draw = draw_transaction<Act::kReadList, Act::kAppend>,
+          .ask = ask_transaction,
+          .checks = {{"Isolated", "transactions keep the isolation level that the scenario names",
+                      Evidence::kClients, isolation_checker}},
+          .serve = serve_transaction};
+}
+
+Kind txn_rw_register_kind() {
+  Kind kind = txn_list_append_kind();
+  kind.name = "txn-rw-register";
+  kind.meaning = "transactions that write registers and read them";
+  kind.draw = draw_transaction<Act::kRead, Act::kWrite>;
+  return kind;
+}
+
+}  // namespace seedbed::maelstrom

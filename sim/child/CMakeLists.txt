@@ -1,0 +1,1 @@
+seedbed_library(child DEPENDS seedbed::core COLD)

@@ -1,0 +1,209 @@
+#include "sim/child/child.h"
+
+#include <dlfcn.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "sim/child/spawned.h"
+#include "sim/child/threads.h"
+#include "sim/core/guard.h"
+
+namespace seedbed {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::chrono::nanoseconds kWeighEvery = 20ms;
+constexpr size_t kErrorsKept = 16 << 10;
+constexpr size_t kMostKept = 32;
+
+std::vector<std::unique_ptr<Child>>& kept_children() {
+  static std::vector<std::unique_ptr<Child>> children;
+  return children;
+}
+
+}  // namespace
+
+Child::Child(ChildCommand command, const ChildLimits& limits)
+    : command_(std::move(command)), limits_(limits) {
+  const ChildDoor door;
+  try {
+    process_ = std::make_unique<Spawned>(command_);
+  } catch (const std::system_error& error) {
+    const std::string complaint = complaint_about(command_);
+    throw ChildFailure("could not be started: " + (complaint.empty() ? error.what() : complaint));
+  }
+}
+
+Child::~Child() {
+  const ChildDoor door;
+  process_.reset();
+}
+
+void Child::tell(std::string_view line) {
+  const ChildDoor door;
+  patience_ = patience_ == 0ms ? 4 * limits_.step : limits_.step;
+  deadline_ = RealClock::now() + patience_;
+  printed_ = 0;
+  (unwritten_ += line) += '\n';
+  write_input();
+}
+
+std::string Child::next_line() {
+  const ChildDoor door;
+  for (;;) {
+    if (std::optional<std::string> line = take_line()) return *std::move(line);
+    if (!output_open_) died();
+    if (RealClock::now() > deadline_) hung();
+    exchange(kWeighEvery);
+  }
+}
+
+std::vector<std::string> Child::lines_until_idle() {
+  const ChildDoor door;
+  bool napped = false;
+  for (std::chrono::nanoseconds pause = 30us; RealClock::now() < deadline_;) {
+    if (!output_open_) died();
+    if (exchange(pause)) continue;
+    pause = std::min(pause * 5 / 4, kWeighEvery);
+    if (!unwritten_.empty() || process_->has_unread_input()) continue;
+    const Threads threads = look_at_threads(process_->pid());
+    // A nap early in the step may have been the runtime's, before the program began to spin.
+    napped |= threads.all_asleep && pause == kWeighEvery;
+    if (!threads.all_asleep || threads.one_naps) continue;
+    if (threads == look_at_threads(process_->pid()) && !exchange(0ns)) return take_lines();
+  }
+  if (napped) throw ChildNeverIdle("sleeps and wakes up by itself");
+  hung();
+}
+
+std::vector<std::string> Child::lines_within(std::chrono::nanoseconds passed) {
+  const ChildDoor door;
+  // Time that was lost, while another child started, is not made up for in a rush.
+  paced_until_ = std::max(paced_until_, RealClock::now() - 50ms) + passed;
+  printed_ = output_.size() - taken_;
+  do {
+    exchange(std::max(paced_until_ - RealClock::now(), 0ns));
+    if (!output_open_) died();
+  } while (RealClock::now() < paced_until_);
+  return take_lines();
+}
+
+std::string Child::take_errors() {
+  const ChildDoor door;
+  if (errors_open_) errors_open_ = read_into(process_->errors(), &errors_);
+  errors_.erase(0, errors_.size() - std::min(errors_.size(), kErrorsKept));
+  return std::exchange(errors_, "");
+}
+
+bool Child::exchange(std::chrono::nanoseconds most) {
+  std::array<pollfd, 3> ends{{{unwritten_.empty() ? -1 : process_->input(), POLLOUT, 0},
+                              {output_open_ ? process_->output() : -1, POLLIN, 0},
+                              {errors_open_ ? process_->errors() : -1, POLLIN, 0}}};
+  const timespec timeout{.tv_sec = most / 1s, .tv_nsec = (most % 1s).count()};
+  const bool moved = ppoll(ends.data(), ends.size(), &timeout, nullptr) != 0;
+  if (ends[0].revents != 0) write_input();
+  if (ends[1].revents != 0) output_open_ = read_into(process_->output(), &output_);
+  if (ends[2].revents != 0) errors_open_ = read_into(process_->errors(), &errors_);
+  enforce_limits();
+  return moved;
+}
+
+void Child::write_input() {
+  const ssize_t written = write(process_->input(), unwritten_.data(), unwritten_.size());
+  if (written > 0) unwritten_.erase(0, static_cast<size_t>(written));
+}
+
+// False at the end of the file.
+bool Child::read_into(int descriptor, std::string* text) {
+  std::array<char, 4096> buffer;
+  while (printed_ <= limits_.output_bytes) {
+    const ssize_t size = read(descriptor, buffer.data(), buffer.size());
+    if (size <= 0) return size != 0;
+    text->append(buffer.data(), static_cast<size_t>(size));
+    printed_ += static_cast<size_t>(size);
+    if (size < std::ssize(buffer)) break;
+  }
+  return true;
+}
+
+void Child::enforce_limits() {
+  if (std::max(printed_, output_.size() - taken_) > limits_.output_bytes) {
+    throw ChildFailure(fmt::format("printed more than {} MiB at once", limits_.output_bytes >> 20));
+  }
+  if (RealClock::now() < next_weighing_) return;
+  next_weighing_ = RealClock::now() + kWeighEvery;
+  if (resident_bytes(process_->pid()) > limits_.memory_bytes) {
+    throw ChildFailure(fmt::format("took more than {} MiB of memory", limits_.memory_bytes >> 20));
+  }
+}
+
+void Child::died() {
+  for (const auto end = RealClock::now() + 1s; RealClock::now() < end; exchange(1ms)) {
+    if (const std::optional<std::string> ending = process_->how_it_ended())
+      throw ChildFailure(*ending);
+  }
+  throw ChildFailure("closed its stdout");
+}
+
+void Child::hung() const {
+  const bool waits = look_at_threads(process_->pid()).all_asleep;
+  throw ChildFailure(fmt::format("hung for {} ms of real time ({})", patience_.count(),
+                                 waits ? "it waits for something, or has not flushed its line"
+                                       : "it is busy: an endless loop?"));
+}
+
+// Blank lines are none.
+std::optional<std::string> Child::take_line() {
+  for (size_t end = 0; (end = output_.find('\n', taken_)) != std::string::npos;) {
+    std::string line = output_.substr(taken_, end - taken_);
+    taken_ = end + 1;
+    if (line.find_first_not_of(" \t\r") != std::string::npos) return line;
+  }
+  output_.erase(0, std::exchange(taken_, 0));
+  return std::nullopt;
+}
+
+std::vector<std::string> Child::take_lines() {
+  std::vector<std::string> lines;
+  while (std::optional<std::string> line = take_line()) lines.push_back(*std::move(line));
+  return lines;
+}
+
+void Child::keep(std::unique_ptr<Child> child) {
+  auto& children = kept_children();
+  if (children.size() == kMostKept) children.erase(children.begin());
+  children.push_back(std::move(child));
+}
+
+std::unique_ptr<Child> Child::kept(const ChildCommand& command, const ChildLimits& limits) {
+  const ChildDoor door;
+  auto& children = kept_children();
+  std::erase_if(children, [](const auto& child) { return !child->process_->is_ours(); });
+  const auto same = std::find_if(children.begin(), children.end(), [&](const auto& child) {
+    return child->command_ == command && child->limits_ == limits;
+  });
+  if (same == children.end()) return nullptr;
+  std::unique_ptr<Child> child = std::move(*same);
+  children.erase(same);
+  return child;
+}
+
+void* symbol_in(const ChildCommand& shared_object, const char* name) {
+  const ChildDoor door;
+  const auto path =
+      std::filesystem::path(".") / shared_object.directory / words_of(shared_object).at(0);
+  void* const library = dlopen(path.c_str(), RTLD_NOW);
+  void* const symbol = library == nullptr ? nullptr : dlsym(library, name);
+  if (symbol == nullptr) throw ChildFailure(fmt::format("could not be loaded: {}", dlerror()));
+  return symbol;
+}
+
+}  // namespace seedbed

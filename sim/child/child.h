@@ -1,0 +1,104 @@
+// Child: a program that a run talks to in lines, within limits on time, memory and output.
+//
+//   Child child({.line = "./node.py"}, {});
+//   child.tell("a line");                    // begins a step
+//   child.next_line();                       // if it says itself when it is done, or
+//   child.lines_until_idle();                // if it must be watched
+//
+// Waiting for it takes real time and no virtual time. Each function goes through the guard's
+// ChildDoor. The limits catch mistakes; they are no sandbox.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/child/command.h"
+
+namespace seedbed {
+
+class Spawned;
+
+struct ChildLimits {
+  std::chrono::milliseconds step =
+      std::chrono::seconds(5);             // the first may take four times as long
+  size_t memory_bytes = size_t{1} << 30;   // resident, with all that it has started
+  size_t output_bytes = size_t{16} << 20;  // on stdout and stderr, in one step
+
+  bool operator==(const ChildLimits&) const = default;
+};
+
+// It died or went beyond a limit. what() is a predicate: "exited with status 1".
+class ChildFailure : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+// It sleeps and wakes up by itself, so watching it never shows that it is done.
+class ChildNeverIdle : public ChildFailure {
+ public:
+  using ChildFailure::ChildFailure;
+};
+
+// All that waits for it throws ChildFailure, as does the constructor.
+class Child {
+ public:
+  Child(ChildCommand command, const ChildLimits& limits);
+  // Kills it.
+  ~Child();
+  Child(const Child&) = delete;
+  Child& operator=(const Child&) = delete;
+
+  void tell(std::string_view line);
+  std::string next_line();
+  // What it prints until it has read its input, and all its threads sleep.
+  std::vector<std::string> lines_until_idle();
+  // What it prints until `passed` has gone by in real time, from the end of the last such call.
+  std::vector<std::string> lines_within(std::chrono::nanoseconds passed);
+  // The last 16 KiB that it has written to stderr since the last call.
+  std::string take_errors();
+
+  // A child that can make itself as good as new is kept for the next who needs the same, in this
+  // run or a later one: starting an interpreter costs more than a whole run.
+  static void keep(std::unique_ptr<Child> child);
+  // nullptr: none is kept.
+  static std::unique_ptr<Child> kept(const ChildCommand& command, const ChildLimits& limits);
+
+ private:
+  using RealClock = std::chrono::steady_clock;
+
+  // Moves bytes in both directions, after waiting at most so long for any. True if some moved.
+  bool exchange(std::chrono::nanoseconds most);
+  void write_input();
+  bool read_into(int descriptor, std::string* text);
+  void enforce_limits();
+  [[noreturn]] void died();
+  [[noreturn]] void hung() const;
+  std::optional<std::string> take_line();
+  std::vector<std::string> take_lines();
+
+  ChildCommand command_;
+  ChildLimits limits_;
+  std::unique_ptr<Spawned> process_;
+  std::string unwritten_;
+  std::string output_;
+  size_t taken_ = 0;  // of output_
+  std::string errors_;
+  bool output_open_ = true;
+  bool errors_open_ = true;
+  size_t printed_ = 0;                    // in this step
+  std::chrono::milliseconds patience_{};  // with this step
+  RealClock::time_point deadline_;
+  RealClock::time_point next_weighing_;
+  RealClock::time_point paced_until_;
+};
+
+// The address of `name` in a shared object, which stays loaded. Throws ChildFailure.
+void* symbol_in(const ChildCommand& shared_object, const char* name);
+
+}  // namespace seedbed

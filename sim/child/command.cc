@@ -1,0 +1,92 @@
+#include "sim/child/command.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+namespace seedbed {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_on_path(const std::string& name) {
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (access((fs::path(folder) / name).c_str(), X_OK) == 0) return true;
+  }
+  return false;
+}
+
+// The system says of all these that the file is missing, or has the wrong format.
+std::string complaint_about_first_line(const fs::path& file) {
+  std::string start(256, '\0');
+  std::ifstream(file, std::ios::binary).read(start.data(), std::ssize(start));
+  if (start.starts_with("\177ELF")) return "";
+  if (start.starts_with("\xEF\xBB\xBF") || start.starts_with("\xFF\xFE")) {
+    return "begins with a byte order mark: save it as UTF-8 without one";
+  }
+  if (!start.starts_with("#!"))
+    return "does not say what runs it: begin it with a line such as #!/usr/bin/env python3";
+  if (start.substr(0, start.find('\n')).ends_with('\r')) {
+    return "has Windows line ends (CRLF): save it with LF, or name its interpreter in the command";
+  }
+  return "";
+}
+
+}  // namespace
+
+std::vector<std::string> words_of(const ChildCommand& command) {
+  std::vector<std::string> words;
+  bool in_word = false;
+  char quote = 0;
+  for (const char c : command.line) {
+    if (quote == 0 && (c == ' ' || c == '\t')) {
+      in_word = false;
+      continue;
+    }
+    if (!in_word) words.emplace_back();
+    in_word = true;
+    if (c == quote) {
+      quote = 0;
+    } else if (quote == 0 && (c == '\'' || c == '"')) {
+      quote = c;
+    } else {
+      words.back() += c;
+    }
+  }
+  if (quote != 0) words.clear();
+  return words;
+}
+
+bool is_shared_object(const ChildCommand& command) {
+  const std::vector<std::string> words = words_of(command);
+  return words.size() == 1 && words.front().ends_with(".so");
+}
+
+std::string complaint_about(const ChildCommand& command) {
+  const std::vector<std::string> words = words_of(command);
+  if (words.empty() || words.front().empty())
+    return "the command names no program, or leaves a quote open";
+  const std::string& name = words.front();
+  const fs::path file = (fs::path(command.directory) / name).lexically_normal();
+  std::error_code ignored;
+  const bool exists = fs::is_regular_file(file, ignored);
+  if (name.find('/') == std::string::npos && !is_shared_object(command)) {
+    if (is_on_path(name)) return "";
+    return fmt::format("there is no program {} on the PATH: {}", name,
+                       exists ? "write ./" + name : "install it");
+  }
+  if (!exists) return fmt::format("there is no file {}", file.string());
+  if (is_shared_object(command)) return "";
+  if (access(file.c_str(), X_OK) != 0)
+    return fmt::format("{0} is not executable: chmod +x {0}", file.string());
+  const std::string complaint = complaint_about_first_line(file);
+  return complaint.empty() ? "" : fmt::format("{} {}", file.string(), complaint);
+}
+
+}  // namespace seedbed

@@ -1,0 +1,128 @@
+#include "sim/child/spawned.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <spawn.h>
+#include <sys/ioctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+namespace seedbed {
+namespace {
+
+// Out of the way of the descriptors that scripts use.
+constexpr int kLifelineDescriptor = 99;
+
+// What makes runtimes repeat themselves, unless the user has set otherwise. With one processor, Go
+// also goes to sleep within microseconds instead of 10 ms.
+constexpr std::array<std::pair<const char*, const char*>, 4> kSteadying{
+    {{"PYTHONHASHSEED", "0"},
+     {"PYTHONDONTWRITEBYTECODE", "1"},
+     {"GOMAXPROCS", "1"},
+     {"TZ", "UTC"}}};
+
+std::vector<std::string> environment_of_children() {
+  std::vector<std::string> variables;
+  for (char** variable = environ; *variable != nullptr; ++variable)
+    variables.emplace_back(*variable);
+  for (const auto& [name, value] : kSteadying) {
+    if (std::getenv(name) == nullptr) variables.push_back(fmt::format("{}={}", name, value));
+  }
+  return variables;
+}
+
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  pointers.reserve(texts.size() + 1);
+  for (std::string& text : texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+}  // namespace
+
+Spawned::Pipe::Pipe() {
+  std::array<int, 2> ends{};
+  if (pipe2(ends.data(), O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category());
+  read_end = ends[0];
+  write_end = ends[1];
+}
+
+Spawned::Pipe::~Pipe() {
+  for (const int end : {read_end, write_end}) {
+    if (end >= 0) close(end);
+  }
+}
+
+Spawned::Spawned(const ChildCommand& command) : parent_(getpid()) {
+  start(command);
+  const rlimit no_core{0, 0};
+  prlimit(pid_, RLIMIT_CORE, &no_core, nullptr);
+  // When our end closes, however we die, the kernel kills the child's whole process group.
+  fcntl(lifeline_.read_end, F_SETOWN, -pid_);
+  fcntl(lifeline_.read_end, F_SETSIG, SIGKILL);
+  fcntl(lifeline_.read_end, F_SETFL, O_ASYNC);
+  for (int* theirs : {&output_.write_end, &errors_.write_end, &lifeline_.read_end}) {
+    close(std::exchange(*theirs, -1));
+  }
+  for (const int ours : {input(), output(), errors()}) fcntl(ours, F_SETFL, O_NONBLOCK);
+}
+
+void Spawned::start(const ChildCommand& command) {
+  std::vector<std::string> words = words_of(command);
+  if (words.empty()) throw std::system_error(ENOENT, std::generic_category());
+  std::vector<std::string> environment = environment_of_children();
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_adddup2(&files, input_.read_end, STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&files, output_.write_end, STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&files, errors_.write_end, STDERR_FILENO);
+  posix_spawn_file_actions_adddup2(&files, lifeline_.read_end, kLifelineDescriptor);
+  if (!command.directory.empty()) {
+    posix_spawn_file_actions_addchdir_np(&files, command.directory.c_str());
+  }
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
+  const int error = posix_spawnp(&pid_, words.front().c_str(), &files, &attributes,
+                                 pointers_to(words).data(), pointers_to(environment).data());
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&files);
+  if (error != 0) throw std::system_error(error, std::generic_category());
+}
+
+Spawned::~Spawned() {
+  if (!is_ours()) return;
+  kill(-pid_, SIGKILL);
+  kill(pid_, SIGKILL);  // if it has left its group
+  while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
+  }
+}
+
+bool Spawned::is_ours() const { return getpid() == parent_; }
+
+bool Spawned::has_unread_input() const {
+  int bytes = 0;
+  return ioctl(input_.read_end, FIONREAD, &bytes) == 0 && bytes > 0;
+}
+
+std::optional<std::string> Spawned::how_it_ended() const {
+  siginfo_t info{};
+  // It is not reaped yet, so that its number stays its own until the destructor.
+  waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT);
+  if (info.si_pid == 0) return std::nullopt;
+  if (info.si_code == CLD_EXITED) return fmt::format("exited with status {}", info.si_status);
+  return fmt::format("was killed by signal {} ({})", info.si_status, strsignal(info.si_status));
+}
+
+}  // namespace seedbed

@@ -1,0 +1,55 @@
+// Spawned: a process of the operating system with pipes to it. It and all that it starts end with
+// this object, and also when Seedbed is killed. Private to sim/child: the caller holds the door.
+#pragma once
+
+#include <sys/types.h>
+
+#include <optional>
+#include <string>
+
+#include "sim/child/command.h"
+
+namespace seedbed {
+
+class Spawned {
+ public:
+  // Throws std::system_error.
+  explicit Spawned(const ChildCommand& command);
+  ~Spawned();
+  Spawned(const Spawned&) = delete;
+  Spawned& operator=(const Spawned&) = delete;
+
+  pid_t pid() const { return pid_; }
+  // False in a fork of the process that started it, which must leave it alone.
+  bool is_ours() const;
+
+  // Our ends of its stdin, stdout and stderr; they never block.
+  int input() const { return input_.write_end; }
+  int output() const { return output_.read_end; }
+  int errors() const { return errors_.read_end; }
+  bool has_unread_input() const;
+
+  // "exited with status 1"; nothing while it lives.
+  std::optional<std::string> how_it_ended() const;
+
+ private:
+  struct Pipe {
+    Pipe();
+    ~Pipe();
+    Pipe(const Pipe&) = delete;
+    Pipe& operator=(const Pipe&) = delete;
+    int read_end = -1;
+    int write_end = -1;
+  };
+
+  void start(const ChildCommand& command);
+
+  Pipe input_;  // we keep both ends, so that writing to a dead child raises no SIGPIPE
+  Pipe output_;
+  Pipe errors_;
+  Pipe lifeline_;
+  pid_t parent_;
+  pid_t pid_ = 0;
+};
+
+}  // namespace seedbed

@@ -1,0 +1,33 @@
+// Marking: how a submission does in each part of its exercise. It goes by the course's scenarios,
+// never by the copies in the learner's folder.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "tools/cli/learn/course.h"
+
+namespace seedbed::learn {
+
+// In the place of a check's name.
+inline constexpr const char* kBuilds = "Builds";
+inline constexpr const char* kRepeats = "Deterministic";
+inline constexpr const char* kRightAnswer = "RightAnswer";
+
+struct MarkingOptions {
+  std::optional<std::string> key;  // of the course; without it the seeds are 1, 2, 3 ...
+  std::optional<uint64_t> seeds;   // for each scenario, instead of what the exercise says
+  size_t explain_in_lines = 0;     // 0: no explanation
+  bool record = false;             // a reproducer of each failure
+};
+
+// Builds the submission, and marks its parts in their order as long as `take` returns true.
+void mark_attempt(const Course& course, const Attempt& attempt, const MarkingOptions& options,
+                  const std::function<bool(const Part& part, const Mark& mark)>& take);
+
+// The mistake that a failure looks most like; nullptr: none.
+const Mistake* mistake_behind(const Mark& mark, const Exercise& exercise);
+
+}  // namespace seedbed::learn

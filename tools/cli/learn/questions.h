@@ -1,0 +1,39 @@
+// Questions: an exercise in which a given run is analyzed. No answer is stored: the run is made
+// again in a folder of its own, and the commands that the learner uses are asked.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+
+#include "tools/cli/learn/course.h"
+
+namespace seedbed::learn {
+
+// Writes the files that the questions are about.
+void prepare_run(const Course& course, const Exercise& exercise,
+                 const std::filesystem::path& folder);
+// The questions, each with a line for its answer.
+std::string answer_sheet(const Exercise& exercise);
+
+class Questions {
+ public:
+  Questions(const Course& course, const Attempt& attempt);
+  ~Questions();
+  Questions(const Questions&) = delete;
+  Questions& operator=(const Questions&) = delete;
+
+  Mark mark(const Part& part) const;
+
+ private:
+  // Several, if rows tie.
+  std::set<std::string> look_up(const Answer& answer) const;
+
+  const Course& course_;
+  const Exercise& exercise_;
+  std::map<std::string, std::string> given_;
+  std::filesystem::path scratch_;
+};
+
+}  // namespace seedbed::learn
