@@ -13,7 +13,7 @@ Endpoint::Endpoint(Env& env, Directory directory, Main main)
       next_serial_(next_id_) {
   env_.on<wire::Message>([this](NodeId from, const wire::Message& message) {
     if (is_service_ && !serials_seen_.emplace(from, message.serial()).second) return;
-    receive(from, parse_object(message.body()));
+    receive(directory_.find(message.client()).value_or(from), parse_object(message.body()));
   });
 }
 

@@ -54,6 +54,8 @@ struct Contrast {
   std::string actual;           // 'get(k1) returned "c7.31"', "the state after entry 6"
   std::string expected;         // '"c7.37", which n5 had acknowledged', "that of entry 7 or later"
   std::optional<Fact> decided;  // often long before it was noticed; without it the last fact
+  // Words that mark the events worth a line in the diagram, beside the names in the texts above.
+  std::vector<std::string> topics = {};
 };
 
 struct CheckResult {

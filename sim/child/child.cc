@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "sim/child/spawned.h"
-#include "sim/child/threads.h"
 #include "sim/core/guard.h"
 
 namespace seedbed {
@@ -36,6 +35,7 @@ Child::Child(ChildCommand command, const ChildLimits& limits)
   const ChildDoor door;
   try {
     process_ = std::make_unique<Spawned>(command_);
+    threads_.emplace(process_->pid());
   } catch (const std::system_error& error) {
     const std::string complaint = complaint_about(command_);
     throw ChildFailure("could not be started: " + (complaint.empty() ? error.what() : complaint));
@@ -45,6 +45,7 @@ Child::Child(ChildCommand command, const ChildLimits& limits)
 Child::~Child() {
   const ChildDoor door;
   process_.reset();
+  threads_.reset();
 }
 
 void Child::tell(std::string_view line) {
@@ -68,19 +69,22 @@ std::string Child::next_line() {
 
 std::vector<std::string> Child::lines_until_idle() {
   const ChildDoor door;
-  bool napped = false;
-  for (std::chrono::nanoseconds pause = 30us; RealClock::now() < deadline_;) {
+  // One that has started, and then never sleeps, polls its input.
+  bool restless = patience_ > limits_.step;
+  deadline_ = RealClock::now() + limits_.step;
+  // Most print something soon, and to look before that is in vain.
+  exchange(200us);
+  for (std::chrono::nanoseconds pause = 20us; RealClock::now() < deadline_;) {
     if (!output_open_) died();
     if (exchange(pause)) continue;
     pause = std::min(pause * 5 / 4, kWeighEvery);
     if (!unwritten_.empty() || process_->has_unread_input()) continue;
-    const Threads threads = look_at_threads(process_->pid());
+    const Threads::State state = threads_->look();
+    if (state == Threads::State::kAsleep && !exchange(0ns)) return take_lines();
     // A nap early in the step may have been the runtime's, before the program began to spin.
-    napped |= threads.all_asleep && pause == kWeighEvery;
-    if (!threads.all_asleep || threads.one_naps) continue;
-    if (threads == look_at_threads(process_->pid()) && !exchange(0ns)) return take_lines();
+    restless |= state == Threads::State::kNapping && pause == kWeighEvery;
   }
-  if (napped) throw ChildNeverIdle("sleeps and wakes up by itself");
+  if (restless) throw ChildNeverIdle("never comes to rest");
   hung();
 }
 
@@ -140,7 +144,7 @@ void Child::enforce_limits() {
   }
   if (RealClock::now() < next_weighing_) return;
   next_weighing_ = RealClock::now() + kWeighEvery;
-  if (resident_bytes(process_->pid()) > limits_.memory_bytes) {
+  if (threads_->resident_bytes() > limits_.memory_bytes) {
     throw ChildFailure(fmt::format("took more than {} MiB of memory", limits_.memory_bytes >> 20));
   }
 }
@@ -153,8 +157,8 @@ void Child::died() {
   throw ChildFailure("closed its stdout");
 }
 
-void Child::hung() const {
-  const bool waits = look_at_threads(process_->pid()).all_asleep;
+void Child::hung() {
+  const bool waits = threads_->look() != Threads::State::kBusy;
   throw ChildFailure(fmt::format("hung for {} ms of real time ({})", patience_.count(),
                                  waits ? "it waits for something, or has not flushed its line"
                                        : "it is busy: an endless loop?"));

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "sim/child/command.h"
+#include "sim/child/threads.h"
 
 namespace seedbed {
 
@@ -39,7 +40,7 @@ class ChildFailure : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// It sleeps and wakes up by itself, so watching it never shows that it is done.
+// It polls, or wakes up by itself, so watching it never shows that it is done.
 class ChildNeverIdle : public ChildFailure {
  public:
   using ChildFailure::ChildFailure;
@@ -78,13 +79,14 @@ class Child {
   bool read_into(int descriptor, std::string* text);
   void enforce_limits();
   [[noreturn]] void died();
-  [[noreturn]] void hung() const;
+  [[noreturn]] void hung();
   std::optional<std::string> take_line();
   std::vector<std::string> take_lines();
 
   ChildCommand command_;
   ChildLimits limits_;
   std::unique_ptr<Spawned> process_;
+  std::optional<Threads> threads_;
   std::string unwritten_;
   std::string output_;
   size_t taken_ = 0;  // of output_

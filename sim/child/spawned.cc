@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -25,10 +26,11 @@ constexpr int kLifelineDescriptor = 99;
 
 // What makes runtimes repeat themselves, unless the user has set otherwise. With one processor, Go
 // also goes to sleep within microseconds instead of 10 ms.
-constexpr std::array<std::pair<const char*, const char*>, 4> kSteadying{
+constexpr std::array<std::pair<const char*, const char*>, 5> kSteadying{
     {{"PYTHONHASHSEED", "0"},
      {"PYTHONDONTWRITEBYTECODE", "1"},
      {"GOMAXPROCS", "1"},
+     {"TOKIO_WORKER_THREADS", "1"},
      {"TZ", "UTC"}}};
 
 std::vector<std::string> environment_of_children() {
@@ -65,6 +67,11 @@ Spawned::Pipe::~Pipe() {
 }
 
 Spawned::Spawned(const ChildCommand& command) : parent_(getpid()) {
+  // Each child takes a few descriptors, and two for each of its threads.
+  rlimit files{};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = std::max(files.rlim_cur, std::min<rlim_t>(files.rlim_max, 1 << 15));
+  setrlimit(RLIMIT_NOFILE, &files);
   start(command);
   const rlimit no_core{0, 0};
   prlimit(pid_, RLIMIT_CORE, &no_core, nullptr);

@@ -8,69 +8,75 @@
 #include <array>
 #include <cstdlib>
 #include <filesystem>
-#include <functional>
 #include <sstream>
-#include <vector>
+#include <utility>
 
 namespace seedbed {
-namespace {
 
-// Empty if the thread is gone.
-std::string text_of(const std::string& path) {
-  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return "";
+Threads::File::File(const std::string& path)
+    : descriptor_(open(path.c_str(), O_RDONLY | O_CLOEXEC)) {}
+
+Threads::File::~File() {
+  if (descriptor_ >= 0) close(descriptor_);
+}
+
+std::string Threads::File::text() const {
   std::array<char, 1024> buffer;
-  const ssize_t size = read(file, buffer.data(), buffer.size());
-  close(file);
+  const ssize_t size = pread(descriptor_, buffer.data(), buffer.size(), 0);
   return size <= 0 ? "" : std::string(buffer.data(), static_cast<size_t>(size));
 }
 
-// Calls `visit` with the folder of each thread, as long as it returns true.
-void visit_threads(pid_t root,
-                   const std::function<bool(const std::string& folder, bool is_first)>& visit) {
-  std::vector<pid_t> processes{root};
-  while (!processes.empty()) {
-    std::error_code error;
-    std::filesystem::directory_iterator thread(fmt::format("/proc/{}/task", processes.back()),
-                                               error);
-    processes.pop_back();
-    for (bool is_first = true; !error && thread != end(thread); thread.increment(error)) {
-      const std::string& folder = thread->path().native();
-      if (!visit(folder, is_first)) return;
-      is_first = false;
-      std::istringstream children(text_of(folder + "/children"));
-      for (pid_t child = 0; children >> child;) processes.push_back(child);
-    }
+Threads::State Threads::look() {
+  note_who_ran();
+  if (list_anew()) return State::kBusy;
+  bool naps = false;
+  for (const auto& [folder, thread] : threads_) {
+    const std::string status = thread.status.text();  // "17 (name) S ..."
+    const size_t name_end = status.rfind(") ");
+    const char state = name_end == std::string::npos ? 'R' : status[name_end + 2];
+    if ((state != 'S' && state != 'Z') || thread.statistics.text() != thread.run_time)
+      return State::kBusy;
+    naps |= thread.naps;
+  }
+  return naps ? State::kNapping : State::kAsleep;
+}
+
+void Threads::note_who_ran() {
+  for (auto& [folder, thread] : threads_) {
+    const std::string before = std::exchange(thread.run_time, thread.statistics.text());
+    if (!before.empty() && before == thread.run_time) continue;
+    const long call = std::strtol(File(folder + "/syscall").text().c_str(), nullptr, 10);
+    thread.naps = call == SYS_nanosleep || call == SYS_clock_nanosleep;
+    std::istringstream children(File(folder + "/children").text());
+    for (pid_t child = 0; children >> child;) processes_.insert(child);
   }
 }
 
-}  // namespace
-
-Threads look_at_threads(pid_t process) {
-  Threads threads;
-  visit_threads(process, [&](const std::string& folder, bool) {
-    const std::string status = text_of(folder + "/stat");  // "17 (name) S ..."
-    const size_t name_end = status.rfind(") ");
-    const char state = name_end == std::string::npos ? 'R' : status[name_end + 2];
-    threads.all_asleep = state == 'S' || state == 'Z';
-    if (!threads.all_asleep) return false;
-    const long call = std::strtol(text_of(folder + "/syscall").c_str(), nullptr, 10);
-    threads.one_naps |= call == SYS_nanosleep || call == SYS_clock_nanosleep;
-    threads.run_times += text_of(folder + "/schedstat");
-    return true;
+bool Threads::list_anew() {
+  std::set<std::string> folders;
+  std::erase_if(processes_, [&](pid_t process) {
+    std::error_code error;
+    std::filesystem::directory_iterator thread(fmt::format("/proc/{}/task", process), error);
+    for (; !error && thread != end(thread); thread.increment(error)) folders.insert(thread->path());
+    return error == std::errc::no_such_file_or_directory;
   });
-  return threads;
+  bool changed = std::erase_if(threads_, [&](const auto& thread) {
+                   return !folders.contains(thread.first);
+                 }) > 0;
+  for (const std::string& folder : folders) changed |= threads_.try_emplace(folder, folder).second;
+  return changed;
 }
 
-size_t resident_bytes(pid_t process) {
+size_t Threads::resident_bytes() {
+  list_anew();
+  note_who_ran();
   size_t pages = 0;
-  visit_threads(process, [&](const std::string& folder, bool is_first) {
+  for (const pid_t process : processes_) {
     size_t mapped = 0;
     size_t resident = 0;
-    if (is_first) std::istringstream(text_of(folder + "/statm")) >> mapped >> resident;
+    std::istringstream(File(fmt::format("/proc/{}/statm", process)).text()) >> mapped >> resident;
     pages += resident;
-    return true;
-  });
+  }
   return pages * static_cast<size_t>(sysconf(_SC_PAGESIZE));
 }
 

@@ -1,7 +1,7 @@
 // Whatever is typed wrong: exit code 4, and one line that says what and suggests what was meant.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

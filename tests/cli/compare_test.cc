@@ -1,7 +1,7 @@
 // seedbed compare: the same seeds through several scenarios.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

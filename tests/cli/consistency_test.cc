@@ -1,7 +1,7 @@
 // Promises that are weaker than linearizability.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

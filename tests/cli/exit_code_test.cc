@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

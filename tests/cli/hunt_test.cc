@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

@@ -1,7 +1,7 @@
 // What programs read. The fields are a promise.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

@@ -2,7 +2,7 @@
 // the program without a word, never a hang, never a PASS.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

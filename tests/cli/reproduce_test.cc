@@ -1,8 +1,8 @@
 // The line that reproduces a run does so: in a fresh shell, from another folder.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

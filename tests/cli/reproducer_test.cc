@@ -1,8 +1,8 @@
 // Reproducers from the command line: recorded, replayed, shrunk, kept.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "tests/cli/shell.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

@@ -6,8 +6,8 @@
 
 #include <filesystem>
 
-#include "tests/cli/shell.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

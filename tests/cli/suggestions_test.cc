@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "tests/budget/processor_time.h"
-#include "tests/cli/shell.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

@@ -1,8 +1,8 @@
 // Traces: recorded, judged again, replayed, compared.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

@@ -1,7 +1,7 @@
 // Verdicts that can be believed: the smallest contradiction, its timeline, and certificates.
 #include <gtest/gtest.h>
 
-#include "tests/cli/shell.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed {
 namespace {

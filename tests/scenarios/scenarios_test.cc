@@ -130,7 +130,7 @@ std::string in_words(const std::vector<CheckResult>& checks) {
 TEST_P(Scenarios, AreJudgedAlikeFromTheirTraces) {
   const auto names = scenario_names();
   const size_t place = std::find(names.begin(), names.end(), GetParam()) - names.begin();
-  const size_t step = (scenario.protocol->mutants.size() + 3) / 4;
+  const size_t step = std::max<size_t>((scenario.protocol->mutants.size() + 3) / 4, 1);
   for (size_t i = place % step; i < scenario.protocol->mutants.size(); i += step) {
     const MutantSpec& mutant = scenario.protocol->mutants[i];
     Scenario wrong = scenario;
@@ -153,6 +153,7 @@ INSTANTIATE_TEST_SUITE_P(All, Scenarios, ::testing::ValuesIn(scenario_names()),
                          [](const auto& info) {
                            std::string name = info.param;
                            std::replace(name.begin(), name.end(), '/', '_');
+                           std::replace(name.begin(), name.end(), '-', '_');
                            return name;
                          });
 

@@ -10,6 +10,8 @@ const std::vector<Exception>& exceptions() {
       {"sim/core/choice.h", "banned-word", "asks whether a key was there, never in which order"},
       {"sim/core/guard_doors.cc", "banned-word", "is what stands behind these words in a run"},
       {"sim/core/guard_symbols.cc", "banned-word", "is what stands behind these words in a run"},
+      {"nodes/cpp/", "rooted-include", "is copied into a folder of the user's"},
+      {"tests/learn/solutions/", "rooted-include", "is copied into a learner's folder"},
       {"tests/consumer/project/", "rooted-include", "is the root of a project of its own"},
       {"tests/released/", "columns", "is kept as users wrote it"},
       {"tests/golden/report/", "columns", "commands are never broken"},

@@ -12,6 +12,10 @@ const std::vector<Layer>& layers() {
        {},
        {"boost/context/", "fmt/", "sanitizer/", "sys/", "cxxabi.h", "dlfcn.h", "elf.h", "pthread.h",
         "unistd.h", "unwind.h"}},
+      // The one door to processes of the operating system.
+      {"sim/child/",
+       {"sim/core/"},
+       {"fmt/", "sys/", "dlfcn.h", "fcntl.h", "poll.h", "spawn.h", "unistd.h"}},
       {"sim/world/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
       {"sim/trace/", {"sim/core/"}, {"fmt/", "google/protobuf/", "zstd.h"}},
       {"sim/fault/", {"sim/core/", "sim/world/"}, {"fmt/", "google/protobuf/"}},
@@ -37,6 +41,12 @@ const std::vector<Layer>& layers() {
        {"fmt/", "google/protobuf/", "nlohmann/"}},
       // The one table of all protocols.
       {"protocols/registry.", {"sim/", "protocols/"}, {"fmt/"}},
+      // Its nodes are the user's. All of it is test bed: hosts, workloads and their checks.
+      {"protocols/maelstrom/",
+       {"sim/child/", "sim/check/", "sim/history/", "sim/run/"},
+       {"fmt/", "nlohmann/"}},
+      // What users copy into programs of their own.
+      {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/"}},
       // What else a protocol's file may include depends on its part: see protocol_parts().
       {"protocols/", {}, {"fmt/", "google/protobuf/"}},
       {"tools/",

@@ -7,7 +7,7 @@
 
 packages_build=(g++ cmake ninja-build ccache libboost-context-dev libprotobuf-dev protobuf-compiler
   libfmt-dev libcli11-dev nlohmann-json3-dev libsqlite3-dev libzstd-dev)
-packages_test=(libgtest-dev git file dpkg-dev)
+packages_test=(libgtest-dev git file dpkg-dev python3)
 # Without these some checks are skipped, and say so.
 packages_optional=(libbenchmark-dev valgrind clang clang-tidy clang-format-14)
 

@@ -23,7 +23,7 @@ void program_runs(const Observed& run, Judge& judge) {
     Judge::Breach breach = breach_of(run, misdeed);
     breach.facts.front().text = "cannot go on";
     if (misdeed.kind == wire::Breakdown::HAS_TIMERS) {
-      breach.message += ": it has timers of its own, so run it with --real-time";
+      breach.message += ": it polls or has timers of its own, so run it with --real-time";
       breach.status = CheckStatus::kInconclusive;
     }
     return judge.find(std::move(breach));

@@ -17,7 +17,9 @@ Judge::Judge(std::string name, const Setup& setup, Rule rule)
       time_to_spread_(setup.liveness_bound * 2 / 5) {}
 
 void Judge::find(Breach breach) {
-  const Contrast contrast{.expected = std::move(breach.due), .decided = breach.facts.front()};
+  const Contrast contrast{.expected = std::move(breach.due),
+                          .decided = breach.facts.front(),
+                          .topics = std::move(breach.topics)};
   std::stable_sort(breach.facts.begin(), breach.facts.end(),
                    [](const Fact& a, const Fact& b) { return a.event < b.event; });
   const EventIndex noticed = breach.facts.back().event;

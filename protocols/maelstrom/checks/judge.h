@@ -26,6 +26,7 @@ class Judge final : public Checker {
     std::vector<Fact> facts;  // the first is where it went wrong
     std::string due;          // what should have been
     CheckStatus status = CheckStatus::kViolation;
+    std::vector<std::string> topics = {};  // as in Contrast
   };
 
   Judge(std::string name, const Setup& setup, Rule rule);

@@ -20,7 +20,8 @@
 
 namespace seedbed::maelstrom {
 
-// Of each node, its last event from which a chain of messages between servers and services leads here.
+// Of each node, its last event from which a chain of messages between servers and services leads
+// here.
 using Horizon = std::vector<EventIndex>;
 
 // A request of a client that has reached a server.

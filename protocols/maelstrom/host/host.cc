@@ -28,10 +28,14 @@ std::vector<std::string> lines_in(const std::string& text) {
 
 // Some runtimes name the mistake at the top of a stack trace, and some at its end.
 std::string last_words(const std::string& errors) {
-  constexpr size_t kAtEachEnd = 3;
+  constexpr ptrdiff_t kAtEachEnd = 3;
   std::vector<std::string> lines = lines_in(errors);
-  if (lines.size() > 2 * kAtEachEnd + 1) {
-    *lines.erase(lines.begin() + kAtEachEnd, lines.end() - kAtEachEnd - 1) = "...";
+  std::erase_if(lines, [](const std::string& line) {
+    return line.find_first_not_of("^~ ") == std::string::npos;
+  });
+  if (std::ssize(lines) > 2 * kAtEachEnd) {
+    const ptrdiff_t top = lines.front().starts_with("Traceback") ? 0 : kAtEachEnd;
+    *lines.erase(lines.begin() + top, lines.end() - kAtEachEnd - 1) = "...";
   }
   std::string text;
   for (const std::string& line : lines)
@@ -69,7 +73,8 @@ Host::Host(Env& env, Directory directory, HostOptions options)
 void Host::start() {
   env_.on<wire::Message>([this](NodeId from, const wire::Message& message) {
     Json body = parse_object(message.body());
-    if (!body.is_null()) receive(directory_.name(from), std::move(body));
+    if (!body.is_null())
+      receive(message.client().empty() ? directory_.name(from) : message.client(), std::move(body));
   });
   try {
     program_.emplace(options_.command, options_.limits, options_.real_time);
@@ -189,6 +194,9 @@ void Host::send(Output output) {
   wire::Message message;
   message.set_body(to_line(output.body));
   message.set_serial(next_serial_++);
+  if (directory_.is(directory_.find(output.src).value_or(kWorld), Directory::Role::kClient)) {
+    message.set_client(output.src);
+  }
   env_.send(*to, message);
   account_for(message.body());
 }

@@ -27,7 +27,8 @@ struct HostOptions {
   bool show_stderr = false;
   uint64_t messages_per_second = 0;  // of virtual time, at most
   Json briefing;                     // a request that follows `init`; null: none
-  // The field of replies to clients that is a set. It is sorted: hash tables differ from run to run.
+  // The field of replies to clients that is a set. It is sorted: hash tables differ from run to
+  // run.
   std::string unordered;
 };
 

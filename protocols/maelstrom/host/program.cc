@@ -34,6 +34,7 @@ Output parse_output(const std::string& line) {
                     R"({"src": "n1", "dest": "c4", "body": {"type": ...}})");
   }
   Output output{.dest = message["dest"], .body = std::move(message["body"])};
+  if (message["src"].is_string()) output.src = message["src"];
   if (const Json& timeout = field(message, "timeout_ms"); !timeout.is_null())
     output.timeout = parse_duration(timeout);
   return output;

@@ -22,6 +22,7 @@ enum class Level { kCooperative, kUnmodified, kRealTime };
 
 // A message that a program has printed.
 struct Output {
+  std::string src;  // may be empty
   std::string dest;
   Json body;
   std::optional<Duration> timeout;  // after which it wants an error instead of the reply

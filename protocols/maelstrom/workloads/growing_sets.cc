@@ -51,7 +51,9 @@ struct GrowingSet {
                                        add->server, kWords.element, excerpt(element), read->server,
                                        (read->answered.time - add->answered.time) / 1s),
                            {add->answered, read->answered},
-                           "every node has it, once the faults are over"});
+                           "every node has it, once the faults are over",
+                           CheckStatus::kViolation,
+                           {excerpt(element)}});
       }
     }
   }

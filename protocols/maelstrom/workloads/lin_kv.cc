@@ -46,6 +46,23 @@ Json serve_register(const Json& request, Json& state) {
   return reply;
 }
 
+void majority_confirms(const Observed& run, Judge& judge) {
+  const std::vector<std::string>& servers = run.directory().servers();
+  for (const Call* write : run.acknowledged("write")) {
+    judge.evaluated();
+    const auto heard =
+        std::count_if(servers.begin(), servers.end(), [&](const std::string& server) {
+          return write->horizon[number(*run.directory().find(server))] >= write->arrived.event;
+        });
+    if (2 * heard > std::ssize(servers)) continue;
+    return judge.find(
+        {fmt::format("{} acknowledged a write that only {} of {} nodes can have confirmed",
+                     write->server, heard, servers.size()),
+         {write->answered, write->arrived},
+         "first a majority confirms it: the next leader is then one that has it"});
+  }
+}
+
 void reads_skip_disk(const Observed& run, Judge& judge) {
   constexpr size_t kForEachChange = 2;
   constexpr size_t kForElections = 40;
@@ -70,21 +87,25 @@ void reads_skip_disk(const Observed& run, Judge& judge) {
 }  // namespace
 
 Kind lin_kv_kind() {
-  return {.name = "lin-kv",
-          .meaning = "a linearizable store with read, write and cas",
-          .replies = {{"read", R"({"value": null})"}, {"write", "{}"}, {"cas", "{}"}},
-          .draw = draw_register,
-          .ask = ask_register,
-          .checks = {{"Linearizable",
-                      "each operation takes effect at one instant between its call and its return",
-                      Evidence::kClients,
-                      [](const Setup&) {
-                        return std::make_unique<LinearizabilityChecker>("Linearizable",
-                                                                        key_value_model());
-                      }},
-                     check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
-                           [](const wire::Options& options) { return options.reads_skip_disk(); })},
-          .serve = serve_register};
+  return {
+      .name = "lin-kv",
+      .meaning = "a linearizable store with read, write and cas",
+      .replies = {{"read", R"({"value": null})"}, {"write", "{}"}, {"cas", "{}"}},
+      .draw = draw_register,
+      .ask = ask_register,
+      .checks = {{"Linearizable",
+                  "each operation takes effect at one instant between its call and its return",
+                  Evidence::kClients,
+                  [](const Setup&) {
+                    return std::make_unique<LinearizabilityChecker>("Linearizable",
+                                                                    key_value_model());
+                  }},
+                 check("MajorityConfirms",
+                       "a write is acknowledged only after word from a majority", majority_confirms,
+                       [](const wire::Options& options) { return options.majority_writes(); }),
+                 check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
+                       [](const wire::Options& options) { return options.reads_skip_disk(); })},
+      .serve = serve_register};
 }
 
 }  // namespace seedbed::maelstrom

@@ -1,6 +1,6 @@
-// Sessions of a web site: put {session, step, token}; logout {session, token};
-// get {session, token} -> {step}; list -> {sessions}. Every reply may have a token, which the client
-// brings along the next time. Only its owner changes a session, and its steps rise.
+// Sessions of a web site: put {session, step, token}; logout {session, token}; get {session, token}
+// -> {step}; list -> {sessions}. Every reply may have a token, which the client brings along the
+// next time. Only its owner changes a session, and its steps rise.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,0 +1,134 @@
+// The grader is graded: each skeleton fails, each reference solution passes, and each wrong one is
+// recognised. SEEDBED_SEEDS=500 gives the references that many seeds in each scenario, not 50.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <regex>
+#include <sstream>
+
+#include "tests/places/places.h"
+#include "tests/shell/shell.h"
+
+namespace seedbed {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string solutions_folder() { return repository() + "/tests/learn/solutions/"; }
+
+std::vector<std::string> solution_files() {
+  std::vector<std::string> files;
+  for (const auto& entry : fs::directory_iterator(solutions_folder())) {
+    if (entry.path().extension() == ".wrong") files.push_back(entry.path().stem());
+  }
+  std::sort(files.begin(), files.end());
+  return files;
+}
+
+struct WrongSolution {
+  std::string mistake;
+  std::vector<std::pair<std::string, std::string>>
+      changes;  // with a line end in front of each line
+
+  std::string made_of(std::string text) const {
+    for (const auto& [out, in] : changes)
+      text.replace(text.find(out.substr(1)), out.size() - 1, in.substr(1));
+    return text;
+  }
+};
+
+std::vector<WrongSolution> wrong_solutions(const std::string& text) {
+  std::vector<WrongSolution> all;
+  std::istringstream lines(text);
+  char before = 0;
+  for (std::string line; std::getline(lines, line); before = line[0]) {
+    if (line[0] == '=') all.push_back({.mistake = line.substr(3)});
+    if (line[0] == '-' && before != '-') all.back().changes.emplace_back();
+    if (line[0] == '-') all.back().changes.back().first += "\n" + line.substr(1);
+    if (line[0] == '+') all.back().changes.back().second += "\n" + line.substr(1);
+  }
+  return all;
+}
+
+class Solutions : public ::testing::TestWithParam<std::string> {
+ protected:
+  void SetUp() override {
+    const Ran started =
+        learn("start " + exercise + " --dir . --lang " + (suffix == ".cc" ? "env" : "python"));
+    ASSERT_EQ(started.code, 0) << started.err;
+    shell.write("work/journal.h", shell.read(solutions_folder() + "journal.h"));
+  }
+  Ran learn(const std::string& words) const {
+    return shell.run("mkdir -p work && cd work && COLUMNS=80 " + program("seedbed") + " learn " +
+                     words);
+  }
+  void hand_in(const std::string& text) const {
+    shell.write(suffix == ".txt" ? "work/answers.txt" : "work/node" + suffix, text);
+  }
+
+  Shell shell;
+  std::string exercise = fs::path(GetParam()).stem();
+  std::string suffix = fs::path(GetParam()).extension();
+  std::string reference = shell.read(solutions_folder() + GetParam());
+};
+
+TEST_P(Solutions, TheSkeletonStartsAndFailsEveryPart) {
+  const nlohmann::json grade = learn("grade --json").json();
+  EXPECT_EQ(grade["points"], 0);
+  EXPECT_EQ(grade["max_points"], 100);
+  for (const auto& part : grade["tests"])
+    EXPECT_EQ(part["check"], suffix == ".txt" ? "RightAnswer" : "SpeaksProtocol") << part;
+}
+
+TEST_P(Solutions, TheReferencePasses) {
+  hand_in(reference);
+  const char* seeds = std::getenv("SEEDBED_SEEDS");
+  const Ran ran =
+      learn(std::string("grade --key tests --reveal --seeds ") + (seeds == nullptr ? "50" : seeds));
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+}
+
+TEST_P(Solutions, EachWrongOneIsRecognisedOnOneScreen) {
+  const std::vector<WrongSolution> all =
+      wrong_solutions(shell.read(solutions_folder() + GetParam() + ".wrong"));
+  ASSERT_FALSE(all.empty());
+  for (const WrongSolution& wrong : all) {
+    hand_in(wrong.made_of(reference));
+    const Ran ran = learn("watch --once");
+    SCOPED_TRACE(wrong.mistake + "\n" + ran.out);
+    EXPECT_EQ(ran.code, 1);
+    // A mistake is recognised only by the check that it names.
+    EXPECT_NE(shell.read("work/.last-mark").find("mistake: \"" + wrong.mistake + '"'),
+              std::string::npos);
+    EXPECT_LE(std::count(ran.out.begin(), ran.out.end(), '\n'), 24);
+    EXPECT_TRUE(learn("hint").out.starts_with("Hint 1 of 4: "));
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(All, Solutions, ::testing::ValuesIn(solution_files()),
+                         [](const auto& info) {
+                           return std::regex_replace(info.param, std::regex("[-.]"), "_");
+                         });
+
+TEST(Catalogue, EveryMistakeOfAnExerciseHasAWrongSolution) {
+  const Shell shell;
+  const nlohmann::json exercises = shell.run(program("seedbed") + " learn list --json").json();
+  EXPECT_EQ(exercises.size(), 15U);
+  const std::regex named("mistake \\{\\s+name: \"(.*)\"");
+  for (const auto& row : exercises) {
+    const std::string name = row["exercise"];
+    const std::string catalogue =
+        shell.read(repository() + "/exercises/" + name + "/exercise.textproto");
+    const std::string wrong = shell.run("cat " + solutions_folder() + name + ".*.wrong").out;
+    EXPECT_FALSE(wrong.empty()) << name;
+    for (std::sregex_iterator at(catalogue.begin(), catalogue.end(), named), end; at != end; ++at) {
+      EXPECT_NE(wrong.find("== " + at->str(1) + "\n"), std::string::npos)
+          << name << " " << at->str(1);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace seedbed

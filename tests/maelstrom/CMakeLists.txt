@@ -1,0 +1,2 @@
+seedbed_test(maelstrom DEPENDS seedbed::maelstrom test_shell)
+add_dependencies(maelstrom_test seedbed)

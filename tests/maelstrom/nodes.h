@@ -1,0 +1,61 @@
+// Runs a few lines of Python as the nodes of a scenario, through the command.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/places/places.h"
+#include "tests/shell/shell.h"
+
+namespace seedbed {
+
+class WithNodes : public ::testing::Test {
+ protected:
+  // `code` has `node` of our library.
+  void cooperative(const std::string& code) const {
+    shell.write("seedbed.py", shell.read(repository() + "/nodes/python/seedbed.py"));
+    shell.write("node.py", "import os, time\nfrom seedbed import *\nnode = Node()\n" + code +
+                               "\nnode.run()\n");
+  }
+
+  // `line` handles the request `m`, and knows nothing of Seedbed.
+  void unmodified(const std::string& line) const {
+    shell.write("node.py", R"(import json, os, sys, threading, time
+def send(m): sys.stdout.write(json.dumps(m) + "\n"); sys.stdout.flush()
+def echo(m):
+  body = dict(m["body"], type=m["body"]["type"] + "_ok", in_reply_to=m["body"]["msg_id"], sim=None)
+  send({"src": m["dest"], "dest": m["src"], "body": body})
+echo(json.loads(input()))
+for m in map(json.loads, sys.stdin):
+  )" + line + "\n");
+  }
+
+  void scenario(const std::string& workload,
+                const std::string& more = "servers: 1 faults { end_ms: 1000 }") const {
+    shell.write("s.textproto", "command: 'python3 node.py' workload { kind: '" + workload +
+                                   "' operations: 60 } " + more);
+  }
+  Ran type(const std::string& words) const { return shell.run(program("seedbed") + " " + words); }
+  Ran run(const std::string& options = "") const {
+    return type("run s.textproto --seed 1 " + options);
+  }
+
+  // "violation: what it says"
+  std::string said_by(const std::string& check, const std::string& options = "") const {
+    const nlohmann::json result = run("--json " + options).json();
+    for (const auto& one : result["checks"]) {
+      if (one["name"] == check) return one.value("status", "") + ": " + one.value("message", "");
+    }
+    return "";
+  }
+
+  static ::testing::AssertionResult has(const std::string& text, const std::string& part) {
+    if (text.find(part) != std::string::npos) return ::testing::AssertionSuccess();
+    return ::testing::AssertionFailure() << "no '" << part << "' in: " << text;
+  }
+
+  Shell shell;
+};
+
+}  // namespace seedbed
