@@ -7,6 +7,7 @@
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/client.h"
 #include "protocols/calvin/server/server.h"
+#include "protocols/calvin/words.h"
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/model/model.h"
@@ -253,13 +254,6 @@ std::vector<ProbeSpec> probes() {
   };
 }
 
-std::optional<bool> leads(const TraceEvent& event) {
-  constexpr uint32_t kLeader = 3;  // raft::Role
-  const auto* change = payload_as<raft::wire::RoleChanged>(event);
-  if (change == nullptr) return std::nullopt;
-  return change->role() == kLeader;
-}
-
 }  // namespace
 
 ProtocolSpec spec() {
@@ -289,6 +283,11 @@ ProtocolSpec spec() {
        std::nullopt},
   };
   spec.leads = leads;
+  spec.caption = caption;
+  spec.content = content;
+  spec.part = [](const Setup& setup, NodeId server) {
+    return fmt::format("partition {}", number(layout_of(setup).partition_of(server)));
+  };
   return spec;
 }
 

@@ -12,6 +12,7 @@
 #include "protocols/choreography/monitor.h"
 #include "protocols/choreography/participant.h"
 #include "protocols/choreography/places.h"
+#include "protocols/choreography/words.h"
 #include "protocols/saga/shop/business.h"
 #include "protocols/saga/shop/order.h"
 #include "protocols/saga/shop/provider.h"
@@ -182,13 +183,6 @@ std::vector<ProbeSpec> probes() {
   return probes;
 }
 
-std::string caption(const TraceEvent& event) {
-  if (const auto* stuck = payload_as<wire::Stuck>(event)) {
-    return fmt::format("STUCK {}", stuck->order());
-  }
-  return {};
-}
-
 }  // namespace
 
 ProtocolSpec spec() {
@@ -217,6 +211,7 @@ ProtocolSpec spec() {
                       std::nullopt}};
   spec.orders = {std::string(kReviveOrder)};
   spec.caption = caption;
+  spec.content = content;
   spec.part = [](const Setup& setup, NodeId server) -> std::string {
     const saga::Places places = places_of(setup.servers);
     if (server == bus_of(places)) return "bus";

@@ -1,34 +1,78 @@
 #include "protocols/crdt/words.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include "protocols/clocks/dot.h"
-#include "protocols/crdt/crdt.pb.h"
+#include "protocols/crdt/core/value_text.h"
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
-#include "sim/history/operation.h"
 
 namespace seedbed::crdt {
 namespace {
 
-std::string in_words(const wire::Change::Request& request) {
-  return to_string(Operation{.function = request.function(),
-                             .key = request.key(),
-                             .argument = request.argument(),
-                             .amount = request.amount()});
+// "n2:5[3]": the fourth character that this update typed.
+template <class Named>
+std::string character_text(const Named& name, const char* none = "") {
+  if (name.number() == 0) return none;
+  return fmt::format("{}[{}]", to_string(Dot{ReplicaId{name.replica()}, name.number()}),
+                     name.offset());
 }
 
-std::string in_words(const wire::Update& update) {
+std::string edit_text(const text::Change& edit) {
+  std::string text;
+  for (const text::Erased& erased : edit.erased())
+    text += fmt::format(" erases {} from {}", erased.count(), character_text(erased));
+  if (edit.text().empty()) return text;
+  if (edit.offset() > 0)
+    return fmt::format("{} types {} as {}", text, crdt::quoted(edit.text()), character_text(edit));
+  return fmt::format("{} types {} between {} and {}", text, crdt::quoted(edit.text()),
+                     character_text(edit.left(), "the start"),
+                     character_text(edit.right(), "the end"));
+}
+
+std::string update_text(const wire::Update& update) {
   std::string text = to_string(dot_from(update.name()));
+  if (update.parts().empty()) text += " (changes nothing)";
   for (const wire::Part& part : update.parts()) {
-    text += ' ' + part.path();
-    if (part.has_put()) text += fmt::format("+{}", in_quotes(part.put()));
-    if (part.taken_size() > 0) text += fmt::format(" less {}", part.taken_size());
+    text += ' ' + part.path() + edit_text(part.edited());
+    if (part.has_put()) text += " puts " + crdt::quoted(part.put());
+    if (part.taken_size() > 0) text += " removes";
+    for (const wire::Name& taken : part.taken()) text += ' ' + to_string(dot_from(taken));
   }
   return text;
 }
 
+std::string gossip_text(const wire::Gossip& gossip) {
+  constexpr int kMostSpeltOut = 2;
+  std::vector<std::string> parts;
+  if (gossip.has_clock()) parts.push_back("clock " + to_string(version_from(gossip.clock())));
+  if (gossip.has_state())
+    parts.push_back("whole state at " + to_string(version_from(gossip.state().seen())));
+  if (gossip.summary_size() > 0) parts.emplace_back("digest");
+  for (const wire::Update& update : gossip.updates()) {
+    const bool briefly = gossip.updates_size() > kMostSpeltOut || gossip.has_clock();
+    parts.push_back(briefly ? to_string(dot_from(update.name())) : update_text(update));
+  }
+  if (parts.empty() && gossip.has_durable())
+    return "has " + to_string(version_from(gossip.durable()));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
 }  // namespace
+
+Operation operation_of(const wire::Change::Request& request) {
+  return {.function = request.function(),
+          .key = request.key(),
+          .argument = request.argument(),
+          .amount = request.amount()};
+}
+
+std::string in_words(const wire::Change::Request& request) {
+  if (type_of(request.key()) != "text") return to_string(operation_of(request));
+  const std::string what = request.function() == kInsert ? crdt::quoted(request.argument())
+                                                         : request.argument() + " characters";
+  return fmt::format("{}({},{} at {})", request.function(), request.key(), what, request.amount());
+}
 
 std::string caption(const TraceEvent& event) {
   const auto* shown = payload_as<wire::Shown>(event);
@@ -45,13 +89,7 @@ std::string content(const TraceEvent& event) {
   if (const auto* read = payload_as<wire::Read::Request>(event)) return read->key();
   if (const auto* read = payload_as<wire::Read::Response>(event)) return read->value();
   const auto* gossip = payload_as<wire::Gossip>(event);
-  if (gossip == nullptr) return "";
-  if (gossip->has_state()) return "all there is";
-  std::string text;
-  for (const wire::Update& update : gossip->updates()) {
-    text += (text.empty() ? "" : "; ") + in_words(update);
-  }
-  return text.empty() ? "no news" : text;
+  return gossip == nullptr ? "" : gossip_text(*gossip);
 }
 
 }  // namespace seedbed::crdt

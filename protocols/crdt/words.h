@@ -3,11 +3,17 @@
 
 #include <string>
 
+#include "protocols/crdt/crdt.pb.h"
 #include "sim/core/event.h"
+#include "sim/history/operation.h"
 
 namespace seedbed::crdt {
 
 std::string caption(const TraceEvent& event);  // of a probe: "set:k1={"red"}"
 std::string content(const TraceEvent& event);  // of a message: "add(set:k1,"red")"
+
+Operation operation_of(const wire::Change::Request& request);
+// insert(text:k1,"sea " at 4)
+std::string in_words(const wire::Change::Request& request);
 
 }  // namespace seedbed::crdt

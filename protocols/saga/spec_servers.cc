@@ -8,6 +8,7 @@
 #include "protocols/journal/group_server.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/spec_parts.h"
+#include "protocols/saga/words.h"
 #include "protocols/services/rules.h"
 #include "protocols/services/service.h"
 #include "protocols/services/spec_probes.h"
@@ -70,13 +71,6 @@ std::vector<ProbeSpec> probes() {
   return probes;
 }
 
-std::string caption(const TraceEvent& event) {
-  if (const auto* leads = payload_as<wire::Leads>(event)) {
-    return fmt::format("LEADS {}", leads->token());
-  }
-  return {};
-}
-
 }  // namespace
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -135,6 +129,7 @@ ProtocolSpec orchestrated(std::string name, std::string summary) {
     return std::nullopt;
   };
   spec.caption = caption;
+  spec.content = content;
   return spec;
 }
 

@@ -1,6 +1,6 @@
 #include "sim/explore/child.h"
 
-#include <fcntl.h>
+#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>

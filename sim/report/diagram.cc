@@ -38,7 +38,7 @@ enum class NodeState { kUp, kPaused, kDown };
 // Of notes that are too long for their row: so many lines for one, and for all together.
 constexpr size_t kMostBelow = 2;
 constexpr size_t kMostBelowFact = 4;
-constexpr size_t kMostBelowAll = 12;
+constexpr size_t kMostBelowAll = 24;
 constexpr Duration kShortestGap = 100ms;
 constexpr size_t kNarrowest = 24;  // a note begins beside its row if there is so much room
 
@@ -254,7 +254,8 @@ class Drawing {
     switch (event.kind) {
       case EventKind::kSend: return draw_send(row);
       case EventKind::kReceive: return draw_receive(row);
-      case EventKind::kDrop: return draw_drop(event, event, row.alike);
+      case EventKind::kDrop:
+        return draw_drop(row.send == nullptr ? event : *row.send, event, row.alike);
       case EventKind::kFaultBegin:
       case EventKind::kFaultEnd: {
         const std::string_view verb = event.kind == EventKind::kFaultEnd ? " ends" : "";
@@ -356,9 +357,13 @@ class Drawing {
     const std::string_view content = row.send == nullptr ? "" : row.send->content;
     draw_message(event.peer, event.node, {.name = event.caption, .content = content}, true);
     if (event.value != 0) note("a duplicate");
-    if (row.send != nullptr && overtaken(row)) {
+    if (row.send != nullptr && overtaken(row) && took_long(*row.send, event)) {
       note(fmt::format("sent {}", seconds_text(row.send->time)));
     }
+  }
+
+  bool took_long(const StoredEvent& send, const StoredEvent& receive) const {
+    return receive.time - send.time >= style_.notable_delay;
   }
 
   // True if a row above, on the sender's line, is later than the sending.
@@ -374,7 +379,7 @@ class Drawing {
     if (row.drop != nullptr) return draw_drop(event, *row.drop, row.alike);
     draw_message(event.node, event.peer, {.name = event.caption, .content = event.content},
                  row.receive != nullptr || is_end(row));
-    if (is_end(row)) return;
+    if (is_end(row) || (row.receive != nullptr && !took_long(event, *row.receive))) return;
     note(row.receive != nullptr ? fmt::format("arrives {}", seconds_text(row.receive->time))
                                 : std::string("still on its way"));
   }
@@ -388,7 +393,7 @@ class Drawing {
     draw_message(message.node, message.peer, {.name = message.caption, .content = message.content},
                  false);
     std::string how = drop_text(drop, name_of(message.peer));
-    if (alike > 1) how += fmt::format(", {} times so far", count_text(alike));
+    if (alike > 1) how += fmt::format(", {} times", count_text(alike));
     note(how);
   }
 

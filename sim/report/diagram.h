@@ -22,6 +22,7 @@ struct DiagramStyle {
   bool utf8 = false;
   bool colour = false;             // rows that facts refer to stand out
   std::vector<std::string> parts;  // what nodes are there for, by id: a second heading
+  Duration notable_delay{};        // of a message that took less, no second time is given
 };
 
 // Lines of at most report_width() characters, without their ends: a heading, the rows, and if

@@ -21,7 +21,8 @@ constexpr size_t kMostScheduled = 12;
 constexpr size_t kMostFaults = 8;
 constexpr size_t kMostOthers = 3;
 constexpr size_t kWidestLead = 30;
-constexpr size_t kLongestPrompt = 80;
+constexpr size_t kLongestPrompt = 140;
+constexpr size_t kRowsOfSmallRun = 26;
 
 // What the word of the verdict means.
 std::string opening_sentence(const ReportInput& input) {
@@ -332,13 +333,46 @@ void faults(Page& page, const ReportInput& input, EventIndex end, const Ink& ink
       fmt::format("{}in the whole run: {}", text.empty() ? "Faults " : "and ", tally_text(small)));
 }
 
+// Whether all that goes wrong in the run can be listed.
+bool is_short(const ReportInput& input) {
+  return !input.schedule.empty() && input.schedule.size() <= kMostScheduled;
+}
+
+// The promise that broke first, if that was before this one: it lies nearer to the mistake.
+const CheckResult* broken_before(const RunResult& result, const CheckResult& check) {
+  const CheckResult* first = &check;
+  for (const CheckResult& other : result.checks) {
+    if (other.status != CheckStatus::kViolation || !other.contrast.decided ||
+        !first->contrast.decided)
+      continue;
+    if (other.contrast.decided->event < first->contrast.decided->event) first = &other;
+  }
+  return first == &check ? nullptr : first;
+}
+
+void earlier_finding(Page& page, const ReportInput& input, const CheckResult* check) {
+  const CheckResult* first = check == nullptr ? nullptr : broken_before(input.result, *check);
+  if (first == nullptr) return;
+  page.blank();
+  page.paragraph(2, fmt::format("{} broke before that: {}", first->name, first->message));
+  explanation(page, input, first);
+}
+
 void diagram(Page& page, const ReportInput& input, const CheckResult* check, EventIndex at,
              const ReportStyle& style, SceneLimits limits = {}) {
   if (input.events.empty()) return;
   const Ink ink(style.colour);
   const std::vector<Fact> facts = check == nullptr ? std::vector<Fact>() : check->facts;
+  limits.black_box = input.protocol.runs_commands;
+  limits.faults_are_needed = is_short(input);
   if (check != nullptr) {
     limits.about = fmt::format("{} {}", check->contrast.actual, check->contrast.expected);
+    limits.topics = check->contrast.topics;
+    if (const CheckResult* first = broken_before(input.result, *check);
+        first != nullptr && !limits.black_box) {
+      limits.broke_first = first->contrast.decided->event;
+      limits.about += " " + first->message;
+    }
     if (check->contrast.decided) limits.decided = check->contrast.decided->event;
     const EventIndex until = check->contrast.decided ? check->contrast.decided->event : at;
     if (const StoredEvent* before = contradiction(input, *check, until)) {
@@ -349,7 +383,10 @@ void diagram(Page& page, const ReportInput& input, const CheckResult* check, Eve
   }
   const Scene scene = choose_scene(input.events, facts, at, input.node_names, limits);
   const auto lines = draw(scene, input.events, input.node_names,
-                          {.utf8 = style.utf8, .colour = style.colour, .parts = input.parts});
+                          {.utf8 = style.utf8,
+                           .colour = style.colour,
+                           .parts = input.parts,
+                           .notable_delay = limits.black_box ? 50ms : 2ms});
   if (lines.empty()) return;
   page.blank();
   page.line("  " + ink.bold(has_moment(facts, at) ? "What led to it" : "What happened") +
@@ -441,11 +478,6 @@ std::string schedule_text(std::string_view line) {
   return text;
 }
 
-// Whether all that goes wrong in the run can be listed.
-bool is_short(const ReportInput& input) {
-  return !input.schedule.empty() && input.schedule.size() <= kMostScheduled;
-}
-
 // What goes wrong, and nothing else does.
 void schedule(Page& page, const ReportInput& input, const Ink& ink) {
   if (!is_short(input)) return;
@@ -466,6 +498,7 @@ void story(Page& page, const ReportInput& input, const CheckResult* decided,
   const Ink ink(style.colour);
   const std::vector<Fact> list = decided == nullptr ? std::vector<Fact>() : decided->facts;
   const EventIndex at = noticed_at(input, decided);
+  earlier_finding(page, input, decided);
   schedule(page, input, ink);
   if (is_short(input)) necessary_fault(page, input);
   facts(page, input, list, ink);
@@ -474,7 +507,8 @@ void story(Page& page, const ReportInput& input, const CheckResult* decided,
     necessary_fault(page, input);
   }
   servers(page, input, decided, ink);
-  diagram(page, input, decided, at, style);
+  diagram(page, input, decided, at, style,
+          {.rows = input.size.empty() ? SceneLimits().rows : kRowsOfSmallRun});
 }
 
 void small_run(Page& page, const ReportInput& small, const ReportStyle& style) {
@@ -485,6 +519,7 @@ void small_run(Page& page, const ReportInput& small, const ReportStyle& style) {
   sentence(page, small);
   explanation(page, small, decided);
   other_findings(page, small.result, decided);
+  if (!small.absent.empty()) page.item("left out", small.absent);
   story(page, small, decided, style);
 }
 

@@ -55,6 +55,8 @@ struct ReportInput {
   std::string size;          // of a small run: "2 servers, 1 client, 3 operations"
   size_t services = 0;       // so many of the nodes, the last ones, are no clients
   bool reproducible = true;  // false: the same command gives another run
+  std::string
+      absent;  // of a small run, the servers with a part that it does without: "n3 (payment)"
 };
 
 struct ReportStyle {

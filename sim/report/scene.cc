@@ -20,6 +20,9 @@ constexpr int kColumnSteps = 40;    // beyond them a cause earns its node no col
 constexpr int kMostTopical = 90;
 constexpr int kWorthAColumn = 30;  // of what is told
 constexpr int kShortly = 6;        // so few steps back even what was said before matters
+constexpr int kNeededFault = 200;
+constexpr Duration kAfterwards =
+    2s;  // a fact so long after the others only shows what came of them
 
 struct Candidate {
   SceneRow row;
@@ -41,9 +44,8 @@ class Chooser {
     index_messages();
     find_topics();
     find_repetitions();
-    for (const Fact& fact : facts_) trace_back(fact.event);
-    trace_back(at_);
-    trace_back(limits_.decided);
+    for (const uint64_t index : focus_) trace_back(EventIndex{index});
+    find_last_heard();
     scene_.columns = columns();
     add_facts();
     add_others();
@@ -69,7 +71,27 @@ class Chooser {
     for (const Fact& fact : facts_) focus_.push_back(number(fact.event));
     if (at_ != kNoEvent) focus_.push_back(number(at_));
     if (limits_.decided != kNoEvent) focus_.push_back(number(limits_.decided));
+    if (limits_.broke_first != kNoEvent) focus_.push_back(number(limits_.broke_first));
     std::sort(focus_.begin(), focus_.end());
+    if (!limits_.black_box || facts_.empty()) return;
+    std::erase_if(focus_, [&](uint64_t index) {
+      const StoredEvent* event = find(EventIndex{index});
+      return event != nullptr && event->time > facts_.front().time + kAfterwards;
+    });
+  }
+
+  // A node may act on what it was told long before: of each kind of message, the last that reached
+  // it before it decided.
+  void find_last_heard() {
+    const StoredEvent* decision = find(limits_.decided);
+    if (decision == nullptr) return;
+    for (const StoredEvent& event : events_) {
+      if (event.index >= decision->index) break;
+      if (event.kind == EventKind::kReceive && event.node == decision->node &&
+          !clients_.contains(event.peer)) {
+        last_heard_[event.caption] = event.index;
+      }
+    }
   }
 
   const StoredEvent* find(EventIndex index) const {
@@ -81,6 +103,7 @@ class Chooser {
 
   void index_messages() {
     for (const StoredEvent& event : events_) {
+      if (event.kind == EventKind::kInvoke) clients_.insert(event.node);
       if (event.kind == EventKind::kSend) sends_[event.id] = &event;
       if (event.kind == EventKind::kDrop) drops_[event.id] = &event;
       if (event.kind == EventKind::kReceive) receives_.emplace(event.id, &event);
@@ -93,7 +116,7 @@ class Chooser {
 
   // What an event says to a reader; of a receipt, what was in the message.
   std::string_view words_of(const StoredEvent& event) const {
-    if (event.kind == EventKind::kReceive) {
+    if (event.kind == EventKind::kReceive || event.kind == EventKind::kDrop) {
       const auto sent = sends_.find(event.id);
       return sent == sends_.end() ? std::string_view() : sent->second->content;
     }
@@ -103,6 +126,7 @@ class Chooser {
   // The keys and transactions of which the facts tell, and how often anybody speaks of them.
   void find_topics() {
     for (const std::string& topic : topics_of(limits_.about, names_)) topics_.emplace(topic, 0);
+    for (const std::string& topic : limits_.topics) topics_.emplace(topic, 0);
     if (topics_.empty()) {
       for (const Fact& fact : facts_) {
         for (const std::string& topic : topics_of(fact.text, names_)) topics_.emplace(topic, 0);
@@ -151,7 +175,8 @@ class Chooser {
     const StoredEvent* event = find(from);
     for (int steps = 0; event != nullptr && steps < kMostSteps;) {
       const StoredEvent* cause = event->cause < event->index ? find(event->cause) : nullptr;
-      if (cause == nullptr) return;
+      // What a client had asked before is no reason for what it asks next.
+      if (cause == nullptr || event->kind == EventKind::kInvoke) return;
       const bool arrived = event->kind == EventKind::kReceive;
       const bool aside = cause->kind == EventKind::kSend || cause->kind == EventKind::kDrop;
       if (arrived || !aside) {
@@ -184,8 +209,14 @@ class Chooser {
       if (event.kind == EventKind::kCrash || event.kind == EventKind::kPause) {
         involve(event.node, 10);
       }
+      if (is_needed_fault(event)) {
+        involve(event.node, kNearestCause);
+        involve(event.peer, kNearestCause);
+      }
       // Who speaks of the same has a part in it.
-      const int topic = event.kind == EventKind::kReceive ? topical(event) : 0;
+      const bool arrives = event.kind == EventKind::kReceive;
+      if (limits_.black_box && arrives && !clients_.contains(event.node)) involve(event.node, 5);
+      const int topic = arrives ? topical(event) : 0;
       if (topic < kWorthAColumn) continue;
       involve(event.node, topic / 2);
       involve(event.peer, topic / 2);
@@ -278,7 +309,8 @@ class Chooser {
       const auto found = messages.find(row.event->id);
       return found == messages.end() ? nullptr : found->second;
     };
-    if (row.event->kind == EventKind::kReceive) row.send = look(sends_);
+    if (row.event->kind == EventKind::kReceive || row.event->kind == EventKind::kDrop)
+      row.send = look(sends_);
     if (row.event->kind == EventKind::kSend) {
       row.receive = look(receives_);
       row.drop = look(drops_);
@@ -303,12 +335,12 @@ class Chooser {
       const int score = score_of(event);
       if (score == 0) continue;
       if (event.kind == EventKind::kDrop) {
-        const Kind kind{event.node, event.peer, event.name, event.value};
+        const Kind kind{event.node, event.peer, event.caption, event.value};
         const auto [known, added] = drops.emplace(kind, candidates_.size());
         if (!added) {
           Candidate& earlier = candidates_[known->second];
           const uint64_t alike = earlier.row.alike + 1;
-          earlier = {row_of(event), score};
+          if (score >= earlier.score) earlier = {row_of(event), score};
           earlier.row.alike = alike;
           continue;
         }
@@ -319,8 +351,28 @@ class Chooser {
 
   int nearness(const StoredEvent& event) const {
     const auto next = std::lower_bound(focus_.begin(), focus_.end(), number(event.index));
-    if (next == focus_.end()) return 0;
-    return std::max(0, 60 - 4 * static_cast<int>(std::bit_width(*next - number(event.index))));
+    const auto worth = [](uint64_t distance) {
+      return std::max(0, 60 - 4 * static_cast<int>(std::bit_width(distance)));
+    };
+    if (next != focus_.end()) return worth(*next - number(event.index));
+    return limits_.black_box && !focus_.empty() ? worth(number(event.index) - focus_.back()) : 0;
+  }
+
+  bool is_needed_fault(const StoredEvent& event) const {
+    const bool lost =
+        event.kind == EventKind::kDrop && event.value == static_cast<uint64_t>(DropReason::kLoss);
+    return limits_.faults_are_needed &&
+           (lost || (event.kind == EventKind::kReceive && event.value != 0));
+  }
+
+  // What a message is worth beside its causes and topics.
+  int standing(const StoredEvent& event) const {
+    if (is_needed_fault(event)) return kNeededFault;
+    if (!is_message(event.kind) || clients_.contains(event.node) || clients_.contains(event.peer))
+      return 0;
+    if (limits_.black_box) return event.kind == EventKind::kDrop ? 90 : 60;
+    const auto last = last_heard_.find(event.caption);
+    return last != last_heard_.end() && last->second == event.index ? 60 : 0;
   }
 
   int rarity(std::string_view caption) const {
@@ -335,12 +387,15 @@ class Chooser {
     const bool led_there = cause != causes_.end();
     const bool message = event.kind == EventKind::kReceive;
     const bool at_once = message && led_there && cause->second <= kShortly;
-    if (repetitions_.contains(event.index) && !at_once) return 0;
+    const int more = standing(event);
+    if (repetitions_.contains(event.index) && !at_once && (more == 0 || limits_.black_box))
+      return 0;
     const int topic = topical(event);
-    const int own = own_score(event, led_there || topic > 0);
+    const int own = own_score(event, led_there || topic > 0 || more > 0);
     if (own == 0) return 0;
     const int causal = led_there ? std::max(20, kNearestCause - 4 * cause->second) : 0;
-    return own + causal + topic + nearness(event);
+    if (limits_.black_box) return own + causal / 2 + more + topic + nearness(event);
+    return own + std::max(causal, more) + topic + nearness(event);
   }
 
   // `matters`: it led there, or tells of the same.
@@ -365,11 +420,11 @@ class Chooser {
       case EventKind::kReceive:
         return matters && here && has_column(event.peer) ? 30 + rarity(event.caption) : 0;
       case EventKind::kInvoke:
-      case EventKind::kReturn: return matters && here ? 20 : 0;
+      case EventKind::kReturn: return matters && here && !limits_.black_box ? 20 : 0;
       case EventKind::kClock: return here ? 20 : 0;
       case EventKind::kDurable:
         if (event.content.empty() && tells_of_writes_) return 0;
-        return matters && here ? 5 : 0;
+        return !matters || !here ? 0 : event.content.empty() ? 5 : 40;
       case EventKind::kReached: return matters && here ? 5 : 0;
       default: return 0;
     }
@@ -455,6 +510,8 @@ class Chooser {
   std::map<EventIndex, int> causes_;  // and how many steps back
   std::map<NodeId, int> weights_;
   std::map<std::string, uint64_t> topics_;  // and how many events name them
+  std::set<NodeId> clients_;
+  std::map<std::string_view, EventIndex> last_heard_;
   std::set<EventIndex> repetitions_;
   bool tells_of_writes_ = false;  // the protocol says what is in them
   std::vector<Candidate> candidates_;
@@ -490,7 +547,11 @@ std::vector<std::string> topics_of(std::string_view text, const std::vector<std:
     const bool name = !word.empty() && kDigits.find(word.front()) == std::string_view::npos &&
                       word.find_first_of(kDigits) != std::string_view::npos &&
                       std::find(nodes.begin(), nodes.end(), word) == nodes.end();
-    if (name) topics.emplace_back(word);
+    // "1.5" is a transaction, and "1.500 s" a time.
+    const bool dotted = word.find('.') != std::string_view::npos &&
+                        word.find_first_not_of("0123456789.") == std::string_view::npos &&
+                        !mentions(text.substr(end, 3), "s");
+    if (name || dotted) topics.emplace_back(word);
   }
   return topics;
 }

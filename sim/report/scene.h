@@ -24,7 +24,7 @@ struct SceneRow {
   EventIndex index{};
   NodeId node{};
   const StoredEvent* event = nullptr;    // nullptr: a fact whose event was not stored
-  const StoredEvent* send = nullptr;     // of a receive, if it is known
+  const StoredEvent* send = nullptr;     // of a receive or a drop, if it is known
   const StoredEvent* receive = nullptr;  // of a send: its first arrival
   const StoredEvent* drop = nullptr;     // of a send: if it was dropped
   std::vector<size_t> facts;             // positions in the list of facts, from 1
@@ -44,6 +44,11 @@ struct SceneLimits {
   size_t columns = 7;
   EventIndex decided = kNoEvent;  // where it went wrong, if that is no fact
   std::string about;              // names keys and transactions that matter; empty: as the facts do
+  std::vector<std::string> topics;    // further words that matter
+  EventIndex broke_first = kNoEvent;  // where another promise broke before this one
+  bool faults_are_needed = false;  // of a shrunk run: each lost or doubled message has a part in it
+  // Nodes say nothing of themselves, so the messages between them must tell the story.
+  bool black_box = false;
 };
 
 // `events` as EventLog gives them; `at` is where it was noticed, kNoEvent: at the end.
@@ -54,7 +59,7 @@ Scene choose_scene(std::span<const StoredEvent> events, const std::vector<Fact>&
 // True if `name` stands in `text` as a word.
 bool mentions(std::string_view text, std::string_view name);
 
-// The names in it that are no node's: "k1", "n1.1.9", "c8.36".
+// The names in it that are no node's: "k1", "n1.1.9", "c8.36", "4.1.0".
 std::vector<std::string> topics_of(std::string_view text, const std::vector<std::string>& nodes);
 
 }  // namespace seedbed

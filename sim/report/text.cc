@@ -57,6 +57,7 @@ std::string count_text(uint64_t count, std::string_view noun) {
 
 std::string plain(std::string_view text) {
   std::string result(text);
+  std::erase_if(result, [](char c) { return (c & 0xC0) == 0x80; });  // one mark for a character
   for (char& c : result) {
     if (c == kHardBlank || c == '\n' || c == '\t' || c == '\r') c = ' ';
     if (c < ' ' || c > '~') c = '?';

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -19,6 +20,18 @@ std::string size_text(const Reproducer& reproducer) {
   const Size size = size_of(reproducer);
   return fmt::format("{}, {}, {}", count_text(size.servers, "server"),
                      count_text(size.clients, "client"), count_text(size.operations, "operation"));
+}
+
+std::string absent_text(const Reproducer& reproducer) {
+  const std::vector<std::string> names = node_names(reproducer.scenario);
+  const std::vector<std::string> parts = node_parts(reproducer.scenario);
+  const auto& absent = reproducer.script.absent();
+  std::string text;
+  for (size_t id = 0; id < parts.size(); ++id) {
+    if (parts[id].empty() || std::count(absent.begin(), absent.end(), names[id]) == 0) continue;
+    text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", names[id], parts[id]);
+  }
+  return text;
 }
 
 // It breaks the promise of that check, and perhaps others.
@@ -50,7 +63,8 @@ SmallRun::SmallRun(Reproducer reproducer, const Context& context)
                                                      .revision = context.program.revision,
                                                      .schedule = schedule_of(reproducer_),
                                                      .passes_without = reproducer_.passes_without,
-                                                     .size = size_text(reproducer_)});
+                                                     .size = size_text(reproducer_),
+                                                     .absent = absent_text(reproducer_)});
 }
 
 std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& result,

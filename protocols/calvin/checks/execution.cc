@@ -133,7 +133,7 @@ class GrantOrder final : public ReportChecker {
   void grant(const Report& report, const std::string& name, bool writes, bool stays, Key& key) {
     const TxnId& id = report.id;
     for (const auto& [other, other_writes] : key.held) {
-      if (writes || other_writes) accuse(report, name, other, "still has it");
+      if (writes || other_writes) accuse(report, name, other, "has not finished with it");
     }
     if (id < key.last_writer) accuse(report, name, key.last_writer, "had it before");
     if (writes && id < key.last_reader) accuse(report, name, key.last_reader, "had it before");
@@ -149,10 +149,20 @@ class GrantOrder final : public ReportChecker {
         fmt::format("on n{}, {} has its locks, {} among them, and {} {}", number(report.event.node),
                     to_string(report.id), name, to_string(other), why),
         {fact(report.event, fmt::format("grants {} to {}", name, words_of(report.id)))},
-        {.actual = fmt::format("{} and {} use {} out of their order", to_string(report.id),
-                               to_string(other), name),
+        {.actual = fmt::format(
+             "{}, which {}, does not wait for {}, which {}", to_string(std::max(report.id, other)),
+             use_of(std::max(report.id, other), name), to_string(std::min(report.id, other)),
+             use_of(std::min(report.id, other), name)),
          .expected = fmt::format("{} first for the earlier one in the logs, {}", name,
                                  words_of(std::min(report.id, other)))});
+  }
+
+  std::string use_of(const TxnId& id, const std::string& key) const {
+    const Request* request = order().find(id);
+    if (request == nullptr) return "uses " + key;
+    if (!request->footprint.writes.contains(key)) return "only reads " + key;
+    return request->footprint.reads.contains(key) ? "reads and writes " + key
+                                                  : "writes " + key + " without reading it";
   }
 
   std::string words_of(const TxnId& id) const {

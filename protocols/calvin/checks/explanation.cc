@@ -31,8 +31,8 @@ std::string in_words(const std::string& key, const Value& value) {
     return fmt::format("{} the last operation of {}", value ? "the record of" : "no record of",
                        client);
   }
-  if (key.starts_with(kAgain)) return value ? "that it must restart" : "that it is over";
-  return value ? fmt::format("{}={}", key, in_words(*value)) : fmt::format("{} deleted", key);
+  if (key.starts_with(kAgain)) return value ? "the record that it must restart" : "that it is over";
+  return value ? fmt::format("{}={}", key, in_words(*value)) : fmt::format("{}=none", key);
 }
 
 // Of `all`, what `others` does not have. Values of clients, if any of these differ.
@@ -93,6 +93,11 @@ std::string in_words(const Values& changes) {
   return words.empty() ? "nothing" : fmt::format("{}", fmt::join(words, ", "));
 }
 
+std::string data_in_words(Values values) {
+  leave_out_own_records(&values);
+  return in_words(values);
+}
+
 void Explanations::follow(const TraceEvent& event) {
   if (event.index <= seen_ && event.index != kNoEvent) return;
   seen_ = event.index;
@@ -150,8 +155,8 @@ std::optional<Explanation> Explanations::why(Partition partition) const {
   } else {
     why.message = fmt::format("{} ran {}, and wrote {}; it should have written {}", server,
                               transaction, wrote, due);
-    why.contrast.expected += ": the same procedure, on the same values, writes the same everywhere";
-    note_right(partition, id, "runs {} with the same values, and writes {}", &why);
+    why.contrast.expected += ": what its place in the log makes it write, on every replica";
+    note_right(partition, id, "runs {}, and writes {}", &why);
   }
   std::sort(why.facts.begin(), why.facts.end(),
             [](const Fact& a, const Fact& b) { return a.event < b.event; });
@@ -165,7 +170,7 @@ void Explanations::note_right(Partition partition, const TxnId& id, std::string_
   if (right == right_.end()) return;
   const Order& order = reports_->order();
   Values changes = beyond(*order.changes(id), {}, partition, order.layout().partitions());
-  leave_out_own_records(&changes);
+  changes = of_clients({.actual = std::move(changes)}).actual;
   why->facts.push_back(
       fact_at(right->second, fmt::format(fmt::runtime(text), to_string(id), in_words(changes))));
 }
@@ -183,19 +188,29 @@ Explanation Explanations::why_state(const Report& report) const {
   if (auto why = this->why(partition)) return *std::move(why);
   const std::string server = fmt::format("n{}", number(report.event.node));
   Explanation why;
-  why.message = fmt::format("{} does not hold behind epoch {} what the order makes of it", server,
-                            report.epoch);
-  why.contrast.actual = "other values";
-  const auto latest = latest_.find(report.event.node);
-  if (latest != latest_.end() && latest->second.epoch > report.epoch) {
-    why.contrast.actual = fmt::format("it had run {} by then", words_of(latest->second, partition));
-  }
+  why.message = fmt::format("the state of {} at the end of epoch {} is not what the log gives",
+                            server, report.epoch);
+  why.contrast.actual = what_state_holds(report, partition);
   why.contrast.expected = fmt::format("all changes up to epoch {}, and no others", report.epoch);
   if (const auto last = last_change(partition, report.epoch)) {
     why.contrast.expected += fmt::format("; the last are by {}", words_of(*last, partition));
   }
-  why.facts = {fact(report.event, fmt::format("tells its state behind epoch {}", report.epoch))};
+  why.facts = {fact(report.event, fmt::format("takes its state as of epoch {}", report.epoch))};
   return why;
+}
+
+std::string Explanations::what_state_holds(const Report& report, Partition partition) const {
+  const auto latest = latest_.find(report.event.node);
+  if (latest == latest_.end())
+    return "its data has changed, though it has run no transaction of the log";
+  if (latest->second.epoch > report.epoch) {
+    return fmt::format("it had run {} by then, in a later epoch",
+                       words_of(latest->second, partition));
+  }
+  return fmt::format(
+      "it ran every transaction through {} rightly, yet some of their writes are missing from this "
+      "epoch, or others are in it",
+      to_string(latest->second));
 }
 
 std::optional<TxnId> Explanations::last_change(Partition partition, Epoch epoch) const {

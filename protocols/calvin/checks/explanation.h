@@ -24,6 +24,8 @@ namespace seedbed::calvin {
 std::string in_words(const TxnId& id, const Request& request);
 // "a1=70, a2=130"; what is there for the protocol itself is named. "nothing" if there is none.
 std::string in_words(const Values& changes);
+// The same without what is there for the protocol itself.
+std::string data_in_words(Values values);
 
 struct Explanation {
   std::string message;
@@ -62,6 +64,7 @@ class Explanations {
   std::string words_of(const TxnId& id, Partition partition) const;
   void note_right(Partition partition, const TxnId& id, std::string_view text,
                   Explanation* why) const;
+  std::string what_state_holds(const Report& report, Partition partition) const;
   // Where that request was done before; nothing if it was not.
   std::optional<TxnId> original_of(const TxnId& id) const;
 

@@ -41,15 +41,23 @@ void ClocksTellOrder::judge(const HappenedBefore::Update& first,
   const bool before = second.follows(first);
   const clocks::Order expected = before ? clocks::Order::kBefore : clocks::Order::kConcurrent;
   if (compare(first.clock, second.clock) == expected) return;
-  conclude(CheckStatus::kViolation,
-           fmt::format("an update of n{} {} one of n{}, and their clocks {} and {} say otherwise",
-                       number(first.fact.node), before ? "happened before" : "is concurrent with",
-                       number(second.fact.node), to_string(first.clock), to_string(second.clock)),
-           {first.fact, second.fact}, second.fact.event,
-           {.actual = fmt::format("the clock of n{} is {}", number(second.fact.node),
-                                  to_string(second.clock)),
-            .expected = what_is_due(first, second),
-            .decided = second.fact});
+  // The earlier clock may be the wrong one: it cannot have counted an event that was yet to come.
+  const bool knows_future =
+      first.fact.node != second.fact.node && first.clock.contains(second.clock);
+  const HappenedBefore::Update& wrong = knows_future ? first : second;
+  conclude(
+      CheckStatus::kViolation,
+      fmt::format("an update of n{} {} one of n{}, and their clocks {} and {} say otherwise",
+                  number(first.fact.node), before ? "happened before" : "is concurrent with",
+                  number(second.fact.node), to_string(first.clock), to_string(second.clock)),
+      {first.fact, second.fact}, second.fact.event,
+      {.actual =
+           fmt::format("the clock of n{} is {}", number(wrong.fact.node), to_string(wrong.clock)),
+       .expected = knows_future
+                       ? fmt::format("less for n{}: it counts an event that had not happened yet",
+                                     number(second.fact.node))
+                       : what_is_due(first, second),
+       .decided = wrong.fact});
 }
 
 void ConflictsAreReal::on_event(const TraceEvent& event) {

@@ -1,8 +1,10 @@
 #include "protocols/crdt/checks/invariants.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
@@ -15,6 +17,21 @@ namespace {
 
 std::string name_of(NodeId node) { return fmt::format("n{}", number(node)); }
 
+// With what decides its effect: whom it had not seen, and when it was by its clock.
+std::string making_of(const Deed& deed, const std::vector<const Deed*>& updates) {
+  std::string text = fmt::format("made {}, {}", to_string(deed.dot), deed.in_words);
+  if (deed.function != deed.asked.function && deed.function == "write")
+    text += ", as " + in_quotes(deed.argument);
+  if (type_of(deed.key) == "register")
+    text += fmt::format(", clock {} us, due stamp {}", deed.clock, deed.stamp);
+  std::set<std::string> unseen;
+  for (const Deed* other : updates) {
+    if (other->event < deed.event && !deed.replaces(*other)) unseen.insert(to_string(other->dot));
+  }
+  return unseen.empty() ? text
+                        : fmt::format("{}, concurrent with {}", text, fmt::join(unseen, " "));
+}
+
 }  // namespace
 
 void AsHistorySays::on_event(const TraceEvent& event) {
@@ -26,7 +43,8 @@ void AsHistorySays::on_event(const TraceEvent& event) {
   for (const wire::Object& object : shown->objects()) {
     evaluated();
     const std::string expected = history_->value(object.key(), seen);
-    if (object.value() != expected) contradict(event, object.key(), object.value(), expected);
+    if (object.value() != expected && !violated())
+      contradict(event, object.key(), object.value(), expected);
   }
 }
 
@@ -34,9 +52,10 @@ void AsHistorySays::contradict(const TraceEvent& event, const std::string& key,
                                const std::string& found, const std::string& expected) {
   std::vector<Fact> facts;
   const Deed* last = nullptr;
-  for (const Deed* deed : history_->updates_of(key, shown_->of(event.node).seen)) {
+  const auto updates = history_->updates_of(key, shown_->of(event.node).seen);
+  for (const Deed* deed : updates) {
     if (last != nullptr && last->dot == deed->dot) continue;
-    facts.push_back(fact(*deed, fmt::format("made {}", deed->in_words)));
+    facts.push_back(fact(*deed, making_of(*deed, updates)));
     last = deed;
   }
   constexpr size_t kMostFacts = 6;
@@ -45,7 +64,6 @@ void AsHistorySays::contradict(const TraceEvent& event, const std::string& key,
   Contrast contrast{.actual = fmt::format("{} = {}", key, found),
                     .expected = fmt::format("{}, by the updates that it has seen", expected),
                     .decided = std::nullopt};
-  if (last != nullptr) contrast.decided = fact(*last, fmt::format("made {}", last->in_words));
   violate(event,
           fmt::format("{} shows {} = {}, but the updates that it has seen make {}",
                       name_of(event.node), key, found, expected),
@@ -130,7 +148,7 @@ void RequestsOnce::on_event(const TraceEvent& event) {
   const Deed* first = history_->find(place->second);
   const Deed* second = history_->find(dot);
   violate(event,
-          fmt::format("{} carried out {} of n{} twice", name_of(event.node), second->in_words,
+          fmt::format("{} carried out {} of c{} twice", name_of(event.node), second->in_words,
                       made->client()),
           {fact(*first, fmt::format("made it as {}", to_string(first->dot))),
            fact(event, fmt::format("made it again, as {}", to_string(dot)))},

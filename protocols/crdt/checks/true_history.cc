@@ -8,6 +8,7 @@
 #include "protocols/crdt/core/carts.h"
 #include "protocols/crdt/core/value_text.h"
 #include "protocols/crdt/wire.h"
+#include "protocols/crdt/words.h"
 #include "sim/check/payload.h"
 #include "sim/history/operation.h"
 
@@ -15,13 +16,6 @@ namespace seedbed::crdt {
 namespace {
 
 using Deeds = std::vector<const Deed*>;
-
-Operation operation_of(const wire::Change::Request& request) {
-  return {.function = request.function(),
-          .key = request.key(),
-          .argument = request.argument(),
-          .amount = request.amount()};
-}
 
 bool lies_in(std::string_view key, std::string_view outer) {
   return key.size() > outer.size() && key.starts_with(outer) && key[outer.size()] == '/';
@@ -164,9 +158,9 @@ void TrueHistory::follow(const TraceEvent& event) {
   deed.function = request.function();
   deed.argument = request.argument();
   deed.amount = request.amount();
-  deed.stamp = made->now();
+  deed.stamp = deed.clock = made->now();
   deed.asked = operation_of(request.has_meant() ? request.meant() : request);
-  deed.in_words = to_string(deed.asked);
+  deed.in_words = in_words(request.has_meant() ? request.meant() : request);
   deed.event = event.index;
   deed.time = event.time;
   deed.node = event.node;

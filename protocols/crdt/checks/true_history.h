@@ -50,7 +50,8 @@ struct Deed : clocks::DottedVersion {
   EventIndex event{};
   Time time{};
   NodeId node{};
-  NodeId client{};  // who had asked
+  NodeId client{};    // who had asked
+  int64_t clock = 0;  // what its replica took for the time of day, in microseconds
 
   bool replaces(const Deed& other) const { return read ? read->contains(other.dot) : sees(other); }
 };

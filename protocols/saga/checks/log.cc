@@ -22,9 +22,9 @@ std::string in_words(const Record& record, const std::string& step) {
     case Kind::kStepStart: return step + " begins";
     case Kind::kStepDone: return step + " is done";
     case Kind::kStepFail: return step + " is refused" + why;
-    case Kind::kTurn: return "from here on everything is taken back" + why;
-    case Kind::kCompStart: return step + " is to be taken back";
-    case Kind::kCompDone: return step + " is taken back";
+    case Kind::kTurn: return "the saga is aborted" + why;
+    case Kind::kCompStart: return "compensation of " + step + " begins";
+    case Kind::kCompDone: return step + " is compensated";
     case Kind::kEscalate: return "an operator is called for " + step;
     case Kind::kWriteOff: return step + " is written off";
     case Kind::kEnd: return to_string(record.saga) + " ends";
@@ -53,8 +53,8 @@ using Complaint = std::string (*)(const Course& course, const Record& record);
 
 class LogChecker final : public Checker {
  public:
-  LogChecker(std::string name, DisksPtr disks, Complaint complaint)
-      : Checker(std::move(name)), disks_(std::move(disks)), complaint_(complaint) {}
+  LogChecker(std::string name, DisksPtr disks, Complaint complaint, const char* due)
+      : Checker(std::move(name)), disks_(std::move(disks)), complaint_(complaint), due_(due) {}
   EventKinds interests() const override { return Disks::interests(); }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
@@ -74,18 +74,18 @@ class LogChecker final : public Checker {
     if (complaint.empty()) return;
     const auto& steps = course.plan.steps();
     const bool known = of_a_step(record.kind) && record.step < steps.size();
-    const std::string deed =
-        fmt::format("{}{}", to_string(record.kind), known ? " " + steps[record.step].name : "");
+    const std::string deed = in_words(record, known ? steps[record.step].name : "");
     std::vector<Fact> facts = story_of(*disks_, course, record.saga, next_);
     facts.push_back(fact(logged.moment, deed));
     violate(event, fmt::format("{}: {}, but {}", to_string(record.saga), deed, complaint),
             std::move(facts),
-            {.actual = fmt::format("{} writes: {}", to_string(record.saga), deed),
-             .expected = fmt::format("not that: {}", complaint)});
+            {.actual = fmt::format("the log of {} says: {}", to_string(record.saga), deed),
+             .expected = due_});
   }
 
   DisksPtr disks_;
   Complaint complaint_;
+  const char* due_;
   Courses courses_;
   size_t next_ = 0;
 };
@@ -94,9 +94,23 @@ std::string why_not_end(const Course& course) {
   for (uint32_t step = 0; step < course.plan.steps().size(); ++step) {
     const std::string& name = course.plan.steps()[step].name;
     if (!course.turned && !course.is_done(step)) return name + " is not done";
-    if (course.turned && course.may_stand(step)) return name + " may stand";
+    if (course.turned && course.may_stand(step)) return name + " was started and never compensated";
   }
   return {};
+}
+
+std::string what_is_open(const Course& course) {
+  for (uint32_t step = 0; step < course.plan.steps().size(); ++step) {
+    const std::string& name = course.plan.steps()[step].name;
+    if (course.is(step, Kind::kCompStart))
+      return "the compensation of " + name + " began, and never ended";
+    if (course.turned || course.is_done(step)) continue;
+    return name +
+           (course.steps.contains(step) ? " began, and never ended" : " is next, and never began");
+  }
+  const std::string left = why_not_end(course);
+  return left.empty() ? "nothing is left to do, but no end was logged"
+                      : "it was aborted, and " + left;
 }
 
 std::string why_not_begin(const Course& course, uint32_t step) {
@@ -120,14 +134,14 @@ std::string same_next_step(const Course& course, const Record& record) {
   if (of_a_step(record.kind) && step >= course.plan.steps().size()) return "there is no such step";
   switch (record.kind) {
     case Kind::kStart: return "it had begun before";
-    case Kind::kTurn: return course.turned ? "it had turned before" : "";
+    case Kind::kTurn: return course.turned ? "it was aborted before" : "";
     case Kind::kEnd: return why_not_end(course);
     case Kind::kStepStart: return why_not_begin(course, step);
     case Kind::kStepDone:
     case Kind::kStepFail:
       return course.is(step, Kind::kStepStart) && !course.turned ? "" : "nobody was asked for it";
     case Kind::kCompStart:
-      if (!course.turned) return "it has not turned back";
+      if (!course.turned) return "the log does not say that the saga was aborted";
       return course.is(step, Kind::kStepStart) || course.is_done(step) ? "" : "it does not stand";
     case Kind::kCompDone:
       return course.is(step, Kind::kCompStart) ? "" : "nobody was asked to take it back";
@@ -147,18 +161,18 @@ std::string no_way_back(const Course& course, const Record& record) {
   if (record.kind == Kind::kTurn && at_pivot(course)) return "its pivot may have happened";
   const bool turns = record.kind == Kind::kTurn || record.kind == Kind::kStepFail ||
                      record.kind == Kind::kCompStart;
-  return turns && course.past_pivot() ? "it is behind its pivot" : "";
+  return turns && course.past_pivot() ? "it has passed its pivot" : "";
 }
 
 std::string no_way_forward(const Course& course, const Record& record) {
-  return record.kind == Kind::kStepStart && course.turned ? "it has turned back" : "";
+  return record.kind == Kind::kStepStart && course.turned ? "it was aborted" : "";
 }
 
 std::string reverse_order(const Course& course, const Record& record) {
   if (record.kind != Kind::kCompStart) return {};
   for (uint32_t later = record.step + 1; later < course.plan.steps().size(); ++later) {
     if (!course.plan.waits_for(later, record.step) || !course.may_stand(later)) continue;
-    return course.plan.steps()[later].name + " came after it, and may still stand";
+    return course.plan.steps()[later].name + " came after it, and is not compensated yet";
   }
   return {};
 }
@@ -187,8 +201,8 @@ class AllEnd final : public Checker {
       conclude(CheckStatus::kLiveness,
                fmt::format("{} has not ended, long after all faults", to_string(id)),
                story_of(*disks_, course, id, disks_->log().size()), end_,
-               {.actual = "it is still open",
-                .expected = "completed, or taken back, some time after the faults"});
+               {.actual = fmt::format("{} is still open: {}", to_string(id), what_is_open(course)),
+                .expected = "completed or compensated, some time after the faults"});
       return;
     }
   }
@@ -219,25 +233,35 @@ class CheckpointOk final : public Checker {
 }  // namespace
 
 std::unique_ptr<Checker> make_same_next_step(DisksPtr disks) {
-  return std::make_unique<LogChecker>("SameNextStep", std::move(disks), same_next_step);
+  return std::make_unique<LogChecker>(
+      "SameNextStep", std::move(disks), same_next_step,
+      "the step that follows from all earlier records of this saga");
 }
 std::unique_ptr<Checker> make_steps_in_order(DisksPtr disks) {
-  return std::make_unique<LogChecker>("StepsInOrder", std::move(disks), steps_in_order);
+  return std::make_unique<LogChecker>(
+      "StepsInOrder", std::move(disks), steps_in_order,
+      "a step starts once, while the steps before it stand, and never after its own compensation");
 }
 std::unique_ptr<Checker> make_turns_first(DisksPtr disks) {
-  return std::make_unique<LogChecker>("TurnsFirst", std::move(disks), turns_first);
+  return std::make_unique<LogChecker>("TurnsFirst", std::move(disks), turns_first,
+                                      "no compensation until a step has been refused");
 }
 std::unique_ptr<Checker> make_no_way_back(DisksPtr disks) {
-  return std::make_unique<LogChecker>("NoWayBack", std::move(disks), no_way_back);
+  return std::make_unique<LogChecker>("NoWayBack", std::move(disks), no_way_back,
+                                      "from its pivot on a saga only retries, until it completes");
 }
 std::unique_ptr<Checker> make_no_way_forward(DisksPtr disks) {
-  return std::make_unique<LogChecker>("NoWayForward", std::move(disks), no_way_forward);
+  return std::make_unique<LogChecker>("NoWayForward", std::move(disks), no_way_forward,
+                                      "no new step once the saga is aborted");
 }
 std::unique_ptr<Checker> make_reverse_order(DisksPtr disks) {
-  return std::make_unique<LogChecker>("ReverseOrder", std::move(disks), reverse_order);
+  return std::make_unique<LogChecker>(
+      "ReverseOrder", std::move(disks), reverse_order,
+      "compensation from the last step to the first, each after the later one is confirmed");
 }
 std::unique_ptr<Checker> make_end_stays(DisksPtr disks) {
-  return std::make_unique<LogChecker>("EndStays", std::move(disks), end_stays);
+  return std::make_unique<LogChecker>("EndStays", std::move(disks), end_stays,
+                                      "no record after the end");
 }
 std::unique_ptr<Checker> make_all_end(DisksPtr disks) {
   return std::make_unique<AllEnd>(std::move(disks));

@@ -81,12 +81,14 @@ class AnswerDurable final : public Checker {
     if (answer->reply() != services::wire::REPLY_DONE) return;
     const services::Status status = disks_->store(service).entry(answer->key()).status;
     if (status != services::Status::kNone && status != services::Status::kWaits) return;
-    violate(event,
-            fmt::format("{} says that {} is done, and a power cut would take it back", service,
-                        answer->key()),
-            {seedbed::fact(event, "says that it is done")},
-            {.actual = fmt::format("{} is done in its memory only", answer->key()),
-             .expected = "on its disk before it answers"});
+    violate(
+        event,
+        fmt::format("{} confirms a request for {}, and its disk has no record of that", service,
+                    answer->key()),
+        {seedbed::fact(event, "confirms " + answer->key())},
+        {.actual = fmt::format("nothing durable says that {} was done or undone", answer->key()),
+         .expected = "a record on its disk before it answers: of the step, of its undoing, or a "
+                     "tombstone if the undo came first"});
   }
 
  private:

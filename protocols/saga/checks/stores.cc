@@ -11,6 +11,7 @@
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/checks/store_checker.h"
 #include "protocols/saga/shop/business.h"
+#include "protocols/services/words.h"
 
 namespace seedbed::saga {
 namespace {
@@ -44,7 +45,9 @@ class AddsUp final : public StoreChecker {
           event,
           fmt::format("{} gives what is not there: {} comes to {}", committed.service, row, value),
           {fact(committed.moment, fmt::format("commits {}", committed.transaction.key))},
-          {.actual = fmt::format("{} is {}", row, value),
+          {.actual = fmt::format(
+               "{} is {}: {}", row, value,
+               value < 0 ? "more was undone than had been done" : "the step took effect twice"),
            .expected = "what is there, or a refusal"});
     }
     for (const std::string& unit : units) {
@@ -89,13 +92,12 @@ class EachStepOnce final : public StoreChecker {
       changed.insert(*owner);
       const int64_t most = most_of(*owner, row);
       if (value >= 0 && value <= most) continue;
-      violate(
-          event,
-          fmt::format("{} has {} for {}, where it may have 0 to {}", committed.service, value, row,
-                      most),
-          {fact(committed.moment, fmt::format("commits {} once more", committed.transaction.key))},
-          {.actual = fmt::format("{} is {}", row, value),
-           .expected = fmt::format("0 to {}: a step is done once, and taken back once", most)});
+      violate(event,
+              fmt::format("{} has {} for {}, where it may have 0 to {}", committed.service, value,
+                          row, most),
+              {fact(committed.moment, "commits " + services::in_words(committed.transaction))},
+              {.actual = fmt::format("{} is {}", row, value),
+               .expected = fmt::format("0 to {}: a step is done once, and taken back once", most)});
     }
     for (const SagaId& id : changed) judge_end(event, id);
   }

@@ -1,6 +1,6 @@
 // seedbed learn watch, seedbed learn hint: the first failure on one screen, and help on demand.
 #include <fmt/format.h>
-#include <poll.h>
+#include <sys/poll.h>
 #include <unistd.h>
 
 #include <algorithm>
