@@ -126,7 +126,7 @@ void OwnEntriesAreGreatest::on_event(const TraceEvent& event) {
     const uint64_t count = entry(own, place);
     if (count >= seen.count) continue;
     violate(event,
-            fmt::format("{}: replica {} knows of {} {} by itself, after {} had been seen of it",
+            fmt::format("{}: n{} holds {} as {} by itself, though {} had been reported of it",
                         place.key, number(event.node), count, place.part.name, seen.count),
             {seen.fact, fact(event, fmt::format("reports {} for itself", count))},
             {.actual = fmt::format("{} {} by n{}, in what n{} knows of itself", count,

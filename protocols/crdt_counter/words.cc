@@ -61,7 +61,12 @@ std::string content(const TraceEvent& event) {
       text += fmt::format("{}{:+}", text.empty() ? "" : " ", value);
     return text;
   }
-  if (const auto* news = payload_as<Gossip>(event)) return in_words(news->counters());
+  if (const auto* news = payload_as<Gossip>(event)) {
+    if (news->confirms() == 0) return in_words(news->counters());
+    // The upper half of a number is the incarnation that gave it.
+    return fmt::format("delta, marked for incarnation {} of its receiver: {}",
+                       news->confirms() >> 32, in_words(news->counters()));
+  }
   if (const auto* lent = payload_as<Lend::Response>(event))
     return in_words(lent->news().counters());
   return "";

@@ -190,7 +190,7 @@ class ReadsStand final : public Checker {
   void judge(const TraceEvent& event, const StaleRead& stale) {
     if (level_ == Level::kSnapshot && !stale.writes_it) return;
     violate(event,
-            fmt::format("{} was committed by what it had read in {}, which {} had written since",
+            fmt::format("{} committed on a stale read of {}, which {} had overwritten meanwhile",
                         to_string(stale.by), stale.key, stale.writer),
             {stale.read, stale.committed},
             {.actual = fmt::format("{} commits, though {} is no longer what it had read",

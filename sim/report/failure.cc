@@ -9,6 +9,7 @@
 #include "sim/report/diagram.h"
 #include "sim/report/event_log.h"
 #include "sim/report/fault_spans.h"
+#include "sim/report/last_mentions.h"
 #include "sim/report/scene.h"
 #include "sim/report/sections.h"
 #include "sim/report/standstill.h"
@@ -90,8 +91,10 @@ const StoredEvent* contradiction(const ReportInput& input, const CheckResult& ch
 
 // " [after Decide from n1: COMMIT n1.1.9]": what made a server do it.
 std::string after(const ReportInput& input, const Fact& deed) {
-  const StoredEvent* prompt =
-      prompt_of(input.events, deed.event, topics_of(deed.text, input.node_names));
+  // The first name is what it is about; keys that follow are in the messages of others, too.
+  std::vector<std::string> topics = topics_of(deed.text, input.node_names);
+  if (topics.size() > 1 && topics.front().find('.') != std::string::npos) topics.resize(1);
+  const StoredEvent* prompt = prompt_of(input.events, deed.event, topics);
   if (prompt == nullptr || prompt->peer != deed.node) return "";
   return fmt::format("  [after {} from {}{}{}]", prompt->caption, node_name(input, prompt->node),
                      prompt->content.empty() ? "" : ": ", cut(prompt->content, kLongestPrompt));
@@ -254,6 +257,20 @@ void servers(Page& page, const ReportInput& input, const CheckResult* check, con
   }
 }
 
+// Of work that never ended, and has a name.
+void whereabouts(Page& page, const ReportInput& input, const CheckResult* check, const Ink& ink) {
+  if (check == nullptr || check->status != CheckStatus::kLiveness) return;
+  const std::vector<std::string> topics = topics_of(check->message, input.node_names);
+  if (topics.empty()) return;
+  const std::vector<LastMentions> list = last_mentions(input, topics.front());
+  if (list.empty()) return;
+  page.blank();
+  page.line("  " + ink.bold(fmt::format("The last that each server did about {}",
+                                        cut(topics.front(), 20))));
+  for (const LastMentions& one : list)
+    page.hanging(fmt::format("    {:<4}", node_name(input, one.node)), one.text);
+}
+
 constexpr EventIndex kForever{~uint64_t{0}};
 
 // True if it went wrong at some event, rather than all along.
@@ -374,6 +391,8 @@ void diagram(Page& page, const ReportInput& input, const CheckResult* check, Eve
       limits.about += " " + first->message;
     }
     if (check->contrast.decided) limits.decided = check->contrast.decided->event;
+    const std::vector<const StoredEvent*> answers = answers_behind(input.events, limits.decided);
+    if (!answers.empty()) limits.decided = answers.front()->index;
     const EventIndex until = check->contrast.decided ? check->contrast.decided->event : at;
     if (const StoredEvent* before = contradiction(input, *check, until)) {
       limits.decided = before->index;
@@ -507,6 +526,7 @@ void story(Page& page, const ReportInput& input, const CheckResult* decided,
     necessary_fault(page, input);
   }
   servers(page, input, decided, ink);
+  whereabouts(page, input, decided, ink);
   diagram(page, input, decided, at, style,
           {.rows = input.size.empty() ? SceneLimits().rows : kRowsOfSmallRun});
 }

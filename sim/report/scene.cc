@@ -69,7 +69,10 @@ class Chooser {
                                             [&](const StoredEvent& e) { return e.index <= end; });
     events_ = events_.first(static_cast<size_t>(after - events_.begin()));
     for (const Fact& fact : facts_) focus_.push_back(number(fact.event));
-    if (at_ != kNoEvent) focus_.push_back(number(at_));
+    // What is found missing at the end of a run has nothing to do with what happened last.
+    const bool at_the_end =
+        !facts_.empty() && !events_.empty() && events_.back().kind == EventKind::kEnd;
+    if (at_ != kNoEvent && !at_the_end) focus_.push_back(number(at_));
     if (limits_.decided != kNoEvent) focus_.push_back(number(limits_.decided));
     if (limits_.broke_first != kNoEvent) focus_.push_back(number(limits_.broke_first));
     std::sort(focus_.begin(), focus_.end());
@@ -90,6 +93,7 @@ class Chooser {
       if (event.kind == EventKind::kReceive && event.node == decision->node &&
           !clients_.contains(event.peer)) {
         last_heard_[event.caption] = event.index;
+        involve(event.peer, 20);
       }
     }
   }
@@ -372,7 +376,7 @@ class Chooser {
       return 0;
     if (limits_.black_box) return event.kind == EventKind::kDrop ? 90 : 60;
     const auto last = last_heard_.find(event.caption);
-    return last != last_heard_.end() && last->second == event.index ? 60 : 0;
+    return last != last_heard_.end() && last->second == event.index ? kNearestCause : 0;
   }
 
   int rarity(std::string_view caption) const {
@@ -388,8 +392,8 @@ class Chooser {
     const bool message = event.kind == EventKind::kReceive;
     const bool at_once = message && led_there && cause->second <= kShortly;
     const int more = standing(event);
-    if (repetitions_.contains(event.index) && !at_once && (more == 0 || limits_.black_box))
-      return 0;
+    const bool stands_out = limits_.black_box ? more == kNeededFault : more > 0;
+    if (repetitions_.contains(event.index) && !at_once && !stands_out) return 0;
     const int topic = topical(event);
     const int own = own_score(event, led_there || topic > 0 || more > 0);
     if (own == 0) return 0;
@@ -449,6 +453,10 @@ class Chooser {
     if (!involved) return 0;
     const bool over =
         std::find(ended_faults_.begin(), ended_faults_.end(), event.id) != ended_faults_.end();
+    const StoredEvent* first = focus_.empty() ? nullptr : find(EventIndex{focus_.front()});
+    if (over && !limits_.faults_are_needed && first != nullptr &&
+        event.time + kAfterwards < first->time)
+      return 0;
     return over ? score : score + 60;
   }
 

@@ -1,2 +1,2 @@
-seedbed_test(docs DEPENDS seedbed::run seedbed::check SLOW Guide.ShowsWhat*)
+seedbed_test(docs DEPENDS seedbed::run seedbed::check test_shell SLOW */Commands.*)
 add_dependencies(docs_test seedbed)

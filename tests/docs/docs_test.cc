@@ -1,8 +1,8 @@
 // The pages of this repository, and what the rules about them say of bad pages.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include <array>
-#include <cstdio>
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -12,6 +12,7 @@
 #include "tests/docs/pages.h"
 #include "tests/docs/transcript.h"
 #include "tests/places/places.h"
+#include "tests/shell/shell.h"
 
 namespace seedbed::docs {
 namespace {
@@ -38,13 +39,6 @@ std::vector<std::string> pages() {
     }
   }
   return result;
-}
-
-std::vector<std::string> chapter_names() {
-  std::vector<std::string> names;
-  std::ifstream in(kRoot / "docs/reference/chapter_names.txt");
-  for (std::string line; std::getline(in, line);) names.push_back(line);
-  return names;
 }
 
 TEST(Pages, HaveNoDeadLinks) {
@@ -95,32 +89,42 @@ TEST(Pages, CodeThatDiffersFromWhatIsRunIsFound) {
   EXPECT_EQ(code_problems("```cpp\nint b;\n```\n", {source}).size(), 2u);
 }
 
-// What the program prints, run as tools/seedbed runs it.
-std::string output_of(std::string command) {
-  constexpr std::string_view kProgram = "tools/seedbed ";
-  EXPECT_TRUE(command.starts_with(kProgram)) << command;
-  command.replace(0, kProgram.size(), program("seedbed") + " ");
-  command = "cd '" + kRoot.string() + "' && " + command;
-  std::string output;
-  FILE* pipe = popen(command.c_str(), "r");
-  std::array<char, 4096> buffer;
-  while (const size_t size = std::fread(buffer.data(), 1, buffer.size(), pipe)) {
-    output.append(buffer.data(), size);
-  }
-  pclose(pipe);
-  return output;
+std::vector<std::string> pages_with_commands() {
+  std::vector<std::string> found = pages();
+  std::erase_if(found,
+                [](const std::string& page) { return transcripts(read(kRoot / page)).empty(); });
+  std::sort(found.begin(), found.end());
+  return found;
 }
 
-TEST(Guide, ShowsWhatTheProgramPrints) {
-  for (const char* page : {"docs/guide/two_phase_commit.md", "docs/guide/calvin.md",
-                           "docs/guide/saga.md", "docs/guide/cart.md"}) {
-    const std::vector<Transcript> shown = transcripts(read(kRoot / page));
-    EXPECT_GE(shown.size(), 5u) << page;
-    for (const Transcript& transcript : shown) {
-      const std::string output = output_of(transcript.command);
-      EXPECT_EQ(first_difference(transcript, output), "") << "$ " << transcript.command << '\n'
-                                                          << output;
-    }
+class Commands : public ::testing::TestWithParam<std::string> {};
+
+// In their order, in a folder that looks like a clone that is built.
+TEST_P(Commands, PrintWhatThePageShows) {
+  const Shell shell;
+  const std::string link = fmt::format(
+      "mkdir tools build && ln -s '{0}' tools/seedbed && ln -s '{1}' build/release && ln -s "
+      "'{2}/docs' '{2}/nodes' '{2}/tests' '{2}/scenarios' .",
+      program("seedbed"), program(".."), repository());
+  ASSERT_EQ(shell.run(link).code, 0);
+  for (const Transcript& transcript : transcripts(read(kRoot / GetParam()))) {
+    const Ran ran = shell.run(transcript.command);
+    SCOPED_TRACE(fmt::format("$ {}\n{}{}", transcript.command, ran.out, ran.err));
+    EXPECT_EQ(first_difference(transcript, ran.out), "");
+    const bool shows_nothing =
+        transcript.output.empty() || transcript.output == std::vector<std::string>{"..."};
+    EXPECT_TRUE(ran.code == 0 || !shows_nothing);
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Of, Commands, ::testing::ValuesIn(pages_with_commands()),
+                         [](const auto& info) { return fs::path(info.param).stem().string(); });
+
+TEST(Pages, TheProtocolOfOnesOwnIsTheOneThatIsBuilt) {
+  const std::string page = read(kRoot / "docs/guide/your_own_protocol.md");
+  for (const std::string& problem :
+       code_problems(page, {read(kRoot / "tests/consumer/register/register.cc")})) {
+    ADD_FAILURE() << problem;
   }
 }
 
@@ -139,30 +143,13 @@ TEST(Guide, ALineThatIsNotPrintedIsFound) {
   EXPECT_EQ(difference("...\nthree\n...\ntwo 2.5 s\n"), "two 2.5 s");
 }
 
-TEST(Chapter, EveryNameHasItsRow) {
-  const std::vector<std::string> names = chapter_names();
-  EXPECT_GT(names.size(), 130u);
-  for (const std::string& problem :
-       chapter_problems(names, read(kRoot / "docs/reference/chapter.md"))) {
-    ADD_FAILURE() << problem;
+TEST(Pages, EveryProtocolHasItsSection) {
+  const std::string page = read(kRoot / "docs/reference/protocols.md");
+  for (const auto& folder : fs::directory_iterator(kRoot / "protocols")) {
+    if (!fs::exists(folder.path() / "spec.h")) continue;
+    EXPECT_NE(page.find("\n## " + folder.path().filename().string() + "\n"), std::string::npos)
+        << folder.path();
   }
-}
-
-TEST(Chapter, EveryKindOfProblemIsFound) {
-  const std::string head = "| name | where | scenario | mutant | status |\n|---|---|---|---|---|\n";
-  const auto problems = [&](const std::string& rows) {
-    return chapter_problems({"Name"}, head + rows);
-  };
-  const std::string good = "| `Name` | - | - | - | not yet |\n";
-  EXPECT_EQ(problems(good).size(), 0u);
-  EXPECT_EQ(problems("| Name | [x](x.md) | - | - | done |\n").size(), 0u);
-  EXPECT_EQ(problems("").size(), 1u) << "no row";
-  EXPECT_EQ(problems(good + good).size(), 1u) << "two rows";
-  EXPECT_EQ(problems(good + "| Other | - | - | - | not yet |\n").size(), 1u) << "no name";
-  EXPECT_EQ(problems("| Name | - | - | - | soon |\n").size(), 1u) << "no such status";
-  EXPECT_EQ(problems("| Name | - | - | - | done |\n").size(), 1u) << "done without a link";
-  EXPECT_EQ(problems("| Name | - | not yet |\n").size(), 1u) << "too few cells";
-  EXPECT_EQ(problems("```\n" + good + "```\n").size(), 1u) << "a row in code is no row";
 }
 
 }  // namespace

@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <regex>
-#include <set>
 #include <sstream>
 
 namespace seedbed::docs {
@@ -33,12 +31,6 @@ std::string trimmed(std::string text) {
   const size_t first = text.find_first_not_of(" `");
   if (first == std::string::npos) return "";
   return text.substr(first, text.find_last_not_of(" `") - first + 1);
-}
-
-bool is_rule_between_head_and_rows(const Row& row) {
-  return std::all_of(row.begin(), row.end(), [](const std::string& cell) {
-    return !cell.empty() && cell.find_first_not_of("-:") == std::string::npos;
-  });
 }
 
 }  // namespace
@@ -73,52 +65,6 @@ std::vector<std::string> dead_links(std::string_view page_path, std::string_view
     }
   }
   return dead;
-}
-
-std::vector<Row> table_rows(std::string_view page) {
-  std::vector<Row> rows;
-  bool in_table = false;
-  for (const std::string& line : prose_lines(page)) {
-    if (!line.starts_with("|")) {
-      in_table = false;
-      continue;
-    }
-    Row row;
-    std::istringstream in(line.substr(1));
-    for (std::string cell; std::getline(in, cell, '|');) row.push_back(trimmed(cell));
-    const bool head = !in_table;
-    in_table = true;
-    if (!head && !is_rule_between_head_and_rows(row)) rows.push_back(row);
-  }
-  return rows;
-}
-
-std::vector<std::string> chapter_problems(const std::vector<std::string>& names,
-                                          std::string_view page) {
-  static const std::set<std::string> kStatuses = {"not yet", "part", "done"};
-  constexpr size_t kCells = 5;
-  std::vector<std::string> problems;
-  std::map<std::string, int> rows_of;
-  for (const std::string& name : names) rows_of[name] = 0;
-  for (const Row& row : table_rows(page)) {
-    const std::string& name = row[0];
-    if (!rows_of.contains(name)) {
-      problems.push_back("the row " + name + " is not in the list of names");
-    } else if (++rows_of[name] > 1) {
-      problems.push_back(name + " has a second row");
-    }
-    if (row.size() != kCells) {
-      problems.push_back(name + " has " + std::to_string(row.size()) + " cells instead of 5");
-    } else if (!kStatuses.contains(row.back())) {
-      problems.push_back(name + " has the status " + row.back());
-    } else if (row.back() != "not yet" && row[1].find("](") == std::string::npos) {
-      problems.push_back(name + " is " + row.back() + " and links to nothing");
-    }
-  }
-  for (const auto& [name, rows] : rows_of) {
-    if (rows == 0) problems.push_back(name + " has no row");
-  }
-  return problems;
 }
 
 std::vector<std::string> code_blocks(std::string_view page, std::string_view language) {

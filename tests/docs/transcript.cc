@@ -27,12 +27,11 @@ std::vector<Transcript> transcripts(std::string_view page) {
   for (const std::string& line : lines_of(page)) {
     if (line == "```console") {
       inside = true;
-      found.emplace_back();
     } else if (line == "```") {
       inside = false;
-    } else if (inside && found.back().command.empty() && line.starts_with("$ ")) {
-      found.back().command = line.substr(2);
-    } else if (inside) {
+    } else if (inside && line.starts_with("$ ")) {
+      found.push_back({.command = line.substr(2)});
+    } else if (inside && !found.empty()) {
       found.back().output.push_back(line);
     }
   }

@@ -18,7 +18,7 @@ struct Transcript {
   std::vector<std::string> output;  // as shown, a line each
 };
 
-// Of all blocks of `console`, each of which has one command.
+// Of all blocks of `console`, in their order.
 std::vector<Transcript> transcripts(std::string_view page);
 
 // The first shown line that does not stand in the output behind the ones before it; empty if there

@@ -13,6 +13,7 @@ const std::vector<Exception>& exceptions() {
       {"nodes/cpp/", "rooted-include", "is copied into a folder of the user's"},
       {"tests/learn/solutions/", "rooted-include", "is copied into a learner's folder"},
       {"tests/consumer/project/", "rooted-include", "is the root of a project of its own"},
+      {"tests/consumer/register/", "rooted-include", "is the root of a project of its own"},
       {"tests/released/", "columns", "is kept as users wrote it"},
       {"tests/golden/report/", "columns", "commands are never broken"},
       {"tests/released/", "depth", "is kept as users wrote it"},

@@ -18,8 +18,9 @@ std::string what_is_due(const HappenedBefore::Update& first, const HappenedBefor
   }
   for (const auto& [process, count] : first.clock.entries()) {
     if (second.clock.of(process) >= count) continue;
-    return fmt::format("at least {} for {}, not {}: messages have brought that here", count,
-                       to_string(process), second.clock.of(process));
+    return fmt::format(
+        "at least {} for {}, not {}: the clocks of the messages that it received had that", count,
+        to_string(process), second.clock.of(process));
   }
   return "greater than " + to_string(first.clock);
 }

@@ -193,7 +193,8 @@ class ConfigRollback final : public Checker {
         fmt::format("goes by configuration {} of {}", to_string(said), to_string(at));
     violate(event, fmt::format("n{} {}, {}", number(event.node), goes, but), {fact(event, goes)},
             {.actual = to_string(said),
-             .expected = "the latest configuration in its log, the same on every server"});
+             .expected =
+                 "the latest configuration in its log, as soon as it is there, committed or not"});
   }
 
   std::shared_ptr<ServerLogs> logs_;

@@ -113,6 +113,11 @@ class SnapshotOK final : public Checker {
 
   // What the snapshot has, and what the entries lead to.
   Contrast contrast(const KvStateMachine& machine, LogIndex last) const {
+    for (LogIndex other = 1; other <= applied_.size(); ++other) {
+      if (applied_[other - 1].state_hash != machine.state_hash()) continue;
+      return {.actual = fmt::format("the state after entry {}", other),
+              .expected = fmt::format("the state after entry {}, whose index it bears", last)};
+    }
     const uint64_t hash = applied_[last - 1].state_hash;
     const auto due = due_state(logs_->contents(), last, hash, limits_);
     const Difference differs = due ? difference(machine, *due) : Difference();
