@@ -26,10 +26,10 @@ std::string read(const std::string& name) {
 std::string cost_text(Cost cost) {
   switch (cost) {
     case Cost::kNothing: return "nothing";
-    case Cost::kServer: return "its servers are down while it lasts";
-    case Cost::kDisk: return "its disks are lost";
-    case Cost::kServerAndDisk: return "its servers are down while it lasts, their disks are lost";
-    case Cost::kServerAndVersion: return "its servers are down while it lasts, and have gone back";
+    case Cost::kServer: return "servers down while it lasts";
+    case Cost::kDisk: return "disks lost";
+    case Cost::kServerAndDisk: return "servers down while it lasts, and disks lost";
+    case Cost::kServerAndVersion: return "servers down while it lasts, and a downgrade";
     case Cost::kPower: return "nothing, if the protocol survives a loss of power";
     case Cost::kClockRate: return "a clock's rate";
     case Cost::kClockError:
@@ -42,7 +42,7 @@ std::string how(const FaultInfo& fault) {
   std::string text;
   if (!fault.setting.empty()) text += fmt::format("- set by `{}`", fault.setting);
   if (!fault.is_rate()) {
-    text += fmt::format("- a dose of `{}`, at most {} in a run of a swarm, each for {} to {} ms",
+    text += fmt::format("- a dose of `{}`, at most {} per swarm run, each for {} to {} ms",
                         fault.name, fault.slots, fault.duration_ms.min, fault.duration_ms.max);
   }
   if (!fault.unit.empty()) {
@@ -64,8 +64,8 @@ std::string page() {
     first = false;
     group = fault.group;
     text += fmt::format(
-        "\n### {}\n\n{}. In real life: {}.\n\n{}- takes from what a protocol "
-        "survives: {}\n- shown by [{}](../../scenarios/{}.textproto)\n",
+        "\n### {}\n\n{}. In real life: {}.\n\n{}- cost against the protocol's fault tolerance: "
+        "{}\n- shown by [{}](../../scenarios/{}.textproto)\n",
         fault.name, fault.meaning, fault.models, how(fault), cost_text(fault.cost), fault.shown_by,
         fault.shown_by);
   }
