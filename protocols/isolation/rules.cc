@@ -11,7 +11,7 @@ bool Rules::first_committer_wins() const {
 }
 
 bool Rules::validates_read(bool writes_it) const {
-  // CH-14: snapshot isolation, which keeps apart those only that write the same.
+  // Snapshot isolation, which detects write-write conflicts only.
   if (mutant_ == Mutant::kCh14Skew) return writes_it;
   // INV-B05: what it writes is taken off the list of what it has read.
   if (mutant_ == Mutant::kInvB05) return !writes_it;
@@ -19,7 +19,7 @@ bool Rules::validates_read(bool writes_it) const {
 }
 
 bool Rules::compares_and_commits_at_once() const {
-  // CH-14: whoever comes between the comparison and the commit is compared with neither.
+  // Whoever comes between the comparison and the commit is compared with neither.
   return mutant_ != Mutant::kCh14Gap;
 }
 

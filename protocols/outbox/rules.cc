@@ -3,7 +3,7 @@
 namespace seedbed::outbox {
 
 Way Rules::way() const {
-  // CH-02: between the two calls the replica may be killed, or the queue be out of reach.
+  // Between the two calls the replica may be killed, or the queue be out of reach.
   if (mutant_ == Mutant::kDualWrite) return Way::kCommitThenPublish;
   // WAL-B10: the consumer hears of what may never be committed.
   if (mutant_ == Mutant::kPublishFirst) return Way::kPublishThenCommit;

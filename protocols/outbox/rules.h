@@ -8,7 +8,7 @@ namespace seedbed::outbox {
 // Mistakes that were made elsewhere; see README.md. A mutant exists to be caught.
 enum class Mutant {
   kNone,
-  kDualWrite,     // CH-02: the database first, then the queue, and nothing that joins them
+  kDualWrite,     // the database first, then the queue, and nothing that joins them
   kPublishFirst,  // WAL-B10: the queue first, then the database
   kNoInbox,       // the consumer does what it is told as often as it is told
   kFreshKey,      // an attempt that is repeated has another idempotency key

@@ -12,12 +12,12 @@ bool Rules::may_follow(Epoch epoch, Epoch promised) const {
 }
 
 bool Rules::waits_for_disk() const {
-  // CH-01: the log is appended to, and nobody asks whether that is durable.
+  // The log is appended to, and nobody asks whether that is durable.
   return mutant_ != Mutant::kNoSync;
 }
 
 Index Rules::acknowledged(const AckPolicy& policy, Index own, std::vector<Index> backups) const {
-  // CH-01: replicate_to_followers() is called, and what it returns is ignored.
+  // The write is sent to the backups, and their answers are ignored.
   if (mutant_ == Mutant::kNoReplicas) return own;
   if (policy.backups == 0) return own;
   if (backups.size() < policy.backups) return 0;
@@ -31,7 +31,7 @@ bool Rules::may_commit(Index counted, Index first) const {
 }
 
 bool Rules::may_read(bool leased) const {
-  // CH-01: the value is in memory, so it is returned, whoever is primary by now.
+  // The value is in memory, so it is returned, whoever is primary by now.
   return leased || mutant_ == Mutant::kReadDeposed;
 }
 
@@ -47,7 +47,7 @@ EntryId Rules::index_of_checkpoint(const EntryId& copied, const EntryId& now) co
 }
 
 bool Rules::executes(bool has_value) const {
-  // CH-01: "if the key is present, return its value": a memo table.
+  // "if the key is present, return its value": a memo table.
   return !has_value || mutant_ != Mutant::kMemo;
 }
 

@@ -36,7 +36,7 @@ const Definition& Rules::definition(const Definition& logged, const Definition& 
 }
 
 bool Rules::resumes() const {
-  // CH-08: continuations are closures, and closures do not survive a crash.
+  // Continuations are closures, and closures do not survive a crash.
   return mutant_ != Mutant::kInMemory;
 }
 
@@ -69,7 +69,7 @@ bool Rules::insists() const {
 }
 
 bool Rules::silence_is_failure() const {
-  // CH-09: a time-out is an exception like any other.
+  // A time-out is an exception like any other.
   return mutant_ == Mutant::kCh09;
 }
 

@@ -38,7 +38,7 @@ bool Rules::may_go_on(bool still_there) const {
 }
 
 bool Rules::keeps_read_locks(bool to_write) const {
-  // CH-16: the customer was there, and is deleted before the order that refers to it is committed.
+  // The customer was there, and is deleted before the order that refers to it is committed.
   // The address was free, and somebody else took it meanwhile.
   return mutant_ != (to_write ? Mutant::kUnlocked : Mutant::kCh16);
 }
@@ -59,7 +59,7 @@ bool Rules::notices_restarts() const {
 }
 
 bool Rules::keeps_decisions() const {
-  // CH-05: a crash between two COMMITs leaves one half committed, and nobody who knows it.
+  // A crash between two COMMITs leaves one half committed, and nobody who knows it.
   return mutant_ != Mutant::kCh05;
 }
 

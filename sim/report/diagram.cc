@@ -38,7 +38,7 @@ enum class NodeState { kUp, kPaused, kDown };
 // Of notes that are too long for their row: so many lines for one, and for all together.
 constexpr size_t kMostBelow = 2;
 constexpr size_t kMostBelowFact = 4;
-constexpr size_t kMostBelowAll = 24;
+constexpr size_t kMostBelowAll = 19;
 constexpr Duration kShortestGap = 100ms;
 constexpr size_t kNarrowest = 24;  // a note begins beside its row if there is so much room
 

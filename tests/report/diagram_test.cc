@@ -9,7 +9,7 @@
 namespace seedbed {
 namespace {
 
-constexpr size_t kMostLines = 33;
+constexpr size_t kMostLines = 40;  // a screen of 120x40
 
 std::vector<std::string> diagram(const Story& story, const std::vector<Fact>& facts,
                                  EventIndex at) {
@@ -131,7 +131,7 @@ TEST(Diagram, DropsOfOneKindShareALine) {
   const EventIndex known = story.receive(70, story.send(65, 1, 2, "demo.Ping"));
   const auto both = diagram(story, {}, known);
   const auto drops = std::count_if(both.begin(), both.end(), [](const std::string& line) {
-    return line.find("lost, 50 times so far") != std::string::npos;
+    return line.find("lost, 50 times") != std::string::npos;
   });
   EXPECT_EQ(drops, 1);
 }

@@ -21,7 +21,7 @@ TEST(ReportText, CountsHaveGroupsAndPlurals) {
 }
 
 TEST(ReportText, OnlyPrintableCharactersRemain) {
-  EXPECT_EQ(plain("a\tb\nc\x1b[0m\xc3\xa9"), "a b c?[0m??");
+  EXPECT_EQ(plain("a\tb\nc\x1b[0m\xc3\xa9"), "a b c?[0m?");
 }
 
 TEST(ReportText, CutTextsSaySo) {

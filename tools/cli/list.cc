@@ -102,7 +102,6 @@ int list_everything(const ListArguments& arguments, const Context& context) {
     }
   }
   const std::string& program = context.program.name;
-  page.blank();
   page.line(fmt::format("More: {} list scenarios, {} list scenarios raft", program, program));
   fmt::print("{}", arguments.json ? dump(overview) : page.take());
   return kExitExpected;

@@ -25,7 +25,7 @@ bool Rules::merges_in_one_order() const {
 
 bool Rules::orders(bool writes) const {
   // CAL-B12: what is read beside the order may be old, or half of a transaction.
-  // CH-07: whoever is asked has its own idea of the order.
+  // Whoever is asked has its own idea of the order.
   if (mutant_ == Mutant::kCh07) return false;
   return writes || mutant_ != Mutant::kB12;
 }

@@ -58,7 +58,8 @@ Json serve_transaction(const Json& request, Json& state) {
 std::unique_ptr<Checker> isolation_checker(const Setup& setup) {
   const LevelInfo* level =
       find_level(setup.options_as<wire::Options>().consistency());  // validated
-  return std::make_unique<IsolationChecker>("Isolated", PromisedIsolation{.level = level->level});
+  return std::make_unique<IsolationChecker>(
+      "Isolated", PromisedIsolation{.level = level->level, .permitted_passes = true});
 }
 
 }  // namespace

@@ -177,7 +177,7 @@ constexpr std::array kMutants = {
                "A command is reported as successful when any entry commits at its index, even "
                "another leader's.",
                "AcknowledgedIsDurable", "Linearizable",
-               "ReplicatedStateMachine.execute_command of the chapter, taken literally (CH-03)"},
+               "a textbook replicated state machine, taken literally"},
     MutantInfo{
         Mutant::kRsmB05, "raft.rsm-b05-sessions-left-out", "RSM-B05",
         "A snapshot has the data and no sessions, so that whoever starts from it has forgotten "
@@ -203,7 +203,7 @@ constexpr std::array kMutants = {
         "The machine goes by the number of states that it has logged, of which a server that "
         "began with a snapshot has fewer; they are logged, and compared with nothing.",
         "StateMachineSafety", "SnapshotOK,DeterministicApply",
-        "DeterministicStateMachine of the chapter, taken literally (CH-04)"},
+        "a textbook deterministic state machine, taken literally"},
     MutantInfo{Mutant::kActivateAlone, "raft.activate-alone", "",
                "A leader puts a version in force that it knows itself, and asks nobody else.",
                "Progress", "ReplicasAgree",

@@ -21,7 +21,7 @@ bool KvRules::evicts_before(const SessionUse& a, const SessionUse& b, uint64_t s
 }
 
 LogIndex KvRules::moment_of_use(LogIndex index, uint64_t logged) const {
-  // CH-04: the machine logs its states, one by one, and goes by how many it has logged; a server
+  // The machine logs its states, one by one, and goes by how many it has logged; a server
   // that started from a snapshot has logged fewer. Nothing compares what servers have logged.
   if (mutant_ == Mutant::kCh04) return logged;
   return index;

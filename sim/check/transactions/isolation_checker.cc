@@ -73,7 +73,7 @@ void IsolationChecker::judge(const History& history) {
   if (own.of(promised_.level) == LevelStatus::kUndecided) {
     return conclude(CheckStatus::kInconclusive, own.why_undecided);
   }
-  find(history, *shown, true);
+  if (!promised_.permitted_passes) find(history, *shown, true);
 }
 
 void IsolationChecker::find(const History& history, const ShownAnomaly& anomaly, bool excused) {

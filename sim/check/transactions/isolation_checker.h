@@ -24,6 +24,8 @@ struct PromisedIsolation {
   // To append is to read a list and to write it anew, so that an element can be lost where updates
   // can. Then lists are judged as registers are (rewritten_lists.h).
   bool lists_are_rewritten = false;
+  // What the level permits is a pass, not a weakness: the user asked for this level and no more.
+  bool permitted_passes = false;
 };
 
 // Evaluates transactions that ended ok.

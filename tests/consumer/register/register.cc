@@ -11,7 +11,7 @@
 #include "tools/cli/cli.h"
 
 using namespace seedbed;
-using quorum::Exchange;
+using quorum::Offer;
 using quorum::Version;
 
 // ---
@@ -30,19 +30,19 @@ class Replica final : public Process {
     for (const storage::Record& record : found->records) {
       if (Version version; version.ParseFromString(record.payload)) keep(version);
     }
-    env_.serve<Exchange>(
-        [this](NodeId, const Exchange::Request& request) { return exchange(request.offered()); });
+    env_.serve<Offer>(
+        [this](NodeId, const Offer::Request& request) { return take(request.offered()); });
   }
 
  private:
-  Result<Exchange::Response> exchange(const Version& offered) {
+  Result<Offer::Response> take(const Version& offered) {
     if (is_newer(offered, held_[offered.key()])) {
       storage::Batch batch;
       batch.add(1, offered.SerializeAsString());
       if (!wal_.append(batch, env_.scheduler()).await()) env_.fail_stop("the disk failed");
       keep(offered);  // compares again: other requests ran while this one waited
     }
-    Exchange::Response response;
+    Offer::Response response;
     *response.mutable_held() = held_[offered.key()];
     return response;
   }
@@ -85,14 +85,14 @@ class QuorumClient final : public Client {
  private:
   // Blocks. Offers `version` to all, and replaces it by the newest that a majority holds.
   bool ask_majority(Version* version) {
-    Exchange::Request request;
+    Offer::Request request;
     *request.mutable_offered() = *version;
     // Shared, because the slowest call outlives this function.
     const auto answers =
         std::make_shared<Mailbox<Version>>(env_.scheduler(), setup_.servers.size());
     for (const NodeId server : setup_.servers) {
       env_.spawn("call", [this, server, request, answers] {
-        const auto response = env_.call<Exchange>(server, request, 300ms);
+        const auto response = env_.call<Offer>(server, request, 300ms);
         if (response) (void)answers->push(response->held());
       });
     }
