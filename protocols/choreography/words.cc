@@ -34,8 +34,10 @@ std::string content(const TraceEvent& event) {
   const auto* publish = payload_as<wire::Publish::Request>(event);
   if (publish == nullptr) return services::content(event);
   std::string text;
-  for (const wire::Event& one : publish->events())
-    text += (text.empty() ? "" : " ") + event_text(one);
+  for (const wire::Event& one : publish->events()) {
+    if (!text.empty()) text += ' ';
+    text += event_text(one);
+  }
   return text;
 }
 
