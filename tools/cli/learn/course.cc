@@ -78,6 +78,7 @@ Attempt Course::attempt(const Submission& submission, const fs::path& folder) co
       .folder = folder, .name = submission.exercise(), .exercise = exercise(submission.exercise())};
   if (attempt.has_program()) {
     require_among("language", submission.language(), languages());
+    attempt.language_name = submission.language();
     read_message(root_ / "nodes" / submission.language() / kLanguageFile, &attempt.language);
   }
   return attempt;

@@ -19,7 +19,9 @@ struct Attempt {
   std::filesystem::path folder;
   std::string name;  // of the exercise
   Exercise exercise;
-  Language language;  // empty for an exercise of questions
+  // Both are empty for an exercise of questions.
+  std::string language_name;
+  Language language;
 
   bool has_program() const { return exercise.prepare().empty(); }
   std::filesystem::path source() const {

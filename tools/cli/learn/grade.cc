@@ -102,9 +102,12 @@ int grade_attempt(const Course& course, const Attempt& attempt, const GradeOptio
                            {"revision", course.context().program.revision},
                            {"tests", parts}}));
   } else {
-    const char* seeds = hidden ? ", with the seeds of the course" : ", with the seeds for practice";
+    const char* seeds =
+        hidden ? ", on the seeds of the course" : ", on practice seeds (a course uses --key)";
     fmt::print("\n{}: {} of {} points{}\n", attempt.name, points, most,
                attempt.has_program() ? seeds : "");
+    if (points < most && !hidden)
+      fmt::print("see what fails: {}\n", course.command("watch", attempt.folder));
     if (junit) fmt::print("written: {}\n", junit->path());
   }
   if (!repeats) return kExitNondeterminism;

@@ -43,8 +43,8 @@ std::string filled_skeleton(const std::string& pattern, const Exercise& exercise
   return text + pattern.substr(close + kClose.size());
 }
 
-void write_program(const Course& course, const Attempt& attempt, const std::string& language) {
-  const std::filesystem::path from = course.root() / "nodes" / language;
+void write_program(const Course& course, const Attempt& attempt) {
+  const std::filesystem::path from = course.root() / "nodes" / attempt.language_name;
   write_text(attempt.source(), filled_skeleton(read_text(from / "skeleton.txt"), attempt.exercise));
   for (const std::string& file : attempt.language.library())
     write_text(attempt.folder / file, read_text(from / file));
@@ -94,7 +94,7 @@ int start_exercise(const Course& course, Submission submission,
   const std::string story = read_text(course.folder_of(attempt.name) / "README.md");
   write_text(folder / "README.md", story);
   if (attempt.has_program()) {
-    write_program(course, attempt, submission.language());
+    write_program(course, attempt);
   } else {
     submission.clear_language();
     write_text(attempt.source(), answer_sheet(attempt.exercise));

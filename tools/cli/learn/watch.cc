@@ -54,7 +54,9 @@ void add_success(Page& page, const Course& course, const Attempt& attempt) {
   page.verbatim("points:", course.command("grade", attempt.folder));
   const std::vector<std::string> names = course.exercises();
   const auto next = std::find(names.begin(), names.end(), attempt.name) + 1;
-  if (next != names.end()) page.verbatim("next:", course.command("start", *next));
+  if (next == names.end()) return;
+  const std::string language = attempt.has_program() ? " --lang " + attempt.language_name : "";
+  page.verbatim("next:", course.command("start", *next) + language);
 }
 
 // Marks up to the first failure, and prints a screen. True if all passed.
@@ -82,7 +84,7 @@ bool one_round(const Course& course, const Attempt& attempt) {
   if (last.passed()) {
     add_success(page, course, attempt);
   } else {
-    page.line(fmt::format("{}  {} ({} of {})", verdict_text("fail", terminal), last.part(),
+    page.line(fmt::format("{}  {} (part {} of {})", verdict_text("fail", terminal), last.part(),
                           count + 1, attempt.exercise.part_size()));
     add_failure(page, course, attempt, last);
   }
@@ -127,9 +129,11 @@ int watch_attempt(const Course& course, const Attempt& attempt, bool once) {
     std::fflush(stdout);
     const int status = one_round(course, attempt) ? kExitExpected : kExitFinding;
     Page page;
-    if (!once)
-      page.paragraph(2, fmt::format("Save {} to test again. Enter h for a hint, q to quit.",
-                                    attempt.source().string()));
+    if (!once) {
+      page.paragraph(
+          2, fmt::format("Save {} to test again. Enter {}q to quit.", attempt.source().string(),
+                         status == kExitExpected ? "" : "h for a hint, "));
+    }
     if (once && status != kExitExpected)
       page.verbatim("hint:", course.command("hint", attempt.folder));
     fmt::print("{}", page.take());
