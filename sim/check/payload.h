@@ -6,6 +6,9 @@
 
 #include <google/protobuf/message.h>
 
+#include <string_view>
+#include <typeinfo>
+
 #include "sim/core/event.h"
 #include "sim/core/hash.h"
 
@@ -16,7 +19,15 @@ namespace seedbed {
 template <class T>
 const T* payload_as(const TraceEvent& event) {
   static const uint64_t type = hash_bytes(T::descriptor()->full_name());
-  return event.value == type ? dynamic_cast<const T*>(event.payload) : nullptr;
+  if (event.value != type || event.payload == nullptr) return nullptr;
+  return typeid(*event.payload) == typeid(T) ? static_cast<const T*>(event.payload) : nullptr;
+}
+
+// The same for a `receive` event, which has the name of the type.
+template <class T>
+const T* received_as(const TraceEvent& event) {
+  static const std::string_view type = T::descriptor()->full_name();
+  return event.name == type ? dynamic_cast<const T*>(event.payload) : nullptr;
 }
 
 }  // namespace seedbed

@@ -1,6 +1,6 @@
 # guard_symbols.cc undoes what a fortified compiler defines, before it includes anything. The others
 # have macros of their own.
-seedbed_library(core DEPENDS Boost::context fmt::fmt
+seedbed_library(core HOT DEPENDS Boost::context fmt::fmt
   ALONE guard_symbols.cc guard_doors.cc guard_locks.cc guard_exits.cc)
 set_source_files_properties(guard_symbols.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 # A sanitizer calls some of these before it has set itself up.

@@ -7,43 +7,74 @@
 //                                            if (!in.finished()) ...   // too short, or too long
 #pragma once
 
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <utility>
 
 namespace seedbed {
 
+static_assert(std::endian::native == std::endian::little, "integers are copied as they are");
+
 class ByteWriter {
  public:
-  void u8(uint8_t value) { out_.push_back(static_cast<char>(value)); }
-  void u32(uint32_t value) { integer(value, 4); }
-  void u64(uint64_t value) { integer(value, 8); }
-  void raw(std::string_view bytes) { out_.append(bytes); }
+  ByteWriter() = default;
+  ByteWriter(const ByteWriter&) = default;
+  ByteWriter(ByteWriter&& other) noexcept
+      : room_(std::move(other.room_)), size_(std::exchange(other.size_, 0)) {}
+  ByteWriter& operator=(ByteWriter other) noexcept {
+    room_.swap(other.room_);
+    size_ = other.size_;
+    return *this;
+  }
+
+  void u8(uint8_t value) { append(&value, sizeof value); }
+  void u32(uint32_t value) { append(&value, sizeof value); }
+  void u64(uint64_t value) { append(&value, sizeof value); }
+  void raw(std::string_view bytes) {
+    if (!bytes.empty()) append(bytes.data(), bytes.size());
+  }
   void string(std::string_view bytes) {
     u32(static_cast<uint32_t>(bytes.size()));
     raw(bytes);
   }
 
   // What has been written so far.
-  std::string_view bytes() const { return out_; }
-  size_t size() const { return out_.size(); }
+  std::string_view bytes() const { return {room_.data(), size_}; }
+  size_t size() const { return size_; }
   // Replaces four bytes that were written at `position`.
   void patch_u32(size_t position, uint32_t value) {
-    for (size_t i = 0; i < 4; ++i) out_[position + i] = static_cast<char>(value >> (8 * i));
+    std::memcpy(&room_[position], &value, sizeof value);
   }
 
-  std::string take() { return std::exchange(out_, {}); }
+  std::string take() {
+    room_.erase(std::exchange(size_, 0));
+    return std::exchange(room_, {});
+  }
   // Begins anew, in the memory that it has.
-  void clear() { out_.clear(); }
+  void clear() { size_ = 0; }
 
  private:
-  void integer(uint64_t value, size_t size) {
-    char bytes[8];
-    for (size_t i = 0; i < size; ++i) bytes[i] = static_cast<char>(value >> (8 * i));
-    out_.append(bytes, size);
+  // Unlike std::string::append, this is a single store for an integer.
+  [[gnu::always_inline]] void append(const void* bytes, size_t count) {
+    if (count > room_.size() - size_) [[unlikely]]
+      return grow_and_append(bytes, count);
+    std::memcpy(room_.data() + size_, bytes, count);
+    size_ += count;
   }
-  std::string out_;
+  [[gnu::noinline]] void grow_and_append(const void* bytes, size_t count) {
+    constexpr size_t kFirstRoom = 100;
+    room_.erase(size_);
+    if (size_ == 0) room_.reserve(kFirstRoom);
+    room_.append(static_cast<const char*>(bytes), count);
+    size_ += count;
+    room_.resize(room_.capacity());
+  }
+
+  std::string room_;  // of which the first size_ bytes are written
+  size_t size_ = 0;
 };
 
 // Reads what ByteWriter wrote. Reading behind the end gives zeros and makes ok() false for good.
@@ -51,21 +82,21 @@ class ByteReader {
  public:
   explicit ByteReader(std::string_view bytes) : rest_(bytes) {}
 
-  uint8_t u8() { return static_cast<uint8_t>(integer(1)); }
-  uint32_t u32() { return static_cast<uint32_t>(integer(4)); }
-  uint64_t u64() { return integer(8); }
+  uint8_t u8() { return integer<uint8_t>(); }
+  uint32_t u32() { return integer<uint32_t>(); }
+  uint64_t u64() { return integer<uint64_t>(); }
   std::string string() {
     const uint32_t size = u32();
     return std::string(raw(size));
   }
   // The next `size` bytes; valid as long as what is read from.
-  std::string_view raw(size_t size) {
+  [[gnu::always_inline]] std::string_view raw(size_t size) {
     if (size > rest_.size()) {
       ok_ = false;
       rest_ = {};
       return {};
     }
-    const std::string_view bytes = rest_.substr(0, size);
+    const std::string_view bytes(rest_.data(), size);
     rest_.remove_prefix(size);
     return bytes;
   }
@@ -75,12 +106,11 @@ class ByteReader {
   bool finished() const { return ok_ && rest_.empty(); }
 
  private:
-  uint64_t integer(size_t size) {
-    const std::string_view bytes = raw(size);
-    uint64_t value = 0;
-    for (size_t i = 0; i < bytes.size(); ++i) {
-      value |= static_cast<uint64_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);
-    }
+  template <class Integer>
+  [[gnu::always_inline]] Integer integer() {
+    const std::string_view bytes = raw(sizeof(Integer));
+    Integer value = 0;
+    if (!bytes.empty()) std::memcpy(&value, bytes.data(), sizeof value);
     return value;
   }
   std::string_view rest_;

@@ -100,7 +100,7 @@ uint64_t Choices::replayed_ambient(const Site& site, Scope scope, uint64_t ordin
 }
 
 uint64_t Choices::watched_fault(const Site& site, Scope scope, uint64_t ordinal, Ratio odds,
-                                uint64_t magnitudes, Label label) {
+                                uint64_t magnitudes, const Label& label) {
   note_drawn(site, scope, ordinal);
   const std::string label_text = label.text();
   uint64_t nth = 1;

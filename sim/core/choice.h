@@ -109,7 +109,7 @@ class Choices {
 
   // 0 (benign), or with the given odds a magnitude in [1, magnitudes].
   uint64_t fault(const Site& site, Scope scope, uint64_t ordinal, Ratio odds,
-                 uint64_t magnitudes = 1, Label label = {}) {
+                 uint64_t magnitudes = 1, const Label& label = {}) {
     if (watched_) [[unlikely]] {
       return watched_fault(site, scope, ordinal, odds, magnitudes, label);
     }
@@ -161,7 +161,7 @@ class Choices {
   uint64_t watched_ambient(const Site& site, Scope scope, uint64_t ordinal);
   uint64_t replayed_ambient(const Site& site, Scope scope, uint64_t ordinal);
   uint64_t watched_fault(const Site& site, Scope scope, uint64_t ordinal, Ratio odds,
-                         uint64_t magnitudes, Label label);
+                         uint64_t magnitudes, const Label& label);
   void note_drawn(const Site& site, Scope scope, uint64_t ordinal);
   std::optional<uint64_t> overridden(Key key);
 

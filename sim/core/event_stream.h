@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "sim/core/event.h"
@@ -18,11 +19,12 @@ namespace seedbed {
 // the same things at the same times; payloads and bytes are covered by the full hash of sim/trace.
 class TraceHash {
  public:
-  void mix_in(const TraceEvent& event) {
+  void mix_in(const TraceEvent& event) { mix_in(event, event.time); }
+  [[gnu::always_inline]] void mix_in(const TraceEvent& event, Time time) {
     const uint64_t who = (static_cast<uint64_t>(event.kind) << 56) ^
                          (static_cast<uint64_t>(number(event.node)) << 28) ^ number(event.peer);
-    state_ = fold_multiply(state_ ^ static_cast<uint64_t>(nanoseconds(event.time)) ^ kFirst,
-                           who ^ kSecond);
+    state_ =
+        fold_multiply(state_ ^ static_cast<uint64_t>(nanoseconds(time)) ^ kFirst, who ^ kSecond);
     state_ = fold_multiply(state_ ^ event.id ^ kThird, event.value ^ kSecond) + event.id;
   }
   uint64_t value() const { return scramble(state_); }
@@ -41,19 +43,29 @@ class EventStream {
 
   // Numbers, dates, hashes and shows the event; returns its index. Its cause is the event emitted
   // or resumed from last.
-  EventIndex emit(TraceEvent event) {
-    event.index = EventIndex{++count_};
-    event.cause = current_;
-    event.time = now_;
-    current_ = event.index;
-    hash_.mix_in(event);
-    if (watched(event.kind)) [[unlikely]] {
-      const TraceEvent shown = event;  // a copy, so that the event itself may stay in registers
+  [[gnu::always_inline]] EventIndex emit(const TraceEvent& event) {
+    const EventIndex index{++count_};
+    const EventIndex cause = std::exchange(current_, index);
+    hash_.mix_in(event, now_);
+    if (watched(event.kind)) {
+      // Field by field: `event` stays in registers, and nobody waits for a copy through memory.
+      const TraceEvent shown{.index = index,
+                             .cause = cause,
+                             .time = now_,
+                             .kind = event.kind,
+                             .as_sent = event.as_sent,
+                             .node = event.node,
+                             .peer = event.peer,
+                             .id = event.id,
+                             .value = event.value,
+                             .name = {event.name.data(), event.name.size()},
+                             .bytes = {event.bytes.data(), event.bytes.size()},
+                             .payload = event.payload};
       const Watchers& watchers = watchers_[static_cast<size_t>(event.kind)];
       watchers.first->on_event(shown);
       if (!watchers.others.empty()) watchers.show_others(shown);
     }
-    return event.index;
+    return index;
   }
 
   // True if some watcher wants to see events of that kind: only then is a payload worth making.

@@ -3,8 +3,11 @@
 // same words give the same hash on every compiler and machine.
 #pragma once
 
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <string_view>
+#include <type_traits>
 
 namespace seedbed {
 
@@ -29,22 +32,26 @@ constexpr uint64_t mix(uint64_t a, uint64_t b) {
          scramble(a + (b << 1));
 }
 
+// Up to eight bytes as a little-endian number.
+[[gnu::always_inline]] constexpr uint64_t little_endian_word(const char* bytes, size_t count) {
+  uint64_t word = 0;
+  if (count == 8 && std::endian::native == std::endian::little && !std::is_constant_evaluated()) {
+    std::memcpy(&word, bytes, 8);
+    return word;
+  }
+  for (size_t i = 0; i < count; ++i) {
+    word |= static_cast<uint64_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);
+  }
+  return word;
+}
+
 // The hash of bytes; the same at compile time and at run time.
 constexpr uint64_t hash_bytes(std::string_view bytes, uint64_t seed = 0) {
   uint64_t hash = mix(seed, bytes.size());
-  size_t i = 0;
-  for (; i + 8 <= bytes.size(); i += 8) {
-    uint64_t word = 0;
-    for (size_t j = 0; j < 8; ++j) {
-      word |= static_cast<uint64_t>(static_cast<unsigned char>(bytes[i + j])) << (8 * j);
-    }
-    hash = mix(hash, word);
+  for (; bytes.size() >= 8; bytes.remove_prefix(8)) {
+    hash = mix(hash, little_endian_word(bytes.data(), 8));
   }
-  uint64_t tail = 0;
-  for (size_t j = 0; i + j < bytes.size(); ++j) {
-    tail |= static_cast<uint64_t>(static_cast<unsigned char>(bytes[i + j])) << (8 * j);
-  }
-  return mix(hash, tail);
+  return mix(hash, little_endian_word(bytes.data(), bytes.size()));
 }
 
 }  // namespace seedbed

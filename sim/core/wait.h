@@ -116,21 +116,24 @@ class Mailbox {
     while (values_.empty()) {
       if (!waiters_.wait(timeout) || (values_.empty() && timeout != kForever)) return std::nullopt;
     }
-    std::optional<T> value = std::move(values_.front());
-    values_.pop_front();
-    return value;
+    return take_first();
   }
   // Whatever is there now, without blocking.
   std::optional<T> poll() {
     if (values_.empty()) return std::nullopt;
-    std::optional<T> value = std::move(values_.front());
-    values_.pop_front();
-    return value;
+    return take_first();
   }
 
   size_t size() const { return values_.size(); }
 
  private:
+  // With a single return, the value is moved once.
+  std::optional<T> take_first() {
+    std::optional<T> value = std::move(values_.front());
+    values_.pop_front();
+    return value;
+  }
+
   WaitList waiters_;
   size_t capacity_;
   std::deque<T> values_;

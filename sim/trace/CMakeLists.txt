@@ -1,1 +1,1 @@
-seedbed_library(trace DEPENDS seedbed::core protobuf::libprotobuf)
+seedbed_library(trace HOT DEPENDS seedbed::core protobuf::libprotobuf)

@@ -1,1 +1,1 @@
-seedbed_library(world DEPENDS seedbed::core protobuf::libprotobuf)
+seedbed_library(world HOT DEPENDS seedbed::core protobuf::libprotobuf)

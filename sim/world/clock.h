@@ -10,6 +10,14 @@
 
 namespace seedbed {
 
+// So many parts per billion of `passed`, rounded towards zero.
+inline Duration parts_per_billion(Duration passed, int64_t ppb) {
+  constexpr int64_t kBillion = 1'000'000'000;
+  int64_t product = 0;  // a division of 128 bits is a call, and slow
+  if (!__builtin_mul_overflow(passed.count(), ppb, &product)) return Duration(product / kBillion);
+  return Duration(static_cast<int64_t>(static_cast<__int128>(passed.count()) * ppb / kBillion));
+}
+
 class Clock {
  public:
   // Shows `offset` when the world is at kStart, and gains `drift_ppb` nanoseconds every second.
@@ -30,10 +38,7 @@ class Clock {
 
  private:
   // How long this clock says that `passed` was.
-  Duration lasted(Duration passed) const {
-    const auto gained = static_cast<__int128>(passed.count()) * drift_ppb_ / 1'000'000'000;
-    return passed + Duration(static_cast<int64_t>(gained));
-  }
+  Duration lasted(Duration passed) const { return passed + parts_per_billion(passed, drift_ppb_); }
 
   Time base_ = kStart;
   NodeTime shown_at_base_;
@@ -62,10 +67,7 @@ class WallClock {
   void thaw() { --frozen_; }
 
  private:
-  Duration gained(Time world) const {
-    const auto gained = static_cast<__int128>((world - base_).count()) * rate_ppb_ / 1'000'000'000;
-    return Duration(static_cast<int64_t>(gained));
-  }
+  Duration gained(Time world) const { return parts_per_billion(world - base_, rate_ppb_); }
   WallTime running(Time world, NodeTime steady) const {
     return WallTime(steady.time_since_epoch()) + offset_ + gained(world);
   }

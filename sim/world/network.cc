@@ -53,7 +53,8 @@ Network::Network(Scheduler& scheduler, NetworkOptions options)
     : scheduler_(scheduler),
       options_(options),
       rates_(options.all_rates()),
-      may_fail_(options.may_fail()) {}
+      may_fail_(options.may_fail()),
+      only_common_rates_(rates_.never_but({sites::kLoss, sites::kDuplicate, sites::kReorder})) {}
 
 Network::~Network() {
   for (Packet& packet : packets_) scheduler_.cancel(packet);
@@ -200,6 +201,7 @@ inline Network::Lot Network::draw_lot(const Packet& packet, Scope scope, uint64_
   lot.lost = draw(sites::kLoss, 1, link == nullptr ? Ratio() : link->loss()) != 0;
   lot.duplicated = draw(sites::kDuplicate, 1) != 0;
   lot.held = draw(sites::kReorder, 16);
+  if (only_common_rates_ && !choices.watched()) return lot;
   lot.late = draw(sites::kTail, 91);
   lot.flipped = draw(sites::kCorrupt, 8);
   if (packet.message && packet.message.is<Segment>()) {
@@ -412,6 +414,7 @@ void Network::remove_trouble(NodeId from, NodeId to, const LinkTrouble& trouble)
 
 void Network::heal() {
   rates_.end();
+  only_common_rates_ = true;
   swallows_.clear();
   may_fail_ = options_.serialize;
 }

@@ -204,8 +204,9 @@ class Network {
 
   Scheduler& scheduler_;
   NetworkOptions options_;
-  Rates rates_;    // until it heals
-  bool may_fail_;  // by its options
+  Rates rates_;             // until it heals
+  bool may_fail_;           // by its options
+  bool only_common_rates_;  // of loss, duplicates and reordering: no others need be drawn
   uint64_t messages_ = 0;
   NetworkFaultCounts faults_;
   std::vector<Node*> nodes_;        // by number

@@ -17,6 +17,12 @@ void Rates::add(uint64_t site, Ratio more) {
   odds_[place] = odds_[place] + more;
 }
 
+bool Rates::never_but(std::initializer_list<Site> sites) const {
+  Rates others = *this;
+  for (const Site& site : sites) others.odds_[place_of(site.hash())] = {};
+  return others.never();
+}
+
 bool Rates::never() const {
   return std::all_of(odds_.begin(), odds_.end(), [](Ratio odds) { return odds.never(); });
 }

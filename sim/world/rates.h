@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <initializer_list>
 #include <string_view>
 
 #include "sim/core/choice.h"
@@ -28,6 +29,8 @@ class Rates {
   void end() { *this = {}; }
   // Does nothing ever happen?
   bool never() const;
+  // Does nothing happen but at these sites?
+  bool never_but(std::initializer_list<Site> sites) const;
 
  private:
   static constexpr size_t kPlaces = 16;  // a power of two, and more than kMost: a search ends

@@ -251,8 +251,7 @@ SimDisk::Inode* SimDisk::find(const std::string& path) {
   return name == cached_names_.end() ? nullptr : files_.at(name->second).get();
 }
 
-SimDisk::Inode& SimDisk::file_to_write(const std::string& path, uint64_t operation) {
-  if (Inode* inode = find(path)) return *inode;
+SimDisk::Inode& SimDisk::create_file(const std::string& path, uint64_t operation) {
   const uint64_t id = ++files_made_;
   auto inode = std::make_unique<Inode>();
   inode->id = id;
@@ -275,10 +274,10 @@ Future<Nothing> SimDisk::write(std::string_view path, uint64_t offset, std::stri
       [this, path = std::string(path), offset, label,
        bytes = std::move(bytes)](uint64_t operation) mutable -> Result<Nothing> {
         if (fails_to_change(operation, label)) return Error::kIo;
-        const Inode* there = find(path);
+        Inode* const there = find(path);
         const bool grows = there == nullptr || offset + bytes.size() > there->cached.size();
         if (grows && is_full()) return Error::kNoSpace;
-        Inode& inode = file_to_write(path, operation);
+        Inode& inode = there != nullptr ? *there : create_file(path, operation);
         apply_write(inode.cached, offset, bytes);
         const WriteFate fate = fate_of_write(operation, label);
         inode.changes.push_back({operation, false, offset, std::move(bytes), label, fate});

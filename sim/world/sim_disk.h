@@ -166,7 +166,7 @@ class SimDisk final : public Disk {
   bool fails_to_change(uint64_t operation, Label label = {});
   bool is_full();
   WriteFate fate_of_write(uint64_t operation, Label label);
-  Inode& file_to_write(const std::string& path, uint64_t operation);
+  Inode& create_file(const std::string& path, uint64_t operation);
   Inode* find(const std::string& path);
   std::string_view path_of(const Inode& inode) const;
   void make_durable(Inode& inode, const Change& change);

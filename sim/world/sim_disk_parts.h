@@ -57,6 +57,10 @@ class SimDisk::EarlyAnswer : public Action {
 };
 
 inline void apply_write(std::string& content, uint64_t offset, std::string_view bytes) {
+  if (offset == content.size()) {
+    content.append(bytes);
+    return;
+  }
   if (content.size() < offset + bytes.size()) content.resize(offset + bytes.size(), '\0');
   content.replace(offset, bytes.size(), bytes);
 }

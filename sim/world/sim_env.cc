@@ -197,14 +197,23 @@ size_t SimEnv::requests_running() const {
 
 Scheduler& SimEnv::scheduler() { return scheduler_; }
 
+// A process has few types of probes, and most of what it says is of one or two.
+MessageType SimEnv::type_of_probe(const google::protobuf::Message& fact) {
+  const std::string& name = fact.GetDescriptor()->full_name();
+  for (const MessageType& type : probe_types_) {
+    if (type.name.data() == name.data()) return type;
+  }
+  return probe_types_.emplace_back(MessageType{.name = name, .hash = hash_bytes(name)});
+}
+
 void SimEnv::probe(const google::protobuf::Message& fact) {
   if (doomed()) return;
-  const std::string& name = fact.GetDescriptor()->full_name();
+  const MessageType type = type_of_probe(fact);
   scheduler_.stream().emit({.kind = EventKind::kProbe,
                             .node = node_.id(),
                             .id = number(node_.incarnation()),
-                            .value = hash_bytes(name),
-                            .name = name,
+                            .value = type.hash,
+                            .name = type.name,
                             .payload = &fact});
 }
 

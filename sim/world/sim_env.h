@@ -101,6 +101,7 @@ class SimEnv final : public Env {
   void require_open() const;
   uint64_t next_visit(const Site& site);
   uint64_t draw(const Site& site, Draws& draws);
+  MessageType type_of_probe(const google::protobuf::Message& fact);
   void answer(Packet& packet);
   void execute(PacketPtr&& packet);
   Service* service_for(const MessageType& type);
@@ -130,6 +131,7 @@ class SimEnv final : public Env {
   std::vector<Draws> draws_;
   std::vector<Visits> visits_;
   std::vector<Held> held_;
+  std::vector<MessageType> probe_types_;
 };
 
 }  // namespace seedbed

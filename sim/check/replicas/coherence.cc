@@ -36,6 +36,7 @@ bool contains(const StateVersion& a, const StateVersion& b) {
 
 StateVersion join(const StateVersion& a, const StateVersion& b) {
   StateVersion joined;
+  joined.reserve(std::max(a.size(), b.size()));
   auto x = a.begin();
   auto y = b.begin();
   while (x != a.end() || y != b.end()) {
@@ -198,10 +199,10 @@ void CoherenceChecker::take_down(const ReplicaView& view, Seen* seen) const {
 }
 
 bool CoherenceChecker::same_value(const ReplicaView& view, State* state) {
-  const auto known = state->values.find(view.version);
-  if (known == state->values.end()) {
-    take_down(view, &state->values[view.version]);
-    state->order.push_back(view.version);
+  const auto [known, is_new] = state->values.try_emplace(view.version);
+  if (is_new) {
+    take_down(view, &known->second);
+    state->order.push_back(known);
     if (state->order.size() > kMostValues) {
       state->values.erase(state->order.front());
       state->order.pop_front();
@@ -222,19 +223,19 @@ bool CoherenceChecker::has_causes(const ReplicaView& view, State* state) {
   for (const VersionPart& part : view.version) {
     const NodeId node = node_of(part.source);
     if (node == event_->node) continue;
-    const std::string source = server_name(node);
     const auto maker = state->held.find(node);
     if (maker != state->held.end() && count_of(maker->second.version, part.source) < part.count) {
       return contradict(
           maker->second, "holds only", view,
           fmt::format("{} holds {}{}, but {} has made no more than {} itself",
-                      server_name(event_->node), to_string(view.version), name_of(view), source,
-                      count_of(maker->second.version, part.source)),
-          fmt::format("no more of {} than it has made", source));
+                      server_name(event_->node), to_string(view.version), name_of(view),
+                      server_name(node), count_of(maker->second.version, part.source)),
+          fmt::format("no more of {} than it has made", server_name(node)));
     }
     const auto cause = state->causes.find({part.source, part.count});
     if (!coherence_.causal || cause == state->causes.end()) continue;
     if (contains(view.version, cause->second.version)) continue;
+    const std::string source = server_name(node);
     return contradict(cause->second, "made that update when it held", view,
                       fmt::format("{} holds {}{}: update {} of {} without what {} had seen, {}",
                                   server_name(event_->node), to_string(view.version), name_of(view),

@@ -7,6 +7,10 @@
 namespace seedbed {
 
 void DurableFile::write(size_t offset, std::string_view bytes) {
+  if (offset == bytes_.size()) {
+    bytes_.append(bytes);
+    return;
+  }
   const size_t standing =
       offset < bytes_.size() ? std::min(bytes_.size() - offset, bytes.size()) : 0;
   const auto first_other =
@@ -42,6 +46,7 @@ const DurableFile* DurableImage::find(std::string_view name) const {
 }
 
 const DurableFile& DurableImage::file(uint64_t id) const {
+  if (!files_.empty() && files_.back().id() == id) return files_.back();
   const auto found = std::lower_bound(files_.begin(), files_.end(), id,
                                       [](const DurableFile& f, uint64_t i) { return f.id() < i; });
   CHECK(found != files_.end() && found->id() == id);

@@ -95,12 +95,12 @@ function(seedbed_cold target)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
 endfunction()
 
-# seedbed_library(NAME DEPENDS targets... [ALONE files...] [COLD]): every .cc and .proto of the
+# seedbed_library(NAME DEPENDS targets... [ALONE files...] [COLD|HOT]): every .cc and .proto of the
 # current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the
 # named targets. ALONE names files that cannot be combined with others. In a COLD library no run
-# spends its time.
+# spends its time; a HOT one handles every message.
 function(seedbed_library name)
-  cmake_parse_arguments(ARG "COLD" "" "DEPENDS;ALONE" ${ARGN})
+  cmake_parse_arguments(ARG "COLD;HOT" "" "DEPENDS;ALONE" ${ARGN})
   seedbed_files(sources *.cc)
   seedbed_files(headers *.h)
   seedbed_files(protos *.proto)
@@ -118,6 +118,12 @@ function(seedbed_library name)
   target_compile_features(seedbed_${name} PUBLIC cxx_std_20)
   target_link_libraries(seedbed_${name}
     PUBLIC ${ARG_DEPENDS} PRIVATE $<BUILD_INTERFACE:seedbed_options>)
+  # GCC stops inlining when a large unit has grown by 40 %, which leaves calls to the smallest
+  # functions. See docs/decisions/0011-what-the-kernel-costs.md.
+  if(ARG_HOT AND SEEDBED_COMBINE)
+    target_compile_options(seedbed_${name} PRIVATE
+      $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200>)
+  endif()
   if(ARG_COLD)
     seedbed_cold(seedbed_${name})
     target_precompile_headers(seedbed_${name} REUSE_FROM seedbed_precompiled_cold)
