@@ -14,7 +14,8 @@ bool comes_before(const std::pair<ReplicaId, uint64_t>& entry, ReplicaId replica
 }  // namespace
 
 VersionVector::VersionVector(Entries entries) : entries_(std::move(entries)) {
-  std::sort(entries_.begin(), entries_.end());
+  if (!std::is_sorted(entries_.begin(), entries_.end()))
+    std::sort(entries_.begin(), entries_.end());
   std::erase_if(entries_, [](const auto& entry) { return entry.second == 0; });
 }
 

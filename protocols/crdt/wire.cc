@@ -16,6 +16,9 @@ void store(const Dot& dot, wire::Name* name) {
 }
 
 void store(const VersionVector& version, wire::Version* message) {
+  const auto size = static_cast<int>(version.entries().size());
+  message->mutable_replicas()->Reserve(size);
+  message->mutable_numbers()->Reserve(size);
   for (const auto& [replica, number] : version.entries()) {
     message->add_replicas(clocks::number(replica));
     message->add_numbers(number);
@@ -25,6 +28,7 @@ void store(const VersionVector& version, wire::Version* message) {
 VersionVector version_from(const wire::Version& message) {
   VersionVector::Entries entries;
   const int size = std::min(message.replicas_size(), message.numbers_size());
+  entries.reserve(size);
   for (int i = 0; i < size; ++i) {
     entries.emplace_back(ReplicaId{message.replicas(i)}, message.numbers(i));
   }

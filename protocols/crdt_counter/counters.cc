@@ -1,6 +1,7 @@
 #include "protocols/crdt_counter/counters.h"
 
-#include <set>
+#include <algorithm>
+#include <vector>
 
 namespace seedbed::crdt_counter {
 
@@ -14,26 +15,30 @@ bool merge(Counters& mine, const Counters& theirs, const Rules& rules) {
   return news;
 }
 
+size_t entries_of(const PNCounter& counter) {
+  size_t entries = counter.added().entries().size() + counter.taken().entries().size();
+  for (const auto& [to, given] : counter.rights().given()) entries += given.entries().size();
+  return entries;
+}
+
 size_t bytes_of(const Counters& counters) {
   constexpr size_t kEntry = 64;
   size_t bytes = 0;
-  for (const auto& [key, counter] : counters) {
-    bytes += kEntry + key.size();
-    bytes += kEntry * (counter.added().entries().size() + counter.taken().entries().size());
-    for (const auto& [to, given] : counter.rights().given()) {
-      bytes += kEntry * given.entries().size();
-    }
-  }
+  for (const auto& [key, counter] : counters)
+    bytes += key.size() + kEntry * (1 + entries_of(counter));
   return bytes;
 }
 
 void store(const Counters& counters, CountersField* field) {
+  std::vector<NodeId> replicas;
   for (const auto& [key, counter] : counters) {
     Counter& stored = *field->Add();
     stored.set_key(key);
-    std::set<NodeId> replicas;
-    for (const auto& [replica, count] : counter.added().entries()) replicas.insert(replica);
-    for (const auto& [replica, count] : counter.taken().entries()) replicas.insert(replica);
+    replicas.clear();
+    for (const auto& [replica, count] : counter.added().entries()) replicas.push_back(replica);
+    for (const auto& [replica, count] : counter.taken().entries()) replicas.push_back(replica);
+    std::sort(replicas.begin(), replicas.end());
+    replicas.erase(std::unique(replicas.begin(), replicas.end()), replicas.end());
     for (const NodeId replica : replicas) {
       Entry& entry = *stored.add_entries();
       entry.set_replica(number(replica));

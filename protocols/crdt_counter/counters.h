@@ -14,6 +14,8 @@ using Counters = std::map<std::string, PNCounter>;
 // Learns what `theirs` knows. True if that is something new.
 bool merge(Counters& mine, const Counters& theirs, const Rules& rules = Rules());
 
+// Added, taken and given.
+size_t entries_of(const PNCounter& counter);
 // About how much memory they take.
 size_t bytes_of(const Counters& counters);
 

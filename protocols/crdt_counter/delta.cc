@@ -17,6 +17,7 @@ Counters beyond(const Counters& all, const Counters& known) {
   Counters news;
   for (const auto& [key, counter] : all) {
     const auto place = known.find(key);
+    if (place != known.end() && place->second == counter) continue;
     PNCounter more = counter.beyond(place == known.end() ? nothing : place->second);
     if (more != nothing) news.emplace(key, std::move(more));
   }

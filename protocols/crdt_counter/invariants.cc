@@ -43,6 +43,11 @@ bool same(const Counter& one, const Counter& other) {
          same(one.gifts(), other.gifts());
 }
 
+bool holds(const Counters& counters, const std::string& key, const PNCounter& counter) {
+  const auto place = counters.find(key);
+  return place != counters.end() && place->second == counter;
+}
+
 }  // namespace
 
 std::optional<Counters> reported_state(const TraceEvent& event) {
@@ -57,6 +62,9 @@ ReportedStates::State ReportedStates::in(const TraceEvent& event) {
   const auto* report = payload_as<StateReport>(event);
   if (report == nullptr) return nullptr;
   Last& last = last_[event.node];
+  if (event.index != kNoEvent && std::exchange(last.event, event.index) == event.index) {
+    return last.state;
+  }
   if (last.state == nullptr || !same(last.report.counters(), report->counters())) {
     last.report = *report;
     last.state = std::make_shared<const Counters>(counters_from(report->counters()));
@@ -136,6 +144,10 @@ void OwnEntriesAreGreatest::on_event(const TraceEvent& event) {
                                      seen.count)});
   }
   for (const auto& [key, counter] : *state) {
+    if (judged.state != nullptr && holds(*judged.state, key, counter)) {
+      evaluated(entries_of(counter));  // none is greater than when it was last reported
+      continue;
+    }
     look_at(event, key, counter.added(), {.name = "added"});
     look_at(event, key, counter.taken(), {.name = "taken"});
     for (const auto& [to, given] : counter.rights().given()) {

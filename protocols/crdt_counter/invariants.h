@@ -33,6 +33,7 @@ class ReportedStates {
 
  private:
   struct Last {
+    EventIndex event = kNoEvent;  // every check asks about it
     StateReport report;
     State state;
     std::string digest;  // once somebody has asked for it

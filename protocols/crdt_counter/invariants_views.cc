@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <string_view>
 #include <utility>
 
 #include "protocols/crdt_counter/crdt_counter.pb.h"
@@ -21,6 +20,7 @@ uint64_t source(uint32_t replica, uint64_t what) { return what << 32 | replica; 
 void add_views(const google::protobuf::RepeatedPtrField<Counter>& counters, ReplicaViews* to) {
   for (const Counter& counter : counters) {
     ReplicaView view{.state = counter.key()};
+    view.version.reserve(2 * counter.entries_size() + counter.gifts_size());
     const auto add = [&](uint32_t replica, uint64_t what, uint64_t count) {
       if (count == 0) return;
       view.version.push_back({source(replica, what), count});
@@ -51,9 +51,7 @@ void views_of(const TraceEvent& event, ReplicaViews* to) {
 }
 
 void merged_of(const TraceEvent& event, ReplicaViews* to) {
-  static const std::string_view type = Gossip::descriptor()->full_name();
-  if (event.name != type) return;
-  const auto* gossip = dynamic_cast<const Gossip*>(event.payload);
+  const auto* gossip = received_as<Gossip>(event);
   if (gossip != nullptr) add_views(gossip->counters(), to);
 }
 

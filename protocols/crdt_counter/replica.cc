@@ -228,9 +228,9 @@ void Replica::learn(const Counters& news) {
 }
 
 void Replica::report() {
-  StateReport report;
-  store(visible_, report.mutable_counters());
-  env_.probe(report);
+  report_.Clear();
+  store(visible_, report_.mutable_counters());
+  env_.probe(report_);
 }
 
 int64_t Replica::value_of(const std::string& key) const {

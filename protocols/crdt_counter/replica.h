@@ -97,6 +97,7 @@ class Replica final : public Process {
   Counters visible_;      // what it answers and gossips: durable, and what the others have told
   uint64_t changes_ = 0;  // of own_
   uint64_t visible_changes_ = 0;  // of them, those that are in visible_
+  StateReport report_;            // the last one, kept for its memory
   Signal changed_;
   Signal saved_;
   std::optional<DeltaGossip> news_;           // of version 2

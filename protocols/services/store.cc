@@ -74,7 +74,7 @@ Rows read_rows(ByteReader& in) {
   Rows rows;
   for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
     std::string name = in.string();
-    rows[std::move(name)] = static_cast<int64_t>(in.u64());
+    rows.insert_or_assign(rows.end(), std::move(name), static_cast<int64_t>(in.u64()));
   }
   return rows;
 }
@@ -127,7 +127,7 @@ bool decode(std::string_view bytes, Transaction& transaction) {
 bool Store::take(uint8_t type, std::string_view payload) {
   Transaction transaction;
   if (type != kTransaction || !decode(payload, transaction)) return false;
-  if (!transaction.key.empty()) inbox_[transaction.key] = std::move(transaction.entry);
+  if (!transaction.key.empty()) inbox_[std::move(transaction.key)] = std::move(transaction.entry);
   for (const auto& [name, value] : transaction.rows) {
     if (value == 0) {
       rows_.erase(name);
@@ -143,7 +143,7 @@ bool Store::take(uint8_t type, std::string_view payload) {
 }
 
 void Store::take_events(Transaction& transaction) {
-  for (Event& event : transaction.heard) heard_[event.key] = std::move(event.body);
+  for (Event& event : transaction.heard) heard_[std::move(event.key)] = std::move(event.body);
   for (auto& [number, event] : transaction.told) {
     told_[number] = std::move(event);
     last_told_ = std::max(last_told_, number);
@@ -175,7 +175,10 @@ std::string Store::bytes() const {
   out.u64(token_);
   if (heard_.empty() && last_told_ == 0) return out.take();
   out.u64(heard_.size());
-  for (const auto& [key, body] : heard_) write(out, Event{.key = key, .body = body});
+  for (const auto& [key, body] : heard_) {
+    out.string(key);
+    out.string(body);
+  }
   write(out, told_);
   out.u64(published_);
   out.u64(last_told_);
@@ -188,7 +191,7 @@ bool Store::restore(std::string_view bytes) {
   found.rows_ = read_rows(in);
   for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
     std::string key = in.string();
-    found.inbox_[std::move(key)] = read_entry(in);
+    found.inbox_.insert_or_assign(found.inbox_.end(), std::move(key), read_entry(in));
   }
   for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
     const uint64_t number = in.u64();
@@ -205,7 +208,7 @@ bool Store::restore(std::string_view bytes) {
 void Store::read_events(ByteReader& in) {
   for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
     Event event = read_event(in);
-    heard_[std::move(event.key)] = std::move(event.body);
+    heard_.insert_or_assign(heard_.end(), std::move(event.key), std::move(event.body));
   }
   told_ = read_told(in);
   published_ = in.u64();

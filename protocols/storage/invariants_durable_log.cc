@@ -77,7 +77,8 @@ void DurableLog::rescan() {
 }
 
 bool DurableLog::enter(uint64_t number) {
-  if (image_->names().size() == parts_.size()) return false;  // all of them have been entered
+  const size_t known = parts_.size() + (checkpoint_file_ != 0 ? 1 : 0);
+  if (image_->names().size() == known) return false;  // there is no other file
   const auto name = image_->names().find(names_.segment(number));
   if (name == image_->names().end()) return false;
   if (!reader_.enter(number, image_->file(name->second).bytes())) return false;

@@ -25,7 +25,9 @@ struct Roles {
   // What that machine stands for; itself if it is no server.
   NodeId name_of(NodeId machine) const {
     if (std::find(machines.begin(), machines.end(), machine) == machines.end()) return machine;
-    return members(machine).front();
+    if (!are_groups()) return machine;
+    return *std::find_if(machines.begin(), machines.end(),
+                         [&](NodeId other) { return group_of(other) == group_of(machine); });
   }
   // Of the group that has this one.
   std::vector<NodeId> members(NodeId member) const {

@@ -53,8 +53,9 @@ class OneOrder final : public ReportChecker {
               {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
               {.actual = fmt::format("it goes on with epoch {}", report.epoch),
                .expected = fmt::format("epoch {} first, with all batches of it", *due)});
-    } else if (const auto complete = order().complete_at(report.epoch);
-               complete && *complete > report.event.time && is_wrong(report, expected)) {
+    } else if (const auto complete =
+                   is_wrong(report, expected) ? order().complete_at(report.epoch) : std::nullopt;
+               complete && *complete > report.event.time) {
       violate(
           report.event,
           fmt::format("n{} executes epoch {} without waiting for the batches of all partitions",

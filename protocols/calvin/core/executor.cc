@@ -54,15 +54,15 @@ void Executor::read(const TxnId& id) {
   Running& running = running_.at(id);
   running.locked = true;
   effects_.locked.push_back(id);
-  const Values own =
+  Values own =
       read_all(keys_in(running.request.footprint.reads, options_.self, options_.partitions));
   running.reads.insert(own.begin(), own.end());
   std::set<Partition> others = running.participants.active;
   const bool active = others.erase(options_.self) > 0;
   if (!own.empty() && !others.empty()) {
-    const Reads reads{.order = running.order, .values = own};
+    Reads reads{.order = running.order, .values = std::move(own)};
     shared_.insert_or_assign(id, reads);
-    effects_.shares.push_back({.id = id, .to = std::move(others), .reads = reads});
+    effects_.shares.push_back({.id = id, .to = std::move(others), .reads = std::move(reads)});
   }
   if (!active) {
     running_.erase(id);

@@ -12,7 +12,13 @@ std::string_view to_string(What what) {
   return kNames.at(static_cast<size_t>(what));
 }
 
-std::string News::key() const { return order + "/" + step + "/" + std::string(to_string(what)); }
+std::string News::key() const {
+  const std::string_view verb = to_string(what);
+  std::string key;
+  key.reserve(order.size() + step.size() + verb.size() + 2);
+  key.append(order).append(1, '/').append(step).append(1, '/').append(verb);
+  return key;
+}
 
 services::Event to_event(const News& news) {
   ByteWriter out;

@@ -103,8 +103,8 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
     if (word.name != gossip->self()) word = {};
     word.name = gossip->self();
     word.version.merge(version);
-    word.fact = fact(event, fmt::format("tells n{} that it has {}", number(event.peer),
-                                        to_string(word.version)));
+    word.moment = fact(event, {});
+    word.to = event.peer;
     return;
   }
   if (shown_->latest() == nullptr) return;
@@ -113,6 +113,9 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
   if (word == words_.end()) return;
   const clocks::VersionVector& seen = shown_->of(event.node).seen;
   if (seen.contains(word->second.version)) return;
+  Fact told = word->second.moment;
+  told.text = fmt::format("tells n{} that it has {}", number(word->second.to),
+                          to_string(word->second.version));
   std::string lost;
   for (const auto& [replica, count] : word->second.version.entries()) {
     if (count <= seen.of(replica)) continue;
@@ -122,11 +125,11 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
   violate(
       event,
       fmt::format("{} had told others that it has {}, and has lost it", name_of(event.node), lost),
-      {word->second.fact, fact(event, fmt::format("has {}", to_string(seen)))},
+      {told, fact(event, fmt::format("has {}", to_string(seen)))},
       {.actual = fmt::format("{} has {}", name_of(event.node), to_string(seen)),
        .expected = fmt::format("all that it has confirmed, {}: nobody tells it that again",
                                to_string(word->second.version)),
-       .decided = word->second.fact});
+       .decided = told});
 }
 
 void RequestsOnce::on_event(const TraceEvent& event) {

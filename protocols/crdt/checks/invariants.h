@@ -69,7 +69,8 @@ class ConfirmedKept final : public Checker {
   struct Word {
     uint64_t name = 0;  // of the replica then
     clocks::VersionVector version;
-    Fact fact;
+    Fact moment;  // without its text
+    NodeId to{};
   };
 
   Shown shown_;

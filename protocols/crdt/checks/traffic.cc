@@ -17,9 +17,8 @@ void ToldOnlyNews::on_event(const TraceEvent& event) {
   } else if (event.kind == EventKind::kProbe) {
     if (payload_as<wire::Shown>(event) != nullptr) listens_[event.node] = true;
   } else if (event.kind == EventKind::kReceive) {
-    static const std::string_view type = wire::Gossip::descriptor()->full_name();
-    if (event.name != type || !listens_[event.node]) return;
-    const auto* gossip = dynamic_cast<const wire::Gossip*>(event.payload);
+    if (!listens_[event.node]) return;
+    const auto* gossip = received_as<wire::Gossip>(event);
     if (gossip == nullptr || !gossip->has_durable()) return;
     Heard& heard = heard_[{event.node, event.peer}];
     if (heard.name != gossip->self()) heard = {gossip->self(), {}};

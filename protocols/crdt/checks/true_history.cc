@@ -220,7 +220,7 @@ Deeds TrueHistory::updates_of(std::string_view key, const clocks::VersionVector&
   for (const clocks::Dot& dot : object->second) {
     if (!seen.contains(dot)) continue;
     for (const Deed& deed : deeds_.find(dot)->second) {
-      if (object_of(deed.key) == object_of(key)) updates.push_back(&deed);
+      if (object_of(deed.key) == object->first) updates.push_back(&deed);
     }
   }
   return updates;

@@ -11,7 +11,7 @@ namespace seedbed::crdt {
 Summary summary_of(const Store& store) {
   Summary summary;
   for (const auto& [path, entries] : store.paths()) {
-    uint64_t& hash = summary[std::string(outermost(path))];
+    uint64_t& hash = summary.try_emplace(summary.end(), std::string(outermost(path)))->second;
     hash = mix(hash, hash_bytes(path));
     for (const bool first : {true, false}) {
       for (const Entry& entry : entries) {

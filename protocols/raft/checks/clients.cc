@@ -12,6 +12,7 @@
 #include "sim/check/payload.h"
 #include "sim/check/replicas/durability.h"
 #include "sim/check/run_history.h"
+#include "sim/core/flat_table.h"
 
 namespace seedbed::raft {
 namespace {
@@ -74,7 +75,8 @@ class AcknowledgedIsDurable final : public Checker {
     EntryId& last = latest_[client->second];
     if (entry.index > last.index) last = entry;
     if (numbering_ == Numbering::kOperations) {
-      executed_.try_emplace({client->second, applied.sequence()}, entry);
+      std::optional<EntryId>& first = executed_[{client->second, applied.sequence()}];
+      if (!first) first = entry;
     }
   }
 
@@ -84,8 +86,8 @@ class AcknowledgedIsDurable final : public Checker {
     constexpr uint64_t kNumbersPerClient = 1'000'000;  // as ClientPlan::first_id counts
     const Operation operation{id / kNumbersPerClient, id % kNumbersPerClient};
     if (numbering_ == Numbering::kOperations) {
-      const auto place = executed_.find(operation);
-      return place == executed_.end() ? std::nullopt : std::optional(place->second);
+      const auto* first = executed_.find({operation.first, operation.second});
+      return first == nullptr ? std::nullopt : *first;
     }
     const EntryId last = latest_.at(operation.first);
     return last == before_.at(operation.first) ? std::nullopt : std::optional(last);
@@ -149,12 +151,12 @@ class AcknowledgedIsDurable final : public Checker {
   std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();
   std::map<uint64_t, uint64_t> clients_;  // who opened each session
   Numbering numbering_;
-  std::map<Operation, EntryId> executed_;  // by which entry, by whom first
-  std::map<uint64_t, EntryId> latest_;     // that executed anything for a client
-  std::map<uint64_t, EntryId> before_;     // the same, when its present operation began
-  EntryId acknowledged_;                   // the last entry that executed an acknowledged operation
-  uint64_t number_ = 0;                    // that operation
-  TraceEvent last_;                        // when, and where
+  FlatTable<std::optional<EntryId>> executed_;  // by Operation: the first entry that did
+  std::map<uint64_t, EntryId> latest_;          // that executed anything for a client
+  std::map<uint64_t, EntryId> before_;          // the same, when its present operation began
+  EntryId acknowledged_;  // the last entry that executed an acknowledged operation
+  uint64_t number_ = 0;   // that operation
+  TraceEvent last_;       // when, and where
 };
 
 }  // namespace

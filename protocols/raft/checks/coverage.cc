@@ -2,18 +2,17 @@
 
 #include "protocols/raft/core/ready.h"
 #include "protocols/raft/raft.pb.h"
-#include "sim/world/message.h"
+#include "sim/check/payload.h"
 
 namespace seedbed::raft {
 
 void RaftCoverage::on_event(const TraceEvent& event) {
+  const auto* change = payload_as<wire::RoleChanged>(event);
+  if (event.kind == EventKind::kProbe && change == nullptr) return;
   Server& server = servers_[event.node];
   switch (event.kind) {
     case EventKind::kProbe:
-      if (event.value != message_type<wire::RoleChanged>().hash) return;
-      if (const auto* change = dynamic_cast<const wire::RoleChanged*>(event.payload)) {
-        server.leads = change->role() == static_cast<uint32_t>(Role::kLeader);
-      }
+      server.leads = change->role() == static_cast<uint32_t>(Role::kLeader);
       return;
     case EventKind::kDiskSubmit: server.submitted = event.id; return;
     case EventKind::kDiskComplete: server.completed = event.id; return;

@@ -109,12 +109,13 @@ Ready Raft::take_ready() {
     advance_transfer(*leader);
     ask_for_reads(*leader);
   }
-  Ready ready;
-  ready.write = writes_.take(log_);
-  ready.messages = std::exchange(outbox_, {});
-  ready.reads = std::exchange(reads_, {});
-  ready.notices = std::exchange(notices_, {});
-  ready.occasions = std::exchange(occasions_, {});
+  Ready ready{.write = writes_.take(log_),
+              .messages = std::move(outbox_),
+              .restore = std::nullopt,
+              .committed = {},
+              .reads = std::move(reads_),
+              .notices = std::move(notices_),
+              .occasions = std::exchange(occasions_, {})};
   if (std::exchange(restore_, false)) ready.restore = snapshot_;
   const std::span<const Entry> committed = log_.slice(applied_ + 1, commit_);
   ready.committed.assign(committed.begin(), committed.end());
@@ -123,13 +124,15 @@ Ready Raft::take_ready() {
 }
 
 // Messages written in this term leave at once if the term is durable, else when it is.
-void Raft::send(NodeId to, Message message) {
+void Raft::send(NodeId to, Message&& message) {
   send_after(writes_.ticket_of_hard_state(), to, std::move(message));
 }
 
-void Raft::send_after(Ticket ticket, NodeId to, Message message) {
+void Raft::send_after(Ticket ticket, NodeId to, Message&& message) {
   Envelope envelope{to, std::move(message)};
   if (ticket <= writes_.completed()) {
+    constexpr size_t kUsualPeers = 4;
+    outbox_.reserve(kUsualPeers);
     outbox_.push_back(std::move(envelope));
   } else {
     withheld_.push_back({ticket, hard_state_.term, std::move(envelope)});

@@ -204,8 +204,8 @@ class Raft {
   void hear_leader(Term term, NodeId leader);
   void note_role();
   void note(Occasion occasion) { occasions_.note(occasion); }
-  void send(NodeId to, Message message);
-  void send_after(Ticket ticket, NodeId to, Message message);
+  void send(NodeId to, Message&& message);
+  void send_after(Ticket ticket, NodeId to, Message&& message);
   void stale(StaleCompletion::What what, Ticket ticket);
   void release_withheld();
 

@@ -38,6 +38,10 @@ void WriteQueue::stage_truncation(LogIndex from) {
 }
 
 std::optional<Write> WriteQueue::take(const Log& log) {
+  if (!staged_hard_state_ && !staged_snapshot_ && !staged_truncation_ &&
+      staged_last_ <= submitted_) {
+    return std::nullopt;
+  }
   Write write{.ticket = upcoming(),
               .hard_state = staged_hard_state_,
               .snapshot = std::exchange(staged_snapshot_, std::nullopt),

@@ -119,7 +119,7 @@ void Replica::operate(std::string_view order, NodeId about) {
 }
 
 // What nobody is told of who waits for it.
-void Replica::queue(Input input) {
+void Replica::queue(Input&& input) {
   if (!inbox_.push(std::move(input))) env_.reached("message dropped: inbox full");
 }
 
@@ -174,13 +174,13 @@ Result<wire::ClientQuery::Response> Replica::serve_query(
 void Replica::run() {
   carry_out(raft_->take_ready());
   for (;;) {
-    std::optional<Input> input = inbox_.receive(raft_->next_deadline() - env_.now());
+    std::optional<Input> first = inbox_.receive(raft_->next_deadline() - env_.now());
     raft_->tick(env_.now());
+    if (first) take_in(*first);
     // Whatever has come meanwhile is taken in at once, so that it shares messages and writes.
-    while (input) {
-      take_in(*input);
-      if (env_.buggify(kOneInput)) break;
-      input = inbox_.poll();
+    while (first && !env_.buggify(kOneInput) && inbox_.size() > 0) {
+      std::optional<Input> next = inbox_.poll();
+      take_in(*next);
     }
     if (const uint64_t slow = env_.buggify(kSlowStep, 20)) {
       env_.sleep(std::chrono::milliseconds(slow));

@@ -96,7 +96,7 @@ class Replica final : public Process {
   void run();
   void stop_for_disk();
 
-  void queue(Input input);
+  void queue(Input&& input);
   void take_in(Input& input);
   // What a command becomes that is appended now.
   std::string stamped(std::string_view command);

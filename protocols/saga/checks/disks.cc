@@ -92,6 +92,12 @@ void Disks::follow_service(const TraceEvent& event, Service& service) {
 }
 
 void Disks::log(Record record, const Moment& moment) {
+  if (const Course* course = courses_.find(record.saga)) {
+    for (const Complaint complaint : complaints_) {
+      std::string text = complaint(*course, record);
+      if (!text.empty()) objections_.push_back({complaint, log_.size(), std::move(text)});
+    }
+  }
   log_.push_back({.record = std::move(record), .moment = moment});
   courses_.take(log_.back());
 }

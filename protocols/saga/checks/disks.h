@@ -34,6 +34,14 @@ struct Committed {
   Moment moment;
 };
 
+// Why the record may not follow what the log has said of its saga, in a phrase; empty if it may.
+using Complaint = std::string (*)(const Course& course, const Record& record);
+struct Objection {
+  Complaint by = nullptr;
+  size_t record = 0;  // its place in the log
+  std::string text;
+};
+
 inline constexpr std::string_view kProvider = "provider";
 
 class Disks {
@@ -50,6 +58,9 @@ class Disks {
   const std::vector<Logged>& log() const { return log_; }
   // What all of that says of each saga.
   const Courses& courses() const { return courses_; }
+  // Asks about each later record, before courses() takes it in.
+  void ask(Complaint complaint) { complaints_.push_back(complaint); }
+  const std::vector<Objection>& objections() const { return objections_; }
   const std::vector<Committed>& commits() const { return commits_; }
   // What the service, or the provider, would recover if it lost power now.
   const services::Store& store(std::string_view service) const;
@@ -98,6 +109,8 @@ class Disks {
   std::map<NodeId, Service> services_;
   std::vector<Logged> log_;
   Courses courses_;
+  std::vector<Complaint> complaints_;
+  std::vector<Objection> objections_;
   std::vector<Committed> commits_;
   uint64_t token_ = 0;
   uint64_t checkpoints_ = 0;

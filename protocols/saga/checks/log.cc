@@ -48,36 +48,33 @@ std::vector<Fact> story_of(const Disks& disks, const Course& course, const SagaI
   return story;
 }
 
-// Why the record may not follow there, in a phrase; empty if it may.
-using Complaint = std::string (*)(const Course& course, const Record& record);
-
 class LogChecker final : public Checker {
  public:
   LogChecker(std::string name, DisksPtr disks, Complaint complaint, const char* due)
-      : Checker(std::move(name)), disks_(std::move(disks)), complaint_(complaint), due_(due) {}
+      : Checker(std::move(name)), disks_(std::move(disks)), complaint_(complaint), due_(due) {
+    disks_->ask(complaint);
+  }
   EventKinds interests() const override { return Disks::interests(); }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
-    for (; next_ < disks_->log().size(); ++next_) {
-      const Logged& logged = disks_->log()[next_];
-      const Course* course = courses_.find(logged.record.saga);
-      evaluated();
-      if (course != nullptr) judge(event, *course, logged);
-      courses_.take(logged);
+    for (; records_ < disks_->log().size(); ++records_) evaluated();
+    for (; objections_ < disks_->objections().size(); ++objections_) {
+      const Objection& objection = disks_->objections()[objections_];
+      if (objection.by == complaint_) report(event, objection);
     }
   }
 
  private:
-  void judge(const TraceEvent& event, const Course& course, const Logged& logged) {
+  void report(const TraceEvent& event, const Objection& objection) {
+    const Logged& logged = disks_->log()[objection.record];
     const Record& record = logged.record;
-    const std::string complaint = complaint_(course, record);
-    if (complaint.empty()) return;
+    const Course& course = *disks_->courses().find(record.saga);
     const auto& steps = course.plan.steps();
     const bool known = of_a_step(record.kind) && record.step < steps.size();
     const std::string deed = in_words(record, known ? steps[record.step].name : "");
-    std::vector<Fact> facts = story_of(*disks_, course, record.saga, next_);
+    std::vector<Fact> facts = story_of(*disks_, course, record.saga, objection.record);
     facts.push_back(fact(logged.moment, deed));
-    violate(event, fmt::format("{}: {}, but {}", to_string(record.saga), deed, complaint),
+    violate(event, fmt::format("{}: {}, but {}", to_string(record.saga), deed, objection.text),
             std::move(facts),
             {.actual = fmt::format("the log of {} says: {}", to_string(record.saga), deed),
              .expected = due_});
@@ -86,8 +83,8 @@ class LogChecker final : public Checker {
   DisksPtr disks_;
   Complaint complaint_;
   const char* due_;
-  Courses courses_;
-  size_t next_ = 0;
+  size_t records_ = 0;     // that were seen
+  size_t objections_ = 0;  // likewise
 };
 
 std::string why_not_end(const Course& course) {

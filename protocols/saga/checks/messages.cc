@@ -125,25 +125,30 @@ class OneToken final : public Checker {
     if (token == 0) return;  // the provider
     evaluated();
     const uint64_t heard = disks_->store(disks_->service_at(event.node)).token();
-    const auto late = fmt::format("is asked under token {}, and has heard of {}", token, heard);
-    questions_.try_emplace(question, token < heard, seedbed::fact(event, late));
+    const auto [asked, is_new] = questions_.try_emplace(question);
+    if (!is_new || token >= heard) return;
+    asked->second = seedbed::fact(
+        event, fmt::format("is asked under token {}, and has heard of {}", token, heard));
+    any_late_ = true;
   }
 
   void judge(const TraceEvent& event, const Perform::Response& answer) {
+    if (!any_late_) return;
     const auto question = questions_.find({event.node, event.peer, answer.key(), answer.token()});
-    if (question == questions_.end() || !question->second.first) return;
+    if (question == questions_.end() || !question->second) return;
     if (answer.reply() == services::wire::REPLY_STALE) return;
     violate(event,
             fmt::format("{} serves n{} under token {}, though it has heard of a later one",
                         disks_->service_at(event.node), number(event.peer), answer.token()),
-            {question->second.second, seedbed::fact(event, "answers " + answer.key())},
+            {*question->second, seedbed::fact(event, "answers " + answer.key())},
             {.actual = fmt::format("it does what is asked under token {}", answer.token()),
              .expected = "a refusal: another orchestrator has taken over since"});
   }
 
   DisksPtr disks_;
-  std::map<uint64_t, Question> on_their_way_;            // by message
-  std::map<Question, std::pair<bool, Fact>> questions_;  // whether it came too late
+  std::map<uint64_t, Question> on_their_way_;          // by message
+  std::map<Question, std::optional<Fact>> questions_;  // how it came too late, if it did
+  bool any_late_ = false;
 };
 
 class ToldTrue final : public Checker {

@@ -71,9 +71,16 @@ class EachStepOnce final : public StoreChecker {
   explicit EachStepOnce(DisksPtr disks) : StoreChecker("EachStepOnce", std::move(disks)) {}
 
  private:
+  // What the steps of a saga give a row.
+  struct Due {
+    int64_t most = 0;  // any one of them
+    int64_t sum = 0;
+  };
+  using Dues = std::map<std::string, Due>;  // by row
   // What a saga has in anybody's books.
   struct Owned {
     Rows rows;
+    Dues dues;
     Moment last;
   };
 
@@ -90,7 +97,9 @@ class EachStepOnce final : public StoreChecker {
       owned.rows[row] = value;
       owned.last = committed.moment;
       changed.insert(*owner);
-      const int64_t most = most_of(*owner, row);
+      const Dues& dues = dues_of(*owner, owned);
+      const auto due = dues.find(row);
+      const int64_t most = due == dues.end() ? 0 : due->second.most;
       if (value >= 0 && value <= most) continue;
       violate(event,
               fmt::format("{} has {} for {}, where it may have 0 to {}", committed.service, value,
@@ -102,33 +111,29 @@ class EachStepOnce final : public StoreChecker {
     for (const SagaId& id : changed) judge_end(event, id);
   }
 
-  // What any one step gives it.
-  int64_t most_of(const SagaId& id, const std::string& row) const {
+  // Empty as long as the log does not have its order.
+  const Dues& dues_of(const SagaId& id, Owned& owned) const {
+    if (!owned.dues.empty()) return owned.dues;
     const Course* course = courses().find(id);
     const std::optional<Order> order = course ? order_from(course->input) : std::nullopt;
-    if (!order) return 0;
-    int64_t most = 0;
+    if (!order) return owned.dues;
+    const std::string saga = to_string(id);
     for (const Step& step : course->plan.steps()) {
-      const auto effect = effect_of(step.name, *order, to_string(id));
-      const auto place = effect.find(row);
-      if (place != effect.end()) most = std::max(most, place->second);
+      for (const auto& [row, amount] : effect_of(step.name, *order, saga)) {
+        Due& due = owned.dues[row];
+        due = {.most = std::max(due.most, amount), .sum = due.sum + amount};
+      }
     }
-    return most;
+    return owned.dues;
   }
 
   // If it has ended.
   void judge_end(const TraceEvent& event, const SagaId& id) {
     const Course* course = courses().find(id);
-    const std::optional<Order> order = course ? order_from(course->input) : std::nullopt;
-    if (!order || !course->ended || course->by_hand) return;
-    Rows due;
-    for (const Step& step : course->plan.steps()) {
-      for (const auto& [row, amount] : effect_of(step.name, *order, to_string(id))) {
-        due[row] += course->turned ? 0 : amount;
-      }
-    }
-    const Owned& owned = owned_[id];
-    for (const auto& [row, amount] : due) {
+    if (course == nullptr || !course->ended || course->by_hand) return;
+    Owned& owned = owned_[id];
+    for (const auto& [row, due] : dues_of(id, owned)) {
+      const int64_t amount = course->turned ? 0 : due.sum;
       const auto held = owned.rows.find(row);
       const int64_t value = held == owned.rows.end() ? 0 : held->second;
       if (value == amount) continue;

@@ -46,13 +46,21 @@ class LocksKept final : public Checker {
   struct Use {
     TxnId id;
     bool excludes = false;
-    Fact fact;
+    Fact moment;  // without its text
+
+    Fact fact(const std::string& key) const {
+      Fact told = moment;
+      told.text = fmt::format("has {} {} for {}", excludes ? "changed, or may change," : "read",
+                              key, to_string(id));
+      return told;
+    }
   };
   using Uses = std::map<std::string, std::vector<Use>>;  // of each key, in order
 
   // Its transactions are aborted, or in doubt with locks of another kind (LockHold).
   void forget(NodeId machine) {
     uses_.erase(machine);
+    first_uses_.erase(machine);
     std::erase_if(done_, [&](const Round& round) { return round.first.first == machine; });
     std::erase_if(voted_, [&](const Part& part) { return part.first == machine; });
   }
@@ -64,12 +72,9 @@ class LocksKept final : public Checker {
     const Round here{{event.node, id}, round};
     if (!done_.insert(here).second) return;
     for (const auto& [key, excludes] : asked_[here]) {
-      uses_[event.node][key].push_back(
-          {.id = id,
-           .excludes = excludes,
-           .fact = fact(
-               event, fmt::format("has {} {} for {}", excludes ? "changed, or may change," : "read",
-                                  key, to_string(id)))});
+      std::vector<Use>& uses = uses_[event.node][key];
+      first_uses_[event.node][id].try_emplace(key, uses.size());
+      uses.push_back({.id = id, .excludes = excludes, .moment = fact(event, {})});
     }
   }
 
@@ -86,11 +91,11 @@ class LocksKept final : public Checker {
               {.actual = "a YES to work that was done in two lives of the participant",
                .expected = "NO: the locks of the life before went with the crash"});
     }
-    for (const auto& [key, uses] : uses_[event.node]) {
-      const auto own =
-          std::find_if(uses.begin(), uses.end(), [&](const Use& one) { return one.id == id; });
-      if (own != uses.end()) compare(event, key, uses, own);
+    for (const auto& [key, first] : first_uses_[event.node][id]) {
+      const std::vector<Use>& uses = uses_[event.node][key];
+      compare(event, key, uses, uses.begin() + first);
     }
+    first_uses_[event.node].erase(id);
   }
 
   void compare(const TraceEvent& event, const std::string& key, const std::vector<Use>& uses,
@@ -103,7 +108,7 @@ class LocksKept final : public Checker {
         violate(event,
                 fmt::format("n{} votes for {}, which had used {}, and has let {} use it since",
                             number(event.node), to_string(own->id), key, to_string(other->id)),
-                {own->fact, other->fact, fact(event, "votes for " + to_string(own->id))},
+                {own->fact(key), other->fact(key), fact(event, "votes for " + to_string(own->id))},
                 {.actual = fmt::format("{} uses {} between work and vote of {}",
                                        to_string(other->id), key, to_string(own->id)),
                  .expected =
@@ -118,6 +123,8 @@ class LocksKept final : public Checker {
   std::map<Part, std::map<uint32_t, uint32_t>> lives_;
   std::map<Round, std::map<std::string, bool>> asked_;  // which keys, and whether to change them
   std::map<NodeId, Uses> uses_;                         // by machines, in their present lives
+  // Until its vote: where in uses_ a transaction has first used each key.
+  std::map<NodeId, std::map<TxnId, std::map<std::string, ptrdiff_t>>> first_uses_;
   std::set<Round> done_;
   std::set<Part> voted_;
 };
