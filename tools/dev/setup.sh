@@ -162,6 +162,11 @@ configure() {
     { tail -n 40 "$directory/configure.log" >&2; return 1; }
 }
 
+# configure_tests: adds the tests and benchmarks to build/release.
+configure_tests() {
+  (cd "$root" && cmake --preset release -DSEEDBED_TESTS=ON >build/release/configure.log 2>&1)
+}
+
 # build PRESET TARGET...: configures and builds, and shows how far it is and what went wrong.
 build() {
   local directory=$root/build/$1
