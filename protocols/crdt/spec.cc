@@ -94,7 +94,7 @@ std::vector<CheckSpec> checks_of_options() {
       {"NothingComesBack", "what a device has taken out of a cart is gone, whoever else changed it",
        Evidence::kWorld,
        [](const Setup& setup) { return carts_as_left(setup, CartsAsLeft::Word::kTakenOut); }},
-      {"ToldOnlyNews", "no replica is sent an update that it has said to have", Evidence::kWorld,
+      {"ToldOnlyNews", "no replica is sent an update that it has acknowledged", Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          // Whoever tells all there is, tells no updates.
          const bool tells_all =
@@ -113,12 +113,13 @@ std::vector<CheckSpec> checks_of_options() {
 
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs{
-      {"AsHistorySays", "an object is what the updates make it that its replica has seen",
+      {"AsHistorySays",
+       "an object has the value that follows from the updates its replica has seen",
        Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<AsHistorySays>(shown_of(setup), history_of(setup));
        }},
-      {"Causal", "whoever has an update has all that its maker had seen", Evidence::kWorld,
+      {"Causal", "a replica that has an update has all its causal predecessors", Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<Causal>(shown_of(setup), history_of(setup));
        }},
@@ -139,7 +140,7 @@ std::vector<CheckSpec> checks() {
          return std::make_unique<UpdatesDurable>(shown_of(setup), history_of(setup),
                                                  disks_of(setup));
        }},
-      {"ConfirmedKept", "a replica keeps the updates that it has told others to have",
+      {"ConfirmedKept", "a replica keeps the updates that it has acknowledged to others",
        Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<ConfirmedKept>(shown_of(setup), history_of(setup));
@@ -215,7 +216,7 @@ ProtocolSpec spec() {
   spec.checks = checks();
   spec.guarantees = {
       {Guarantee::kCoherence, {"AsHistorySays", "Coherent", "Causal", "Converged"}, ""},
-      {Guarantee::kIsolation, {}, "concurrent operations merge, and are not kept apart"},
+      {Guarantee::kIsolation, {}, "concurrent operations merge, and are not isolated"},
       {Guarantee::kDurability, {"UpdatesDurable", "NoUpdateLost"}, ""}};
   spec.mutants = mutant_specs(mutants());
   spec.probes = probes();

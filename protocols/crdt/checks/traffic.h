@@ -1,4 +1,4 @@
-// ToldOnlyNews: no replica is sent an update that it has said to have. So replicas that all have
+// ToldOnlyNews: no replica is sent an update that it has acknowledged. So replicas that all have
 // the same send each other nothing but that, and what a partition costs when it ends is what was
 // missed.
 #pragma once
