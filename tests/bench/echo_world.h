@@ -18,6 +18,8 @@ namespace seedbed {
 
 inline constexpr uint32_t kClients = 4;  // on each node
 inline constexpr uint32_t kNeighbours = 8;
+inline constexpr NetworkOptions kEchoFaults{
+    .loss = Ratio::permille(10), .duplicate = Ratio::permille(10), .reorder = Ratio::permille(10)};
 
 struct EchoShape {
   uint32_t nodes;

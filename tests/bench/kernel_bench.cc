@@ -118,24 +118,21 @@ void run_worlds(benchmark::State& state, EchoShape shape, NetworkOptions network
   if (traced) state.counters["trace_bytes_per_event"] = tracing.bytes_per_event();
 }
 
-constexpr NetworkOptions kFaults{
-    .loss = Ratio::permille(10), .duplicate = Ratio::permille(10), .reorder = Ratio::permille(10)};
-
 void BM_World(benchmark::State& state) { run_worlds(state, neighbours(state), {}); }
 void BM_WorldAllToAll(benchmark::State& state) { run_worlds(state, all_to_all(state), {}); }
 void BM_WorldMostlyIdle(benchmark::State& state) { run_worlds(state, mostly_idle(state), {}); }
-void BM_WorldWithNetworkFaults(benchmark::State& state) {
-  run_worlds(state, neighbours(state), kFaults);
+void BM_WorldWithNetworkEchoFaults(benchmark::State& state) {
+  run_worlds(state, neighbours(state), kEchoFaults);
 }
 void BM_WorldWithFaultsAndTrace(benchmark::State& state) {
-  run_worlds(state, neighbours(state), kFaults, /*traced=*/true);
+  run_worlds(state, neighbours(state), kEchoFaults, /*traced=*/true);
 }
 
 BENCHMARK(BM_BareLoop)->Arg(5)->Arg(50)->Arg(500)->Arg(5000)->Unit(benchmark::kMillisecond);
 BENCHMARK(BM_World)->Arg(5)->Arg(50)->Arg(500)->Arg(5000)->Unit(benchmark::kMillisecond);
 BENCHMARK(BM_WorldAllToAll)->Arg(50)->Arg(500)->Unit(benchmark::kMillisecond);
 BENCHMARK(BM_WorldMostlyIdle)->Arg(5000)->Unit(benchmark::kMillisecond);
-BENCHMARK(BM_WorldWithNetworkFaults)->Arg(5)->Unit(benchmark::kMillisecond);
+BENCHMARK(BM_WorldWithNetworkEchoFaults)->Arg(5)->Unit(benchmark::kMillisecond);
 BENCHMARK(BM_WorldWithFaultsAndTrace)->Arg(5)->Unit(benchmark::kMillisecond);
 
 // --- Messages without fibers ---

@@ -8,6 +8,13 @@ namespace {
 NodeTime steady(Duration since_start) { return NodeTime(since_start); }
 WallTime wall(Duration since_start) { return WallTime(since_start); }
 
+TEST(Clock, DriftsAlikeWhereTheProductExceeds64Bits) {
+  for (const Duration passed : {Duration(18s), Duration(20s), Duration(1000h)}) {
+    EXPECT_EQ(parts_per_billion(passed + 1ns, 500'000'000), passed / 2);
+    EXPECT_EQ(parts_per_billion(passed + 1ns, -500'000'000), -passed / 2);
+  }
+}
+
 TEST(WallClock, JumpsBackAndForthByTheSumOfItsJumps) {
   WallClock clock;
   clock.jump(3s);

@@ -24,6 +24,14 @@ TEST(Rates, BelongToTheirSites) {
   EXPECT_TRUE(rates.of(sites::kLoss).never());
 }
 
+TEST(Rates, SayWhetherAnyOtherSiteHasOne) {
+  Rates rates;
+  rates.add(sites::kLoss, Ratio(1, 2));
+  EXPECT_TRUE(rates.never_but({sites::kLoss, sites::kReorder}));
+  rates.add(sites::kTail, Ratio(1, 1000));
+  EXPECT_FALSE(rates.never_but({sites::kLoss, sites::kReorder}));
+}
+
 // Wherever their hashes collide.
 TEST(Rates, KeepAsManyAsTheyPromise) {
   for (size_t first = 0; first + Rates::kMost <= sites::kWorldSites.size(); ++first) {

@@ -1,7 +1,7 @@
 // Does a fixed piece of work, for somebody who counts instructions (tools/dev/instructions):
 //
-//   counted_work WORK    one of: nothing, echo, search, or the name of a scenario, with
-//                        ":unchecked" behind it if no check shall look on
+//   counted_work WORK    one of: nothing, echo, echo:faults, search, or the name of a scenario,
+//                        with ":unchecked" behind it if no check shall look on
 //
 // Prints into how many parts the work divides: messages, operations, or events. Runs at the root of
 // the repository. "nothing" is what every process costs.
@@ -20,15 +20,15 @@
 namespace seedbed {
 namespace {
 
-uint64_t echo() {
+uint64_t echo(const NetworkOptions& network) {
   StackPool stacks(many_stacks());
   // A short rehearsal: the more clients there are said to be, the earlier it ends.
-  EchoWorld({.nodes = 5, .peers = 4, .active = 500}, {}, stacks).run();
+  EchoWorld({.nodes = 5, .peers = 4, .active = 500}, network, stacks).run();
   stacks.release_all();
   RunArena::reset();
   const RunArena::Inside inside;
-  auto* world = new EchoWorld({.nodes = 5, .peers = 4, .active = 5}, {}, stacks);  // dropped whole
-  return world->run();
+  auto* world = new EchoWorld({.nodes = 5, .peers = 4, .active = 5}, network, stacks);
+  return world->run();  // the arena drops it
 }
 
 uint64_t search() {
@@ -54,9 +54,15 @@ uint64_t run(std::string name) {
   return events;
 }
 
+uint64_t parts_of(const std::string& work) {
+  if (work == "echo") return echo({});
+  if (work == "echo:faults") return echo(kEchoFaults);
+  return work == "search" ? search() : run(work);
+}
+
 int do_work(const std::string& work) {
   if (work == "nothing") return 0;
-  const uint64_t parts = work == "echo" ? echo() : work == "search" ? search() : run(work);
+  const uint64_t parts = parts_of(work);
   std::printf("%llu\n", static_cast<unsigned long long>(parts));
   return 0;
 }
