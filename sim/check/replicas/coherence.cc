@@ -202,7 +202,7 @@ bool CoherenceChecker::same_value(const ReplicaView& view, State* state) {
   const auto [known, is_new] = state->values.try_emplace(view.version);
   if (is_new) {
     take_down(view, &known->second);
-    state->order.push_back(known);
+    state->order.push_back(view.version);
     if (state->order.size() > kMostValues) {
       state->values.erase(state->order.front());
       state->order.pop_front();

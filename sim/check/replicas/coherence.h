@@ -99,9 +99,8 @@ class CoherenceChecker final : public Checker {
     NodeId from{};  // of what was merged: who told it
   };
   struct State {
-    using Values = std::map<StateVersion, Seen>;
-    Values values;                       // the latest versions that anybody held
-    std::deque<Values::iterator> order;  // the same, in the order in which they were first seen
+    std::map<StateVersion, Seen> values;  // the latest versions that anybody held
+    std::deque<StateVersion> order;       // the same, in the order in which they were first seen
     std::map<NodeId, Seen> held;
     std::map<NodeId, Seen> merged;  // and not yet in a view
     // What each source had seen when it made its update of that number.
