@@ -42,7 +42,7 @@ EchoShape mostly_idle(const benchmark::State& state) {
   return {nodes, kNeighbours, 5};
 }
 
-void BM_BareLoop(benchmark::State& state) {
+void measure_bare_loop(benchmark::State& state) {
   StackPool stacks(many_stacks());
   const EchoShape shape = neighbours(state);
   uint64_t messages = 0;
@@ -118,22 +118,49 @@ void run_worlds(benchmark::State& state, EchoShape shape, NetworkOptions network
   if (traced) state.counters["trace_bytes_per_event"] = tracing.bytes_per_event();
 }
 
-void BM_World(benchmark::State& state) { run_worlds(state, neighbours(state), {}); }
-void BM_WorldAllToAll(benchmark::State& state) { run_worlds(state, all_to_all(state), {}); }
-void BM_WorldMostlyIdle(benchmark::State& state) { run_worlds(state, mostly_idle(state), {}); }
-void BM_WorldWithNetworkEchoFaults(benchmark::State& state) {
+void measure_world(benchmark::State& state) { run_worlds(state, neighbours(state), {}); }
+void measure_world_all_to_all(benchmark::State& state) { run_worlds(state, all_to_all(state), {}); }
+void measure_world_mostly_idle(benchmark::State& state) {
+  run_worlds(state, mostly_idle(state), {});
+}
+void measure_world_with_network_faults(benchmark::State& state) {
   run_worlds(state, neighbours(state), kEchoFaults);
 }
-void BM_WorldWithFaultsAndTrace(benchmark::State& state) {
+void measure_world_with_faults_and_trace(benchmark::State& state) {
   run_worlds(state, neighbours(state), kEchoFaults, /*traced=*/true);
 }
 
-BENCHMARK(BM_BareLoop)->Arg(5)->Arg(50)->Arg(500)->Arg(5000)->Unit(benchmark::kMillisecond);
-BENCHMARK(BM_World)->Arg(5)->Arg(50)->Arg(500)->Arg(5000)->Unit(benchmark::kMillisecond);
-BENCHMARK(BM_WorldAllToAll)->Arg(50)->Arg(500)->Unit(benchmark::kMillisecond);
-BENCHMARK(BM_WorldMostlyIdle)->Arg(5000)->Unit(benchmark::kMillisecond);
-BENCHMARK(BM_WorldWithNetworkEchoFaults)->Arg(5)->Unit(benchmark::kMillisecond);
-BENCHMARK(BM_WorldWithFaultsAndTrace)->Arg(5)->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_bare_loop)
+    ->Name("BM_BareLoop")
+    ->Arg(5)
+    ->Arg(50)
+    ->Arg(500)
+    ->Arg(5000)
+    ->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_world)
+    ->Name("BM_World")
+    ->Arg(5)
+    ->Arg(50)
+    ->Arg(500)
+    ->Arg(5000)
+    ->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_world_all_to_all)
+    ->Name("BM_WorldAllToAll")
+    ->Arg(50)
+    ->Arg(500)
+    ->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_world_mostly_idle)
+    ->Name("BM_WorldMostlyIdle")
+    ->Arg(5000)
+    ->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_world_with_network_faults)
+    ->Name("BM_WorldWithNetworkFaults")
+    ->Arg(5)
+    ->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_world_with_faults_and_trace)
+    ->Name("BM_WorldWithFaultsAndTrace")
+    ->Arg(5)
+    ->Unit(benchmark::kMillisecond);
 
 // --- Messages without fibers ---
 
@@ -172,7 +199,7 @@ uint64_t run_token_ring(StackPool& stacks) {
   return world.network().messages();
 }
 
-void BM_ProtobufMessages(benchmark::State& state) {
+void measure_protobuf_messages(benchmark::State& state) {
   StackPool stacks(many_stacks());
   run_token_ring(stacks);  // rehearsal
   uint64_t messages = 0;
@@ -183,25 +210,25 @@ void BM_ProtobufMessages(benchmark::State& state) {
   }
   state.SetItemsProcessed(static_cast<int64_t>(messages));
 }
-BENCHMARK(BM_ProtobufMessages)->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_protobuf_messages)->Name("BM_ProtobufMessages")->Unit(benchmark::kMillisecond);
 
 // --- Parts ---
 
-void BM_ChoiceDraw(benchmark::State& state) {
+void measure_choice_draw(benchmark::State& state) {
   constexpr Site kSite("bench.draw", ChoiceClass::kAmbient);
   Choices choices(1);
   const Scope scope = choices.scope("n1->n2 Echo");
   uint64_t ordinal = 0;
   for (auto _ : state) benchmark::DoNotOptimize(choices.ambient(kSite, scope, ++ordinal));
 }
-BENCHMARK(BM_ChoiceDraw);
+BENCHMARK(measure_choice_draw)->Name("BM_ChoiceDraw");
 
 struct Nothing final : Action {
   void fire() override {}
 };
 
 // Arms an election timer and disarms it, with that many others pending.
-void BM_TimerSetCancel(benchmark::State& state) {
+void measure_timer_set_cancel(benchmark::State& state) {
   StackPool stacks(many_stacks());
   Choices choices(1);
   Scheduler scheduler(choices, stacks, {});
@@ -217,7 +244,7 @@ void BM_TimerSetCancel(benchmark::State& state) {
     scheduler.cancel(timer);
   }
 }
-BENCHMARK(BM_TimerSetCancel)->Arg(20)->Arg(1000);
+BENCHMARK(measure_timer_set_cancel)->Name("BM_TimerSetCancel")->Arg(20)->Arg(1000);
 
 size_t resident_bytes() {
   size_t pages = 0;
@@ -240,7 +267,7 @@ class IdleNode final : public Process {
 };
 
 // Memory, not time: what the process grows by for each node.
-void BM_IdleNode(benchmark::State& state) {
+void measure_idle_node(benchmark::State& state) {
   const auto nodes = static_cast<uint32_t>(state.range(0));
   double bytes = 0;
   for (auto _ : state) {
@@ -260,7 +287,11 @@ void BM_IdleNode(benchmark::State& state) {
   }
   state.counters["resident_bytes_per_node"] = bytes;
 }
-BENCHMARK(BM_IdleNode)->Arg(5000)->Iterations(1)->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_idle_node)
+    ->Name("BM_IdleNode")
+    ->Arg(5000)
+    ->Iterations(1)
+    ->Unit(benchmark::kMillisecond);
 
 }  // namespace
 }  // namespace seedbed

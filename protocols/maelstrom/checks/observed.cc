@@ -71,11 +71,12 @@ void Observed::sent(const TraceEvent& event, const wire::Message& message) {
 }
 
 void Observed::asked(const TraceEvent& event, Json request) {
-  if (!replies_->shapes().contains(type_of(request))) return;
+  const std::string type = type_of(request);
+  if (!replies_->shapes().contains(type)) return;
   Asking& client = clients_[event.node];
   Call& call = sent_.emplace_back(Call{.client = event.node,
                                        .server = directory_.name(event.peer),
-                                       .type = type_of(request),
+                                       .type = type,
                                        .request = std::move(request),
                                        .is_final = client.is_final,
                                        .previous = client.latest});
