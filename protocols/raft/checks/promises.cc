@@ -25,7 +25,7 @@ void Promises::follow(const TraceEvent& event) {
 }
 
 void Promises::hear(const TraceEvent& event) {
-  const auto* append = received_as<wire::AppendEntries>(event);
+  const auto* append = dynamic_cast<const wire::AppendEntries*>(event.payload);
   if (append == nullptr || append->round() == 0) return;
   Heard& heard = heard_[{event.node, event.peer}];
   if (append->term() < heard.term) return;
