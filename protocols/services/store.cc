@@ -185,6 +185,7 @@ std::string Store::bytes() const {
   return out.take();
 }
 
+// Keys were written in order, so each belongs at the end of its map.
 bool Store::restore(std::string_view bytes) {
   ByteReader in(bytes);
   Store found;

@@ -117,6 +117,7 @@ class EventKinds {
   uint32_t bits_ = 0;
 };
 
+// EventStream::emit() copies each field by name: a new one must be added there.
 struct TraceEvent {
   EventIndex index{};
   EventIndex cause{};  // what was running when this was scheduled: a receive's is its send

@@ -66,9 +66,7 @@ class FlatTable {
 
   Value& add(Key key) {
     SEEDBED_CHECK(key.first != 0);
-    // A collision costs a mispredicted branch; in a large table, room costs cache misses.
-    constexpr size_t kSmall = 512;
-    if (size_ >= entries_.size() / (entries_.size() < kSmall ? 8 : 2)) grow();
+    if (size_ >= entries_.size() / 2) grow();
     ++size_;
     Entry& entry = place_of(key);
     entry.key = key;

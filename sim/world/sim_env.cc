@@ -197,7 +197,7 @@ size_t SimEnv::requests_running() const {
 
 Scheduler& SimEnv::scheduler() { return scheduler_; }
 
-// A process has few types of probes, and most of what it says is of one or two.
+// Hashes each name once. A process has few types of probes, so a search is quicker than a hash.
 MessageType SimEnv::type_of_probe(const google::protobuf::Message& fact) {
   const std::string& name = fact.GetDescriptor()->full_name();
   for (const MessageType& type : probe_types_) {

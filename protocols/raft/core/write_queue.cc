@@ -38,6 +38,7 @@ void WriteQueue::stage_truncation(LogIndex from) {
 }
 
 std::optional<Write> WriteQueue::take(const Log& log) {
+  // Most steps write nothing, and need not build a Write to find that out.
   if (!staged_hard_state_ && !staged_snapshot_ && !staged_truncation_ &&
       staged_last_ <= submitted_) {
     return std::nullopt;

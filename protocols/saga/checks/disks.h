@@ -58,7 +58,8 @@ class Disks {
   const std::vector<Logged>& log() const { return log_; }
   // What all of that says of each saga.
   const Courses& courses() const { return courses_; }
-  // Asks about each later record, before courses() takes it in.
+  // Asks about each later record, before courses() takes it in, so that no check has to replay the
+  // log for itself. Call before the first event.
   void ask(Complaint complaint) { complaints_.push_back(complaint); }
   const std::vector<Objection>& objections() const { return objections_; }
   const std::vector<Committed>& commits() const { return commits_; }

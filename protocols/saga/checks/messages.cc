@@ -129,11 +129,9 @@ class OneToken final : public Checker {
     if (!is_new || token >= heard) return;
     asked->second = seedbed::fact(
         event, fmt::format("is asked under token {}, and has heard of {}", token, heard));
-    any_late_ = true;
   }
 
   void judge(const TraceEvent& event, const Perform::Response& answer) {
-    if (!any_late_) return;
     const auto question = questions_.find({event.node, event.peer, answer.key(), answer.token()});
     if (question == questions_.end() || !question->second) return;
     if (answer.reply() == services::wire::REPLY_STALE) return;
@@ -148,7 +146,6 @@ class OneToken final : public Checker {
   DisksPtr disks_;
   std::map<uint64_t, Question> on_their_way_;          // by message
   std::map<Question, std::optional<Fact>> questions_;  // how it came too late, if it did
-  bool any_late_ = false;
 };
 
 class ToldTrue final : public Checker {
