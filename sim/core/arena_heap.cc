@@ -107,6 +107,13 @@ void* ArenaHeap::allocate_aligned(size_t bytes, size_t alignment) {
   return own + distance;
 }
 
+void ArenaHeap::free_shifted(void* payload) noexcept {
+  Header* const head = header(payload);
+  if (head->mark != kShifted) refuse_to_free();
+  head->mark = kFree;
+  free(static_cast<std::byte*>(payload) - head->index);
+}
+
 void* ArenaHeap::refuse() {
   exhausted_ = true;
   return nullptr;

@@ -47,30 +47,29 @@ class ArenaHeap {
   void* allocate(size_t bytes, bool last_resort = false) {
     if (bytes > kLargest) return refuse();
     const SizeClass size = size_class(bytes);
-    if (Free* block = free_[size.index]; block != nullptr) {
-      free_[size.index] = block->next;
-      header(block)->mark = kLive;
-      return block;
-    }
+    if (void* block = take_free(size.index)) return block;
     const auto total = static_cast<ptrdiff_t>(size.total);
     if (total > ready_ - next_ && !make_ready(total, last_resort)) return nullptr;
     auto* block = reinterpret_cast<Header*>(next_);
     next_ += size.total;
+    __builtin_prefetch(next_ + kSmall);  // painted long ago, it has left the cache
     *block = {.index = size.index, .mark = kLive};
     return block + 1;
   }
-  // The same with another alignment, a power of two.
+  // What allocate() would return, if that is a small block that was freed; otherwise null.
+  void* reuse(size_t bytes) {
+    if (bytes > kSmall - sizeof(Header)) [[unlikely]]
+      return nullptr;
+    return take_free((bytes + sizeof(Header) + 15) / 16);
+  }
+  // As allocate(), with another alignment, a power of two.
   void* allocate_aligned(size_t bytes, size_t alignment);
 
   // Takes a block back. CHECK-fails if it is none, or is free already.
   void free(void* payload) {
     Header* head = header(payload);
-    if (head->mark == kShifted) {
-      head->mark = kFree;
-      payload = static_cast<std::byte*>(payload) - head->index;
-      head = header(payload);
-    }
-    if (head->mark != kLive) refuse_to_free();
+    if (head->mark != kLive) [[unlikely]]
+      return free_shifted(payload);
     head->mark = kFree;
     auto* block = static_cast<Free*>(payload);
     block->next = free_[head->index];
@@ -114,6 +113,16 @@ class ArenaHeap {
     return {steps << step, static_cast<uint32_t>(kSmall / 16 + (width - 11) * 8 + steps - 8)};
   }
 
+  void* take_free(size_t index) {
+    Free* const block = free_[index];
+    if (block == nullptr) [[unlikely]]
+      return nullptr;
+    free_[index] = block->next;
+    __builtin_prefetch(block->next);
+    header(block)->mark = kLive;
+    return block;
+  }
+  [[gnu::noinline]] void free_shifted(void* payload) noexcept;
   void scatter(uint64_t salt);
   bool make_ready(ptrdiff_t total, bool last_resort);
   void* refuse();

@@ -65,7 +65,17 @@ inline void* or_throw(void* memory) {
   return memory;
 }
 
-[[gnu::noinline]] void give_outside(void* memory) {
+[[gnu::noinline]] void* take_or_throw(size_t bytes) { return or_throw(take(bytes)); }
+
+// Most blocks are ones that the run has just freed. That case calls nothing and needs no frame.
+inline void* reuse_or_take(size_t bytes) {
+  if (state::inside) [[likely]] {
+    if (void* block = state::heap->reuse(bytes)) return block;
+  }
+  return take_or_throw(bytes);
+}
+
+[[gnu::noinline]] void give_outside(void* memory) noexcept {
   if (state::inside && memory != nullptr) {
     seedbed::check_failed(
         "RunArena: memory from outside a run was freed inside it: is there a static that changes? "
@@ -79,14 +89,16 @@ inline void give(void* memory) {
   // A compiler may take it that nothing lies in front of what `new` returned, and our headers do.
   // Where `delete` is inlined beside such a `new` it must not know where the pointer is from.
   asm("" : "+r"(memory));
-  if (!state::contains(memory)) return give_outside(memory);
-  if (state::inside) state::heap->free(memory);
+  if (!state::contains(memory)) [[unlikely]]
+    return give_outside(memory);
+  if (state::inside) [[likely]]
+    state::heap->free(memory);
 }
 
 }  // namespace
 
-void* operator new(size_t bytes) { return or_throw(take(bytes)); }
-void* operator new[](size_t bytes) { return or_throw(take(bytes)); }
+void* operator new(size_t bytes) { return reuse_or_take(bytes); }
+void* operator new[](size_t bytes) { return reuse_or_take(bytes); }
 void* operator new(size_t bytes, std::align_val_t a) { return or_throw(take(bytes, a)); }
 void* operator new[](size_t bytes, std::align_val_t a) { return or_throw(take(bytes, a)); }
 void* operator new(size_t bytes, const std::nothrow_t&) noexcept { return take(bytes); }

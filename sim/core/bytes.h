@@ -7,6 +7,7 @@
 //                                            if (!in.finished()) ...   // too short, or too long
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
 #include <cstring>
@@ -30,15 +31,20 @@ class ByteWriter {
     return *this;
   }
 
-  void u8(uint8_t value) { append(&value, sizeof value); }
-  void u32(uint32_t value) { append(&value, sizeof value); }
-  void u64(uint64_t value) { append(&value, sizeof value); }
+  [[gnu::always_inline]] void u8(uint8_t value) { append(&value, sizeof value); }
+  [[gnu::always_inline]] void u32(uint32_t value) { append(&value, sizeof value); }
+  [[gnu::always_inline]] void u64(uint64_t value) { append(&value, sizeof value); }
   void raw(std::string_view bytes) {
     if (!bytes.empty()) append(bytes.data(), bytes.size());
   }
   void string(std::string_view bytes) {
     u32(static_cast<uint32_t>(bytes.size()));
     raw(bytes);
+  }
+
+  // So many more bytes will be written: they take one allocation.
+  void reserve(size_t count) {
+    if (count > room_.size() - size_) room_.resize(size_ + count);
   }
 
   // What has been written so far.
@@ -66,11 +72,12 @@ class ByteWriter {
   }
   [[gnu::noinline]] void grow_and_append(const void* bytes, size_t count) {
     constexpr size_t kFirstRoom = 100;
+    constexpr size_t kRoomAhead = 4096;  // a string clears the room that it makes
     room_.erase(size_);
     if (size_ == 0) room_.reserve(kFirstRoom);
     room_.append(static_cast<const char*>(bytes), count);
     size_ += count;
-    room_.resize(room_.capacity());
+    room_.resize(std::min(room_.capacity(), size_ + kRoomAhead));
   }
 
   std::string room_;  // of which the first size_ bytes are written
@@ -82,16 +89,15 @@ class ByteReader {
  public:
   explicit ByteReader(std::string_view bytes) : rest_(bytes) {}
 
-  uint8_t u8() { return integer<uint8_t>(); }
-  uint32_t u32() { return integer<uint32_t>(); }
-  uint64_t u64() { return integer<uint64_t>(); }
-  std::string string() {
-    const uint32_t size = u32();
-    return std::string(raw(size));
-  }
+  [[gnu::always_inline]] uint8_t u8() { return integer<uint8_t>(); }
+  [[gnu::always_inline]] uint32_t u32() { return integer<uint32_t>(); }
+  [[gnu::always_inline]] uint64_t u64() { return integer<uint64_t>(); }
+  std::string string() { return std::string(string_view()); }
+  // The same without a copy; valid as long as what is read from.
+  [[gnu::always_inline]] std::string_view string_view() { return raw(u32()); }
   // The next `size` bytes; valid as long as what is read from.
   [[gnu::always_inline]] std::string_view raw(size_t size) {
-    if (size > rest_.size()) {
+    if (size > rest_.size()) [[unlikely]] {
       ok_ = false;
       rest_ = {};
       return {};

@@ -31,8 +31,8 @@ class ConfigError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-[[noreturn]] void check_failed(const char* expression, const char* file, int line);
-[[noreturn]] void invariant_failed(const char* expression, std::string message);
+[[noreturn, gnu::cold]] void check_failed(const char* expression, const char* file, int line);
+[[noreturn, gnu::cold]] void invariant_failed(const char* expression, std::string message);
 
 }  // namespace seedbed
 

@@ -94,7 +94,7 @@ uint64_t Choices::watched_ambient(const Site& site, Scope scope, uint64_t ordina
 uint64_t Choices::replayed_ambient(const Site& site, Scope scope, uint64_t ordinal) {
   if (const auto value = overridden(key_of(site.hash(), scope.hash, ordinal))) return *value;
   const auto quiet = quiet_sites_.find(site.hash());
-  if (quiet == quiet_sites_.end()) return bits(site, scope, ordinal);
+  if (quiet == quiet_sites_.end()) return bits(site.hash(), scope, ordinal);
   quiet->second.matched = true;
   return kMiddle;
 }

@@ -98,13 +98,13 @@ class Choices {
   uint64_t ambient(const Site& site, Scope scope, uint64_t ordinal) {
     if (watched_) [[unlikely]]
       return watched_ambient(site, scope, ordinal);
-    return bits(site, scope, ordinal);
+    return bits(site.hash(), scope, ordinal);
   }
   // The same for an owner that keeps nothing, and draws again what it drew before.
   uint64_t ambient_again(const Site& site, Scope scope, uint64_t ordinal) {
     if (watched_) [[unlikely]]
       return replayed_ambient(site, scope, ordinal);
-    return bits(site, scope, ordinal);
+    return bits(site.hash(), scope, ordinal);
   }
 
   // 0 (benign), or with the given odds a magnitude in [1, magnitudes].
@@ -114,6 +114,11 @@ class Choices {
       return watched_fault(site, scope, ordinal, odds, magnitudes, label);
     }
     return odds.never() ? 0 : drawn_fault(site, scope, ordinal, odds, magnitudes);
+  }
+
+  // Would fault() be other than 0 at the site with that hash? Only while nothing is watched.
+  bool strikes(uint64_t site, Scope scope, uint64_t ordinal, Ratio odds) const {
+    return odds.holds(bits(site, scope, ordinal));
   }
 
   // --- Replay and recording; none of it is on in a hunt. ---
@@ -149,13 +154,13 @@ class Choices {
   // (site, scope, ordinal, or label and its nth): the hash by which an override is found.
   using Key = uint64_t;
 
-  uint64_t bits(const Site& site, Scope scope, uint64_t ordinal) const {
-    const uint64_t key = fold_multiply(site.hash() ^ seed_, scope.hash ^ 0x9e3779b97f4a7c15ULL);
+  uint64_t bits(uint64_t site, Scope scope, uint64_t ordinal) const {
+    const uint64_t key = fold_multiply(site ^ seed_, scope.hash ^ 0x9e3779b97f4a7c15ULL);
     return scramble(key ^ (ordinal * 0xd1b54a32d192ed03ULL + seed_));
   }
   uint64_t drawn_fault(const Site& site, Scope scope, uint64_t ordinal, Ratio odds,
                        uint64_t magnitudes) const {
-    const uint64_t draw = bits(site, scope, ordinal);
+    const uint64_t draw = bits(site.hash(), scope, ordinal);
     return odds.holds(draw) ? 1 + below(draw << 32, magnitudes) : 0;
   }
   uint64_t watched_ambient(const Site& site, Scope scope, uint64_t ordinal);

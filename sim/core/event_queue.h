@@ -77,7 +77,7 @@ class EventQueue {
   // nothing; `action` must not be pending.
   void push(Action& action, Time time) {
     SEEDBED_CHECK(!action.pending());
-    SEEDBED_CHECK(nanoseconds(time) >= 0 && ticks(time) >= last_);
+    SEEDBED_CHECK(nanoseconds(time) >= static_cast<int64_t>(last_));
     action.time_ = time;
     insert(action);
     ++size_;

@@ -55,11 +55,10 @@ class FlatTable {
 
   // Its own place, or where it would go.
   Entry& place_of(Key key) {
-    const size_t mask = entries_.size() - 1;
     size_t at =
         fold_multiply(key.first ^ 0xa0761d6478bd642fULL, key.second ^ 0xe7037ed1a0b428dbULL);
     for (;; ++at) {
-      Entry& entry = entries_[at & mask];
+      Entry& entry = entries_[at & mask_];
       if (entry.key == key || entry.key.first == 0) return entry;
     }
   }
@@ -76,12 +75,14 @@ class FlatTable {
   void grow() {
     std::vector<Entry> old(entries_.empty() ? 16 : entries_.size() * 2);
     entries_.swap(old);
+    mask_ = entries_.size() - 1;
     for (Entry& entry : old) {
       if (entry.key.first != 0) place_of(entry.key) = std::move(entry);
     }
   }
 
   std::vector<Entry> entries_;  // a power of two
+  size_t mask_ = 0;             // one less, which saves a division by the size of an entry
   size_t size_ = 0;
 };
 

@@ -87,8 +87,8 @@ class Promise {
   // At most once.
   void resolve(Result<T> result) {
     SEEDBED_CHECK(!state_->result.has_value());
-    state_->result = std::move(result);
-    state_->waiters.notify_all();
+    state_->result.emplace(std::move(result));
+    if (!state_->waiters.empty()) state_->waiters.notify_all();
     if (state_->callback) state_->callback(*state_->result);
   }
 

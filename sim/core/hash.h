@@ -35,9 +35,18 @@ constexpr uint64_t mix(uint64_t a, uint64_t b) {
 // Up to eight bytes as a little-endian number.
 [[gnu::always_inline]] constexpr uint64_t little_endian_word(const char* bytes, size_t count) {
   uint64_t word = 0;
-  if (count == 8 && std::endian::native == std::endian::little && !std::is_constant_evaluated()) {
-    std::memcpy(&word, bytes, 8);
-    return word;
+  if (std::endian::native == std::endian::little && !std::is_constant_evaluated()) {
+    if (count == 8) {
+      std::memcpy(&word, bytes, 8);
+      return word;
+    }
+    if (count >= 4) {  // two halves that overlap
+      uint32_t low = 0;
+      uint32_t high = 0;
+      std::memcpy(&low, bytes, 4);
+      std::memcpy(&high, bytes + count - 4, 4);
+      return low | uint64_t{high} << (8 * (count - 4));
+    }
   }
   for (size_t i = 0; i < count; ++i) {
     word |= static_cast<uint64_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);

@@ -44,7 +44,7 @@ uint64_t exponential(uint64_t bits) {
   const uint64_t log2 = low + (((high - low) * fraction) >> 32);
   // -log2(u / 2^64) = (exponent + 1) - log2(mantissa)
   const uint64_t negative_log2 = ((static_cast<uint64_t>(exponent) + 1) << 32) - log2;
-  return static_cast<uint64_t>((static_cast<unsigned __int128>(negative_log2) * kLn2) >> 32);
+  return (negative_log2 >> 32) * kLn2 + (((negative_log2 & UINT32_MAX) * kLn2) >> 32);
 }
 
 Duration Delay::sample(uint64_t bits) const {

@@ -4,6 +4,7 @@
 //      list;
 //      an idle one is in the idle list and in no group.
 //   3. Virtual time moves only when nothing is ready.
+//   4. Tasks, alive and idle, are no more than their limit.
 #include "sim/core/scheduler.h"
 
 #include <fmt/format.h>
@@ -98,6 +99,10 @@ Duration TaskGroup::scaled(Duration local) const {
   if (local <= Duration::zero()) return Duration::zero();
   constexpr int64_t kBillion = 1'000'000'000;
   const int64_t rate = kBillion + clock_rate_ppb_;
+  // For usual waits 64 bits are enough. A division of 128 bits is a call, and slow.
+  if (local < 4s && rate < kBillion * kBillion) {
+    return Duration((local.count() * kBillion + rate - 1) / rate);
+  }
   const auto scaled = (static_cast<__int128>(local.count()) * kBillion + rate - 1) / rate;
   return Duration(static_cast<int64_t>(scaled));
 }
@@ -123,19 +128,13 @@ Scheduler::~Scheduler() {
   }
 }
 
-Task* Scheduler::enlist(TaskGroup& group, std::string_view name) {
-  if (tasks_ >= options_.limits.tasks || (idle_.empty() && !stacks_.prepare())) {
+bool Scheduler::add_idle_task() {
+  if (tasks_ >= options_.limits.tasks || !stacks_.prepare()) {
     stop(RunEnd::kTaskLimit, fmt::format("{} tasks are alive", tasks_));
-    return nullptr;
+    return false;
   }
-  Task* task = idle_.pop_front();
-  if (task == nullptr) task = new Task(*this, stacks_);
-  ++tasks_;
-  ++group.size_;
-  task->group_ = &group;
-  task->name_ = name;
-  group.members_.push_back(*task);
-  return task;
+  idle_.push_front(*new Task(*this, stacks_));
+  return true;
 }
 
 RunEnd Scheduler::run() {
@@ -238,8 +237,12 @@ void Scheduler::retire(Task& task) {
 inline bool Scheduler::count_step() {
   if (++steps_ <= options_.limits.steps) [[likely]]
     return true;
-  stop(RunEnd::kStepLimit, fmt::format("{} steps at one instant", steps_));
+  report_steps();
   return false;
+}
+
+void Scheduler::report_steps() {
+  stop(RunEnd::kStepLimit, fmt::format("{} steps at one instant", steps_));
 }
 
 inline bool Scheduler::within_bounds() {
@@ -248,8 +251,9 @@ inline bool Scheduler::within_bounds() {
   if (stream_.count() > limits.events || queue_.size() > limits.queue || out_of_memory)
       [[unlikely]] {
     report_bound();
+    return false;
   }
-  return end_ == RunEnd::kRunning;
+  return true;
 }
 
 void Scheduler::report_bound() {

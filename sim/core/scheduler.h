@@ -176,7 +176,18 @@ class Scheduler {
   friend class Task;
 
   // An idle task or a new one, as the youngest of the group. Null, and stops, at a bound.
-  Task* enlist(TaskGroup& group, std::string_view name);
+  Task* enlist(TaskGroup& group, std::string_view name) {
+    if (idle_.empty() && !add_idle_task()) [[unlikely]]
+      return nullptr;
+    Task* const task = idle_.pop_front();
+    ++tasks_;
+    ++group.size_;
+    task->group_ = &group;
+    task->name_ = name;
+    group.members_.push_back(*task);
+    return task;
+  }
+  bool add_idle_task();
   void run_task(Task& task);
   void run_action(Action& action);
   void make_ready(Task& task) {
@@ -192,7 +203,8 @@ class Scheduler {
   void retire(Task& task);
   bool count_step();
   bool within_bounds();
-  void report_bound();
+  [[gnu::cold]] void report_steps();
+  [[gnu::cold]] void report_bound();
 
   Choices& choices_;
   StackPool& stacks_;

@@ -103,9 +103,13 @@ class Mailbox {
   Mailbox(Scheduler& scheduler, size_t capacity) : waiters_(scheduler), capacity_(capacity) {}
 
   // False, and the value is gone, if the mailbox is full. Never blocks.
-  [[nodiscard]] bool push(T value) {
-    if (values_.size() >= capacity_) return false;
-    values_.push_back(std::move(value));
+  [[nodiscard]] bool push(T value) { return emplace(std::move(value)); }
+  // The same, of a value that is made in its place.
+  template <class From>
+  [[nodiscard]] bool emplace(From&& from) {
+    if (size_ >= capacity_) return false;
+    values_.emplace_back(std::forward<From>(from));
+    ++size_;
     waiters_.notify_one();
     return true;
   }
@@ -124,19 +128,21 @@ class Mailbox {
     return take_first();
   }
 
-  size_t size() const { return values_.size(); }
+  size_t size() const { return size_; }
 
  private:
   // With a single return, the value is moved once.
   std::optional<T> take_first() {
     std::optional<T> value = std::move(values_.front());
     values_.pop_front();
+    --size_;
     return value;
   }
 
   WaitList waiters_;
   size_t capacity_;
   std::deque<T> values_;
+  size_t size_ = 0;  // which a deque would have to work out
 };
 
 }  // namespace seedbed

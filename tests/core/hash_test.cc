@@ -17,5 +17,13 @@ TEST(Hash, TellsPrefixesAndOrdersApart) {
   EXPECT_NE(mix(1, 2), mix(2, 1));
 }
 
+TEST(Hash, ReadsEachLengthOfWordAsLittleEndian) {
+  const char* const bytes = "\xf1\xf2\xf3\xf4\xf5\xf6\xf7\xf8";
+  for (size_t count = 1; count <= 8; ++count) {
+    EXPECT_EQ(little_endian_word(bytes, count),
+              0xf8f7f6f5f4f3f2f1 & (UINT64_MAX >> (64 - 8 * count)));
+  }
+}
+
 }  // namespace
 }  // namespace seedbed

@@ -26,6 +26,12 @@ add_library(seedbed_options INTERFACE)
 target_compile_options(seedbed_options INTERFACE
   -Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer
   -fno-semantic-interposition)
+# GCC clears and copies structs of some hundred bytes by `rep stos` and `rep movs`, which take
+# longer to start than plain stores take to finish.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND SEEDBED_COMBINE)
+  target_compile_options(seedbed_options INTERFACE
+    $<$<CXX_COMPILER_ID:GNU>:-mstringop-strategy=libcall>)
+endif()
 # A system's libraries may want the runtime of a later compiler than the one in use (Debian 13 has
 # GCC 13 beside 14). It is there when the program runs.
 target_link_options(seedbed_options INTERFACE -Wl,--allow-shlib-undefined)
