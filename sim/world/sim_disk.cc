@@ -105,23 +105,23 @@ class SimDisk::Operation : public Action {
   Request request_;
 };
 
-// `effect`: (operation number) -> Result<T>.
+// `effect`: (path, operation number) -> Result<T>.
 template <class T, class Effect>
 class SimDisk::OperationOf final : public SimDisk::Operation {
  public:
-  OperationOf(SimDisk& disk, uint64_t number, std::string_view path, Request request, Effect effect,
-              Promise<T> promise)
+  OperationOf(SimDisk& disk, uint64_t number, std::string_view path, Request request,
+              Effect&& effect, Promise<T> promise)
       : Operation(disk, number, path, request),
         effect_(std::move(effect)),
         promise_(std::move(promise)) {}
 
   void complete() override {
-    Result<T> result = effect_(number_);
+    Result<T> result = effect_(path_, number_);
     emit_complete(result ? 0 : static_cast<uint64_t>(result.error()) + 1);
     const bool overlooked = !result && disk_.overlooks(request_, result.error());
     promise_.resolve(overlooked ? Result<T>(T{}) : std::move(result));
   }
-  void reach_cache() override { (void)effect_(number_); }
+  void reach_cache() override { (void)effect_(path_, number_); }
 
  private:
   Effect effect_;
@@ -159,7 +159,7 @@ Promise<T> SimDisk::answer_early(Promise<T> promise) {
 }
 
 template <class T, class Effect>
-Future<T> SimDisk::submit(std::string_view path, Request request, Effect effect) {
+Future<T> SimDisk::submit(std::string_view path, Request request, Effect&& effect) {
   const bool doomed = doomed_;
   const uint64_t number = doomed ? 0 : ++operations_;
   if (!doomed) {
@@ -174,14 +174,15 @@ Future<T> SimDisk::submit(std::string_view path, Request request, Effect effect)
   const bool early =
       !doomed && (request.changes || request.syncs) && mistaken(Sabotage::kEarlyAnswer);
   auto operation = std::make_unique<OperationOf<T, Effect>>(
-      *this, number, path, request, std::move(effect),
+      *this, number, path, request, std::forward<Effect>(effect),
       early ? answer_early(std::move(promise)) : std::move(promise));
   if (doomed) {
     stillborn_.push_back(std::move(operation));
     return std::move(future);
   }
+  const bool idle = in_flight_.empty();
   in_flight_.push_back(std::move(operation));
-  if (in_flight_.size() == 1) serve_next();
+  if (idle) serve_next();
   return std::move(future);
 }
 
@@ -248,7 +249,11 @@ bool SimDisk::strikes(const Site& site, Ratio odds, uint64_t operation, uint64_t
 
 SimDisk::Inode* SimDisk::find(const std::string& path) {
   const auto name = cached_names_.find(path);
-  return name == cached_names_.end() ? nullptr : files_.at(name->second).get();
+  return name == cached_names_.end() ? nullptr : &inode_of(name->second);
+}
+
+SimDisk::Inode& SimDisk::inode_of(uint64_t id) const {
+  return *files_.at(files_.size() - 1 - (files_made_ - id));
 }
 
 SimDisk::Inode& SimDisk::create_file(const std::string& path, uint64_t operation) {
@@ -257,7 +262,7 @@ SimDisk::Inode& SimDisk::create_file(const std::string& path, uint64_t operation
   inode->id = id;
   cached_names_[path] = id;
   name_changes_.push_back({.operation = operation, .path = path, .file = id, .from = {}});
-  return *(files_[id] = std::move(inode));
+  return *files_.emplace_back(std::move(inode));
 }
 
 std::string_view SimDisk::path_of(const Inode& inode) const {
@@ -271,14 +276,15 @@ Future<Nothing> SimDisk::write(std::string_view path, uint64_t offset, std::stri
   const uint64_t size = bytes.size();
   return submit<Nothing>(
       path, {.kind = "write", .size = size, .changes = true},
-      [this, path = std::string(path), offset, label,
-       bytes = std::move(bytes)](uint64_t operation) mutable -> Result<Nothing> {
+      [this, offset, label, bytes = std::move(bytes)](
+          const std::string& path, uint64_t operation) mutable -> Result<Nothing> {
         if (fails_to_change(operation, label)) return Error::kIo;
         Inode* const there = find(path);
-        const bool grows = there == nullptr || offset + bytes.size() > there->cached.size();
+        const bool grows =
+            there == nullptr || offset + bytes.size() > there->content.cached().size();
         if (grows && is_full()) return Error::kNoSpace;
         Inode& inode = there != nullptr ? *there : create_file(path, operation);
-        apply_write(inode.cached, offset, bytes);
+        inode.content.write(offset, bytes);
         const WriteFate fate = fate_of_write(operation, label);
         inode.changes.push_back({operation, false, offset, std::move(bytes), label, fate});
         return Nothing{};
@@ -308,12 +314,12 @@ WriteFate SimDisk::fate_of_write(uint64_t operation, Label label) {
 Future<Nothing> SimDisk::truncate(std::string_view path, uint64_t size) {
   return submit<Nothing>(
       path, {.kind = "truncate", .changes = true},
-      [this, path = std::string(path), size](uint64_t operation) -> Result<Nothing> {
+      [this, size](const std::string& path, uint64_t operation) -> Result<Nothing> {
         if (fails_to_change(operation)) return Error::kIo;
         Inode* inode = find(path);
         if (inode == nullptr) return Error::kNotFound;
-        if (size > inode->cached.size() && is_full()) return Error::kNoSpace;
-        inode->cached.resize(size, '\0');
+        if (size > inode->content.cached().size() && is_full()) return Error::kNoSpace;
+        inode->content.resize(size);
         inode->changes.push_back({operation, true, size, {}});
         return Nothing{};
       });
@@ -321,7 +327,7 @@ Future<Nothing> SimDisk::truncate(std::string_view path, uint64_t size) {
 
 Future<Nothing> SimDisk::sync(std::string_view path) {
   return submit<Nothing>(path, {.kind = "sync", .syncs = true},
-                         [this, path = std::string(path)](uint64_t operation) -> Result<Nothing> {
+                         [this](const std::string& path, uint64_t operation) -> Result<Nothing> {
                            Status status = sync_file(path, operation);
                            if (!status) return status.error();
                            return Nothing{};
@@ -349,7 +355,7 @@ Status SimDisk::sync_file(const std::string& path, uint64_t operation) {
 Future<std::string> SimDisk::read(std::string_view path, uint64_t offset, uint64_t size) {
   return submit<std::string>(
       path, {.kind = "read"},
-      [this, path = std::string(path), offset, size](uint64_t operation) -> Result<std::string> {
+      [this, offset, size](const std::string& path, uint64_t operation) -> Result<std::string> {
         return read_file(path, offset, size, operation);
       });
 }
@@ -359,8 +365,8 @@ Result<std::string> SimDisk::read_file(const std::string& path, uint64_t offset,
   if (fails_to_read(operation)) return Error::kIo;
   const Inode* inode = find(path);
   if (inode == nullptr) return Error::kNotFound;
-  if (offset >= inode->cached.size()) return std::string();
-  std::string bytes = inode->cached.substr(offset, size);
+  if (offset >= inode->content.cached().size()) return std::string();
+  std::string bytes(inode->content.cached().substr(offset, size));
   const uint64_t elsewhere = scheduler_.choices().fault(sites::kMisdirectedRead, scope_, operation,
                                                         odds_.misdirected_read);
   if (elsewhere != 0 && !bytes.empty()) mix_up(bytes, *inode, offset, operation);
@@ -374,8 +380,7 @@ bool SimDisk::fails_to_read(uint64_t operation) {
 Future<Nothing> SimDisk::rename(std::string_view from, std::string_view to) {
   return submit<Nothing>(
       from, {.kind = "rename", .changes = true},
-      [this, from = std::string(from),
-       to = std::string(to)](uint64_t operation) -> Result<Nothing> {
+      [this, to = std::string(to)](const std::string& from, uint64_t operation) -> Result<Nothing> {
         if (fails_to_change(operation)) return Error::kIo;
         const auto name = cached_names_.find(from);
         if (name == cached_names_.end()) return Error::kNotFound;
@@ -390,7 +395,7 @@ Future<Nothing> SimDisk::rename(std::string_view from, std::string_view to) {
 Future<Nothing> SimDisk::remove(std::string_view path) {
   return submit<Nothing>(
       path, {.kind = "remove", .changes = true},
-      [this, path = std::string(path)](uint64_t operation) -> Result<Nothing> {
+      [this](const std::string& path, uint64_t operation) -> Result<Nothing> {
         if (fails_to_change(operation)) return Error::kIo;
         if (cached_names_.erase(path) == 0) return Error::kNotFound;
         name_changes_.push_back({.operation = operation, .path = path, .file = 0, .from = {}});
@@ -401,7 +406,7 @@ Future<Nothing> SimDisk::remove(std::string_view path) {
 Future<Nothing> SimDisk::sync_directory(std::string_view directory) {
   return submit<Nothing>(
       directory, {.kind = "sync names", .syncs = true},
-      [this, directory = std::string(directory)](uint64_t operation) -> Result<Nothing> {
+      [this](const std::string& directory, uint64_t operation) -> Result<Nothing> {
         Status status = sync_names(directory, operation);
         if (!status) return status.error();
         return Nothing{};
@@ -432,7 +437,8 @@ Status SimDisk::sync_names(const std::string& directory, uint64_t operation) {
 
 Future<std::vector<std::string>> SimDisk::list() {
   return submit<std::vector<std::string>>(
-      "", {.kind = "list"}, [this](uint64_t operation) -> Result<std::vector<std::string>> {
+      "", {.kind = "list"},
+      [this](const std::string&, uint64_t operation) -> Result<std::vector<std::string>> {
         if (fails_to_read(operation)) return Error::kIo;
         std::vector<std::string> paths;
         for (const auto& [path, file] : cached_names_) paths.push_back(path);
@@ -467,12 +473,12 @@ void SimDisk::crash() {
     if (operation->changes()) operation->reach_cache();
   }
   drop_in_flight();
-  for (auto& [id, inode] : files_) {
+  for (const auto& inode : files_) {
     for (Change& change : inode->changes) survive(*inode, change);
     inode->changes.clear();
   }
   // Only now: a write that went astray may have changed another file.
-  for (auto& [id, inode] : files_) inode->cached = inode->durable;
+  for (const auto& inode : files_) inode->content.lose_cache();
   for (const NameChange& change : name_changes_) {
     const uint64_t lost = scheduler_.choices().fault(sites::kUnsyncedName, scope_, change.operation,
                                                      options_.lose_unsynced_name);
@@ -525,10 +531,10 @@ void SimDisk::make_durable(Inode& inode, const Change& change) {
   }
   const std::string_view path = path_of(inode);
   if (change.truncates) {
-    inode.durable.resize(change.offset, '\0');
+    inode.content.resize_durable(change.offset);
     emit_durable(DurableChange::kTruncate, inode.id, change.offset, path, {});
   } else {
-    apply_write(inode.durable, change.offset, change.bytes);
+    inode.content.write_durable(change.offset, change.bytes);
     emit_durable(DurableChange::kWrite, inode.id, change.offset, path, change.bytes);
   }
 }

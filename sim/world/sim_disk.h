@@ -21,6 +21,7 @@
 
 #include "sim/core/scheduler.h"
 #include "sim/world/disk.h"
+#include "sim/world/file_content.h"
 #include "sim/world/rates.h"
 #include "sim/world/sabotage.h"
 
@@ -152,7 +153,7 @@ class SimDisk final : public Disk {
   };
 
   template <class T, class Effect>
-  Future<T> submit(std::string_view path, Request request, Effect effect);
+  Future<T> submit(std::string_view path, Request request, Effect&& effect);
   void serve_next();
   void take_trouble(const DiskTrouble& trouble);
   Duration drawn_latency(const Operation& operation);
@@ -168,6 +169,7 @@ class SimDisk final : public Disk {
   WriteFate fate_of_write(uint64_t operation, Label label);
   Inode& create_file(const std::string& path, uint64_t operation);
   Inode* find(const std::string& path);
+  Inode& inode_of(uint64_t id) const;
   std::string_view path_of(const Inode& inode) const;
   void make_durable(Inode& inode, const Change& change);
   void make_durable(const NameChange& change);
@@ -194,9 +196,9 @@ class SimDisk final : public Disk {
   Result<std::string> read_file(const std::string& path, uint64_t offset, uint64_t size,
                                 uint64_t operation);
 
+  using View = std::string_view (FileContent::*)() const;  // cached, or durable
   // A drawn sector of any file but `not_this`; nothing if there is no other.
-  std::optional<Sector> draw_sector(uint64_t bits, std::string Inode::*content,
-                                    const Sector& not_this) const;
+  std::optional<Sector> draw_sector(uint64_t bits, View view, const Sector& not_this) const;
   void go_astray(Inode& inode, const Change& change);
   void mix_up(std::string& bytes, const Inode& inode, uint64_t offset, uint64_t operation);
 
@@ -210,7 +212,7 @@ class SimDisk final : public Disk {
   uint64_t operations_ = 0;
   uint64_t files_made_ = 0;
   DiskFaultCounts faults_;
-  std::map<uint64_t, std::unique_ptr<Inode>> files_;
+  std::vector<std::unique_ptr<Inode>> files_;  // by id, without a gap, up to files_made_
   std::map<std::string, uint64_t, std::less<>> cached_names_;
   std::map<std::string, uint64_t, std::less<>> durable_names_;
   std::vector<NameChange> name_changes_;

@@ -12,27 +12,27 @@ namespace {
 
 constexpr uint64_t kSector = SimDisk::kSector;
 
-uint64_t sectors_of(const std::string& content) { return (content.size() + kSector - 1) / kSector; }
+uint64_t sectors_of(std::string_view content) { return (content.size() + kSector - 1) / kSector; }
 
 }  // namespace
 
-std::optional<SimDisk::Sector> SimDisk::draw_sector(uint64_t bits, std::string Inode::*content,
+std::optional<SimDisk::Sector> SimDisk::draw_sector(uint64_t bits, View view,
                                                     const Sector& not_this) const {
   uint64_t candidates = 0;
-  for (const auto& [id, inode] : files_) {
-    const uint64_t sectors = sectors_of((*inode).*content);
-    const bool holds_it = id == not_this.file && not_this.number < sectors;
+  for (const auto& inode : files_) {
+    const uint64_t sectors = sectors_of((inode->content.*view)());
+    const bool holds_it = inode->id == not_this.file && not_this.number < sectors;
     candidates += sectors - (holds_it ? 1 : 0);
   }
   if (candidates == 0) return std::nullopt;
   uint64_t skip = below(bits, candidates);
-  for (const auto& [id, inode] : files_) {
-    const uint64_t sectors = sectors_of((*inode).*content);
-    const bool holds_it = id == not_this.file && not_this.number < sectors;
+  for (const auto& inode : files_) {
+    const uint64_t sectors = sectors_of((inode->content.*view)());
+    const bool holds_it = inode->id == not_this.file && not_this.number < sectors;
     const uint64_t here = sectors - (holds_it ? 1 : 0);
     if (skip < here) {
       const bool behind_it = holds_it && skip >= not_this.number;
-      return Sector{.file = id, .number = skip + (behind_it ? 1 : 0)};
+      return Sector{.file = inode->id, .number = skip + (behind_it ? 1 : 0)};
     }
     skip -= here;
   }
@@ -43,8 +43,8 @@ std::optional<SimDisk::Sector> SimDisk::draw_sector(uint64_t bits, std::string I
 // meant to replace stays; a file that it was to extend gets its length, and zeros.
 void SimDisk::go_astray(Inode& inode, const Change& change) {
   const uint64_t end = change.offset + change.bytes.size();
-  if (inode.durable.size() < end) {
-    inode.durable.resize(end, '\0');
+  if (inode.content.durable().size() < end) {
+    inode.content.resize_durable(end);
     emit_durable(DurableChange::kTruncate, inode.id, end, path_of(inode), {});
   }
   if (change.fate == WriteFate::kNowhere) {
@@ -53,13 +53,13 @@ void SimDisk::go_astray(Inode& inode, const Change& change) {
   }
   ++faults_.misdirected_writes;
   const uint64_t bits = scheduler_.choices().ambient(sites::kElsewhere, scope_, change.operation);
-  const auto sector = draw_sector(bits, &Inode::durable, {inode.id, change.offset / kSector});
+  const auto sector = draw_sector(bits, &FileContent::durable, {inode.id, change.offset / kSector});
   if (!sector) return;
-  Inode& victim = *files_.at(sector->file);
+  Inode& victim = inode_of(sector->file);
   const uint64_t offset = sector->number * kSector + change.offset % kSector;
-  if (offset >= victim.durable.size()) return;
-  const std::string bytes = change.bytes.substr(0, victim.durable.size() - offset);
-  apply_write(victim.durable, offset, bytes);
+  if (offset >= victim.content.durable().size()) return;
+  const std::string bytes = change.bytes.substr(0, victim.content.durable().size() - offset);
+  victim.content.write_durable(offset, bytes);
   emit_durable(DurableChange::kWrite, victim.id, offset, path_of(victim), bytes);
 }
 
@@ -69,10 +69,10 @@ void SimDisk::mix_up(std::string& bytes, const Inode& inode, uint64_t offset, ui
   const uint64_t first = offset / kSector;
   const uint64_t last = (offset + bytes.size() - 1) / kSector;
   const uint64_t wanted = first + below(scramble(bits), last - first + 1);
-  const auto sector = draw_sector(bits, &Inode::cached, {inode.id, wanted});
+  const auto sector = draw_sector(bits, &FileContent::cached, {inode.id, wanted});
   if (!sector) return;
   ++faults_.misdirected_reads;
-  const std::string& source = files_.at(sector->file)->cached;
+  const std::string_view source = inode_of(sector->file).content.cached();
   const uint64_t begin = std::max(wanted * kSector, offset);
   const uint64_t end = std::min((wanted + 1) * kSector, offset + bytes.size());
   for (uint64_t at = begin; at < end; ++at) {
@@ -84,11 +84,11 @@ void SimDisk::mix_up(std::string& bytes, const Inode& inode, uint64_t offset, ui
 void SimDisk::rot(uint64_t bits, uint64_t sectors) {
   for (uint64_t i = 0; i < sectors; ++i) {
     bits = scramble(bits + i);
-    const auto sector = draw_sector(bits, &Inode::durable, {});
+    const auto sector = draw_sector(bits, &FileContent::durable, {});
     if (!sector) return;
-    Inode& inode = *files_.at(sector->file);
+    Inode& inode = inode_of(sector->file);
     const uint64_t begin = sector->number * kSector;
-    const uint64_t size = std::min(kSector, inode.durable.size() - begin);
+    const uint64_t size = std::min(kSector, inode.content.durable().size() - begin);
     const uint64_t where = scramble(bits);
     const uint64_t at = begin + below(where, size);
     const auto flip = static_cast<char>(1 << (where % 8));
@@ -97,16 +97,17 @@ void SimDisk::rot(uint64_t bits, uint64_t sectors) {
           return change.truncates ||
                  (at >= change.offset && at < change.offset + change.bytes.size());
         });
-    inode.durable[at] = static_cast<char>(inode.durable[at] ^ flip);
-    if (!newer && at < inode.cached.size()) inode.cached[at] = inode.durable[at];
+    const std::string rotten(1, static_cast<char>(inode.content.durable()[at] ^ flip));
+    inode.content.write_durable(at, rotten);
+    if (!newer && at < inode.content.cached().size()) inode.content.write(at, rotten);
     ++faults_.rotten_sectors;
-    emit_durable(DurableChange::kWrite, inode.id, at, path_of(inode), inode.durable.substr(at, 1));
+    emit_durable(DurableChange::kWrite, inode.id, at, path_of(inode), rotten);
   }
 }
 
 void SimDisk::remember(uint32_t image) {
   auto& content = images_[image];
-  for (const auto& [path, file] : durable_names_) content[path] = files_.at(file)->durable;
+  for (const auto& [path, file] : durable_names_) content[path] = inode_of(file).content.durable();
 }
 
 void SimDisk::unlink_all() {
@@ -130,9 +131,10 @@ void SimDisk::restore(uint32_t image) {
     const uint64_t id = ++files_made_;
     auto inode = std::make_unique<Inode>();
     inode->id = id;
-    inode->cached = inode->durable = content;
+    inode->content.write(0, content);
+    inode->content.write_durable(0, content);
     emit_durable(DurableChange::kWrite, id, 0, path, content);
-    files_[id] = std::move(inode);
+    files_.push_back(std::move(inode));
     cached_names_[path] = durable_names_[path] = id;
     emit_durable(DurableChange::kLink, id, 0, path, {});
   }

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/world/file_content.h"
 #include "sim/world/sim_disk.h"
 
 namespace seedbed {
@@ -20,8 +21,7 @@ struct SimDisk::Change {
 
 struct SimDisk::Inode {
   uint64_t id;
-  std::string cached;
-  std::string durable;
+  FileContent content;
   std::vector<Change> changes;
 };
 
@@ -55,14 +55,5 @@ class SimDisk::EarlyAnswer : public Action {
  private:
   SimDisk& disk_;
 };
-
-inline void apply_write(std::string& content, uint64_t offset, std::string_view bytes) {
-  if (offset == content.size()) {
-    content.append(bytes);
-    return;
-  }
-  if (content.size() < offset + bytes.size()) content.resize(offset + bytes.size(), '\0');
-  content.replace(offset, bytes.size(), bytes);
-}
 
 }  // namespace seedbed
