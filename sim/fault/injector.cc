@@ -1,6 +1,7 @@
 #include "sim/fault/injector.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/core/hash.h"
 #include "sim/fault/active.h"
@@ -11,11 +12,10 @@ Injector::Injector(World& world, InjectorOptions options, FaultPlan plan)
     : world_(world),
       options_(std::move(options)),
       plan_(std::move(plan)),
-      deeds_(world.node_count() + 1),
-      seeks_rare_steps_(world.node_count() + 1) {
+      deeds_(world.node_count() + 1) {
   for (const Fault& fault : plan_.faults) {
     active_.push_back(std::make_unique<Active>(*this, fault));
-    if (fault.begin.deed == Deed::kRareStep) seeks_rare_steps_[number(fault.begin.node)] = true;
+    if (number(fault.begin.node) < deeds_.size()) await(fault.begin);
   }
 }
 
@@ -83,8 +83,9 @@ void Injector::on_event(const TraceEvent& event) {
 
 void Injector::count(const TraceEvent& event, Deed deed) {
   count(event.node, deed);
-  if (seeks_rare_steps_[number(event.node)] && is_rare(event, deed))
+  if (deeds(event.node, Deed::kRareStep).awaited != 0 && !healed_ && is_rare(event, deed)) {
     count(event.node, Deed::kRareStep);
+  }
 }
 
 // One of the first times that a machine does this since it started: sends that type of message, or
@@ -97,13 +98,26 @@ bool Injector::is_rare(const TraceEvent& event, Deed deed) {
   return times < kRare && ++times != 0;
 }
 
+void Injector::await(const Trigger& trigger) {
+  Deeds& done = deeds(trigger.node, trigger.deed);
+  if (trigger.nth <= done.count) return;
+  if (done.awaited == 0 || trigger.nth < done.awaited) done.awaited = trigger.nth;
+}
+
 void Injector::count(NodeId node, Deed deed) {
-  const uint64_t count = ++deeds_[number(node)][static_cast<size_t>(deed)];
-  if (healed_) return;
+  Deeds& done = deeds(node, deed);
+  if (++done.count == done.awaited && !healed_) [[unlikely]]
+    reach(node, deed);
+}
+
+// The count that was awaited.
+void Injector::reach(NodeId node, Deed deed) {
+  const uint64_t count = std::exchange(deeds(node, deed).awaited, 0);
   for (const auto& active : active_) {
     const Trigger& trigger = active->fault.begin;
-    if (trigger.deed != deed || trigger.node != node || trigger.nth != count) continue;
-    if (active->over || active->applied || active->pending()) continue;
+    if (trigger.deed != deed || trigger.node != node) continue;
+    await(trigger);
+    if (trigger.nth != count || active->over || active->applied || active->pending()) continue;
     set_off(*active);
   }
 }

@@ -73,6 +73,11 @@ class Injector final : public EventSink {
     void fire() override { injector.heal(); }
     Injector& injector;
   };
+  // Of one kind, by one node.
+  struct Deeds {
+    uint64_t count = 0;
+    uint64_t awaited = 0;  // the next count that sets a fault off; 0: there is none
+  };
 
   bool possible(const Fault& fault) const;
   bool within(const Fault& fault, const Tolerance& tolerance) const;
@@ -87,6 +92,9 @@ class Injector final : public EventSink {
   void count(const TraceEvent& event, Deed deed);
   void count(NodeId node, Deed deed);
   bool is_rare(const TraceEvent& event, Deed deed);
+  Deeds& deeds(NodeId node, Deed deed) { return deeds_[number(node)][static_cast<size_t>(deed)]; }
+  void await(const Trigger& trigger);
+  void reach(NodeId node, Deed deed);
   void set_off(Active& active);
   void count_fault(const TraceEvent& event);
   void begin(Active& active);
@@ -111,10 +119,9 @@ class Injector final : public EventSink {
   InjectorOptions options_;
   FaultPlan plan_;
   std::vector<std::unique_ptr<Active>> active_;
-  std::vector<std::array<uint64_t, kDeeds>> deeds_;  // so far, by node
+  std::vector<std::array<Deeds, kDeeds>> deeds_;  // by node
   // How often a process has done what: by node and incarnation, and by a hash of what.
   FlatTable<uint32_t> done_;
-  std::vector<bool> seeks_rare_steps_;  // of a node, by number: a fault waits for one
   std::array<uint64_t, kFaultNumbers> fired_{};
   uint64_t suppressed_ = 0;
   std::set<NodeId> disks_lost_;

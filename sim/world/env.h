@@ -92,6 +92,11 @@ class Env {
              handler(from, *message.as<T>());
            });
   }
+  // The same for a handler that keeps the message for later, which takes no copy.
+  template <class T, std::invocable<NodeId, const SealedMessage&> OnMessage>
+  void on_sealed(OnMessage handler) {
+    handle(message_type<T>(), std::move(handler));
+  }
 
   // Blocks until the response comes, or the timeout passes by this node's clock. kTimeout tells
   // nothing about whether the request was executed; kUnavailable means that it was not.

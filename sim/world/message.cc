@@ -12,6 +12,10 @@
 
 namespace seedbed {
 
+MessageType type_described_by(const google::protobuf::Descriptor& descriptor) {
+  return {.name = descriptor.full_name(), .hash = hash_bytes(descriptor.full_name())};
+}
+
 SealedMessage SealedMessage::reparsed() const {
   std::string bytes;
   CHECK(get().SerializeToString(&bytes));

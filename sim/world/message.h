@@ -30,10 +30,11 @@ struct MessageType {
 // What stands in for the type of a message that is empty: a refusal.
 inline constexpr MessageType kRefusal{.name = "refusal", .hash = hash_bytes("refusal")};
 
+MessageType type_described_by(const google::protobuf::Descriptor& descriptor);
+
 template <class T>
-const MessageType& message_type() {
-  static const MessageType type{.name = T::descriptor()->full_name(),
-                                .hash = hash_bytes(T::descriptor()->full_name())};
+[[gnu::always_inline]] inline const MessageType& message_type() {
+  static const MessageType type = type_described_by(*T::descriptor());
   return type;
 }
 
@@ -101,6 +102,10 @@ class SealedMessage {
     explicit BoxOf(From&& from) : Box(message_type<T>()), value(std::forward<From>(from)) {
       message = &value;
     }
+    template <class Function>
+    BoxOf(std::in_place_t, Function&& function) : Box(message_type<T>()), value(function()) {
+      message = &value;
+    }
     Box* another() const override { return new BoxOf(T()); }
     T value;
   };
@@ -119,6 +124,8 @@ class SealedMessage {
 
   template <class From>
   friend SealedMessage seal(From&& message);
+  template <class Function>
+  friend SealedMessage seal_returned(Function&& function);
   template <class T, class Function>
   friend Result<SealedMessage> seal_result(Function&& function);
 
@@ -130,6 +137,12 @@ template <class From>
 SealedMessage seal(From&& message) {
   return SealedMessage(
       new SealedMessage::BoxOf<std::remove_cvref_t<From>>(std::forward<From>(message)));
+}
+
+// Seals the message that `function()` returns, without moving it.
+template <class Function>
+SealedMessage seal_returned(Function&& function) {
+  return SealedMessage(new SealedMessage::BoxOf<decltype(function())>(std::in_place, function));
 }
 
 // Seals the message that `function()` returns as a Result<T>, without moving it; or its error.

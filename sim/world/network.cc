@@ -50,11 +50,7 @@ Rates NetworkOptions::all_rates() const {
 }
 
 Network::Network(Scheduler& scheduler, NetworkOptions options)
-    : scheduler_(scheduler),
-      options_(options),
-      rates_(options.all_rates()),
-      may_fail_(options.may_fail()),
-      only_common_rates_(rates_.never_but({sites::kLoss, sites::kDuplicate, sites::kReorder})) {}
+    : scheduler_(scheduler), options_(options), rates_(options.all_rates()) {}
 
 Network::~Network() {
   for (Packet& packet : packets_) scheduler_.cancel(packet);
@@ -77,13 +73,19 @@ Scope Network::scope_of(const Packet& packet) const {
       fmt::format("{}->{} {}", name_of(packet.from), name_of(packet.to), packet.type().name));
 }
 
+Packet* Network::add_packet() { return &packets_.emplace_back(*this); }
+
+Network::Sequence& Network::begin_sequence(const Packet& packet) {
+  Sequence sequence{.scope = scope_of(packet)};
+  if (!scheduler_.choices().watched()) sequence.next_latency = drawn_latency(sequence.scope, 1);
+  return sequences_[{link_number(packet.from, packet.to), packet.type().hash}] = sequence;
+}
+
 inline Network::Sequence& Network::sequence(const Packet& packet) {
-  Sequence& sequence = sequences_[{link_number(packet.from, packet.to), packet.type().hash}];
-  if (sequence.count == 0) [[unlikely]] {
-    sequence.scope = scope_of(packet);
-    if (!scheduler_.choices().watched()) sequence.next_latency = drawn_latency(sequence.scope, 1);
-  }
-  return sequence;
+  Sequence* known = sequences_.find({link_number(packet.from, packet.to), packet.type().hash});
+  if (known == nullptr) [[unlikely]]
+    return begin_sequence(packet);
+  return *known;
 }
 
 inline Duration Network::drawn_latency(Scope scope, uint64_t ordinal) {
@@ -125,20 +127,29 @@ inline void Network::emit_send(const Packet& packet) {
                             .payload = packet.message ? &packet.message.get() : nullptr});
 }
 
-void Network::send(PacketPtr&& packet) {
+// Most messages are. Wherever draw_lot() raises the odds of a rate, this must be false.
+inline bool Network::spared(const Packet& packet, Scope scope, uint64_t ordinal) const {
+  const Choices& choices = scheduler_.choices();
+  if (choices.watched() || options_.serialize || !swallows_.empty()) return false;
+  if (ordinal <= kFirstOfType && !rates_.never()) return false;
+  return is_sound(packet.from, packet.to) && rates_.spare(choices, scope, ordinal);
+}
+
+// This and Packet::fire() become one function each, but for the rare steps that are `noinline`.
+[[gnu::flatten]] void Network::send(PacketPtr&& packet) {
   packet->id = ++messages_;
   packet->copy = 0;
   packet->duplicated = false;
   packet->as_sent = true;
   Sequence& sent = sequence(*packet);
   const uint64_t ordinal = ++sent.count;
-  if (!calm()) [[unlikely]] {
+  if (!spared(*packet, sent.scope, ordinal)) [[unlikely]] {
     send_in_trouble(std::move(packet), sent, ordinal);
     return;
   }
   emit_send(*packet);
   dispatch(std::move(packet), sent.next_latency);
-  sent.next_latency = drawn_latency(sent.scope, sent.count + 1);
+  sent.next_latency = drawn_latency(sent.scope, ordinal + 1);
 }
 
 // Only what belongs to a connection can break one, and only one that is not half open already.
@@ -201,7 +212,6 @@ inline Network::Lot Network::draw_lot(const Packet& packet, Scope scope, uint64_
   lot.lost = draw(sites::kLoss, 1, link == nullptr ? Ratio() : link->loss()) != 0;
   lot.duplicated = draw(sites::kDuplicate, 1) != 0;
   lot.held = draw(sites::kReorder, 16);
-  if (only_common_rates_ && !choices.watched()) return lot;
   lot.late = draw(sites::kTail, 91);
   lot.flipped = draw(sites::kCorrupt, 8);
   if (packet.message && packet.message.is<Segment>()) {
@@ -239,7 +249,7 @@ bool Network::squeeze(const Packet& packet, Link& link, Duration& delay) {
 }
 
 void Network::send_in_trouble(PacketPtr&& packet, Sequence& sent, uint64_t ordinal) {
-  Link* link = links_.empty() ? nullptr : links_.find({link_number(packet->from, packet->to)});
+  Link* link = links_.find({link_number(packet->from, packet->to)});
   const Lot lot = draw_lot(*packet, sent.scope, ordinal, link);
   Duration delay = take_latency(sent);
 
@@ -324,9 +334,9 @@ void Network::dispatch_copies(PacketPtr&& packet, const Lot& lot, Duration delay
   dispatch(std::move(packet), delay);
 }
 
-void Packet::fire() {
+[[gnu::flatten]] void Packet::fire() {
   PacketPtr self(this);
-  if (!network_.links_.empty() && network_.stop(self)) [[unlikely]]
+  if (network_.link_faults_ != 0 && network_.stop(self)) [[unlikely]]
     return;
   network_.nodes_[number(to)]->receive(std::move(self));
 }
@@ -363,11 +373,16 @@ void Network::emit_drop(const Packet& packet, DropReason reason) {
                             .name = packet.type().name});
 }
 
-void Network::cut(NodeId from, NodeId to) { ++links_[{link_number(from, to)}].cuts; }
+void Network::cut(NodeId from, NodeId to) {
+  ++links_[{link_number(from, to)}].cuts;
+  ++link_faults_;
+}
 
 void Network::mend(NodeId from, NodeId to) {
   Link* wire = links_.find({link_number(from, to)});
-  if (wire != nullptr && wire->cuts > 0) --wire->cuts;
+  if (wire == nullptr || wire->cuts == 0) return;
+  --wire->cuts;
+  --link_faults_;
 }
 
 bool Network::is_cut(NodeId from, NodeId to) const {
@@ -376,11 +391,15 @@ bool Network::is_cut(NodeId from, NodeId to) const {
 }
 
 bool Network::is_sound(NodeId from, NodeId to) const {
+  if (link_faults_ == 0) return true;
   const Link* link = links_.find({link_number(from, to)});
   return link == nullptr || link->is_sound();
 }
 
-void Network::clog(NodeId from, NodeId to) { ++links_[{link_number(from, to)}].clogs; }
+void Network::clog(NodeId from, NodeId to) {
+  ++links_[{link_number(from, to)}].clogs;
+  ++link_faults_;
+}
 
 void Network::hold(PacketPtr&& packet, Link& link) {
   ++faults_.held;
@@ -392,7 +411,9 @@ void Network::hold(PacketPtr&& packet, Link& link) {
 
 void Network::unclog(NodeId from, NodeId to) {
   Link* link = links_.find({link_number(from, to)});
-  if (link == nullptr || link->clogs == 0 || --link->clogs != 0) return;
+  if (link == nullptr || link->clogs == 0) return;
+  --link_faults_;
+  if (--link->clogs != 0) return;
   EventStream& stream = scheduler_.stream();
   const EventIndex cause = stream.current();
   Packet* next = std::exchange(link->first_held, nullptr);
@@ -406,17 +427,17 @@ void Network::unclog(NodeId from, NodeId to) {
 
 void Network::add_trouble(NodeId from, NodeId to, const LinkTrouble& trouble) {
   links_[{link_number(from, to)}].add(trouble);
+  ++link_faults_;
 }
 
 void Network::remove_trouble(NodeId from, NodeId to, const LinkTrouble& trouble) {
   links_[{link_number(from, to)}].remove(trouble);
+  --link_faults_;
 }
 
 void Network::heal() {
   rates_.end();
-  only_common_rates_ = true;
   swallows_.clear();
-  may_fail_ = options_.serialize;
 }
 
 }  // namespace seedbed

@@ -129,7 +129,7 @@ class Network {
 
   // An empty packet. Must not outlive the network.
   PacketPtr new_packet();
-  void send(PacketPtr&& packet);
+  [[gnu::noinline]] void send(PacketPtr&& packet);
 
   void cut(NodeId from, NodeId to);
   void mend(NodeId from, NodeId to);
@@ -148,7 +148,7 @@ class Network {
   void heal();
 
   // A packet was not delivered after all.
-  void emit_drop(const Packet& packet, DropReason reason);
+  [[gnu::noinline]] void emit_drop(const Packet& packet, DropReason reason);
 
   uint64_t messages() const { return messages_; }  // ever sent
   const NetworkFaultCounts& faults() const { return faults_; }
@@ -178,11 +178,11 @@ class Network {
     Duration next_latency{};  // of the message after them, unless choices are watched
   };
 
-  // Nothing but latency can befall a message.
-  bool calm() const { return !may_fail_ && links_.empty() && !scheduler_.choices().watched(); }
+  // Nothing but latency befalls that message of the sequence.
+  bool spared(const Packet& packet, Scope scope, uint64_t ordinal) const;
   // `ordinal` is sent.count, which was written just now: to load it again, together with the scope,
   // would wait for that write.
-  void send_in_trouble(PacketPtr&& packet, Sequence& sent, uint64_t ordinal);
+  [[gnu::noinline]] void send_in_trouble(PacketPtr&& packet, Sequence& sent, uint64_t ordinal);
   Lot draw_lot(const Packet& packet, Scope scope, uint64_t ordinal, const Link* link);
   bool squeeze(const Packet& packet, Link& link, Duration& delay);
   void draw_breaks(const Packet& packet, Lot& lot);
@@ -191,23 +191,24 @@ class Network {
   void break_connection(Packet& packet, const Lot& lot, Duration delay);
   void dispatch_copies(PacketPtr&& packet, const Lot& lot, Duration delay);
   bool damage(Packet& packet, const Lot& lot);
-  bool stop(PacketPtr& packet);
+  [[gnu::noinline]] bool stop(PacketPtr& packet);
   void hold(PacketPtr&& packet, Link& link);
   Duration drawn_latency(Scope scope, uint64_t ordinal);
   Duration take_latency(Sequence& sent);
   void emit_send(const Packet& packet);
   Sequence& sequence(const Packet& packet);
+  [[gnu::noinline]] Sequence& begin_sequence(const Packet& packet);
   Scope scope_of(const Packet& packet) const;
   std::string name_of(NodeId id) const;
+  [[gnu::noinline]] Packet* add_packet();
   PacketPtr duplicate_of(const Packet& packet);
   void dispatch(PacketPtr&& packet, Duration delay);
 
   Scheduler& scheduler_;
   NetworkOptions options_;
-  Rates rates_;             // until it heals
-  bool may_fail_;           // by its options
-  bool only_common_rates_;  // of loss, duplicates and reordering: no others need be drawn
+  Rates rates_;  // until it heals
   uint64_t messages_ = 0;
+  uint64_t link_faults_ = 0;  // cuts, clogs and troubles in force: without any, all links are sound
   NetworkFaultCounts faults_;
   std::vector<Node*> nodes_;        // by number
   FlatTable<Link> links_;           // by from and to: those that ever had trouble
@@ -218,7 +219,8 @@ class Network {
 };
 
 inline PacketPtr Network::new_packet() {
-  if (free_packets_ == nullptr) return PacketPtr(&packets_.emplace_back(*this));
+  if (free_packets_ == nullptr) [[unlikely]]
+    return PacketPtr(add_packet());
   return PacketPtr(std::exchange(free_packets_, free_packets_->next_));
 }
 

@@ -191,6 +191,11 @@ Ratio Node::buggify_odds(const Site& site) {
   for (const auto& [hash, on] : buggify_on_) {
     if (hash == site.hash()) return on ? options_.buggify.fires : Ratio();
   }
+  return switch_buggify(site, places);
+}
+
+// At the first visit of a place.
+Ratio Node::switch_buggify(const Site& site, Ratio places) {
   Choices& choices = scheduler_.choices();
   const bool on =
       places.holds(choices.ambient(sites::kBuggifyOn, choices.scope(site.name()), number(id_)));

@@ -134,9 +134,10 @@ class Node {
   bool may_start() const { return power_cuts_ == 0 && kills_ == 0; }
   // Kills the process at once if it holds more than it may.
   void check_memory();
+  [[gnu::noinline]] Ratio switch_buggify(const Site& site, Ratio places);
   const ProcessFactory& installed() const;
   // Never now, or not at once: the node is down, paused or slow.
-  void receive_later(PacketPtr&& packet);
+  [[gnu::noinline]] void receive_later(PacketPtr&& packet);
   void hand_over(PacketPtr&& packet);
   void emit(EventKind kind, std::string_view why = {});
   void emit_wall_clock();

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <initializer_list>
 #include <string_view>
@@ -28,9 +29,18 @@ class Rates {
   // From now on nothing happens any more.
   void end() { *this = {}; }
   // Does nothing ever happen?
-  bool never() const;
+  bool never() const { return taken_ == 0; }
   // Does nothing happen but at these sites?
   bool never_but(std::initializer_list<Site> sites) const;
+  // Is that message or operation benign at every site? Only while choices are not watched.
+  bool spare(const Choices& choices, Scope scope, uint64_t ordinal) const {
+    for (uint32_t left = taken_; left != 0; left &= left - 1) {
+      const auto place = static_cast<size_t>(std::countr_zero(left));
+      if (choices.strikes(sites_[place], scope, ordinal, odds_[place])) [[unlikely]]
+        return false;
+    }
+    return true;
+  }
 
  private:
   static constexpr size_t kPlaces = 16;  // a power of two, and more than kMost: a search ends
@@ -45,6 +55,7 @@ class Rates {
 
   std::array<uint64_t, kPlaces> sites_{};  // by their hashes; 0: none
   std::array<Ratio, kPlaces> odds_{};
+  uint32_t taken_ = 0;  // a bit for each place that has a site
 };
 
 }  // namespace seedbed

@@ -70,9 +70,7 @@ SimEnv::SimEnv(Node& node, Scheduler& scheduler, Network& network)
 
 SimEnv::~SimEnv() = default;
 
-void SimEnv::require_open() const {
-  if (life_ != Life::kSealed) [[likely]]
-    return;
+void SimEnv::refuse() const {
   CHECK(std::uncaught_exceptions() == 0 && "a destructor used the Env of a killed process");
   constexpr uint32_t kPatience = 1000;
   ++refusals_;
@@ -139,10 +137,13 @@ uint64_t SimEnv::random(const Site& site, uint64_t bound) {
   for (Draws& draws : draws_) {
     if (draws.site == site.hash()) return below(draw(site, draws), bound);
   }
+  return below(draw(site, first_draws(site)), bound);
+}
+
+SimEnv::Draws& SimEnv::first_draws(const Site& site) {
   Choices& choices = scheduler_.choices();
   const uint64_t first = choices.watched() ? 0 : choices.ambient(site, scope_, 1);
-  Draws& draws = draws_.emplace_back(Draws{.site = site.hash(), .count = 0, .next_bits = first});
-  return below(draw(site, draws), bound);
+  return draws_.emplace_back(Draws{.site = site.hash(), .count = 0, .next_bits = first});
 }
 
 uint64_t SimEnv::next_visit(const Site& site) {
@@ -156,11 +157,15 @@ uint64_t SimEnv::next_visit(const Site& site) {
 
 uint64_t SimEnv::buggify(const Site& site, uint64_t magnitudes) {
   require_open();
-  Choices& choices = scheduler_.choices();
   const Ratio odds = node_.buggify_odds(site);
   // A place that is off need not be counted: it is off for the whole run.
-  if (odds.never() && !choices.watched()) return 0;
-  const uint64_t value = choices.fault(site, scope_, next_visit(site), odds, magnitudes);
+  if (odds.never() && !scheduler_.choices().watched()) return 0;
+  return visit(site, odds, magnitudes);
+}
+
+uint64_t SimEnv::visit(const Site& site, Ratio odds, uint64_t magnitudes) {
+  const uint64_t value =
+      scheduler_.choices().fault(site, scope_, next_visit(site), odds, magnitudes);
   if (value != 0) {
     scheduler_.stream().emit({.kind = EventKind::kFault,
                               .node = node_.id(),
@@ -173,14 +178,17 @@ uint64_t SimEnv::buggify(const Site& site, uint64_t magnitudes) {
 
 void SimEnv::holds(std::string_view what, size_t bytes) {
   require_open();
-  const auto same = std::find_if(held_.begin(), held_.end(),
-                                 [what](const Held& held) { return held.what == what; });
+  const auto same = std::find_if(held_.begin(), held_.end(), [what](const Held& held) {
+    // A literal is known by its place, without a look at its characters.
+    return held.what.size() == what.size() &&
+           (held.what.data() == what.data() || held.what == what);
+  });
   if (same != held_.end()) {
     same->bytes = bytes;
   } else {
     held_.push_back({.what = what, .bytes = bytes});
   }
-  node_.check_memory();
+  if (node_.memory_is_limited_) node_.check_memory();
 }
 
 size_t SimEnv::bytes_held() const {
@@ -199,11 +207,16 @@ Scheduler& SimEnv::scheduler() { return scheduler_; }
 
 // Hashes each name once. A process has few types of probes, so a search is quicker than a hash.
 MessageType SimEnv::type_of_probe(const google::protobuf::Message& fact) {
-  const std::string& name = fact.GetDescriptor()->full_name();
-  for (const MessageType& type : probe_types_) {
-    if (type.name.data() == name.data()) return type;
+  for (const ProbeType& known : probe_types_) {
+    if (known.generated == &typeid(fact)) return known.type;
   }
-  return probe_types_.emplace_back(MessageType{.name = name, .hash = hash_bytes(name)});
+  const MessageType type = type_described_by(*fact.GetDescriptor());
+  // Dynamic messages of all types are of one class.
+  if (fact.GetReflection()->GetMessageFactory() ==
+      google::protobuf::MessageFactory::generated_factory()) {
+    probe_types_.push_back({.generated = &typeid(fact), .type = type});
+  }
+  return type;
 }
 
 void SimEnv::probe(const google::protobuf::Message& fact) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <typeinfo>
 #include <vector>
 
 #include "sim/world/network.h"
@@ -86,6 +87,10 @@ class SimEnv final : public Env {
     std::string_view what;
     size_t bytes;
   };
+  struct ProbeType {
+    const std::type_info* generated;
+    MessageType type;
+  };
 
   void handle(const MessageType& type, Handler handler) override;
   void serve_sealed(const MessageType& type, size_t concurrency, Server server) override;
@@ -98,7 +103,13 @@ class SimEnv final : public Env {
     require_open();
     return true;
   }
-  void require_open() const;
+  void require_open() const {
+    if (life_ == Life::kSealed) [[unlikely]]
+      refuse();
+  }
+  [[noreturn, gnu::cold]] void refuse() const;
+  [[gnu::noinline]] Draws& first_draws(const Site& site);
+  [[gnu::noinline]] uint64_t visit(const Site& site, Ratio odds, uint64_t magnitudes);
   uint64_t next_visit(const Site& site);
   uint64_t draw(const Site& site, Draws& draws);
   MessageType type_of_probe(const google::protobuf::Message& fact);
@@ -106,8 +117,8 @@ class SimEnv final : public Env {
   void execute(PacketPtr&& packet);
   Service* service_for(const MessageType& type);
   // What its code does wrong, if it is sabotaged.
-  bool reads_wall_clock();
-  Call* mistaken_for(const Packet& late);
+  [[gnu::noinline]] bool reads_wall_clock();
+  [[gnu::noinline]] Call* mistaken_for(const Packet& late);
   void serve_request(Service& service, PacketPtr&& packet);
   void respond(PacketPtr&& packet, Result<SealedMessage>&& response);
 
@@ -131,7 +142,7 @@ class SimEnv final : public Env {
   std::vector<Draws> draws_;
   std::vector<Visits> visits_;
   std::vector<Held> held_;
-  std::vector<MessageType> probe_types_;
+  std::vector<ProbeType> probe_types_;
 };
 
 }  // namespace seedbed

@@ -168,6 +168,36 @@ TEST(NetworkDraws, AreTheSameMadeEarlyOrWhenTheyAreDue) {
   EXPECT_EQ(hash_of_run_watched_from(500ms), early);
 }
 
+// While choices are logged, no message takes the path of those that are spared.
+TEST(NetworkDraws, StrikeTheSameMessagesWhetherOrNotTheyAreLogged) {
+  const auto hash_of_run = [](const Site& site, bool logged) {
+    StackPool stacks;
+    Choices choices(1);
+    if (logged) choices.start_logging();
+    Scheduler scheduler(choices, stacks, {});
+    NetworkOptions options;
+    options.rates.add(site, Ratio(1, 30));
+    World world(scheduler, {.network = options});
+    world.add_node({.name = "n1"});
+    world.add_node({.name = "n2"});
+    Network& network = world.network();
+    for (uint64_t number = 0; number < 300; ++number) {
+      if (number == 100) network.add_trouble(n1, n2, {.loss_permille = 200});
+      if (number == 200) network.remove_trouble(n1, n2, {.loss_permille = 200});
+      PacketPtr packet = network.new_packet();
+      packet->from = n1;
+      packet->to = n2;
+      packet->message = seal(note(number));
+      network.send(std::move(packet));
+    }
+    scheduler.run();
+    return scheduler.stream().hash();
+  };
+  for (const Site& site : sites::kWorldSites) {
+    EXPECT_EQ(hash_of_run(site, false), hash_of_run(site, true)) << site.name();
+  }
+}
+
 class SerializedTest : public NetworkTest {
  protected:
   SerializedTest() : NetworkTest({.serialize = true}) {}

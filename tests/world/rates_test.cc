@@ -32,6 +32,19 @@ TEST(Rates, SayWhetherAnyOtherSiteHasOne) {
   EXPECT_FALSE(rates.never_but({sites::kLoss, sites::kReorder}));
 }
 
+TEST(Rates, SpareExactlyWhatIsBenignAtEverySite) {
+  Rates rates;
+  for (const Site& site : {sites::kLoss, sites::kTail, sites::kLate}) rates.add(site, Ratio(1, 5));
+  Choices choices(1);
+  const Scope scope = choices.scope("n1->n2 Note");
+  for (uint64_t message = 1; message <= 200; ++message) {
+    uint64_t faults = 0;
+    for (const Site& site : sites::kWorldSites)
+      faults += choices.fault(site, scope, message, rates.of(site));
+    EXPECT_EQ(rates.spare(choices, scope, message), faults == 0);
+  }
+}
+
 // Wherever their hashes collide.
 TEST(Rates, KeepAsManyAsTheyPromise) {
   for (size_t first = 0; first + Rates::kMost <= sites::kWorldSites.size(); ++first) {
