@@ -48,7 +48,7 @@ class IndexTable {
 
   void grow() {
     std::vector<Slot> old = std::move(slots_);
-    slots_.assign(old.empty() ? 64 : old.size() * 2, Slot{});
+    slots_.assign(old.empty() ? 16 : old.size() * 2, Slot{});
     const uint64_t mask = slots_.size() - 1;
     for (const Slot& slot : old) {
       if (slot.number == kEmpty) continue;

@@ -14,20 +14,30 @@
 
 namespace seedbed {
 
+[[gnu::cold]] inline uint64_t hash_of_type(const google::protobuf::Descriptor& type) {
+  return hash_bytes(type.full_name());
+}
+
+// The payload of any event, if it is a T. Quick where it is one.
+template <class T>
+const T* payload_if(const TraceEvent& event) {
+  const bool is = event.payload != nullptr && typeid(*event.payload) == typeid(T);
+  return is ? static_cast<const T*>(event.payload) : nullptr;
+}
+
 // The payload of a `send` or `probe` event, whose values are hashes of their types (sim/core/
 // event.h); null if it is of another type, or if there is none. Valid as long as the event is.
 template <class T>
-const T* payload_as(const TraceEvent& event) {
-  static const uint64_t type = hash_bytes(T::descriptor()->full_name());
-  if (event.value != type || event.payload == nullptr) return nullptr;
-  return typeid(*event.payload) == typeid(T) ? static_cast<const T*>(event.payload) : nullptr;
+[[gnu::always_inline]] inline const T* payload_as(const TraceEvent& event) {
+  static const uint64_t type = hash_of_type(*T::descriptor());
+  return event.value == type ? payload_if<T>(event) : nullptr;
 }
 
 // The same for a `receive` event, which has the name of the type.
 template <class T>
 const T* received_as(const TraceEvent& event) {
   static const std::string_view type = T::descriptor()->full_name();
-  return event.name == type ? dynamic_cast<const T*>(event.payload) : nullptr;
+  return event.name == type ? payload_if<T>(event) : nullptr;
 }
 
 }  // namespace seedbed

@@ -30,13 +30,11 @@ void refuse(const TraceEvent& event, std::string_view why) {
 }
 
 Entry entry_from(const TraceEvent& invoke) {
-  Entry entry;
-  entry.id = invoke.id;
-  entry.client = invoke.node;
-  entry.operation = operation_from(invoke.name, payload_of(invoke));
-  entry.invoked = invoke.index;
-  entry.invoked_at = invoke.time;
-  return entry;
+  return {.id = invoke.id,
+          .client = invoke.node,
+          .operation = operation_from(invoke.name, payload_of(invoke)),
+          .invoked = invoke.index,
+          .invoked_at = invoke.time};
 }
 
 Response response_from(const TraceEvent& returned) {

@@ -90,6 +90,7 @@ void store(const std::vector<TransactionStep>& steps, history::Operation* payloa
 
 std::vector<TransactionStep> steps_from(const history::Operation& payload) {
   std::vector<TransactionStep> steps;
+  steps.reserve(static_cast<size_t>(payload.steps_size()));
   for (const history::TransactionStep& stored : payload.steps()) steps.push_back(step_from(stored));
   return steps;
 }
@@ -325,6 +326,7 @@ Response response_from(Outcome outcome, const history::Operation& payload) {
   response.outcome = outcome;
   if (payload.has_output()) response.output = payload.output();
   response.steps = steps_from(payload);
+  response.balances.reserve(static_cast<size_t>(payload.balances_size()));
   for (const history::Balance& stored : payload.balances()) {
     response.balances.push_back({.account = stored.account(), .amount = stored.amount()});
   }

@@ -22,11 +22,6 @@ void Tallies::on_event(const TraceEvent& event) {
   }
 }
 
-uint64_t& Tallies::probe_counter(std::string_view probe) {
-  const auto found = probes_.find(probe);
-  return found != probes_.end() ? found->second : probes_[std::string(probe)];
-}
-
 OperationCounts Tallies::operations() const {
   OperationCounts counts = returned_;
   counts.info += invoked_ - returned_.total();
@@ -39,11 +34,11 @@ Tally Tallies::probes(const ProtocolSpec& protocol) const {
     const auto found = probes_.find(probe.name);
     tally.emplace_back(probe.name, found == probes_.end() ? 0 : found->second);
   }
-  for (const auto& reached : probes_) {
+  for (const auto* reached : probes_.in_order()) {
     const bool listed =
         std::any_of(protocol.probes.begin(), protocol.probes.end(),
-                    [&](const ProbeSpec& probe) { return probe.name == reached.first; });
-    if (!listed) tally.emplace_back(reached.first, reached.second);
+                    [&](const ProbeSpec& probe) { return probe.name == reached->first; });
+    if (!listed) tally.emplace_back(reached->first, reached->second);
   }
   return tally;
 }

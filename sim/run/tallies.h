@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 #include "sim/run/protocol.h"
 #include "sim/run/verdict.h"
 
@@ -18,7 +19,7 @@ class Tallies final : public EventSink {
   }
   void on_event(const TraceEvent& event) override;
 
-  void reached(std::string_view probe) { ++probe_counter(probe); }
+  void reached(std::string_view probe) { ++probes_[probe]; }
 
   const std::vector<BrokenAssumption>& broken_assumptions() const { return broken_; }
   // Operations without a return are info.
@@ -27,12 +28,10 @@ class Tallies final : public EventSink {
   Tally probes(const ProtocolSpec& protocol) const;
 
  private:
-  uint64_t& probe_counter(std::string_view probe);
-
   uint64_t invoked_ = 0;
   OperationCounts returned_;
   std::vector<BrokenAssumption> broken_;
-  std::map<std::string, uint64_t, std::less<>> probes_;
+  HashMap<std::string, uint64_t> probes_;
 };
 
 }  // namespace seedbed

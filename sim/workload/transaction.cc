@@ -56,6 +56,7 @@ Result<Response> read_all(const Operation& what, Transaction& transaction) {
   const auto found = transaction.read(what.accounts, Intent::kRead);
   if (!found) return found.error();
   std::vector<Balance> balances;
+  balances.reserve(what.accounts.size());
   for (size_t i = 0; i < what.accounts.size(); ++i) {
     const std::string& account = what.accounts[i];
     balances.push_back({.account = account, .amount = amount_in(account, (*found)[i])});
@@ -80,6 +81,7 @@ Result<size_t> read_steps(std::vector<TransactionStep>& steps, size_t first,
                           Transaction& transaction) {
   const size_t end = end_of_reads(steps, first);
   std::vector<std::string> keys;
+  keys.reserve(end - first);
   for (size_t i = first; i < end; ++i) keys.push_back(steps[i].key);
   const auto found = transaction.read(keys, Intent::kRead);
   if (!found) return found.error();
@@ -119,7 +121,7 @@ Result<Response> steps(const Operation& what, Transaction& transaction) {
 // What a client did last, as it stands in the store: the number, and the answer.
 struct Last {
   uint64_t number = 0;
-  std::string answer;
+  std::string_view answer;  // in the value that was read
 };
 
 std::string encode(uint64_t number, const Response& answer) {
@@ -135,14 +137,15 @@ Last decode_last(const Value& value) {
   if (!value) return {};
   ByteReader in(*value);
   Last last{.number = in.u64(), .answer = {}};
-  last.answer = in.string();
+  last.answer = in.string_view();
   INVARIANT(in.finished(), "what a client did last cannot be read");
   return last;
 }
 
 Response response_of(const Last& last) {
   history::Operation message;
-  INVARIANT(message.ParseFromString(last.answer), "what a client was told cannot be read");
+  INVARIANT(message.ParseFromString(std::string(last.answer)),
+            "what a client was told cannot be read");
   return response_from(Outcome::kOk, message);
 }
 

@@ -190,16 +190,15 @@ class BankWorkload final : public KeyedWorkload {
     const std::string joint = fmt::format("joint{}", round);
     const std::vector<std::string> pair{fmt::format("left{}", round),
                                         fmt::format("right{}", round)};
-    if (what < 30) return Operation::read_all(bank_accounts(keys()));
+    if (what < 30) return Operation::read_all(accounts_);
     if (what < 42) return Operation::read_all({joint, pair[0], pair[1]});
     if (what < 54) return Operation::withdraw(joint, machine() == 0 ? 800 : 500, {joint});
     if (what < 66) return Operation::withdraw(pair[machine()], kBacked, pair);
-    if (keys() < 2) return Operation::read_all(bank_accounts(keys()));
-    const std::vector<std::string> accounts = bank_accounts(keys());
+    if (keys() < 2) return Operation::read_all(accounts_);
     const uint64_t from = draw(kKey, number, keys());
     const uint64_t to = (from + 1 + draw(kTo, number, keys() - 1)) % keys();
     const auto amount = static_cast<int64_t>(small(number, kLargest)) + 1;
-    return Operation::transfer(accounts[from], accounts[to], amount);
+    return Operation::transfer(accounts_[from], accounts_[to], amount);
   }
 
  private:
@@ -208,6 +207,8 @@ class BankWorkload final : public KeyedWorkload {
   static constexpr uint64_t kLargest = 100;
 
   size_t machine() const { return static_cast<size_t>(client().back() - '0') % 2; }
+
+  const std::vector<std::string> accounts_ = bank_accounts(keys());
 };
 
 // Customers come and go while rows begin to refer to them: orders, which keep their customer there,
@@ -341,13 +342,15 @@ class PurchasesWorkload final : public KeyedWorkload {
   Operation next(uint64_t number) override {
     const bool in_haste = percent(number) < 20;
     std::string item = key(number);
-    std::string customer = bank_accounts(keys())[draw(kTo, number, keys())];
+    std::string customer = accounts_[draw(kTo, number, keys())];
     const auto pieces = static_cast<int64_t>(small(number, kMostPieces)) + 1;
     return (in_haste ? order_in_haste : order)(std::move(item), std::move(customer), pieces);
   }
 
  private:
   static constexpr uint64_t kMostPieces = 4;
+
+  const std::vector<std::string> accounts_ = bank_accounts(keys());
 };
 
 // Objects that people change without waiting for each other, each of a type that its key names.

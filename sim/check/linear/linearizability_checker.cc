@@ -15,12 +15,12 @@ void LinearizabilityChecker::on_event(const TraceEvent& event) {
 }
 
 LinearLive& LinearizabilityChecker::key_of(const Operation& operation) {
-  const std::string name = model_.by_key ? operation.key : std::string();
+  const std::string_view name = model_.by_key ? operation.key : std::string_view();
   const auto [number, fresh] =
       numbers_.find_or_insert(hash_bytes(name), static_cast<uint32_t>(keys_.size()),
                               [&](uint32_t i) { return names_[i] == name; });
   if (fresh) {
-    names_.push_back(name);
+    names_.emplace_back(name);
     keys_.push_back(std::make_unique<LinearLive>(model_, options_));
   }
   return *keys_[number];

@@ -43,10 +43,10 @@ LinearSweep::LinearSweep(const Model& model, std::string_view initial, const Swe
 
 uint32_t LinearSweep::free_slot() {
   if (free_.empty()) {
-    const auto first = static_cast<uint32_t>(slots_.size());
-    slots_.resize(first + 64, Slot{.exchange = Exchange(nobody_asked())});
-    for (uint32_t i = 64; i > 0; --i) free_.push_back(first + i - 1);
-    if (first > 0) widen();
+    const auto fresh = static_cast<uint32_t>(slots_.size());
+    slots_.push_back({.exchange = Exchange(nobody_asked())});
+    if (fresh > 0 && fresh % 64 == 0) widen();
+    return fresh;
   }
   const uint32_t slot = free_.back();
   free_.pop_back();

@@ -29,9 +29,13 @@ uint64_t count_of(const StateVersion& version, uint64_t source) {
 }
 
 bool contains(const StateVersion& a, const StateVersion& b) {
-  return std::all_of(b.begin(), b.end(), [&](const VersionPart& part) {
-    return count_of(a, part.source) >= part.count;
-  });
+  auto mine = a.begin();
+  for (const VersionPart& part : b) {
+    while (mine != a.end() && mine->source < part.source) ++mine;
+    const bool known = mine != a.end() && mine->source == part.source;
+    if ((known ? mine->count : 0) < part.count) return false;
+  }
+  return true;
 }
 
 StateVersion join(const StateVersion& a, const StateVersion& b) {
@@ -75,7 +79,8 @@ void CoherenceChecker::on_event(const TraceEvent& event) {
   views_.clear();
   switch (event.kind) {
     case EventKind::kStart:  // what it still has is for checks of durability
-      for (auto& [name, state] : states_) {
+      for (const auto* named : states_.in_order()) {
+        State& state = states_.at(named->first);
         state.held.erase(event.node);
         state.merged.erase(event.node);
       }
@@ -184,7 +189,7 @@ void CoherenceChecker::look(const TraceEvent& event, const ReplicaView& view) {
           "all of " + to_string(merged->second.version));
       return;
     }
-    state.merged.erase(merged);
+    state.merged.erase(event.node);
   }
   take_down(view, &held);
 }

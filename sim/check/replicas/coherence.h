@@ -26,10 +26,12 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "sim/check/checker.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed {
 
@@ -39,6 +41,7 @@ struct VersionPart {
   uint64_t source = 0;
   uint64_t count = 0;
 
+  auto fields() const { return std::tuple(source, count); }
   auto operator<=>(const VersionPart&) const = default;
 };
 using StateVersion = std::vector<VersionPart>;
@@ -99,12 +102,12 @@ class CoherenceChecker final : public Checker {
     NodeId from{};  // of what was merged: who told it
   };
   struct State {
-    std::map<StateVersion, Seen> values;  // the latest versions that anybody held
-    std::deque<StateVersion> order;       // the same, in the order in which they were first seen
-    std::map<NodeId, Seen> held;
-    std::map<NodeId, Seen> merged;  // and not yet in a view
+    HashMap<StateVersion, Seen> values;  // the latest versions that anybody held
+    std::deque<StateVersion> order;      // the same, in the order in which they were first seen
+    HashMap<NodeId, Seen> held;
+    HashMap<NodeId, Seen> merged;  // and not yet in a view
     // What each source had seen when it made its update of that number.
-    std::map<std::pair<uint64_t, uint64_t>, Seen> causes;
+    HashMap<std::pair<uint64_t, uint64_t>, Seen> causes;
   };
 
   void look(const TraceEvent& event, const ReplicaView& view);
@@ -121,7 +124,7 @@ class CoherenceChecker final : public Checker {
                   std::string expected);
 
   Coherence coherence_;
-  std::map<std::string, State> states_;
+  HashMap<std::string, State> states_;
   ReplicaViews views_;
   const TraceEvent* event_ = nullptr;  // the one that is looked at
   // The last message, as long as its receiver may still turn out not to have listened.

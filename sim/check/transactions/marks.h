@@ -19,12 +19,18 @@ struct Mark {
 class Marks {
  public:
   // `order` has each node of the graph before those that it leads to.
-  Marks(const MomentGraph& graph, const std::vector<uint32_t>& order, std::vector<Mark> marks,
-        uint32_t bits);
+  Marks(const MomentGraph& graph, const std::vector<uint32_t>& order,
+        const std::vector<Mark>& marks, uint32_t bits);
 
   // A node is not ahead of itself.
   bool is_ahead(uint32_t node, uint32_t bit) const {
     return (ahead_[size_t{node} * words_ + bit / 64] >> (bit % 64) & 1) != 0;
+  }
+  // The same for 64 bits from that one on. Beyond the last there are zeros.
+  uint64_t ahead_from(uint32_t node, uint32_t bit) const {
+    const uint64_t* word = &ahead_[size_t{node} * words_ + bit / 64];
+    const bool straddles = bit % 64 != 0 && bit / 64 + 1 < words_;
+    return word[0] >> (bit % 64) | (straddles ? word[1] << (64 - bit % 64) : 0);
   }
 
  private:

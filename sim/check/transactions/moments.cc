@@ -55,18 +55,18 @@ MomentGraph::MomentGraph(uint32_t nodes, const std::vector<Arc>& arcs)
 std::vector<uint32_t> MomentGraph::order_by(const std::vector<uint64_t>& when) const {
   std::vector<uint32_t> waits(nodes(), 0);
   for (const uint32_t to : to_) ++waits[to];
-  using Ready = std::pair<uint64_t, uint32_t>;
+  using Ready = unsigned __int128;  // when, then the node: unlike a pair, compared without a branch
   std::priority_queue<Ready, std::vector<Ready>, std::greater<>> ready;
   for (uint32_t node = 0; node < nodes(); ++node) {
-    if (waits[node] == 0) ready.emplace(when[node], node);
+    if (waits[node] == 0) ready.push(Ready{when[node]} << 64 | node);
   }
   std::vector<uint32_t> order;
   order.reserve(nodes());
   while (!ready.empty()) {
-    order.push_back(ready.top().second);
+    order.push_back(static_cast<uint32_t>(ready.top()));
     ready.pop();
     for (const uint32_t to : after(order.back())) {
-      if (--waits[to] == 0) ready.emplace(when[to], to);
+      if (--waits[to] == 0) ready.push(Ready{when[to]} << 64 | to);
     }
   }
   if (order.size() < nodes()) order.clear();

@@ -171,12 +171,12 @@ bool WriteOrder::conclude(const MomentGraph& graph, const std::vector<uint32_t>&
 }
 
 // Each version has two marks: where its writer is left by a later write, and where its readers are.
-// An open read has one.
+// An open read has one. All first marks come before all second ones, so that a word holds one kind.
 Marks WriteOrder::mark(uint32_t first, uint32_t count, const MomentGraph& graph,
                        const std::vector<uint32_t>& order) const {
   std::vector<Mark> marks;
   const auto add = [&](uint32_t node, uint32_t number, uint32_t which) {
-    if (number - first < count) marks.push_back({node, (number - first) * 2 + which});
+    if (number - first < count) marks.push_back({node, number - first + which * count});
   };
   for (const WrittenKey& key : keys_) {
     for (uint32_t i = 0; i < key.versions.size(); ++i) {
@@ -190,7 +190,7 @@ Marks WriteOrder::mark(uint32_t first, uint32_t count, const MomentGraph& graph,
       add(rule_.arc(read.reader, 0, EdgeKind::kAnti).from, read.number, 0);
     }
   }
-  return Marks(graph, order, std::move(marks), count * 2);
+  return Marks(graph, order, marks, count * 2);
 }
 
 // Of two writers the one came first, if it leads to the other, or to somebody who read what the
@@ -198,18 +198,21 @@ Marks WriteOrder::mark(uint32_t first, uint32_t count, const MomentGraph& graph,
 bool WriteOrder::order_versions(uint32_t first, uint32_t count, const Marks& marks,
                                 WrittenKey* key) const {
   bool news = false;
-  for (uint32_t other = 0; other < key->versions.size(); ++other) {
-    const uint32_t number = key->first + other - first;
-    if (number >= count) continue;
-    for (uint32_t one = 0; one < key->versions.size(); ++one) {
-      if (one == other || key->is_later(other, one)) continue;
-      const uint32_t writer = key->versions[one].writer;
-      if (!marks.is_ahead(rule_.arc(0, writer, EdgeKind::kWrite).to, number * 2) &&
-          !marks.is_ahead(rule_.arc(0, writer, EdgeKind::kAnti).to, number * 2 + 1)) {
-        continue;
-      }
-      key->put_later(other, one);
-      news = true;
+  const auto size = static_cast<uint32_t>(key->versions.size());
+  // Those of its versions that the marks are about.
+  const uint32_t begin = std::max(first, key->first) - key->first;
+  const uint32_t end = std::min(size, std::max(first + count, key->first) - key->first);
+  for (uint32_t one = 0; one < size && begin < end; ++one) {
+    const uint32_t written = rule_.arc(0, key->versions[one].writer, EdgeKind::kWrite).to;
+    const uint32_t missed = rule_.arc(0, key->versions[one].writer, EdgeKind::kAnti).to;
+    for (uint32_t other = begin; other < end;) {
+      const uint32_t at_once = std::min(end - other, 64 - other % 64);
+      const uint32_t number = key->first + other - first;
+      uint64_t later = marks.ahead_from(written, number) | marks.ahead_from(missed, count + number);
+      later &= ~uint64_t{0} >> (64 - at_once);
+      if (one - other < at_once) later &= ~(uint64_t{1} << (one - other));
+      news |= key->later[one].add_bits(other, later);
+      other += at_once;
     }
   }
   return news;
@@ -223,8 +226,8 @@ void WriteOrder::order_reads(uint32_t first, uint32_t count, const Marks& marks,
     for (uint32_t version = 0; version < key->versions.size(); ++version) {
       const uint32_t number = key->first + version - first;
       const uint32_t written = rule_.arc(key->versions[version].writer, 0, EdgeKind::kRead).from;
-      if (number < count && marks.is_ahead(its_moment, number * 2)) read.later.add(version);
-      if (its_number < count && marks.is_ahead(written, its_number * 2)) read.earlier.add(version);
+      if (number < count && marks.is_ahead(its_moment, number)) read.later.add(version);
+      if (its_number < count && marks.is_ahead(written, its_number)) read.earlier.add(version);
     }
   }
 }
@@ -236,13 +239,15 @@ void WriteOrder::write_down(const WrittenKey& key, const std::vector<uint32_t>& 
     const uint32_t writer = key.versions[read.source].writer;
     conclusions_.push_back({writer, writer, {read.reader, EdgeKind::kRead, key.key}});
   }
-  VersionSet covered(key.versions.size());
+  VersionSet left(key.versions.size());  // later ones that follow from no pair yet
   for (uint32_t one = 0; one < key.versions.size(); ++one) {
-    covered.clear();
+    left = key.later[one];
     for (const uint32_t other : sorted) {
-      if (!key.is_later(other, one) || covered.has(other)) continue;
+      if (!left.has(other)) continue;
       add_pair(key, one, other, &conclusions_);
-      covered.add(key.later[other]);
+      left.remove(other);
+      left.remove(key.later[other]);
+      if (left.empty()) break;
     }
   }
 }

@@ -26,6 +26,18 @@ class VersionSet {
   void add(const VersionSet& others) {
     for (size_t i = 0; i < words_.size(); ++i) words_[i] |= others.words_[i];
   }
+  // Version `first + i` for each bit i, all below the next multiple of 64. True if one is new.
+  bool add_bits(size_t first, uint64_t bits) {
+    uint64_t& word = words_[first / 64];
+    const uint64_t before = word;
+    word |= bits << first % 64;
+    return word != before;
+  }
+  void remove(size_t version) { words_[version / 64] &= ~(uint64_t{1} << version % 64); }
+  void remove(const VersionSet& others) {
+    for (size_t i = 0; i < words_.size(); ++i) words_[i] &= ~others.words_[i];
+  }
+  bool empty() const { return !meets(*this); }
   bool meets(const VersionSet& others) const {
     for (size_t i = 0; i < words_.size(); ++i) {
       if ((words_[i] & others.words_[i]) != 0) return true;
