@@ -55,12 +55,13 @@ void Bus::take(const wire::Publish::Request& request) {
   std::vector<Letter> letters;
   for (const wire::Event& event : request.events()) {
     const News news = from_wire(event);
+    const services::Event told = to_event(news);
     std::vector<std::string> listeners = choreography::listeners(options_.definition, news);
     listeners.push_back(options_.all);
     for (std::string& listener : listeners) {
       // One slow answer, and all would be full of copies.
-      if (keeper_.state().has(listener, news.key())) continue;
-      letters.push_back({.to = std::move(listener), .event = to_event(news)});
+      if (keeper_.state().has(listener, told.key)) continue;
+      letters.push_back({.to = std::move(listener), .event = told});
     }
   }
   if (letters.empty()) return;
@@ -105,7 +106,8 @@ Result<wire::Deliver::Response> Bus::hand_over(const Letter& letter) {
   const std::optional<News> news = news_from(letter.event.body);
   if (news) to_wire(*news, request.mutable_event());
   request.set_by_hand(letter.state == LetterState::kByHand);
-  return env_.call<wire::Deliver>(options_.listeners.at(letter.to), request, services::kAnswerTime);
+  return env_.call<wire::Deliver>(options_.listeners.at(letter.to), std::move(request),
+                                  services::kAnswerTime);
 }
 
 }  // namespace seedbed::choreography

@@ -37,10 +37,10 @@ void Monitor::start() {
 }
 
 void Monitor::hear(const News& news) {
-  const services::Event event = to_event(news);
+  services::Event event = to_event(news);
   if (keeper_.state().heard().contains(event.key)) return;
   services::Transaction transaction;
-  transaction.heard = {event};
+  transaction.heard.push_back(std::move(event));
   (void)keeper_.change(services::kTransaction, encode(transaction));
   watch(news.order);
   heard_.notify_all();

@@ -57,7 +57,7 @@ void Participant::start() {
 wire::Deliver::Response Participant::on_event(const wire::Deliver::Request& request) {
   wire::Deliver::Response response;
   const News news = from_wire(request.event());
-  const services::Event event = to_event(news);
+  services::Event event = to_event(news);
   if (!request.by_hand() && fails_with(event.key)) {
     response.set_failed(true);
     return response;
@@ -66,7 +66,7 @@ wire::Deliver::Response Participant::on_event(const wire::Deliver::Request& requ
   if (again) env_.reached("choreography.heard_again");
   if (!again) {
     Transaction transaction;
-    transaction.heard = {event};
+    transaction.heard.push_back(std::move(event));
     (void)keeper_.change(services::kTransaction, encode(transaction));
   }
   follow(news);

@@ -20,6 +20,7 @@
 #include "protocols/services/keeper.h"
 #include "protocols/services/sequence.h"
 #include "protocols/services/store.h"
+#include "sim/core/hash_map.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 
@@ -82,9 +83,9 @@ class Participant final : public Process {
   services::Rules service_rules_;
   services::Keeper<services::Store> keeper_;
   services::Sequence sequence_;
-  Signal committed_;                     // or a number has come to nothing
-  Signal freed_;                         // rows have changed: who had to wait may try again
-  std::map<std::string, bool> failing_;  // events with which it fails in this life
+  Signal committed_;                    // or a number has come to nothing
+  Signal freed_;                        // rows have changed: who had to wait may try again
+  HashMap<std::string, bool> failing_;  // events with which it fails in this life
 };
 
 }  // namespace seedbed::choreography

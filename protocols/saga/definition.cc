@@ -11,6 +11,7 @@ namespace {
 
 // Of a step that was not declared before.
 constexpr uint32_t kNowhere = UINT32_MAX;
+constexpr size_t kMostSteps = 64;
 
 }  // namespace
 
@@ -45,9 +46,8 @@ bool Definition::waits_for(uint32_t later, uint32_t earlier) const {
 }
 
 std::string Definition::mistake() const {
-  constexpr size_t kMost = 64;
-  if (steps_.empty() || steps_.size() > kMost) {
-    return fmt::format("saga '{}' has {} steps; 1 to {} can be", name_, steps_.size(), kMost);
+  if (steps_.empty() || steps_.size() > kMostSteps) {
+    return fmt::format("saga '{}' has {} steps; 1 to {} can be", name_, steps_.size(), kMostSteps);
   }
   for (uint32_t step = 0; step < steps_.size(); ++step) {
     std::string mistake = mistake_of(step);
@@ -98,7 +98,9 @@ std::string Definition::bytes() const {
 std::optional<Definition> Definition::from(std::string_view bytes) {
   ByteReader in(bytes);
   Definition definition(in.string());
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
+  const uint32_t steps = in.u32();
+  definition.steps_.reserve(std::min<size_t>(steps, kMostSteps));
+  for (uint32_t left = steps; left > 0 && in.ok(); --left) {
     Step& step = definition.steps_.emplace_back();
     step.name = in.string();
     step.service = in.string();

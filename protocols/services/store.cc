@@ -15,14 +15,12 @@ void write(ByteWriter& out, const Request& request) {
 }
 
 Request read_request(ByteReader& in) {
-  Request request;
-  request.work = in.string();
-  request.key = in.string();
-  request.action = in.string();
-  request.undo = in.u8() != 0;
-  request.input = in.string();
-  request.token = in.u64();
-  return request;
+  return {.work = in.string(),
+          .key = in.string(),
+          .action = in.string(),
+          .undo = in.u8() != 0,
+          .input = in.string(),
+          .token = in.u64()};
 }
 
 void write(ByteWriter& out, const Entry& entry) {
@@ -48,10 +46,7 @@ void write(ByteWriter& out, const Event& event) {
   out.string(event.body);
 }
 
-Event read_event(ByteReader& in) {
-  std::string key = in.string();
-  return {.key = std::move(key), .body = in.string()};
-}
+Event read_event(ByteReader& in) { return {.key = in.string(), .body = in.string()}; }
 
 void write(ByteWriter& out, const std::map<uint64_t, Event>& told) {
   out.u64(told.size());
@@ -65,7 +60,7 @@ std::map<uint64_t, Event> read_told(ByteReader& in) {
   std::map<uint64_t, Event> told;
   for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
     const uint64_t number = in.u64();
-    told[number] = read_event(in);
+    told.insert_or_assign(told.end(), number, read_event(in));
   }
   return told;
 }
@@ -73,10 +68,32 @@ std::map<uint64_t, Event> read_told(ByteReader& in) {
 Rows read_rows(ByteReader& in) {
   Rows rows;
   for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    std::string name = in.string();
-    rows.insert_or_assign(rows.end(), std::move(name), static_cast<int64_t>(in.u64()));
+    const std::string_view name = in.string_view();
+    rows.emplace_hint(rows.end(), name, 0)->second = static_cast<int64_t>(in.u64());
   }
   return rows;
+}
+
+// Into an empty transaction.
+bool read_transaction(std::string_view bytes, Transaction& transaction) {
+  ByteReader in(bytes);
+  transaction.key = in.string();
+  transaction.entry = read_entry(in);
+  transaction.rows = read_rows(in);
+  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
+    transaction.posts.push_back(read_request(in));
+  }
+  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
+    transaction.settled.push_back(in.u64());
+  }
+  transaction.token = in.u64();
+  if (in.finished()) return true;
+  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
+    transaction.heard.push_back(read_event(in));
+  }
+  transaction.told = read_told(in);
+  transaction.published = in.u64();
+  return in.finished();
 }
 
 }  // namespace
@@ -103,30 +120,13 @@ std::string encode(const Transaction& transaction) {
 }
 
 bool decode(std::string_view bytes, Transaction& transaction) {
-  ByteReader in(bytes);
   transaction = Transaction();
-  transaction.key = in.string();
-  transaction.entry = read_entry(in);
-  transaction.rows = read_rows(in);
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    transaction.posts.push_back(read_request(in));
-  }
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    transaction.settled.push_back(in.u64());
-  }
-  transaction.token = in.u64();
-  if (in.finished()) return true;
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    transaction.heard.push_back(read_event(in));
-  }
-  transaction.told = read_told(in);
-  transaction.published = in.u64();
-  return in.finished();
+  return read_transaction(bytes, transaction);
 }
 
 bool Store::take(uint8_t type, std::string_view payload) {
   Transaction transaction;
-  if (type != kTransaction || !decode(payload, transaction)) return false;
+  if (type != kTransaction || !read_transaction(payload, transaction)) return false;
   if (!transaction.key.empty()) inbox_[std::move(transaction.key)] = std::move(transaction.entry);
   for (const auto& [name, value] : transaction.rows) {
     if (value == 0) {
@@ -143,9 +143,11 @@ bool Store::take(uint8_t type, std::string_view payload) {
 }
 
 void Store::take_events(Transaction& transaction) {
-  for (Event& event : transaction.heard) heard_[std::move(event.key)] = std::move(event.body);
+  for (Event& event : transaction.heard) {
+    heard_.insert_or_assign(std::move(event.key), std::move(event.body));
+  }
   for (auto& [number, event] : transaction.told) {
-    told_[number] = std::move(event);
+    told_.insert_or_assign(told_.end(), number, std::move(event));
     last_told_ = std::max(last_told_, number);
   }
   if (transaction.published <= published_) return;
@@ -154,6 +156,7 @@ void Store::take_events(Transaction& transaction) {
 }
 
 Entry Store::entry(const std::string& key) const {
+  if (key.empty()) return {};
   const auto place = inbox_.find(key);
   return place == inbox_.end() ? Entry() : place->second;
 }

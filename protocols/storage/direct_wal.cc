@@ -12,10 +12,14 @@ Result<Recovered> DirectWal::recover() { return wal_.recover(number(env_.incarna
 
 Lsn DirectWal::commit(Batch& batch, std::function<void()> durable) {
   if (batch.empty()) return wal_.last();
-  wal_.append(batch, [this, durable = std::move(durable)](seedbed::Status status) {
-    if (status && durable) durable();
-    decided(status);
-  });
+  if (durable) {
+    wal_.append(batch, [this, durable = std::move(durable)](seedbed::Status status) {
+      if (status) durable();
+      decided(status);
+    });
+  } else {
+    wal_.append(batch, [this](seedbed::Status status) { decided(status); });  // allocates nothing
+  }
   batch.clear();
   return wal_.last();
 }

@@ -1,6 +1,9 @@
 #include "protocols/storage/files.h"
 
+#include <algorithm>
+#include <array>
 #include <charconv>
+#include <limits>
 
 namespace seedbed::storage {
 namespace {
@@ -16,7 +19,12 @@ FileNames::FileNames(std::string directory)
       new_checkpoint_(prefix_ + "checkpoint.new") {}
 
 std::string FileNames::segment(uint64_t number) const {
-  return prefix_ + std::string(kSegment) + std::to_string(number);
+  std::array<char, kSegment.size() + std::numeric_limits<uint64_t>::digits10 + 1> name{};
+  char* const digits = std::copy(kSegment.begin(), kSegment.end(), name.data());
+  const char* const end = std::to_chars(digits, name.data() + name.size(), number).ptr;
+  std::string path = prefix_;
+  path.append(name.data(), static_cast<size_t>(end - name.data()));
+  return path;
 }
 
 std::optional<uint64_t> FileNames::segment_number(std::string_view path) const {

@@ -1,5 +1,7 @@
 #include "protocols/storage/format.h"
 
+#include <array>
+
 #include "protocols/storage/crc32c.h"
 #include "sim/core/check.h"
 
@@ -77,6 +79,7 @@ uint32_t add_batch(ByteWriter& out, const BatchHeader& header, const Batch& batc
   CHECK(!batch.empty());
   const size_t start = out.size();
   const std::string_view records = batch.bytes();
+  out.reserve(batch.size_in_file());
   out.u32(0);
   out.u32(header.previous);
   out.u32(static_cast<uint32_t>(records.size()));
@@ -85,7 +88,8 @@ uint32_t add_batch(ByteWriter& out, const BatchHeader& header, const Batch& batc
   out.u64(header.durable);
   out.u64(header.salt);
   out.raw(records);
-  for (uint64_t i = 0; i < padding(records.size()); ++i) out.u8(0);
+  constexpr std::array<char, kBatchAlignment> kZeros{};
+  out.raw({kZeros.data(), padding(records.size())});
   return seal(out, start);
 }
 

@@ -68,6 +68,7 @@ void DurableLog::rescan() {
   const LogFiles files = files_of(*image_, names_);
   const auto checkpoint = files.checkpoint ? read_checkpoint(*files.checkpoint) : std::nullopt;
   const Lsn covered = checkpoint ? checkpoint->lsn : 0;
+  checkpoint_ = checkpoint ? std::optional(covered) : std::nullopt;
   first_ = covered + 1;
   checkpoint_file_ = checkpoint_file();
   reader_ = LogReader();
@@ -111,8 +112,9 @@ std::optional<RecordView> DurableLog::next() {
 }
 
 std::optional<CheckpointView> DurableLog::checkpoint() const {
-  if (checkpoint_file_ == 0) return std::nullopt;
-  return read_checkpoint(image_->file(checkpoint_file_).bytes());
+  if (!checkpoint_) return std::nullopt;
+  const std::string_view file = image_->file(checkpoint_file_).bytes();
+  return CheckpointView{.lsn = *checkpoint_, .state = file.substr(kCheckpointHeaderSize)};
 }
 
 }  // namespace seedbed::storage

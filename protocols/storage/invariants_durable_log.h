@@ -67,10 +67,11 @@ class DurableLog {
   FileNames names_;
   const DurableImage* image_ = nullptr;
   LogReader reader_;
-  std::vector<Part> parts_;       // in order
-  uint64_t checkpoint_file_ = 0;  // 0: there was none
-  RecordReader records_;          // of the batch that was read last
-  Lsn first_ = 1;                 // to be returned
+  std::vector<Part> parts_;        // in order
+  uint64_t checkpoint_file_ = 0;   // 0: there was none
+  std::optional<Lsn> checkpoint_;  // what it covers, if it is whole
+  RecordReader records_;           // of the batch that was read last
+  Lsn first_ = 1;                  // to be returned
   bool restart_ = false;
   uint64_t rescans_ = 0;
 };

@@ -9,7 +9,9 @@
 // A State has take(type, payload), as the process that recovers from the log.
 #pragma once
 
+#include <algorithm>
 #include <deque>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -31,8 +33,23 @@ class Replay {
   const State& behind(Lsn lsn) {
     for (; !records_.empty() && records_.front().lsn <= lsn; records_.pop_front()) {
       (void)state_.take(records_.front().type, records_.front().payload);
+      ++taken_;
     }
     return state_;
+  }
+
+  // The record that was added last.
+  Lsn last() const { return last_; }
+  // How many records are in the state.
+  uint64_t taken() const { return taken_; }
+  // Whether `records` begin with exactly those that are not in the state yet.
+  bool goes_on_as(std::span<const RecordView> records) const {
+    if (records_.empty()) return records.empty() || records.front().lsn > last_;
+    const auto same = [](const Kept& kept, const RecordView& record) {
+      return kept.lsn == record.lsn && kept.type == record.type && kept.payload == record.payload;
+    };
+    return records.size() >= records_.size() &&
+           std::equal(records_.begin(), records_.end(), records.begin(), same);
   }
 
  private:
@@ -45,6 +62,7 @@ class Replay {
   State state_;
   std::deque<Kept> records_;  // that are not in the state
   Lsn last_ = 0;
+  uint64_t taken_ = 0;
 };
 
 }  // namespace seedbed::storage

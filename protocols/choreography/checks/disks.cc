@@ -16,39 +16,25 @@ using saga::SagaId;
 using services::Status;
 
 Disks::Disks(const saga::Places& places, saga::Definition definition)
-    : saga::Disks(places), definition_(std::move(definition)), log_("bus") {}
+    : saga::Disks(places), definition_(std::move(definition)), letters_("bus") {}
 
 // --- The bus ---
 
 void Disks::follow_log(const TraceEvent& event) {
   if (event.kind == EventKind::kProbe) return;
-  image_.apply(event);
-  log_.look(image_);
-  if (log_.take_restart()) {
-    letters_ = Letters();
-    if (const auto checkpoint = log_.checkpoint()) {
-      const bool whole = letters_.restore(checkpoint->state);
-      compare(whole && replay_.behind(checkpoint->lsn).bytes() == checkpoint->state, event.node,
-              checkpoint->lsn);
-    }
-  }
-  while (const auto record = log_.next()) {
-    replay_.add(*record);
-    if (record->type == kDelivered && record->lsn > last_) {
-      const auto letter = letters_.all().find(ByteReader(record->payload).u64());
-      if (letter != letters_.all().end()) {
+  letters_.follow(
+      event, [&](bool same, storage::Lsn lsn) { compare(same, event.node, lsn); },
+      [&](const storage::RecordView& record) {
+        if (record.type != kDelivered) return;
+        const auto letter = letters().all().find(ByteReader(record.payload).u64());
+        if (letter == letters().all().end()) return;
         gone_.push_back({.letter = letter->second, .moment = saga::moment_of(event)});
-      }
-    }
-    last_ = std::max(last_, record->lsn);
-    (void)letters_.take(record->type, record->payload);
-  }
-  image_.settle();
+      });
 }
 
 bool Disks::waits_for_operator(const SagaId& id) const {
   const std::string prefix = to_string(id) + "/";
-  return std::any_of(letters_.all().begin(), letters_.all().end(), [&](const auto& one) {
+  return std::any_of(letters().all().begin(), letters().all().end(), [&](const auto& one) {
     return one.second.state == LetterState::kDead && one.second.event.key.starts_with(prefix);
   });
 }
@@ -108,6 +94,7 @@ void Disks::write(const SagaId& id, Kind kind, uint32_t step, const saga::Commit
 }
 
 void Disks::conclude() {
+  if (changed_.empty()) return;
   for (const auto& [id, moment] : std::exchange(changed_, {})) {
     if (courses().find(id)->ended || !is_over(id)) continue;
     const saga::Record end{.kind = Kind::kEnd, .saga = id};

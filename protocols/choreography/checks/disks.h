@@ -14,8 +14,10 @@
 #include "protocols/saga/checks/disks.h"
 #include "protocols/saga/definition.h"
 #include "protocols/storage/invariants_durable_log.h"
+#include "protocols/storage/invariants_durable_state.h"
 #include "protocols/storage/invariants_replay.h"
 #include "sim/check/replicas/durable_image.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::choreography {
 
@@ -31,7 +33,7 @@ class Disks final : public saga::Disks {
 
   bool waits_for_operator(const saga::SagaId& id) const override;
   // What the bus would find if it lost power now.
-  const Letters& letters() const { return letters_; }
+  const Letters& letters() const { return letters_.state(); }
   // In the order in which it happened.
   const std::vector<Gone>& gone() const { return gone_; }
 
@@ -46,14 +48,10 @@ class Disks final : public saga::Disks {
   bool is_over(const saga::SagaId& id) const;
 
   saga::Definition definition_;
-  DurableImage image_;  // of the bus
-  storage::DurableLog log_;
-  storage::Replay<Letters> replay_;
-  storage::Lsn last_ = 0;
-  Letters letters_;
+  storage::DurableState<Letters> letters_;  // of the bus
   std::vector<Gone> gone_;
-  std::map<saga::SagaId, std::set<uint32_t>> never_;  // steps that were taken back before they came
-  std::map<saga::SagaId, saga::Moment> changed_;      // by the last event
+  HashMap<saga::SagaId, std::set<uint32_t>> never_;  // steps that were taken back before they came
+  std::map<saga::SagaId, saga::Moment> changed_;     // by the last event
 };
 
 }  // namespace seedbed::choreography

@@ -16,12 +16,9 @@ void write(ByteWriter& out, const Letter& letter) {
 }
 
 Letter read(ByteReader& in) {
-  Letter letter;
-  letter.to = in.string();
-  letter.event.key = in.string();
-  letter.event.body = in.string();
-  letter.state = static_cast<LetterState>(in.u8());
-  return letter;
+  return {.to = in.string(),
+          .event = {.key = in.string(), .body = in.string()},
+          .state = static_cast<LetterState>(in.u8())};
 }
 
 }  // namespace
@@ -43,7 +40,9 @@ bool Letters::take(uint8_t type, std::string_view payload) {
   ByteReader in(payload);
   switch (type) {
     case kTaken:
-      for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) letters_[++last_] = read(in);
+      for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
+        letters_.insert_or_assign(letters_.end(), ++last_, read(in));
+      }
       break;
     case kDelivered: letters_.erase(in.u64()); break;
     case kDied: {
@@ -63,7 +62,7 @@ bool Letters::take(uint8_t type, std::string_view payload) {
 
 bool Letters::has(const std::string& to, const std::string& key) const {
   return std::any_of(letters_.begin(), letters_.end(), [&](const auto& one) {
-    return one.second.to == to && one.second.event.key == key;
+    return one.second.event.key == key && one.second.to == to;
   });
 }
 

@@ -1,5 +1,6 @@
 #include "protocols/choreography/core/news.h"
 
+#include <algorithm>
 #include <array>
 
 #include "sim/core/bytes.h"
@@ -12,11 +13,12 @@ std::string_view to_string(What what) {
   return kNames.at(static_cast<size_t>(what));
 }
 
-std::string News::key() const {
+std::string key_of(std::string_view order, std::string_view step, What what) {
   const std::string_view verb = to_string(what);
-  std::string key;
-  key.reserve(order.size() + step.size() + verb.size() + 2);
-  key.append(order).append(1, '/').append(step).append(1, '/').append(verb);
+  std::string key(order.size() + step.size() + verb.size() + 2, '/');
+  auto next = std::copy(order.begin(), order.end(), key.begin());
+  next = std::copy(step.begin(), step.end(), next + 1);
+  std::copy(verb.begin(), verb.end(), next + 1);
   return key;
 }
 
@@ -32,17 +34,13 @@ services::Event to_event(const News& news) {
 
 std::optional<News> news_from(std::string_view body) {
   ByteReader in(body);
-  News news;
-  news.order = in.string();
-  const uint8_t what = in.u8();
-  if (what < static_cast<uint8_t>(What::kPlaced) || what > static_cast<uint8_t>(What::kUnwanted)) {
+  News news{.order = in.string(),
+            .what = static_cast<What>(in.u8()),
+            .step = in.string(),
+            .why = in.string(),
+            .input = in.string()};
+  if (news.what < What::kPlaced || news.what > What::kUnwanted || !in.finished())
     return std::nullopt;
-  }
-  news.what = static_cast<What>(what);
-  news.step = in.string();
-  news.why = in.string();
-  news.input = in.string();
-  if (!in.finished()) return std::nullopt;
   return news;
 }
 

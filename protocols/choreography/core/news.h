@@ -25,6 +25,8 @@ std::string_view to_string(What what);  // "done"
 // Who orders, and who cancels, in the place of a step.
 inline constexpr std::string_view kCustomer = "customer";
 
+std::string key_of(std::string_view order, std::string_view step, What what);
+
 struct News {
   std::string order;
   What what{};
@@ -32,7 +34,7 @@ struct News {
   std::string why = {};
   std::string input = {};  // what is ordered
 
-  std::string key() const;
+  std::string key() const { return key_of(order, step, what); }
   bool operator==(const News&) const = default;
 };
 

@@ -62,7 +62,7 @@ bool is_due(const Definition& definition, const Known& known, const News& news, 
 }  // namespace
 
 bool Known::has(const std::string& step, What what) const {
-  return heard_.contains(News{.order = order_, .what = what, .step = step}.key());
+  return heard_.contains(key_of(order_, step, what));
 }
 
 std::optional<News> Known::find(bool (*says_so)(const News& news)) const {

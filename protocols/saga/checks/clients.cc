@@ -6,6 +6,7 @@
 
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/shop/business.h"
+#include "sim/check/payload.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/purchases.h"
 
@@ -19,7 +20,7 @@ class WithinStock final : public Checker {
     return EventKinds(EventKind::kInvoke, EventKind::kReturn);
   }
   void on_event(const TraceEvent& event) override {
-    const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+    const auto* payload = payload_if<history::Operation>(event);
     if (payload == nullptr) return;
     if (event.kind == EventKind::kInvoke) {
       asked_[event.id] = operation_from(event.name, *payload);

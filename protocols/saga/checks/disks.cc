@@ -21,18 +21,15 @@ bool Disks::Replayed::take(uint8_t type, std::string_view bytes) {
 Disks::Disks(const Places& places) : places_(places), journal_(places.orchestrators) {
   const auto add = [&](NodeId node, std::string_view name) {
     if (places.is_orchestrator(node)) return;
-    services_.try_emplace(node, Service{.name = std::string(name),
-                                        .image = {},
-                                        .log = storage::DurableLog(std::string(kServiceLog)),
-                                        .store = {},
-                                        .replay = {}});
+    services_.try_emplace(
+        node, Service{.name = std::string(name),
+                      .store = storage::DurableState<services::Store>(std::string(kServiceLog))});
   };
   for (const auto& [name, node] : places.services) add(node, name);
   if (places.provider != kWorld) add(places.provider, kProvider);
 }
 
-void Disks::follow(const TraceEvent& event) {
-  if (event.index <= seen_ && event.index != kNoEvent) return;
+void Disks::take_in(const TraceEvent& event) {
   conclude();
   if (!interests().contains(event.kind)) return;
   seen_ = event.index;
@@ -61,34 +58,23 @@ void Disks::follow_log(const TraceEvent& event) {
 
 void Disks::follow_service(const TraceEvent& event, Service& service) {
   if (event.kind == EventKind::kProbe) return;
-  service.image.apply(event);
-  service.log.look(service.image);
-  if (service.log.take_restart()) {
-    service.store = services::Store();
-    if (const auto checkpoint = service.log.checkpoint()) {
-      const bool whole = service.store.restore(checkpoint->state);
-      compare(whole && service.replay.behind(checkpoint->lsn).bytes() == checkpoint->state,
-              event.node, checkpoint->lsn);
-    }
+  service.store.follow(
+      event, [&](bool same, storage::Lsn lsn) { compare(same, event.node, lsn); },
+      [&](const storage::RecordView& record) { commit(event, service, record.payload); });
+}
+
+void Disks::commit(const TraceEvent& event, const Service& service, std::string_view record) {
+  Committed committed{.service = service.name, .moment = moment_of(event)};
+  if (!services::decode(record, committed.transaction)) return;
+  const services::Store& store = service.store.state();
+  committed.before = store.entry(committed.transaction.key);
+  for (const auto& [row, value] : committed.transaction.rows) {
+    const auto held = store.rows().find(row);
+    committed.rows.emplace_hint(committed.rows.end(), row,
+                                held == store.rows().end() ? 0 : held->second);
   }
-  while (const auto record = service.log.next()) {
-    service.replay.add(*record);
-    if (record->lsn > service.last) {
-      service.last = record->lsn;
-      Committed committed{.service = service.name, .moment = moment_of(event)};
-      if (services::decode(record->payload, committed.transaction)) {
-        committed.before = service.store.entry(committed.transaction.key);
-        for (const auto& [row, value] : committed.transaction.rows) {
-          const auto held = service.store.rows().find(row);
-          committed.rows[row] = held == service.store.rows().end() ? 0 : held->second;
-        }
-        look(committed);
-        commits_.push_back(std::move(committed));
-      }
-    }
-    (void)service.store.take(record->type, record->payload);
-  }
-  service.image.settle();
+  look(committed);
+  commits_.push_back(std::move(committed));
 }
 
 void Disks::log(Record record, const Moment& moment) {
@@ -113,7 +99,7 @@ void Disks::compare(bool same, NodeId node, uint64_t place) {
 const services::Store& Disks::store(std::string_view service) const {
   static const services::Store kEmpty;
   for (const auto& [node, one] : services_) {
-    if (one.name == service) return one.store;
+    if (one.name == service) return one.store.state();
   }
   return kEmpty;
 }

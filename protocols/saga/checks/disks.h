@@ -17,7 +17,7 @@
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/places.h"
 #include "protocols/services/store.h"
-#include "protocols/storage/invariants_durable_log.h"
+#include "protocols/storage/invariants_durable_state.h"
 #include "protocols/storage/invariants_replay.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
@@ -51,7 +51,9 @@ class Disks {
 
   static EventKinds interests() { return journal::DurableJournal::interests(); }
   // Takes in such an event; ignores events that it has seen.
-  void follow(const TraceEvent& event);
+  void follow(const TraceEvent& event) {
+    if (event.index > seen_ || event.index == kNoEvent) take_in(event);
+  }
 
   const Places& places() const { return places_; }
   // In the order in which they happened.
@@ -94,14 +96,12 @@ class Disks {
   };
   struct Service {
     std::string name;
-    DurableImage image;
-    storage::DurableLog log;
-    services::Store store;
-    storage::Replay<services::Store> replay;
-    storage::Lsn last = 0;  // record that was seen
+    storage::DurableState<services::Store> store;
   };
 
+  void take_in(const TraceEvent& event);
   void follow_service(const TraceEvent& event, Service& service);
+  void commit(const TraceEvent& event, const Service& service, std::string_view record);
 
   Places places_;
   journal::DurableJournal journal_;

@@ -1,7 +1,6 @@
 // What is said, by what stands on the disks.
 #include <fmt/format.h>
 
-#include <map>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -11,6 +10,7 @@
 #include "protocols/saga/saga.pb.h"
 #include "protocols/services/services.pb.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/operation.h"
 
@@ -144,8 +144,8 @@ class OneToken final : public Checker {
   }
 
   DisksPtr disks_;
-  std::map<uint64_t, Question> on_their_way_;          // by message
-  std::map<Question, std::optional<Fact>> questions_;  // how it came too late, if it did
+  HashMap<uint64_t, Question> on_their_way_;          // by message
+  HashMap<Question, std::optional<Fact>> questions_;  // how it came too late, if it did
 };
 
 class ToldTrue final : public Checker {
@@ -155,7 +155,7 @@ class ToldTrue final : public Checker {
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (event.kind != EventKind::kReturn) return;
-    const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+    const auto* payload = payload_if<history::Operation>(event);
     const bool decides = event.name != kReadAll && outcome_from(event.value) != Outcome::kInfo;
     if (!decides || payload == nullptr) return;
     evaluated();

@@ -12,6 +12,7 @@
 #include "protocols/saga/checks/store_checker.h"
 #include "protocols/saga/shop/business.h"
 #include "protocols/services/words.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::saga {
 namespace {
@@ -63,7 +64,7 @@ class AddsUp final : public StoreChecker {
   }
 
   Floor floor_;
-  std::map<std::pair<std::string, std::string>, int64_t> sums_;  // by service and unit
+  HashMap<std::pair<std::string, std::string>, int64_t> sums_;  // by service and unit
 };
 
 class EachStepOnce final : public StoreChecker {
@@ -148,7 +149,7 @@ class EachStepOnce final : public StoreChecker {
     }
   }
 
-  std::map<SagaId, Owned> owned_;
+  HashMap<SagaId, Owned> owned_;
 };
 
 class MoneyTraced final : public StoreChecker {
@@ -213,11 +214,11 @@ class Isolated final : public StoreChecker {
   void look(const TraceEvent& /*event*/, const Committed& committed) override {
     if (committed.service != kInventory) return;
     const bool refused = committed.transaction.entry.status == Status::kRefused;
-    const auto id =
-        saga_from(committed.transaction.key.substr(0, committed.transaction.key.find('/')));
+    const std::string_view key = committed.transaction.key;
+    const auto id = refused ? saga_from(key.substr(0, key.find('/'))) : std::nullopt;
     const Course* course = id ? courses().find(*id) : nullptr;
     const std::optional<Order> order = course ? order_from(course->input) : std::nullopt;
-    if (refused && order) {
+    if (order) {
       const auto shelf = rows_.find(order->item + std::string(kShelf));
       const int64_t left = pieces_ + (shelf == rows_.end() ? 0 : shelf->second);
       refusals_.push_back({.key = committed.transaction.key,

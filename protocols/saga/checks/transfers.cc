@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/check/payload.h"
 #include "sim/history/history.pb.h"
 
 namespace seedbed::saga {
@@ -85,7 +86,7 @@ bool Transfers::held(const Balance& balance, EventIndex since) const {
 
 void Transfers::take_read(const TraceEvent& event) {
   const auto asked = asked_.find(event.id);
-  const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+  const auto* payload = payload_if<history::Operation>(event);
   if (asked == asked_.end() || payload == nullptr) return;
   const Response answer = response_from(outcome_from(event.value), *payload);
   if (!answer.ok()) return;

@@ -1,5 +1,6 @@
 #include "protocols/saga/core/records.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <array>
@@ -9,7 +10,9 @@
 
 namespace seedbed::saga {
 
-std::string to_string(const SagaId& id) { return fmt::format("c{}.{}", id.client, id.number); }
+std::string to_string(const SagaId& id) {
+  return fmt::format(FMT_COMPILE("c{}.{}"), id.client, id.number);
+}
 
 std::optional<SagaId> saga_from(std::string_view text) {
   SagaId id;

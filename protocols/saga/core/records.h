@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 namespace seedbed::saga {
 
@@ -26,6 +27,7 @@ struct SagaId {
   uint32_t client = 0;
   uint64_t number = 0;
 
+  auto fields() const { return std::tuple(client, number); }
   auto operator<=>(const SagaId&) const = default;
 };
 std::string to_string(const SagaId& id);  // "c7.12"
