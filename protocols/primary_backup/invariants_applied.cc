@@ -1,7 +1,6 @@
 // AppliedStays: nothing is applied that a later primary may lack.
 #include <fmt/format.h>
 
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,6 +8,7 @@
 #include "protocols/primary_backup/convert.h"
 #include "protocols/primary_backup/invariants.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::primary_backup {
 namespace {
@@ -25,7 +25,7 @@ class AppliedStays final : public Checker {
     const auto* applied = payload_as<wire::Applied>(event);
     if (applied == nullptr) return;
     const EntryId id = from_wire(applied->id());
-    if (!seen_.insert({id.index, id.epoch}).second) return;
+    if (!seen_.insert({id.index, id.epoch})) return;
     evaluated();
     if (outlives_all(disks_->ends_for(id), policy_.fences())) return;
     violate(event,
@@ -60,7 +60,7 @@ class AppliedStays final : public Checker {
 
   Disks disks_;
   AckPolicy policy_;
-  std::set<std::pair<Index, Epoch>> seen_;
+  HashSet<std::pair<Index, Epoch>> seen_;
 };
 
 }  // namespace

@@ -17,6 +17,7 @@
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::primary_backup {
 
@@ -99,8 +100,8 @@ class ReplicaDisks {
   void restore(Disk& disk, const EntryId& id, std::string_view data);
 
   std::vector<Disk> disks_;
-  std::map<std::pair<Index, Epoch>, Known> entries_;
-  std::map<uint64_t, std::vector<EntryId>> operations_;
+  HashMap<std::pair<Index, Epoch>, Known> entries_;
+  HashMap<uint64_t, std::vector<EntryId>> operations_;
   std::string contradiction_;
   std::vector<Fact> contradicting_;
   uint64_t compared_ = 0;

@@ -76,7 +76,7 @@ std::string Durability::on_disks(uint64_t operation) const {
 
 void Durability::acknowledge(const TraceEvent& event) {
   if (outcome_from(event.value) != seedbed::Outcome::kOk || event.name == kGet) return;
-  const auto* answer = dynamic_cast<const history::Operation*>(event.payload);
+  const auto* answer = payload_if<history::Operation>(event);
   if (answer != nullptr && answer->output() == kMismatch) return;
   evaluated();
   const uint64_t operation =

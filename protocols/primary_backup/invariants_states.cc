@@ -7,6 +7,7 @@
 #include "protocols/primary_backup/convert.h"
 #include "protocols/primary_backup/invariants.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::primary_backup {
 namespace {
@@ -90,7 +91,7 @@ class AppliedAtomic final : public Checker {
 
   Disks disks_;
   std::map<std::pair<Index, Epoch>, First> states_;
-  std::map<NodeId, uint64_t> seen_;
+  HashMap<NodeId, uint64_t> seen_;
 };
 
 class ExactlyOnce final : public Checker {
@@ -128,8 +129,8 @@ class ExactlyOnce final : public Checker {
   };
 
   bool one_history_;
-  std::map<NodeId, std::map<uint64_t, Execution>> executed_;
-  std::map<uint64_t, Execution> by_anybody_;
+  HashMap<NodeId, HashMap<uint64_t, Execution>> executed_;
+  HashMap<uint64_t, Execution> by_anybody_;
 };
 
 }  // namespace

@@ -421,13 +421,13 @@ std::vector<WeaknessSpec> weaknesses() {
 }
 
 std::optional<bool> leads(const TraceEvent& event) {
-  const auto* change = dynamic_cast<const wire::RoleChanged*>(event.payload);
+  const auto* change = payload_as<wire::RoleChanged>(event);
   if (change == nullptr) return std::nullopt;
   return static_cast<Role>(change->role()) == Role::kLeader;
 }
 
 std::string caption(const TraceEvent& event) {
-  if (const auto* change = dynamic_cast<const wire::RoleChanged*>(event.payload)) {
+  if (const auto* change = payload_if<wire::RoleChanged>(event)) {
     switch (static_cast<Role>(change->role())) {
       case Role::kLeader: return fmt::format("LEADER t{}", change->term());
       case Role::kCandidate: return fmt::format("candidate t{}", change->term());
@@ -435,7 +435,7 @@ std::string caption(const TraceEvent& event) {
       case Role::kFollower: return {};
     }
   }
-  if (const auto* advance = dynamic_cast<const wire::CommitAdvanced*>(event.payload)) {
+  if (const auto* advance = payload_if<wire::CommitAdvanced>(event)) {
     return fmt::format("commit {}", advance->through().index());
   }
   return {};

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -12,6 +11,7 @@
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/payload.h"
 #include "sim/core/flat_table.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -93,7 +93,7 @@ class StateMachineSafety final : public Checker {
   }
 
   std::vector<std::optional<First>> first_;  // who applied each index first
-  std::map<NodeId, Position> positions_;
+  HashMap<NodeId, Position> positions_;
 };
 
 // A state machine that applies the same log under other circumstances (kv_twins.h) comes to the

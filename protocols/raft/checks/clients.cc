@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "protocols/raft/checks/configurations.h"
@@ -13,6 +12,7 @@
 #include "sim/check/replicas/durability.h"
 #include "sim/check/run_history.h"
 #include "sim/core/flat_table.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -149,11 +149,11 @@ class AcknowledgedIsDurable final : public Checker {
   std::shared_ptr<ServerLogs> logs_;
   ConfigurationsSeen configurations_;
   std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();
-  std::map<uint64_t, uint64_t> clients_;  // who opened each session
+  HashMap<uint64_t, uint64_t> clients_;  // who opened each session
   Numbering numbering_;
   FlatTable<std::optional<EntryId>> executed_;  // by Operation: the first entry that did
-  std::map<uint64_t, EntryId> latest_;          // that executed anything for a client
-  std::map<uint64_t, EntryId> before_;          // the same, when its present operation began
+  HashMap<uint64_t, EntryId> latest_;           // that executed anything for a client
+  HashMap<uint64_t, EntryId> before_;           // the same, when its present operation began
   EntryId acknowledged_;  // the last entry that executed an acknowledged operation
   uint64_t number_ = 0;   // that operation
   TraceEvent last_;       // when, and where

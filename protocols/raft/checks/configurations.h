@@ -10,6 +10,7 @@
 #include "protocols/raft/core/configuration.h"
 #include "protocols/raft/core/types.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 
@@ -48,8 +49,8 @@ class ConfigurationsSeen {
   Configuration founders_;
   std::map<NodeId, std::vector<Past>> past_;  // of each server, in order
   std::map<NodeId, EntryId> in_force_;
-  std::map<std::pair<LogIndex, Term>, Configuration> entries_;  // by their names
-  std::map<LogIndex, Term> committed_;                          // which of them were
+  HashMap<std::pair<LogIndex, Term>, Configuration> entries_;  // by their names
+  std::map<LogIndex, Term> committed_;                         // which of them were
 };
 
 }  // namespace seedbed::raft

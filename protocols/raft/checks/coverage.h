@@ -3,9 +3,9 @@
 #pragma once
 
 #include <functional>
-#include <map>
 
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 
@@ -28,7 +28,7 @@ class RaftCoverage final : public EventSink {
   };
 
   Reached reached_;
-  std::map<NodeId, Server> servers_;
+  HashMap<NodeId, Server> servers_;
 };
 
 }  // namespace seedbed::raft

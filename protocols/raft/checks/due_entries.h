@@ -14,13 +14,13 @@
 // nothing, or stops by itself again and again, has not come to the state of the others.
 #pragma once
 
-#include <map>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "protocols/raft/core/types.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 
@@ -56,7 +56,7 @@ class DueEntries {
   void note(const TraceEvent& event, LogIndex index, uint64_t state_hash);
 
   Duration grace_;
-  std::map<NodeId, Applied> applied_;
+  HashMap<NodeId, Applied> applied_;
   std::set<NodeId> down_;
   std::set<NodeId> lost_;     // down when the faults ended, or standing still
   std::set<NodeId> outside_;  // left to their fates, which may be to start again and again

@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "protocols/raft/checks/invariants.h"
 #include "protocols/raft/checks/server_logs.h"
 #include "protocols/raft/raft.pb.h"
 #include "protocols/raft/server/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -95,8 +95,8 @@ class LogMatching final : public Checker {
   }
 
   std::shared_ptr<ServerLogs> logs_;
-  std::map<NodeId, std::vector<Term>> seen_;  // what was checked of each server's log
-  std::vector<std::vector<Known>> known_;     // by index, from 1: one of each term
+  HashMap<NodeId, std::vector<Term>> seen_;  // what was checked of each server's log
+  std::vector<std::vector<Known>> known_;    // by index, from 1: one of each term
 };
 
 // When an acknowledgement enters the network, the follower's disk holds the log of the leader of
@@ -203,7 +203,7 @@ class AckDurable final : public Checker {
   }
 
   std::shared_ptr<ServerLogs> logs_;
-  std::map<uint64_t, LeaderLog> leader_logs_;  // by term: of the leader's entries
+  HashMap<uint64_t, LeaderLog> leader_logs_;  // by term: of the leader's entries
 };
 
 }  // namespace

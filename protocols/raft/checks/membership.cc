@@ -15,6 +15,7 @@
 #include "protocols/raft/raft.pb.h"
 #include "protocols/raft/server/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -201,7 +202,7 @@ class ConfigRollback final : public Checker {
   Configuration founders_;
   ConfigurationsSeen configurations_;
   std::map<NodeId, bool> started_;  // and has not said yet what it goes by
-  std::map<std::pair<LogIndex, Term>, Configuration> contents_;
+  HashMap<std::pair<LogIndex, Term>, Configuration> contents_;
 };
 
 // What is wrong with that step; empty: nothing.
@@ -277,7 +278,7 @@ class ConfigSteps final : public Checker {
   }
 
   Configuration founders_;
-  std::map<NodeId, Server> servers_;  // those that are up
+  HashMap<NodeId, Server> servers_;  // those that are up
 };
 
 }  // namespace

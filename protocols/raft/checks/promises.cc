@@ -25,7 +25,7 @@ void Promises::follow(const TraceEvent& event) {
 }
 
 void Promises::hear(const TraceEvent& event) {
-  const auto* append = dynamic_cast<const wire::AppendEntries*>(event.payload);
+  const auto* append = payload_if<wire::AppendEntries>(event);
   if (append == nullptr || append->round() == 0) return;
   Heard& heard = heard_[{event.node, event.peer}];
   if (append->term() < heard.term) return;

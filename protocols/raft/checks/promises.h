@@ -8,12 +8,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <utility>
 #include <vector>
 
 #include "sim/check/checker.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 
@@ -51,8 +51,8 @@ class Promises {
   void hear(const TraceEvent& event);
   void answer(const TraceEvent& event);
 
-  std::map<std::pair<NodeId, NodeId>, Heard> heard_;  // by voter and leader
-  std::map<NodeId, VotersPromise> last_;              // by voter
+  HashMap<std::pair<NodeId, NodeId>, Heard> heard_;  // by voter and leader
+  HashMap<NodeId, VotersPromise> last_;              // by voter
   EventIndex seen_ = kNoEvent;
 };
 

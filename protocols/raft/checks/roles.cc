@@ -12,6 +12,7 @@
 #include "protocols/raft/server/convert.h"
 #include "sim/check/payload.h"
 #include "sim/check/text.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -79,7 +80,7 @@ class TermMono final : public Checker {
   }
 
   std::shared_ptr<ServerLogs> logs_;
-  std::map<NodeId, Seen> seen_;
+  HashMap<NodeId, Seen> seen_;
   std::set<NodeId> taken_away_;  // whose disks are being emptied or set back
 };
 
@@ -194,7 +195,7 @@ class CommitMono final : public Checker {
     before.index = index;
   }
 
-  std::map<NodeId, Commit> commits_;
+  HashMap<NodeId, Commit> commits_;
 };
 
 // Within a term, a server knows at most one leader; it leads only after it was a candidate, stops

@@ -65,6 +65,7 @@ std::optional<Term> ServerLogs::term_before(EntryId entry, LogIndex index) const
 
 std::vector<NodeId> ServerLogs::holders(EntryId entry) const {
   std::vector<NodeId> holders;
+  holders.reserve(servers_.size());
   for (const Server& server : servers_) {
     if (at(server.node).holds(entry)) holders.push_back(server.node);
   }

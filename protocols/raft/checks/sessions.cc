@@ -112,6 +112,7 @@ class SessionLasts final : public Checker {
 
   bool may_be_over(const Session& session) const {
     if (time_ - session.last_active >= limits_.session_timeout) return true;
+    if (sessions_.size() <= limits_.sessions) return false;
     const auto later = std::count_if(sessions_.begin(), sessions_.end(), [&](const auto& other) {
       return other.second.last_used > session.last_used;
     });

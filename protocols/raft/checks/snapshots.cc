@@ -1,7 +1,6 @@
 // SnapshotOK: what a snapshot may say, and what must not go when one comes (chapter 5).
 #include <fmt/format.h>
 
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -11,6 +10,7 @@
 #include "protocols/raft/kv/kv.h"
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -137,7 +137,7 @@ class SnapshotOK final : public Checker {
   ConfigurationsSeen configurations_;
   KvLimits limits_;
   std::vector<Applied> applied_;  // by index, from 1: by whoever was first
-  std::map<NodeId, Disk> disks_;
+  HashMap<NodeId, Disk> disks_;
 };
 
 }  // namespace

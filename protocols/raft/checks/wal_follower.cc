@@ -81,12 +81,6 @@ bool WalFollower::holds(EntryId id) const {
   return id.index <= base_.index || term_at(id.index) == id.term;
 }
 
-std::optional<Term> WalFollower::term_at(LogIndex index) const {
-  if (index == base_.index) return base_.term;
-  if (index < base_.index || index > last().index) return std::nullopt;
-  return entries_[index - base_.index - 1].term;
-}
-
 std::optional<uint64_t> WalFollower::content_hash(LogIndex index) const {
   if (index <= base_.index || index > last().index) return std::nullopt;
   return entries_[index - base_.index - 1].hash;

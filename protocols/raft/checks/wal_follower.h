@@ -47,7 +47,11 @@ class WalFollower {
   // it.
   bool holds(EntryId id) const;
   // The term of the entry that would be recovered at `index`.
-  std::optional<Term> term_at(LogIndex index) const;
+  std::optional<Term> term_at(LogIndex index) const {
+    if (index == base_.index) return base_.term;
+    if (index < base_.index || index > last().index) return std::nullopt;
+    return entries_[index - base_.index - 1].term;
+  }
   // A hash of that entry's kind and data: equal entries have equal ones. Nothing for the base.
   std::optional<uint64_t> content_hash(LogIndex index) const;
 

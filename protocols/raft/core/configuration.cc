@@ -29,13 +29,14 @@ size_t count(const Ids& ids, const std::function<bool(NodeId)>& yes) {
 
 // Asks every value as often as there are ids, which are few, and needs no memory.
 uint64_t held_by_majority(const Ids& ids, const std::function<uint64_t(NodeId)>& value) {
+  std::vector<uint64_t> values;
+  values.reserve(ids.size());
+  for (const NodeId id : ids) values.push_back(value(id));
   uint64_t highest = 0;
-  for (const NodeId id : ids) {
-    const uint64_t reached = value(id);
-    if (reached <= highest) continue;
+  for (const uint64_t reached : values) {
     size_t holders = 0;
-    for (const NodeId other : ids) holders += value(other) >= reached ? 1 : 0;
-    if (holders >= majority(ids)) highest = reached;
+    for (const uint64_t other : values) holders += other >= reached ? 1 : 0;
+    highest = std::max(highest, holders >= majority(ids) ? reached : 0);
   }
   return highest;
 }

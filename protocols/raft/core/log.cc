@@ -15,12 +15,6 @@ Log::Log(EntryId base, std::vector<Entry> entries) : base_(base) {
   for (Entry& entry : entries) append(std::move(entry));
 }
 
-std::optional<Term> Log::term_at(LogIndex index) const {
-  if (index == base_.index) return base_.term;
-  if (index < base_.index || index > last_index()) return std::nullopt;
-  return entries_[index - first_index()].term;
-}
-
 EntryId Log::id_at(LogIndex index) const {
   const std::optional<Term> term = term_at(index);
   INVARIANT(term.has_value(), "no entry {} in a log that ends at {}", index, last_index());

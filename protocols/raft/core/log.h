@@ -36,7 +36,11 @@ class Log {
   EntryId last() const { return {last_index(), *term_at(last_index())}; }
 
   // The term of the entry at `index`; nothing outside [base().index, last_index()].
-  std::optional<Term> term_at(LogIndex index) const;
+  std::optional<Term> term_at(LogIndex index) const {
+    if (index == base_.index) return base_.term;
+    if (index < base_.index || index > last_index()) return std::nullopt;
+    return entries_[index - first_index()].term;
+  }
   // The name of the entry at `index`, which must exist or be the base.
   EntryId id_at(LogIndex index) const;
   // True if this very entry, and so the same log up to it, is here.

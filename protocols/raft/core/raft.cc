@@ -101,6 +101,12 @@ void Raft::persisted(NodeTime now, Ticket ticket) {
 // --- Effects ----------------------------------------------------------------------------------
 
 Ready Raft::take_ready() {
+  Ready ready;
+  take_ready(ready);
+  return ready;
+}
+
+void Raft::take_ready(Ready& ready) {
   if (auto* leader = std::get_if<Leader>(&state_)) {
     advance_membership(*leader);
   }
@@ -109,18 +115,23 @@ Ready Raft::take_ready() {
     advance_transfer(*leader);
     ask_for_reads(*leader);
   }
-  Ready ready{.write = writes_.take(log_),
-              .messages = std::move(outbox_),
-              .restore = std::nullopt,
-              .committed = {},
-              .reads = std::move(reads_),
-              .notices = std::move(notices_),
-              .occasions = std::exchange(occasions_, {})};
+  const auto hand_over = [](auto& from, auto& to) {
+    to.clear();
+    if (!from.empty()) to.swap(from);
+  };
+  ready.write.reset();
+  if (writes_.has_staged()) ready.write = writes_.take(log_);
+  hand_over(outbox_, ready.messages);
+  hand_over(reads_, ready.reads);
+  hand_over(notices_, ready.notices);
+  ready.occasions = std::exchange(occasions_, {});
+  ready.restore.reset();
   if (std::exchange(restore_, false)) ready.restore = snapshot_;
+  ready.committed.clear();
+  if (applied_ == commit_) return;
   const std::span<const Entry> committed = log_.slice(applied_ + 1, commit_);
   ready.committed.assign(committed.begin(), committed.end());
   applied_ = commit_;
-  return ready;
 }
 
 // Messages written in this term leave at once if the term is durable, else when it is.
@@ -129,13 +140,16 @@ void Raft::send(NodeId to, Message&& message) {
 }
 
 void Raft::send_after(Ticket ticket, NodeId to, Message&& message) {
-  Envelope envelope{to, std::move(message)};
+  // Converts to an envelope in its place, so that the message is moved once.
+  struct Addressed {
+    NodeId to;
+    Message& message;
+    explicit operator Envelope() const { return {to, std::move(message)}; }
+  };
   if (ticket <= writes_.completed()) {
-    constexpr size_t kUsualPeers = 4;
-    outbox_.reserve(kUsualPeers);
-    outbox_.push_back(std::move(envelope));
+    outbox_.emplace_back(Addressed{to, message});
   } else {
-    withheld_.push_back({ticket, hard_state_.term, std::move(envelope)});
+    withheld_.push_back({ticket, hard_state_.term, {to, std::move(message)}});
   }
 }
 

@@ -148,6 +148,8 @@ class Raft {
   // What is to be done now. A leader makes its AppendEntries here, so commands proposed between two
   // calls share them.
   Ready take_ready();
+  // The same in place of the last one, whose memory is used again.
+  void take_ready(Ready& ready);
 
   // --- State ----------------------------------------------------------------------------------
 

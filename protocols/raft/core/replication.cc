@@ -205,16 +205,17 @@ void Raft::replicate(Progress& follower) {
 
 // Copies entries from `first` on, up to the size of a message but at least one. Returns their size.
 uint64_t Raft::collect_entries(LogIndex first, std::vector<Entry>& entries) {
+  const std::span<const Entry> lacking = log_.slice(first, log_.last_index());
   uint64_t bytes = 0;
-  for (LogIndex index = first; index <= log_.last_index(); ++index) {
-    const Entry& entry = log_.at(index);
-    if (!entries.empty() && bytes + entry.data.size() > config_.max_message_bytes) {
+  auto end = lacking.begin();
+  for (; end != lacking.end(); ++end) {
+    if (end != lacking.begin() && bytes + end->data.size() > config_.max_message_bytes) {
       note(Occasion::kMessageFull);
       break;
     }
-    bytes += entry.data.size();
-    entries.push_back(entry);
+    bytes += end->data.size();
   }
+  entries.assign(lacking.begin(), end);
   return bytes;
 }
 
@@ -263,7 +264,7 @@ LogIndex Raft::held_by_quorum(const Leader& leader) const {
 // the entries before it are committed with it.
 void Raft::count_replicas() {
   auto* leader = std::get_if<Leader>(&state_);
-  if (leader == nullptr) return;
+  if (leader == nullptr || commit_ == log_.last_index()) return;
   const LogIndex held = held_by_quorum(*leader);
   if (held <= commit_) return;
   if (!rules_.may_commit_by_counting(log_.id_at(held), hard_state_.term)) {

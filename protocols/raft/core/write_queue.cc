@@ -38,11 +38,6 @@ void WriteQueue::stage_truncation(LogIndex from) {
 }
 
 std::optional<Write> WriteQueue::take(const Log& log) {
-  // Most steps write nothing, and need not build a Write to find that out.
-  if (!staged_hard_state_ && !staged_snapshot_ && !staged_truncation_ &&
-      staged_last_ <= submitted_) {
-    return std::nullopt;
-  }
   Write write{.ticket = upcoming(),
               .hard_state = staged_hard_state_,
               .snapshot = std::exchange(staged_snapshot_, std::nullopt),

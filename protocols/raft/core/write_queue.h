@@ -34,6 +34,10 @@ class WriteQueue {
   void stage_entries(LogIndex last);
   void stage_truncation(LogIndex from);
 
+  bool has_staged() const {
+    return staged_hard_state_ || staged_snapshot_ || staged_truncation_ ||
+           staged_last_ > submitted_;
+  }
   // The staged changes as one write, with its ticket; nothing if there are none.
   std::optional<Write> take(const Log& log);
 

@@ -101,21 +101,46 @@ std::optional<KvOperation> take_transaction(ByteReader& in, bool& canonical) {
   return transaction;
 }
 
-std::optional<KvOperation> take_operation(ByteReader& in, uint8_t kind, bool& canonical) {
-  if (kind == 6) return take_transaction(in, canonical);
-  std::string key = in.string();
+// These two fill their result in place: each move of a command visits two variants.
+bool take_operation(ByteReader& in, uint8_t kind, KvOperation& operation) {
+  bool canonical = true;
   switch (kind) {
-    case 1: return Get{std::move(key)};
-    case 2: return Put{std::move(key), in.string()};
-    case 3: return Append{std::move(key), in.string()};
-    case 4: {
-      Cas cas{std::move(key), take_optional(in, canonical), {}};
-      cas.desired = in.string();
-      return cas;
+    case 1: operation.emplace<Get>(Get{in.string()}); break;
+    case 2: operation.emplace<Put>(Put{in.string(), in.string()}); break;
+    case 3: operation.emplace<Append>(Append{in.string(), in.string()}); break;
+    case 4:
+      operation.emplace<Cas>(Cas{in.string(), take_optional(in, canonical), in.string()});
+      break;
+    case 5: operation.emplace<Delete>(Delete{in.string()}); break;
+    case 6: {
+      std::optional<KvOperation> transaction = take_transaction(in, canonical);
+      if (!transaction) return false;
+      operation = *std::move(transaction);
+      break;
     }
-    case 5: return Delete{std::move(key)};
-    default: return std::nullopt;
+    default: return false;
   }
+  return canonical;
+}
+
+bool take_command(ByteReader& in, Command& command) {
+  const uint8_t kind = in.u8();
+  if (kind == kRegister) {
+    command = RegisterClient{.client = in.u64()};
+  } else if (kind == kKeepAlive) {
+    command = KeepAlive{.session = in.u64()};
+  } else if (kind == kActivate) {
+    const uint64_t version = in.u64();
+    if (version == 0 || version > std::numeric_limits<uint32_t>::max()) return false;
+    command = Activate{.version = KvVersion(version)};
+  } else {
+    Request& request = command.emplace<Request>();
+    request.session = in.u64();
+    request.sequence = in.u64();
+    request.lowest_unanswered = in.u64();
+    if (!take_operation(in, kind, request.operation)) return false;
+  }
+  return in.finished();
 }
 
 std::string in_words(const std::optional<std::string>& value) {
@@ -198,28 +223,9 @@ std::string encode(const Command& command) {
 
 std::optional<Command> decode_command(std::string_view bytes) {
   ByteReader in(bytes);
-  const uint8_t kind = in.u8();
-  if (kind == kRegister || kind == kKeepAlive) {
-    const uint64_t who = in.u64();
-    if (!in.finished()) return std::nullopt;
-    if (kind == kRegister) return RegisterClient{.client = who};
-    return KeepAlive{.session = who};
-  }
-  if (kind == kActivate) {
-    const uint64_t version = in.u64();
-    const bool is_one = version > 0 && version <= std::numeric_limits<uint32_t>::max();
-    if (!in.finished() || !is_one) return std::nullopt;
-    return Activate{.version = KvVersion(version)};
-  }
-  Request request;
-  request.session = in.u64();
-  request.sequence = in.u64();
-  request.lowest_unanswered = in.u64();
-  bool canonical = true;
-  std::optional<KvOperation> operation = take_operation(in, kind, canonical);
-  if (!operation || !canonical || !in.finished()) return std::nullopt;
-  request.operation = std::move(*operation);
-  return request;
+  std::optional<Command> command(std::in_place);
+  if (!take_command(in, *command)) command.reset();
+  return command;
 }
 
 std::string stamp(std::optional<LogTime> time, std::string_view command) {
@@ -233,11 +239,9 @@ std::optional<Stamped> decode_stamped(std::string_view entry) {
   ByteReader in(entry);
   const uint64_t time = in.u64();
   const bool is_time = time <= uint64_t{std::numeric_limits<int64_t>::max()};
-  if (!in.ok() || (!is_time && time != kNoTime)) return std::nullopt;
-  std::optional<Command> command = decode_command(in.rest());
-  if (!command) return std::nullopt;
-  Stamped stamped{.time = std::nullopt, .command = *std::move(command)};
-  if (is_time) stamped.time = LogTime(Duration(static_cast<int64_t>(time)));
+  std::optional<Stamped> stamped(std::in_place);
+  if (is_time) stamped->time = LogTime(Duration(static_cast<int64_t>(time)));
+  if ((!is_time && time != kNoTime) || !take_command(in, stamped->command)) stamped.reset();
   return stamped;
 }
 

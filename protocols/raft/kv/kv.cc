@@ -64,7 +64,7 @@ Applied KvStateMachine::apply(const Entry& entry, NodeTime local) {
   return applied;
 }
 
-Applied KvStateMachine::apply_command(LogIndex index, Command command) {
+Applied KvStateMachine::apply_command(LogIndex index, Command&& command) {
   if (std::holds_alternative<RegisterClient>(command)) return open_session(index);
   if (const auto* alive = std::get_if<KeepAlive>(&command)) return keep_alive(index, *alive);
   if (const auto* activation = std::get_if<Activate>(&command)) {
@@ -156,7 +156,7 @@ void KvStateMachine::forget(Sessions::iterator session) {
   sessions_.erase(session);
 }
 
-Applied KvStateMachine::apply_request(LogIndex index, Request request) {
+Applied KvStateMachine::apply_request(LogIndex index, Request&& request) {
   Applied applied;
   const auto session = use_session(request.session, index, applied);
   if (session == sessions_.end()) {
@@ -169,7 +169,7 @@ Applied KvStateMachine::apply_request(LogIndex index, Request request) {
   return applied;
 }
 
-void KvStateMachine::answer(Session& session, Request request, Applied& applied) {
+void KvStateMachine::answer(Session& session, Request&& request, Applied& applied) {
   session.lowest_unanswered = std::max(session.lowest_unanswered, request.lowest_unanswered);
   prune_replies(session);
   std::vector<Reply>& replies = session.replies;
@@ -222,7 +222,7 @@ const KvStateMachine::Value& KvStateMachine::change_value(const std::string& key
   return value;
 }
 
-void KvStateMachine::put(const std::string& key, std::string text) {
+void KvStateMachine::put(const std::string& key, std::string&& text) {
   change_value(key, [&](std::string& value) { value = std::move(text); });
 }
 
@@ -242,7 +242,7 @@ bool KvStateMachine::erase(const std::string& key) {
 
 // --- Operations ---------------------------------------------------------------------------------
 
-KvResult KvStateMachine::execute(KvOperation operation, std::optional<uint64_t>& text_hash) {
+KvResult KvStateMachine::execute(KvOperation&& operation, std::optional<uint64_t>& text_hash) {
   KvResult result;
   if (const auto* transaction = std::get_if<Transaction>(&operation)) {
     return execute_transaction(*transaction);
@@ -270,7 +270,7 @@ KvResult KvStateMachine::execute(KvOperation operation, std::optional<uint64_t>&
   return result;
 }
 
-KvResult KvStateMachine::execute_cas(Cas cas) {
+KvResult KvStateMachine::execute_cas(Cas&& cas) {
   const std::optional<std::string> current = value(cas.key);
   if (current != cas.expected) return {KvStatus::kMismatch, current.value_or(""), 0};
   if (cas.desired.size() > limits_.value_bytes) return {KvStatus::kTooLong, {}, 0};
@@ -295,7 +295,7 @@ KvResult KvStateMachine::execute_transaction(const Transaction& transaction) {
       change_value(append->key, [&](std::string& text) { text += append->suffix; });
     } else if (const auto* put = std::get_if<Put>(&step)) {
       if (put->value.size() > limits_.value_bytes) return {KvStatus::kTooLong, {}, 0};
-      this->put(put->key, put->value);
+      this->put(put->key, std::string(put->value));
     } else if (const auto* erased = std::get_if<Delete>(&step)) {
       erase(erased->key);
     } else if (const auto* add = std::get_if<Add>(&step)) {

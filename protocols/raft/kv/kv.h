@@ -166,7 +166,7 @@ class KvStateMachine {
   bool goes_by(KvVersion version) const {
     return rules_.version_in_force(version_, known_) >= version;
   }
-  Applied apply_command(LogIndex index, Command command);
+  Applied apply_command(LogIndex index, Command&& command);
   Applied activate(KvVersion version);
   Applied open_session(LogIndex index);
   Applied keep_alive(LogIndex index, const KeepAlive& command);
@@ -175,12 +175,12 @@ class KvStateMachine {
   // The session that is spoken in now; end() if there is none, or no longer.
   Sessions::iterator use_session(uint64_t id, LogIndex index, Applied& applied);
   void forget(Sessions::iterator session);
-  Applied apply_request(LogIndex index, Request request);
-  void answer(Session& session, Request request, Applied& applied);
+  Applied apply_request(LogIndex index, Request&& request);
+  void answer(Session& session, Request&& request, Applied& applied);
   void prune_replies(Session& session);
   // `text_hash` becomes that of the result's value, if it is known.
-  KvResult execute(KvOperation operation, std::optional<uint64_t>& text_hash);
-  KvResult execute_cas(Cas cas);
+  KvResult execute(KvOperation&& operation, std::optional<uint64_t>& text_hash);
+  KvResult execute_cas(Cas&& cas);
   KvResult execute_transaction(const Transaction& transaction);
   bool holds(const Transaction::Step& step) const;
   int64_t number_at(const std::string& key) const;
@@ -189,7 +189,7 @@ class KvStateMachine {
   // `change` is given the text, which is empty if there was none.
   template <class Change>
   const Value& change_value(const std::string& key, Change change);
-  void put(const std::string& key, std::string text);
+  void put(const std::string& key, std::string&& text);
   bool erase(const std::string& key);
   void count(Session& session);
   void roll_history(const Entry& entry, uint64_t result_hash);

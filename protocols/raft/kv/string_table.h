@@ -104,7 +104,9 @@ class StringTable {
     Value value{};
   };
 
-  uint64_t hash_of(std::string_view key) const { return hash_bytes(key, salt_) | 1; }
+  uint64_t hash_of(std::string_view key) const {
+    return hash_bytes(key, salt_) | uint64_t{1} << 63;
+  }
   size_t mask() const { return slots_.size() - 1; }
   size_t next(size_t at) const { return (at + 1) & mask(); }
 

@@ -24,8 +24,8 @@ GroupMember::GroupMember(Env& env, GroupOptions options, GroupService& service)
 
 void GroupMember::run() {
   if (!recover()) return;
-  listen_to_peers();
-  carry_out(raft_->take_ready());
+  listen_to_peers(env_, [this](PeerMessage&& received) { queue(std::move(received)); });
+  carry_out_effects();
   for (;;) {
     std::optional<Input> input = inbox_.receive(raft_->next_deadline() - env_.now());
     raft_->tick(env_.now());
@@ -37,7 +37,7 @@ void GroupMember::run() {
         env_.fail_stop("it leads no longer");
       }
     }
-    carry_out(raft_->take_ready());
+    carry_out_effects();
   }
 }
 
@@ -73,42 +73,22 @@ void GroupMember::confirm() {
   }
 }
 
-void GroupMember::queue(Input input) {
-  if (!inbox_.push(std::move(input))) env_.reached("raft.group_message_dropped");
-}
-
-template <class WireMessage>
-void GroupMember::listen() {
-  env_.on<WireMessage>([this](NodeId from, const WireMessage& message) {
-    queue(Received{.from = from, .message = from_wire(message)});
-  });
-}
-
-void GroupMember::listen_to_peers() {
-  listen<wire::RequestVote>();
-  listen<wire::RequestVoteResponse>();
-  listen<wire::AppendEntries>();
-  listen<wire::AppendEntriesResponse>();
-  listen<wire::InstallSnapshot>();
-  listen<wire::InstallSnapshotResponse>();
-  listen<wire::TimeoutNow>();
-  listen<wire::ReadIndex>();
-  listen<wire::ReadIndexResponse>();
-}
-
 void GroupMember::take_in(Input& input) {
-  if (auto* received = std::get_if<Received>(&input)) {
-    raft_->step(env_.now(), received->from, std::move(received->message));
+  if (const auto* received = std::get_if<PeerMessage>(&input)) {
+    raft_->step(env_.now(), received->from, received->message());
   } else if (const auto* completed = std::get_if<Completed>(&input)) {
     if (completed->durable) raft_->persisted(env_.now(), completed->ticket);
   }
 }
 
-void GroupMember::carry_out(Ready ready) {
+void GroupMember::carry_out_effects() {
+  Ready& ready = ready_;
+  raft_->take_ready(ready);
   if (ready.write) {
-    storage_.append(*ready.write, [this, ticket = ready.write->ticket](bool durable) {
+    const Ticket ticket = ready.write->ticket;
+    storage_.append(*std::move(ready.write), [this, ticket](bool durable) {
       if (!durable) disk_failed_ = true;
-      INVARIANT(inbox_.push(Completed{.ticket = ticket, .durable = durable}),
+      INVARIANT(inbox_.emplace(Completed{.ticket = ticket, .durable = durable}),
                 "the inbox has no room for a completion of the disk");
     });
   }
@@ -127,9 +107,9 @@ void GroupMember::carry_out(Ready ready) {
 }
 
 void GroupMember::send(const std::vector<Envelope>& envelopes) {
+  PeerSealer sealer;
   for (const Envelope& envelope : envelopes) {
-    std::visit([&](const auto& message) { env_.send(envelope.to, to_wire(message)); },
-               envelope.message);
+    env_.send_sealed(envelope.to, sealer.seal(envelope.message));
   }
 }
 

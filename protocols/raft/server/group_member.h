@@ -21,6 +21,7 @@
 #include <variant>
 
 #include "protocols/raft/core/raft.h"
+#include "protocols/raft/server/peer_messages.h"
 #include "protocols/raft/server/storage.h"
 #include "sim/core/wait.h"
 #include "sim/world/env.h"
@@ -75,25 +76,22 @@ class GroupMember {
   void confirm();
 
  private:
-  struct Received {
-    NodeId from{};
-    Message message;
-  };
   struct Completed {
     Ticket ticket = 0;
     bool durable = false;
   };
   // Something was asked of the core outside of its own fiber.
   struct Nudge {};
-  using Input = std::variant<Received, Completed, Nudge>;
+  using Input = std::variant<PeerMessage, Completed, Nudge>;
 
   bool recover();
-  template <class WireMessage>
-  void listen();
-  void listen_to_peers();
-  void queue(Input input);
+  template <class What>
+  void queue(What&& input) {
+    if (!inbox_.emplace(std::forward<What>(input))) env_.reached("raft.group_message_dropped");
+  }
   void take_in(Input& input);
-  void carry_out(Ready ready);
+  // What the core wants done.
+  void carry_out_effects();
   void send(const std::vector<Envelope>& envelopes);
   void apply(const Entry& entry);
   void compact();
@@ -106,6 +104,7 @@ class GroupMember {
   Storage storage_;
   Mailbox<Input> inbox_;
   std::optional<Raft> raft_;  // from recovery on
+  Ready ready_;               // the last one, kept for its memory
   bool disk_failed_ = false;
   std::optional<Term> led_;  // in which the service serves
   ReadId last_query_ = 0;

@@ -103,7 +103,7 @@ void Replica::start() {
   const uint64_t entropy = env_.random(kEntropy, uint64_t{1} << 63);
   raft_.emplace(options_.config, options_.rules, entropy, env_.now(), *std::move(persisted));
   notice(ConfigurationChange{raft_->configuration_entry(), raft_->configuration()});
-  listen_to_peers();
+  listen_to_peers(env_, [this](PeerMessage&& received) { queue(std::move(received)); });
   serve_clients();
   serve_versions();
   run();
@@ -118,37 +118,13 @@ void Replica::operate(std::string_view order, NodeId about) {
   queue(TransferTo{.to = about});
 }
 
-// What nobody is told of who waits for it.
-void Replica::queue(Input&& input) {
-  if (!inbox_.push(std::move(input))) env_.reached("message dropped: inbox full");
-}
-
-template <class WireMessage>
-void Replica::listen() {
-  env_.on<WireMessage>([this](NodeId from, const WireMessage& message) {
-    queue(Received{.from = from, .message = from_wire(message)});
-  });
-}
-
-void Replica::listen_to_peers() {
-  listen<wire::RequestVote>();
-  listen<wire::RequestVoteResponse>();
-  listen<wire::AppendEntries>();
-  listen<wire::AppendEntriesResponse>();
-  listen<wire::InstallSnapshot>();
-  listen<wire::InstallSnapshotResponse>();
-  listen<wire::TimeoutNow>();
-  listen<wire::ReadIndex>();
-  listen<wire::ReadIndexResponse>();
-}
-
 void Replica::serve_clients() {
   env_.serve<wire::ClientCommand>(
       [this](NodeId, const wire::ClientCommand::Request& request) -> Result<Answer> {
         auto [promise, future] = Promise<Answer>::make(env_.scheduler());
         Proposal proposal{
             .command = request.command(), .answer = std::move(promise), .led = raft_->leads()};
-        if (!inbox_.push(std::move(proposal))) {
+        if (!inbox_.emplace(std::move(proposal))) {
           return Error::kUnavailable;
         }
         return future.await(options_.request_timeout);
@@ -162,7 +138,7 @@ Result<wire::ClientQuery::Response> Replica::serve_query(
   auto [promise, future] = Promise<QueryAnswer>::make(env_.scheduler());
   const ReadId query = ++last_query_;
   queries_.emplace(query, Query{.key = request.key(), .answer = std::move(promise), .index = {}});
-  if (!inbox_.push(Asked{.query = query})) {
+  if (!inbox_.emplace(Asked{.query = query})) {
     queries_.erase(query);
     return Error::kUnavailable;
   }
@@ -172,7 +148,7 @@ Result<wire::ClientQuery::Response> Replica::serve_query(
 }
 
 void Replica::run() {
-  carry_out(raft_->take_ready());
+  carry_out_effects();
   for (;;) {
     std::optional<Input> first = inbox_.receive(raft_->next_deadline() - env_.now());
     raft_->tick(env_.now());
@@ -187,7 +163,7 @@ void Replica::run() {
       raft_->tick(env_.now());  // a lease may be over
     }
     if (disk_failed_) stop_for_disk();
-    carry_out(raft_->take_ready());
+    carry_out_effects();
   }
 }
 
@@ -200,9 +176,9 @@ void Replica::stop_for_disk() {
 
 void Replica::take_in(Input& input) {
   std::visit(Overloaded{
-                 [&](Received& received) {
-                   const bool told = std::holds_alternative<TimeoutNow>(received.message);
-                   raft_->step(env_.now(), received.from, std::move(received.message));
+                 [&](const PeerMessage& received) {
+                   const bool told = received.sealed.is<wire::TimeoutNow>();
+                   raft_->step(env_.now(), received.from, received.message());
                    if (told && raft_->role() == Role::kCandidate) {
                      env_.reached("election at the leader's word");
                    }
@@ -250,12 +226,15 @@ std::string Replica::stamped(std::string_view command) {
   return stamp(log_clock_.read(raft_->term(), machine_.time(), env_.now()), command);
 }
 
-void Replica::carry_out(Ready ready) {
+void Replica::carry_out_effects() {
+  Ready& ready = ready_;
+  raft_->take_ready(ready);
   if (ready.write) {
     if (ready.write->truncate_from) env_.reached("uncommitted suffix truncated");
-    storage_.append(*ready.write, [this, ticket = ready.write->ticket](bool durable) {
+    const Ticket ticket = ready.write->ticket;
+    storage_.append(*std::move(ready.write), [this, ticket](bool durable) {
       if (!durable) disk_failed_ = true;
-      INVARIANT(inbox_.push(Completed{.ticket = ticket, .durable = durable}),
+      INVARIANT(inbox_.emplace(Completed{.ticket = ticket, .durable = durable}),
                 "the inbox has no room for a completion of the disk");
     });
   }
@@ -275,7 +254,7 @@ void Replica::carry_out(Ready ready) {
     const auto query = queries_.find(read.id);
     if (query != queries_.end()) query->second.index = read.index;
   }
-  answer_queries();
+  if (!queries_.empty()) answer_queries();
   if (led_ && !raft_->leads()) {
     if (options_.kv_rules.gives_up_waiting()) answer_all_unknown();
     refuse_queries();
@@ -283,18 +262,11 @@ void Replica::carry_out(Ready ready) {
   led_ = raft_->leads();
 }
 
-// What goes to several servers, as a leader's requests do, is made once for all of them.
 void Replica::send(const std::vector<Envelope>& envelopes) {
-  const Message* made = nullptr;
-  SealedMessage sealed;
+  PeerSealer sealer;
   for (const Envelope& envelope : envelopes) {
     notice_refused_vote(envelope.message);
-    if (made == nullptr || *made != envelope.message) {
-      sealed =
-          std::visit([](const auto& message) { return seal(to_wire(message)); }, envelope.message);
-      made = &envelope.message;
-    }
-    env_.send_sealed(envelope.to, sealed, label_of(envelope.message));
+    env_.send_sealed(envelope.to, sealer.seal(envelope.message), label_of(envelope.message));
   }
 }
 
@@ -326,8 +298,10 @@ void Replica::restore(const Snapshot& snapshot) {
 
 void Replica::apply_all(std::vector<Entry>& committed) {
   const LogIndex through = committed.empty() ? machine_.last_applied() : committed.back().index;
-  options_.kv_rules.put_in_order(
-      committed, [this](const Entry& entry) { return waiting_.contains(entry.index); });
+  if (committed.size() > 1) {
+    options_.kv_rules.put_in_order(
+        committed, [this](const Entry& entry) { return waiting_.contains(entry.index); });
+  }
   for (const Entry& entry : committed) {
     compact(through);
     apply(entry);

@@ -16,6 +16,7 @@
 #include "protocols/raft/core/raft.h"
 #include "protocols/raft/kv/twins.h"
 #include "protocols/raft/raft.pb.h"
+#include "protocols/raft/server/peer_messages.h"
 #include "protocols/raft/server/storage.h"
 #include "sim/core/future.h"
 #include "sim/world/process.h"
@@ -49,10 +50,6 @@ class Replica final : public Process {
   void operate(std::string_view order, NodeId about) override;
 
  private:
-  struct Received {
-    NodeId from{};
-    Message message;
-  };
   struct Completed {
     Ticket ticket = 0;
     bool durable = false;
@@ -75,7 +72,7 @@ class Replica final : public Process {
     Term term{};
     Configuration configuration;
   };
-  using Input = std::variant<Received, Completed, Proposal, Asked, TransferTo, MembershipChange,
+  using Input = std::variant<PeerMessage, Completed, Proposal, Asked, TransferTo, MembershipChange,
                              VersionKnown>;
   // A query beside the log, which a client waits for.
   struct Query {
@@ -88,19 +85,21 @@ class Replica final : public Process {
     Promise<Answer> answer;
   };
 
-  template <class WireMessage>
-  void listen();
-  void listen_to_peers();
   void serve_clients();
   Result<QueryAnswer> serve_query(const wire::ClientQuery::Request& request);
   void run();
   void stop_for_disk();
 
-  void queue(Input&& input);
+  // If the inbox is full, the input is dropped.
+  template <class What>
+  void queue(What&& input) {
+    if (!inbox_.emplace(std::forward<What>(input))) env_.reached("message dropped: inbox full");
+  }
   void take_in(Input& input);
   // What a command becomes that is appended now.
   std::string stamped(std::string_view command);
-  void carry_out(Ready ready);
+  // What the core wants done.
+  void carry_out_effects();
   void send(const std::vector<Envelope>& envelopes);
   void notice_refused_vote(const Message& message);
   void restore(const Snapshot& snapshot);
@@ -133,6 +132,7 @@ class Replica final : public Process {
   KvTwins machine_;
   LogClock log_clock_;
   std::optional<Raft> raft_;  // from recovery on
+  Ready ready_;               // the last one, kept for its memory
   HardState recovered_;       // what this incarnation started with
   LogIndex recovered_snapshot_ = 0;
   bool disk_failed_ = false;  // nothing is believed of the disk any more: say nothing
