@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <tuple>
 
 #include "sim/core/ids.h"
 
@@ -15,6 +16,7 @@ struct TxnId {
   uint64_t incarnation = 0;
   uint64_t n = 0;
 
+  auto fields() const { return std::tuple(coordinator, incarnation, n); }
   auto operator<=>(const TxnId&) const = default;
 };
 

@@ -100,7 +100,7 @@ void LockTable::grant(const std::string& key, Entry& entry, const Claim& claim) 
   owner.keys.push_back(key);
 }
 
-void LockTable::grant_waiters(Entries::iterator place, std::vector<TxnId>& granted) {
+void LockTable::grant_waiters(Entries::Entry* place, std::vector<TxnId>& granted) {
   Entry& entry = place->second;
   for (size_t i = 0; i < entry.waiters.size();) {
     if (!may_hold(entry, i)) {
@@ -120,7 +120,7 @@ std::vector<TxnId> LockTable::release(const TxnId& id) {
   if (owner == owners_.end()) return granted;
   std::vector<std::string> keys = std::move(owner->second.keys);
   if (owner->second.waits_for) keys.push_back(*owner->second.waits_for);
-  owners_.erase(owner);
+  owners_.erase(id);
   std::sort(keys.begin(), keys.end());
   keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
   for (const std::string& key : keys) leave(key, id, granted);
@@ -137,7 +137,7 @@ std::vector<TxnId> LockTable::release(const TxnId& id, LockMode mode) {
   }
   const auto owner = owners_.find(id);
   const bool is_done = owner != owners_.end() && owner->second.keys.empty();
-  if (is_done && !owner->second.pinned) owners_.erase(owner);
+  if (is_done && !owner->second.pinned) owners_.erase(id);
   return granted;
 }
 
@@ -148,7 +148,7 @@ void LockTable::leave(const std::string& key, const TxnId& id, std::vector<TxnId
   std::erase_if(place->second.holders, is_its);
   std::erase_if(place->second.waiters, is_its);
   grant_waiters(place, granted);
-  if (place->second.holders.empty() && place->second.waiters.empty()) entries_.erase(place);
+  if (place->second.holders.empty() && place->second.waiters.empty()) entries_.erase(key);
 }
 
 void LockTable::pin(const TxnId& id) {

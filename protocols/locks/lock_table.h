@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "protocols/locks/age.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::locks {
 
@@ -74,17 +75,17 @@ class LockTable {
     std::optional<std::string> waits_for;
     bool pinned = false;
   };
-  using Entries = std::map<std::string, Entry, std::less<>>;
+  using Entries = HashMap<std::string, Entry>;
 
   bool pinned(const TxnId& id) const;
   bool may_hold(const Entry& entry, size_t waiter) const;
   void grant(const std::string& key, Entry& entry, const Claim& claim);
-  void grant_waiters(Entries::iterator place, std::vector<TxnId>& granted);
+  void grant_waiters(Entries::Entry* place, std::vector<TxnId>& granted);
   // Neither holds the key any more, nor waits for it.
   void leave(const std::string& key, const TxnId& id, std::vector<TxnId>& granted);
 
   Entries entries_;
-  std::map<TxnId, Owner> owners_;
+  HashMap<TxnId, Owner> owners_;
 };
 
 }  // namespace seedbed::locks

@@ -17,6 +17,7 @@ constexpr uint64_t kLongestPause = 20'000'000;  // nanoseconds, between two tran
 // What the operation does, if that is known beforehand; else nothing.
 std::optional<std::vector<Step>> steps_of(const Operation& what) {
   std::vector<Step> steps;
+  steps.reserve(std::max({size_t{2}, what.accounts.size(), what.steps.size()}));
   if (what.function == kTransfer) {
     steps.push_back({.act = Act::kAdd,
                      .key = what.key,
@@ -51,6 +52,7 @@ std::optional<std::vector<Step>> steps_of(const Operation& what) {
 Response response_to(const Operation& what, const wire::Run::Response& answer) {
   if (what.function == kReadAll) {
     std::vector<Balance> balances;
+    balances.reserve(what.accounts.size());
     for (size_t i = 0; i < what.accounts.size(); ++i) {
       const wire::Found& found = answer.found(static_cast<int>(i));
       const auto amount =
@@ -92,14 +94,14 @@ TwoPhaseCommitClient::TwoPhaseCommitClient(Env& env, Roles roles, Duration timeo
 Response TwoPhaseCommitClient::attempt(const Operation& what, uint64_t operation) {
   const NodeTime deadline = env_.now() + 2 * timeout_;
   int64_t begun = 0;
+  const auto steps = steps_of(what);
   for (;;) {
     const auto named = begin(begun, deadline);
     if (!named) return Response::fail("no coordinator");
     begun = named->begun();
-    const auto steps = steps_of(what);
-    const Ended ended =
+    Ended ended =
         steps ? run(what, operation, *named, *steps) : run_in_rounds(what, operation, *named);
-    if (ended.answer) return *ended.answer;
+    if (ended.answer) return *std::move(ended.answer);
     const bool aborted = ended.commit == Commit::kAborted;
     const bool over = env_.now() >= deadline;
     if (!rules_.may_run_again(aborted) || (!aborted && over)) {
@@ -113,13 +115,16 @@ Response TwoPhaseCommitClient::attempt(const Operation& what, uint64_t operation
 TwoPhaseCommitClient::Ended TwoPhaseCommitClient::run(const Operation& what, uint64_t operation,
                                                       const wire::Begin::Response& named,
                                                       const std::vector<Step>& steps) {
-  wire::Run::Request request;
-  *request.mutable_id() = named.id();
-  request.set_begun(named.begun());
-  request.set_operation(operation);
-  for (const Step& step : steps) to_wire(step, request.add_steps());
+  const auto make_request = [&] {
+    wire::Run::Request request;
+    *request.mutable_id() = named.id();
+    request.set_begun(named.begun());
+    request.set_operation(operation);
+    for (const Step& step : steps) to_wire(step, request.add_steps());
+    return request;
+  };
   const auto answer = call_until<wire::Run>(env_, directory_, kPause, coordinators()[asked_],
-                                            env_.now() + timeout_, [&] { return request; });
+                                            env_.now() + timeout_, make_request);
   if (!answer) return {.commit = Commit::kUnknown, .answer = {}};
   switch (answer->outcome()) {
     case wire::OUTCOME_COMMITTED:

@@ -26,8 +26,10 @@ inline void to_wire(const Step& step, wire::Step* message) {
   message->set_opening(step.opening);
 }
 
+inline Act act_of(const wire::Step& message) { return static_cast<Act>(message.act()); }
+
 inline Step from_wire(const wire::Step& message) {
-  return {.act = static_cast<Act>(message.act()),
+  return {.act = act_of(message),
           .key = message.key(),
           .value = message.value(),
           .amount = message.amount(),

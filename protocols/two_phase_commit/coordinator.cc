@@ -126,7 +126,7 @@ Result<wire::Run::Response> Coordinator::on_run(NodeId client, const wire::Run::
   transaction.answer.set_outcome(outcome);
   if (outcome != wire::OUTCOME_UNKNOWN) active_.erase(id);
   if (session == nullptr) return transaction.answer;
-  session->answer = transaction.answer;
+  session->answer = std::move(transaction.answer);
   session->stage = Stage::kOver;
   if (outcome == wire::OUTCOME_UNKNOWN) {
     session->stage = Stage::kOpen;
@@ -167,13 +167,13 @@ void Coordinator::plan(const wire::Run::Request& request, Transaction& transacti
   std::vector<Part>& parts = transaction.parts;
   for (Part& part : parts) part.steps.clear();
   for (int i = 0; i < request.steps_size(); ++i) {
-    const Step step = from_wire(request.steps(i));
-    const NodeId home = participants[home_of(step.key, participants.size())];
+    const wire::Step& step = request.steps(i);
+    const NodeId home = participants[home_of(step.key(), participants.size())];
     auto part = std::find_if(parts.begin(), parts.end(),
                              [&](const Part& one) { return one.participant == home; });
     if (part == parts.end()) part = parts.insert(part, Part{.participant = home, .steps = {}});
     part->steps.push_back(i);
-    part->writes = part->writes || step.writes();
+    part->writes = part->writes || writes(act_of(step));
     transaction.answer.add_found();
   }
 }
@@ -195,9 +195,9 @@ wire::Outcome Coordinator::carry_out(Transaction& transaction, const wire::Run::
 wire::Outcome Coordinator::work(Transaction& transaction, const wire::Run::Request& request) {
   for (Part& part : transaction.parts) {
     if (part.steps.empty()) continue;
-    const auto answer = call_until<wire::Work>(
-        env_, directory_, kRepeatPause, part.participant, env_.now() + options_.work_wait,
-        [&] { return work_request(transaction, part, request); });
+    auto answer = call_until<wire::Work>(env_, directory_, kRepeatPause, part.participant,
+                                         env_.now() + options_.work_wait,
+                                         [&] { return work_request(transaction, part, request); });
     if (!answer) return wire::OUTCOME_ABORTED;
     if (answer->outcome() != wire::OUTCOME_UNKNOWN) return answer->outcome();
     // What it did in an earlier life is undone.
@@ -207,7 +207,8 @@ wire::Outcome Coordinator::work(Transaction& transaction, const wire::Run::Reque
     if (anew || !answers_all) return wire::OUTCOME_ABORTED;
     part.incarnation = answer->incarnation();
     for (size_t i = 0; i < part.steps.size(); ++i) {
-      *transaction.answer.mutable_found(part.steps[i]) = answer->found(static_cast<int>(i));
+      transaction.answer.mutable_found(part.steps[i])
+          ->Swap(answer->mutable_found(static_cast<int>(i)));
     }
   }
   return wire::OUTCOME_UNKNOWN;
@@ -240,14 +241,15 @@ bool Coordinator::vote(const Transaction& transaction) {
   const Duration wait = env_.buggify(kImpatient) ? kAnswerTime : options_.vote_wait;
   const NodeTime deadline = env_.now() + wait;
   for (const Part& part : transaction.parts) {
-    const wire::Prepare::Request request = prepare_request(transaction, part);
-    env_.spawn("vote", [this, ballot, request, deadline, voter = part.participant] {
-      const auto vote = call_until<wire::Prepare>(env_, directory_, kRepeatPause, voter, deadline,
-                                                  [&] { return request; });
-      --ballot->waiting;
-      if (!vote || vote->vote() == wire::VOTE_NO) ballot->refused = true;
-      ballot->changed.notify_all();
-    });
+    wire::Prepare::Request request = prepare_request(transaction, part);
+    env_.spawn("vote",
+               [this, ballot, request = std::move(request), deadline, voter = part.participant] {
+                 const auto vote = call_until<wire::Prepare>(env_, directory_, kRepeatPause, voter,
+                                                             deadline, [&] { return request; });
+                 --ballot->waiting;
+                 if (!vote || vote->vote() == wire::VOTE_NO) ballot->refused = true;
+                 ballot->changed.notify_all();
+               });
   }
   while (ballot->waiting > 0 && !ballot->refused) ballot->changed.wait();
   if (ballot->refused) env_.reached("two_phase_commit.voted_down");
@@ -319,8 +321,8 @@ void Coordinator::tell_once(const TxnId& id, NodeId participant, wire::Outcome o
   to_wire(id, decision.mutable_id());
   decision.set_outcome(outcome);
   set_ended(decision.mutable_ended());
-  env_.spawn("tell once", [this, decision, participant] {
-    (void)directory_.call<wire::Decide>(participant, decision, kAnswerTime);
+  env_.spawn("tell once", [this, decision = std::move(decision), participant]() mutable {
+    (void)directory_.call<wire::Decide>(participant, std::move(decision), kAnswerTime);
   });
 }
 

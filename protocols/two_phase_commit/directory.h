@@ -4,10 +4,10 @@
 //   directory.call<wire::Inquire>(id.coordinator, inquiry, kAnswerTime)
 #pragma once
 
-#include <map>
 #include <utility>
 
 #include "protocols/two_phase_commit/roles.h"
+#include "sim/core/hash_map.h"
 #include "sim/world/env.h"
 
 namespace seedbed::two_phase_commit {
@@ -21,13 +21,13 @@ class Directory {
   // Blocks. As Env::call, of whoever is believed to lead there. If there is no answer, as members
   // give none that do not lead, another one is believed next time.
   template <class Rpc>
-  Result<typename Rpc::Response> call(NodeId server, const typename Rpc::Request& request,
+  Result<typename Rpc::Response> call(NodeId server, typename Rpc::Request request,
                                       Duration timeout) {
-    const std::vector<NodeId> members = roles_.members(server);
-    const size_t believed = leaders_[server];
-    auto answer = env_.call<Rpc>(members[believed], request, timeout);
-    const bool still = leaders_[server] == believed;
-    if (!answer && still) leaders_[server] = (believed + 1) % members.size();
+    Group& group = groups_[server];
+    if (group.members.empty()) group.members = roles_.members(server);
+    const size_t believed = group.leader;
+    auto answer = env_.call<Rpc>(group.members[believed], std::move(request), timeout);
+    if (!answer && group.leader == believed) group.leader = (believed + 1) % group.members.size();
     return answer;
   }
 
@@ -44,9 +44,14 @@ class Directory {
   }
 
  private:
+  struct Group {
+    std::vector<NodeId> members;
+    size_t leader = 0;  // which of them is believed to lead
+  };
+
   Env& env_;
   Roles roles_;
-  std::map<NodeId, size_t> leaders_;  // which of the members is believed to lead
+  HashMap<NodeId, Group> groups_;
 };
 
 }  // namespace seedbed::two_phase_commit

@@ -81,10 +81,12 @@ void Participant::serve() {
 Result<wire::Work::Response> Participant::on_work(const wire::Work::Request& request) {
   const Age age{.begun = request.begun(), .id = from_wire(request.id())};
   forget_through(age.id.coordinator, request.ended());
-  wire::Work::Response aborted;
-  *aborted.mutable_id() = request.id();
-  aborted.set_outcome(wire::OUTCOME_ABORTED);
-  if (state_.has_ended(age.id) || state_.outcomes.contains(age.id)) return aborted;
+  if (state_.has_ended(age.id) || state_.outcomes.contains(age.id)) {
+    wire::Work::Response aborted;
+    *aborted.mutable_id() = request.id();
+    aborted.set_outcome(wire::OUTCOME_ABORTED);
+    return aborted;
+  }
   const auto known = branches_.find(age.id);
   if (known == branches_.end()) return work(age, begin(age, Stage::kWorking), request);
   Branch& branch = known->second;

@@ -24,8 +24,8 @@ struct Roles {
   uint32_t group_of(NodeId machine) const { return (number(machine) - 1) / replicas; }
   // What that machine stands for; itself if it is no server.
   NodeId name_of(NodeId machine) const {
-    if (std::find(machines.begin(), machines.end(), machine) == machines.end()) return machine;
     if (!are_groups()) return machine;
+    if (std::find(machines.begin(), machines.end(), machine) == machines.end()) return machine;
     return *std::find_if(machines.begin(), machines.end(),
                          [&](NodeId other) { return group_of(other) == group_of(machine); });
   }

@@ -30,6 +30,10 @@ enum class Act : uint8_t {
   kAdd,          // adds to a number, which must not become negative
   kReadToWrite,  // reads what this transaction will write
 };
+constexpr bool writes(Act act) { return act != Act::kRead && act != Act::kReadToWrite; }
+// Nobody else may read the key meanwhile.
+constexpr bool excludes(Act act) { return act != Act::kRead; }
+
 struct Step {
   Act act = Act::kRead;
   std::string key;
@@ -37,9 +41,8 @@ struct Step {
   int64_t amount = 0;   // kAdd
   int64_t opening = 0;  // kAdd: the number of a key that has no value
 
-  bool writes() const { return act != Act::kRead && act != Act::kReadToWrite; }
-  // Nobody else may read it meanwhile.
-  bool excludes() const { return act != Act::kRead; }
+  bool writes() const { return two_phase_commit::writes(act); }
+  bool excludes() const { return two_phase_commit::excludes(act); }
 };
 
 // A value before and after a transaction; nothing: the key has none.

@@ -9,6 +9,7 @@
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/checks/reports.h"
 #include "protocols/calvin/core/partitioning.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
 namespace {
@@ -90,7 +91,7 @@ class OneOrder final : public ReportChecker {
     return report.transactions != expected || report.order != order().digest(report.epoch);
   }
 
-  std::map<NodeId, Epoch> last_;  // that had something for the server
+  HashMap<NodeId, Epoch> last_;  // that had something for the server
 };
 
 class GrantOrder final : public ReportChecker {
@@ -106,21 +107,27 @@ class GrantOrder final : public ReportChecker {
   };
 
   void judge(const Report& report) override {
-    std::map<std::string, Key>& keys = keys_[report.event.node];
+    HashMap<std::string, Key>& keys = keys_[report.event.node];
     if (report.kind == Kind::kBegan) keys.clear();
     if (report.kind == Kind::kLocked) grant(report, keys);
     if (report.kind != Kind::kExecuted) return;
-    for (auto& [name, key] : keys) key.held.erase(report.id);
+    const Request* request = order().find(report.id);
+    if (request == nullptr) return;
+    for (const KeySet* names : {&request->footprint.reads, &request->footprint.writes}) {
+      for (const std::string& name : *names) {
+        if (auto* key = keys.find(name)) key->second.held.erase(report.id);
+      }
+    }
   }
 
-  void grant(const Report& report, std::map<std::string, Key>& keys) {
+  void grant(const Report& report, HashMap<std::string, Key>& keys) {
     const Request* request = order().find(report.id);
     if (request == nullptr) return;
     evaluated();
     const uint32_t count = order().layout().partitions();
     const Partition self = partition_of(report.event.node);
     const Footprint& all = request->footprint;
-    const bool stays = participants_of(*request, count).active.contains(self);
+    const bool stays = is_active(*request, self, count);
     for (const std::string& name : all.writes) {
       if (calvin::partition_of(name, count) == self) grant(report, name, true, stays, keys[name]);
     }
@@ -171,7 +178,7 @@ class GrantOrder final : public ReportChecker {
     return request == nullptr ? to_string(id) : in_words(id, *request);
   }
 
-  std::map<NodeId, std::map<std::string, Key>> keys_;
+  HashMap<NodeId, HashMap<std::string, Key>> keys_;
 };
 
 class Footprints final : public ReportChecker {

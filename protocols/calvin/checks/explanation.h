@@ -17,6 +17,7 @@
 
 #include "protocols/calvin/checks/reports.h"
 #include "sim/check/checker.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
 
@@ -69,9 +70,9 @@ class Explanations {
   std::optional<TxnId> original_of(const TxnId& id) const;
 
   ReportsPtr reports_;
-  std::map<std::pair<Partition, TxnId>, Place> right_;  // who was the first to do what is due
+  HashMap<std::pair<Partition, TxnId>, Place> right_;  // who was the first to do what is due
   std::map<Partition, Difference> first_;
-  std::map<NodeId, TxnId> latest_;  // that was run there
+  HashMap<NodeId, TxnId> latest_;  // that was run there
   EventIndex seen_ = kNoEvent;
 };
 using ExplanationsPtr = std::shared_ptr<Explanations>;

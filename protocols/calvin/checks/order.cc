@@ -60,7 +60,7 @@ void Order::take(Partition partition, std::string_view command, const TraceEvent
   Log& log = logs_[number(partition)];
   ++batches_;
   if (!batch->requests.empty())
-    logged_.emplace(std::pair(partition, batch->epoch), fact(event, ""));
+    logged_.try_emplace(std::pair(partition, batch->epoch), fact(event, ""));
   const Epoch expected = std::exchange(log.last, batch->epoch) + 1;
   if (batch->epoch != expected && !misnumbered_) {
     misnumbered_ = {.partition = partition, .epoch = batch->epoch, .expected = expected};
@@ -103,13 +103,13 @@ void Order::execute(const TxnId& id, Request request) {
   if (end.again) due_again_.insert(*end.again);
   const std::pair operation(request.name.client, request.name.number);
   if (end.answer) {
-    done_.emplace(operation, id);
+    done_.try_emplace(operation, id);
     answers_.at(operation).insert(*std::move(end.answer));
   }
-  changes_.emplace(id, std::move(end.changes));
-  const Participants participants = participants_of(request, layout_.partitions());
+  changes_.try_emplace(id, std::move(end.changes));
   for (uint32_t partition = 0; partition < layout_.partitions(); ++partition) {
-    if (participants.has(Partition{partition})) concerning_[partition][id.epoch].push_back(id);
+    if (!takes_part(request, Partition{partition}, layout_.partitions())) continue;
+    concerning_[partition][id.epoch].push_back(id);
   }
   transactions_.emplace(id, std::move(request));
 }

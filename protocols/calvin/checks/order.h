@@ -25,6 +25,7 @@
 #include "protocols/raft/checks/settled.h"
 #include "sim/check/checker.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
 
@@ -106,20 +107,20 @@ class Order {
   std::vector<Log> logs_;  // by partition
   Epoch through_ = 0;
   std::map<TxnId, Request> transactions_;
-  std::map<TxnId, Values> changes_;
-  std::map<std::pair<uint32_t, uint64_t>, TxnId> done_;
+  HashMap<TxnId, Values> changes_;
+  HashMap<std::pair<uint32_t, uint64_t>, TxnId> done_;
   std::map<std::pair<Partition, Epoch>, Fact> leaders_;  // from that epoch on
   std::vector<uint64_t> digests_ = {0};                  // by epoch
   uint64_t batches_ = 0;
   std::optional<Misnumbered> misnumbered_;
   std::vector<std::map<Epoch, std::vector<TxnId>>> concerning_;  // by partition
-  std::map<std::pair<uint32_t, uint64_t>, std::set<std::string>> answers_;
+  HashMap<std::pair<uint32_t, uint64_t>, std::set<std::string>> answers_;
   Interpreter interpreter_;
   std::set<RequestName> due_again_;  // must be put in order once more, and are not yet
   std::set<TxnId> undue_;
-  std::map<std::pair<Partition, Epoch>, Fact> logged_;  // batches that are not empty
-  std::vector<std::map<Epoch, uint64_t>> hashes_;       // by partition, where they change
-  std::map<Time, Epoch> merged_;                        // when the epochs up to there were complete
+  HashMap<std::pair<Partition, Epoch>, Fact> logged_;  // batches that are not empty
+  std::vector<std::map<Epoch, uint64_t>> hashes_;      // by partition, where they change
+  std::map<Time, Epoch> merged_;                       // when the epochs up to there were complete
   EventIndex seen_ = kNoEvent;
 };
 

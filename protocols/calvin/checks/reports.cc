@@ -73,7 +73,13 @@ const std::vector<Report>& Reports::due(const TraceEvent& event) {
   seen_ = event.index;
   order_->follow(event);
   due_.clear();
-  if (auto report = report_of(event)) waiting_.push_back(*std::move(report));
+  if (auto report = report_of(event)) {
+    if (!waiting_.empty() || report->epoch > order_->through()) {
+      waiting_.push_back(*std::move(report));
+    } else if (!is_void(*report)) {
+      due_.push_back(*std::move(report));
+    }
+  }
   while (!waiting_.empty() && waiting_.front().epoch <= order_->through()) {
     if (!is_void(waiting_.front())) due_.push_back(std::move(waiting_.front()));
     waiting_.pop_front();

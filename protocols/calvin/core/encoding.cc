@@ -12,7 +12,7 @@ void put(const KeySet& keys, ByteWriter& out) {
 
 KeySet take_keys(ByteReader& in) {
   KeySet keys;
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) keys.insert(in.string());
+  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) keys.insert(in.string_view());
   return keys;
 }
 
@@ -27,15 +27,10 @@ void put(const Request& request, ByteWriter& out) {
 }
 
 Request take_request(ByteReader& in) {
-  Request request;
-  request.name.client = in.u32();
-  request.name.number = in.u64();
-  request.name.restarts = in.u32();
-  request.home = Partition{in.u32()};
-  request.procedure = in.string();
-  request.footprint.reads = take_keys(in);
-  request.footprint.writes = take_keys(in);
-  return request;
+  return {.name = {.client = in.u32(), .number = in.u64(), .restarts = in.u32()},
+          .home = Partition{in.u32()},
+          .procedure = in.string(),
+          .footprint = {.reads = take_keys(in), .writes = take_keys(in)}};
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ void Executor::enter(EpochPart epoch) {
   early_.erase(early_.begin(), early_.lower_bound({.epoch = entered_ + 1}));
 }
 
-void Executor::begin(Sequenced one, uint64_t order) {
+void Executor::begin(Sequenced&& one, uint64_t order) {
   Participants participants = participants_of(one.request, options_.partitions);
   if (!participants.has(options_.self)) return;
   Running running{.request = std::move(one.request),
@@ -42,10 +42,10 @@ void Executor::begin(Sequenced one, uint64_t order) {
   const Footprint& all = running.request.footprint;
   locks_.request(one.id, {.reads = keys_in(all.reads, options_.self, options_.partitions),
                           .writes = keys_in(all.writes, options_.self, options_.partitions)});
-  running_.emplace(one.id, std::move(running));
+  running_.emplace_hint(running_.end(), one.id, std::move(running));
   const auto early = early_.find(one.id);
   if (early == early_.end()) return;
-  for (const auto& [from, reads] : early->second) receive(one.id, from, reads);
+  for (auto& [from, reads] : early->second) receive(one.id, from, std::move(reads));
 }
 
 // --- Phases 2 and 3 ---
@@ -54,15 +54,16 @@ void Executor::read(const TxnId& id) {
   Running& running = running_.at(id);
   running.locked = true;
   effects_.locked.push_back(id);
-  Values own =
-      read_all(keys_in(running.request.footprint.reads, options_.self, options_.partitions));
-  running.reads.insert(own.begin(), own.end());
+  Values own = read_own(running.request.footprint.reads);
   std::set<Partition> others = running.participants.active;
   const bool active = others.erase(options_.self) > 0;
   if (!own.empty() && !others.empty()) {
+    if (active) running.reads.insert(own.begin(), own.end());
     Reads reads{.order = running.order, .values = std::move(own)};
-    shared_.insert_or_assign(id, reads);
+    shared_.insert_or_assign(shared_.end(), id, reads);
     effects_.shares.push_back({.id = id, .to = std::move(others), .reads = std::move(reads)});
+  } else {
+    running.reads.merge(own);
   }
   if (!active) {
     running_.erase(id);
@@ -72,23 +73,26 @@ void Executor::read(const TxnId& id) {
   }
 }
 
-Values Executor::read_all(const KeySet& keys) const {
+Values Executor::read_own(const KeySet& keys) const {
   Values values;
-  for (const std::string& key : keys) values.emplace_hint(values.end(), key, store_.read(key));
+  for (const std::string& key : keys) {
+    if (partition_of(key, options_.partitions) != options_.self) continue;
+    values.emplace_hint(values.end(), key, store_.read(key));
+  }
   return values;
 }
 
 // --- Phase 4 ---
 
-void Executor::receive(const TxnId& id, Partition from, const Reads& reads) {
+void Executor::receive(const TxnId& id, Partition from, Reads reads) {
   const auto place = running_.find(id);
   if (place == running_.end()) {
-    if (id.epoch > entered_) early_[id].insert_or_assign(from, reads);
+    if (id.epoch > entered_) early_[id].insert_or_assign(from, std::move(reads));
     return;
   }
   Running& running = place->second;
   if (running.order != reads.order || running.missing.erase(from) == 0) return;
-  running.reads.insert(reads.values.begin(), reads.values.end());
+  running.reads.merge(reads.values);
   if (running.missing.empty() && running.locked) effects_.ready.push_back(id);
 }
 

@@ -87,7 +87,7 @@ class Executor {
   // The next epoch. Of its transactions, those that concern this partition.
   void enter(EpochPart epoch);
   // Phase 4: what another participant has read.
-  void receive(const TxnId& id, Partition from, const Reads& reads);
+  void receive(const TxnId& id, Partition from, Reads reads);
   // Phase 5 is over, and this is what was written, here and elsewhere.
   void finish(const TxnId& id, const Values& writes);
   // What is written without a place in the order (Rules::orders).
@@ -137,11 +137,11 @@ class Executor {
   bool operator==(const Executor&) const = default;
 
  private:
-  void begin(Sequenced one, uint64_t order);
+  void begin(Sequenced&& one, uint64_t order);
   void read(const TxnId& id);
   void write(Epoch epoch, const Values& writes);
   void complete_epochs();
-  Values read_all(const KeySet& keys) const;
+  Values read_own(const KeySet& keys) const;
 
   ExecutorOptions options_;
   LockManager locks_;

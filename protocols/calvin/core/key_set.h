@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <initializer_list>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,10 +21,14 @@ class KeySet {
   KeySet(std::initializer_list<std::string> keys) { insert(keys.begin(), keys.end()); }
 
   // Cheap if keys come in their order.
-  void insert(std::string key) {
-    if (keys_.empty() || keys_.back() < key) return keys_.push_back(std::move(key));
+  void insert(std::string_view key) {
+    if (keys_.empty()) keys_.reserve(kUsual);
+    if (keys_.empty() || keys_.back() < key) {
+      keys_.emplace_back(key);
+      return;
+    }
     const auto place = std::lower_bound(keys_.begin(), keys_.end(), key);
-    if (*place != key) keys_.insert(place, std::move(key));
+    if (*place != key) keys_.emplace(place, key);
   }
   template <class Iterator>
   void insert(Iterator begin, Iterator end) {
@@ -31,6 +36,12 @@ class KeySet {
   }
 
   bool contains(const std::string& key) const {
+    // Most keys are told apart by their length or their last character.
+    if (keys_.size() <= kUsual && !key.empty()) {
+      return std::any_of(keys_.begin(), keys_.end(), [&](const std::string& one) {
+        return one.size() == key.size() && one.back() == key.back() && one == key;
+      });
+    }
     return std::binary_search(keys_.begin(), keys_.end(), key);
   }
   bool empty() const { return keys_.empty(); }
@@ -41,6 +52,8 @@ class KeySet {
   bool operator==(const KeySet&) const = default;
 
  private:
+  static constexpr size_t kUsual = 8;
+
   std::vector<std::string> keys_;
 };
 

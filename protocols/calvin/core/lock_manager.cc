@@ -11,26 +11,26 @@
 namespace seedbed::calvin {
 
 void LockManager::request(const TxnId& id, const Footprint& footprint) {
-  asked_[id];
+  Asked& asked = asked_[id];
+  asked.queues.reserve(footprint.reads.size() + footprint.writes.size());
   for (const std::string& key : footprint.reads) {
-    if (!footprint.writes.contains(key)) stand_in_queue(id, key, false);
+    if (!footprint.writes.contains(key)) stand_in_queue(id, asked, key, false);
   }
   for (const std::string& key : footprint.writes) {
-    if (rules_.locks_to_write(footprint.reads.contains(key))) stand_in_queue(id, key, true);
+    if (rules_.locks_to_write(footprint.reads.contains(key))) stand_in_queue(id, asked, key, true);
   }
-  const Asked& asked = asked_.at(id);
   if (asked.queues.empty()) granted_.push_back(id);
   for (const std::string& name : asked.queues) grant(queues_.at(name));
 }
 
 // Once is enough.
-void LockManager::stand_in_queue(const TxnId& id, const std::string& key, bool writes) {
-  const std::string name = rules_.queue_of(key);
+void LockManager::stand_in_queue(const TxnId& id, Asked& asked, const std::string& key,
+                                 bool writes) {
+  std::string name = rules_.queue_of(key);
   Queue& queue = queues_[name];
   if (!queue.empty() && queue.back().id == id) return;
   queue.push_back({.id = id, .writes = writes});
-  Asked& asked = asked_.at(id);
-  asked.queues.push_back(name);
+  asked.queues.push_back(std::move(name));
   ++asked.missing;
 }
 
@@ -47,7 +47,7 @@ void LockManager::release(const TxnId& id) {
   const auto place = asked_.find(id);
   if (place == asked_.end()) return;
   const Asked asked = std::move(place->second);
-  asked_.erase(place);
+  asked_.erase(id);
   for (const std::string& name : asked.queues) {
     Queue& queue = queues_.at(name);
     std::erase_if(queue, [&](const Request& request) { return request.id == id; });
@@ -60,7 +60,8 @@ std::vector<TxnId> LockManager::take_granted() { return std::exchange(granted_, 
 
 uint64_t LockManager::fingerprint() const {
   Fingerprint print;
-  for (const auto& [name, queue] : queues_) {
+  for (const auto* named : queues_.in_order()) {
+    const auto& [name, queue] = *named;
     print.add(std::string_view(name));
     for (const Request& request : queue) {
       print.add(request.id);

@@ -16,6 +16,7 @@
 
 #include "protocols/calvin/core/rules.h"
 #include "protocols/calvin/core/types.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
 
@@ -50,12 +51,12 @@ class LockManager {
     bool operator==(const Asked&) const = default;
   };
 
-  void stand_in_queue(const TxnId& id, const std::string& key, bool writes);
+  void stand_in_queue(const TxnId& id, Asked& asked, const std::string& key, bool writes);
   void grant(Queue& queue);
 
   Rules rules_;
-  std::map<std::string, Queue> queues_;
-  std::map<TxnId, Asked> asked_;
+  HashMap<std::string, Queue> queues_;
+  HashMap<TxnId, Asked> asked_;
   std::vector<TxnId> granted_;
 };
 

@@ -31,5 +31,8 @@ struct Participants {
 };
 // Of those that write nothing, the home is active: somebody must know the answer.
 Participants participants_of(const Request& request, uint32_t count);
+// The same of a single partition.
+bool takes_part(const Request& request, Partition partition, uint32_t count);
+bool is_active(const Request& request, Partition partition, uint32_t count);
 
 }  // namespace seedbed::calvin

@@ -24,6 +24,7 @@ void Scheduler::add(Partition from, EpochPart batch, bool settled) {
     return;
   }
   std::vector<Arrived>& arrived = waiting_[batch.epoch];
+  arrived.reserve(partitions_);
   const auto before = std::find_if(arrived.begin(), arrived.end(),
                                    [&](const Arrived& other) { return other.from == from; });
   if (before == arrived.end()) {

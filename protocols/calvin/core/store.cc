@@ -47,10 +47,11 @@ std::vector<std::pair<std::string, std::string>> Store::beginning_with(
   return found;
 }
 
-Value Store::as_of(const Versions& versions, Epoch epoch) {
+const Value& Store::as_of(const Versions& versions, Epoch epoch) {
   const auto later = std::find_if(versions.begin(), versions.end(),
                                   [&](const Version& version) { return version.epoch > epoch; });
-  return later == versions.begin() ? std::nullopt : std::prev(later)->value;
+  static const Value kNone;
+  return later == versions.begin() ? kNone : std::prev(later)->value;
 }
 
 void Store::complete(Epoch epoch) {
@@ -69,7 +70,7 @@ void Store::complete(Epoch epoch) {
 Data Store::state(Epoch epoch) const {
   Data data;
   for (const auto& [key, versions] : keys_) {
-    if (const Value value = as_of(versions, epoch)) data.emplace(key, *value);
+    if (const Value& value = as_of(versions, epoch)) data.emplace_hint(data.end(), key, *value);
   }
   return data;
 }

@@ -58,10 +58,10 @@ class Store {
   };
   using Versions = std::vector<Version>;  // oldest first
 
-  static Value as_of(const Versions& versions, Epoch epoch);
+  static const Value& as_of(const Versions& versions, Epoch epoch);
 
   std::map<std::string, Versions> keys_;
-  std::map<Epoch, std::set<std::string>> written_;  // in epochs that are not complete
+  std::map<Epoch, KeySet> written_;  // in epochs that are not complete
   Epoch completed_ = 0;
   uint64_t hash_ = 0;
 };

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "protocols/calvin/core/key_set.h"
@@ -32,6 +33,7 @@ struct TxnId {
   Partition partition{};
   uint32_t index = 0;
 
+  auto fields() const { return std::tuple(epoch, partition, index); }
   auto operator<=>(const TxnId&) const = default;
 };
 std::string to_string(const TxnId& id);  // "7.1.0"

@@ -22,6 +22,7 @@ class Alone final : public Transaction {
 
   Result<std::vector<Value>> read(const std::vector<std::string>& keys, Intent) override {
     std::vector<Value> found;
+    found.reserve(keys.size());
     for (const std::string& key : keys) {
       if (!allowed_.reads.contains(key)) surprised = true;
       found.push_back(written.contains(key) ? written.at(key) : value_in(data_, key));

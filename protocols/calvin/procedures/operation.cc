@@ -1,5 +1,6 @@
 #include "protocols/calvin/procedures/operation.h"
 
+#include <fmt/compile.h>
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -23,9 +24,11 @@ std::string encode(const Operation& operation) {
 
 Operation decode_operation(std::string_view procedure) {
   ByteReader in(procedure);
-  const std::string function = in.string();
+  const std::string_view function = in.string_view();
+  const std::string_view bytes = in.string_view();
   history::Operation message;
-  const bool whole = message.ParseFromString(in.string()) && in.finished();
+  const bool whole =
+      message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) && in.finished();
   INVARIANT(whole, "there is a procedure in the log that nobody knows");
   return operation_from(function, message);
 }
@@ -53,7 +56,7 @@ const std::string& home_key(const Operation& operation) {
 }
 
 std::string name_at(uint32_t client, Partition home) {
-  return pinned(fmt::format("c{}", client), home);
+  return pinned(fmt::format(FMT_COMPILE("c{}"), client), home);
 }
 
 std::string again_key(uint32_t client, Partition home) {

@@ -52,6 +52,7 @@ class LockedTransaction final : public Transaction {
 
   Result<std::vector<Value>> read(const std::vector<std::string>& keys, Intent) override {
     std::vector<Value> found;
+    found.reserve(keys.size());
     for (const std::string& key : keys) {
       touched_.reads.insert(key);
       if (!declared_.reads.contains(key)) stop_at(key);

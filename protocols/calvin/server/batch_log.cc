@@ -19,7 +19,7 @@ EpochPart part_of(const LoggedBatch& batch, uint64_t digest, Partition from,
   uint32_t index = 0;
   for (const Request& request : batch.requests) {
     const TxnId id{.epoch = batch.epoch, .partition = from, .index = index++};
-    if (reader && !participants_of(request, partitions).has(*reader)) continue;
+    if (reader && !takes_part(request, *reader, partitions)) continue;
     part.transactions.push_back({.id = id, .request = request});
   }
   return part;

@@ -76,7 +76,8 @@ void Server::execute(const TxnId& id) {
 }
 
 void Server::report(const TxnId& id, const Outcome& outcome) {
-  wire::Executed executed;
+  wire::Executed& executed = executed_;
+  executed.Clear();
   to_wire(id, executed.mutable_id());
   for (const std::string& key : outcome.touched.reads) executed.add_read(key);
   for (const std::string& key : outcome.touched.writes) executed.add_written(key);
@@ -90,7 +91,8 @@ void Server::report(const TxnId& id, const Outcome& outcome) {
 
 void Server::report(const EpochPart& epoch) {
   if (epoch.transactions.empty()) return;
-  wire::Entered entered;
+  wire::Entered& entered = entered_;
+  entered.Clear();
   entered.set_epoch(epoch.epoch);
   entered.set_order(epoch.digest);
   for (const Sequenced& one : epoch.transactions) to_wire(one.id, entered.add_transactions());

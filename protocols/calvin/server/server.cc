@@ -48,16 +48,18 @@ void Server::start() {
 
 void Server::apply(const raft::Entry& command) {
   const std::string_view bytes(command.data);
-  const auto batch = decode_batch(bytes);
+  auto batch = decode_batch(bytes);
   INVARIANT(batch.has_value(), "entry {} is no batch", command.index);
-  INVARIANT(log_.append(*batch, bytes), "entry {} has the batch of epoch {}, behind that of {}",
-            command.index, batch->epoch, log_.last());
-  sequencer_.in_order(batch->epoch, batch->requests);
+  const Epoch epoch = batch->epoch;
+  sequencer_.in_order(epoch, batch->requests);
   comparison_.told(batch->state);
-  scheduler_.add(self_, log_.part(batch->epoch, self_, layout_.partitions()));
+  INVARIANT(log_.append(*std::move(batch), bytes),
+            "entry {} has the batch of epoch {}, behind that of {}", command.index, epoch,
+            log_.last());
+  scheduler_.add(self_, log_.part(epoch, self_, layout_.partitions()));
   for (uint32_t other = 0; other < layout_.partitions(); ++other) {
     if (Partition{other} == self_) continue;
-    send_batches(layout_.nearest(Partition{other}, env_.self(), 0), batch->epoch, batch->epoch);
+    send_batches(layout_.nearest(Partition{other}, env_.self(), 0), epoch, epoch);
   }
   advance();
 }

@@ -147,7 +147,10 @@ class Server final : public Process, private raft::GroupService {
 
   std::map<Partition, Asked> batches_asked_;
   std::map<Partition, Asked> reads_asked_;
-  Signal missed_;      // it may wait for others now
+  Signal missed_;  // it may wait for others now
+  // The last probes, kept for their memory.
+  wire::Entered entered_;
+  wire::Executed executed_;
   bool late_ = false;  // batches were asked for, and have not come
   bool fetching_ = false;
   bool giving_up_ = false;

@@ -2,8 +2,7 @@
 // run for them.
 #include <fmt/format.h>
 
-#include <map>
-#include <set>
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +10,7 @@
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 #include "sim/history/history.h"
 
 namespace seedbed::two_phase_commit {
@@ -34,9 +34,10 @@ class Runs {
     const OperationKey operation{event.node, run->operation()};
     const TxnId id = from_wire(run->id());
     if (operations_.try_emplace(id, operation).second) transactions_[operation].push_back(id);
-    for (const wire::Step& step : run->steps()) {
-      if (from_wire(step).writes()) writing_.insert(id);
-    }
+    const auto changes = [](const wire::Step& step) {
+      return two_phase_commit::writes(act_of(step));
+    };
+    if (std::any_of(run->steps().begin(), run->steps().end(), changes)) writing_.insert(id);
   }
 
   // Whether the last transaction that was run for the operation writes.
@@ -73,9 +74,9 @@ class Runs {
 
  private:
   LedgerPtr ledger_;
-  std::map<TxnId, OperationKey> operations_;
-  std::map<OperationKey, std::vector<TxnId>> transactions_;
-  std::set<TxnId> writing_;
+  HashMap<TxnId, OperationKey> operations_;
+  HashMap<OperationKey, std::vector<TxnId>> transactions_;
+  HashSet<TxnId> writing_;
 };
 
 class AckedCommit final : public Checker {
@@ -140,7 +141,7 @@ class AbortStands final : public Checker {
   }
 
   Runs runs_;
-  std::map<TxnId, Fact> told_;
+  HashMap<TxnId, Fact> told_;
   size_t next_ = 0;
 };
 

@@ -20,7 +20,7 @@ void EndsHeard::follow(const TraceEvent& event) {
     const auto message = on_their_way_.find(event.id);
     if (message != on_their_way_.end()) receive(event.node, message->second);
   } else if (event.kind == EventKind::kStart) {
-    std::erase_if(last_heard_, [&](const auto& heard) { return heard.first.first == event.node; });
+    last_heard_.erase_if([&](const auto& heard) { return heard.first.first == event.node; });
   }
 }
 

@@ -8,12 +8,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <utility>
 
 #include "protocols/two_phase_commit/two_phase_commit.pb.h"
 #include "protocols/two_phase_commit/types.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 
@@ -29,8 +29,8 @@ class EndsHeard {
   void carries(uint64_t message, const wire::TxnId& about, const wire::Ended& ended);
   void receive(NodeId machine, const TxnId& last);
 
-  std::map<uint64_t, TxnId> on_their_way_;                 // the last that has ended, by message
-  std::map<std::pair<NodeId, NodeId>, TxnId> last_heard_;  // by machine and coordinator
+  HashMap<uint64_t, TxnId> on_their_way_;                 // the last that has ended, by message
+  HashMap<std::pair<NodeId, NodeId>, TxnId> last_heard_;  // by machine and coordinator
   EventIndex seen_ = kNoEvent;
 };
 

@@ -126,7 +126,7 @@ void Ledger::take(const TraceEvent& event, NodeId name, Server& server,
                   const CoordinatorRecord& record) {
   server.coordinator.take(record);
   if (const auto* decision = std::get_if<Decision>(&record)) {
-    writers_.insert_or_assign(decision->id, decision->writers);
+    writers_[decision->id] = decision->writers;
     note(event, {.kind = Deed::Kind::kDecision, .node = name, .id = decision->id});
   } else if (const auto* end = std::get_if<End>(&record)) {
     note(event, {.kind = Deed::Kind::kEnd, .node = name, .id = end->id});

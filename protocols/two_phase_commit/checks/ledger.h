@@ -10,7 +10,6 @@
 //   for (; next < ledger->deeds().size(); ++next) judge(ledger->deeds()[next]);
 #pragma once
 
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -23,6 +22,7 @@
 #include "protocols/two_phase_commit/roles.h"
 #include "sim/check/checker.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 
@@ -108,10 +108,10 @@ class Ledger {
   void note(const TraceEvent& event, Deed deed);
 
   Roles roles_;
-  std::map<NodeId, Server> servers_;
+  HashMap<NodeId, Server> servers_;
   std::vector<Deed> deeds_;
-  std::map<std::tuple<Deed::Kind, NodeId, TxnId>, size_t> known_;
-  std::map<TxnId, std::vector<NodeId>> writers_;
+  HashMap<std::tuple<Deed::Kind, NodeId, TxnId>, size_t> known_;
+  HashMap<TxnId, std::vector<NodeId>> writers_;
   uint64_t checkpoints_ = 0;
   std::string contradiction_;
   Contrast contrast_;

@@ -5,20 +5,20 @@
 // meanwhile has not asked for the lock, or got it too early; unless both only read it.
 #include <fmt/format.h>
 
-#include <map>
-#include <set>
+#include <algorithm>
 #include <utility>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
+#include "protocols/two_phase_commit/checks/keys_asked.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
 
-using Part = std::pair<NodeId, TxnId>;  // of a transaction, on a machine
-using Round = std::pair<Part, uint32_t>;
-using Keys = std::map<std::string, bool>;  // and whether they may be changed
+using Part = KeysAsked::Part;
+using Round = KeysAsked::Round;
 
 class LockHold final : public Checker {
  public:
@@ -45,11 +45,7 @@ class LockHold final : public Checker {
  private:
   void send(const TraceEvent& event) {
     if (const auto* work = payload_as<wire::Work::Request>(event)) {
-      Keys& keys = keys_[{{event.peer, from_wire(work->id())}, work->round()}];
-      for (const wire::Step& message : work->steps()) {
-        const Step step = from_wire(message);
-        keys[step.key] |= step.excludes();
-      }
+      asked_.add(event.peer, *work);
     } else if (const auto* done = payload_as<wire::Work::Response>(event)) {
       if (done->outcome() == wire::OUTCOME_UNKNOWN) {
         const NodeId participant = ledger_->name_of(event.node);
@@ -77,8 +73,8 @@ class LockHold final : public Checker {
 
   // What is in the memory of a server goes with it.
   void forget(NodeId node) {
-    std::erase_if(told_, [&](const Part& part) { return part.first == node; });
-    std::erase_if(done_, [&](const Round& round) { return round.first.first == node; });
+    told_.erase_if([&](const Part& part) { return part.first == node; });
+    done_.erase_if([&](const Round& round) { return round.first.first == node; });
   }
 
   // An operator decides whatever is in doubt.
@@ -93,16 +89,17 @@ class LockHold final : public Checker {
 
   // Copies of the answer say nothing of what stands there now.
   void judge(const TraceEvent& event, NodeId participant, const Round& round) {
-    if (!done_.insert(round).second) return;
+    if (!done_.insert(round)) return;
     evaluated();
     const TxnId& id = round.first.second;
-    const Keys& keys = keys_[round];
+    const auto& keys = asked_.of(round);
     for (const auto& [other, prepared] : ledger_->participant(participant).in_doubt) {
       if (other == id || knows(event.node, other)) continue;
       for (const Lock& lock : prepared.locks) {
-        const auto used = keys.find(lock.key);
+        const auto used = std::find_if(keys.begin(), keys.end(),
+                                       [&](const auto& key) { return key.name == lock.key; });
         const bool both_read =
-            lock.mode == LockMode::kShared && used != keys.end() && !used->second;
+            lock.mode == LockMode::kShared && used != keys.end() && !used->excludes;
         if (used == keys.end() || both_read) continue;
         violate(event,
                 fmt::format("{} used {} on n{}, which {} has locked and is in doubt", to_string(id),
@@ -133,10 +130,10 @@ class LockHold final : public Checker {
 
   LedgerPtr ledger_;
   EndsPtr ends_;
-  std::map<Round, Keys> keys_;              // that a transaction uses
-  std::map<uint64_t, TxnId> on_their_way_;  // decisions, by message
-  std::set<Part> told_;                     // in this life
-  std::set<Round> done_;                    // likewise
+  KeysAsked asked_;
+  HashMap<uint64_t, TxnId> on_their_way_;  // decisions, by message
+  HashSet<Part> told_;                     // in this life
+  HashSet<Round> done_;                    // likewise
 };
 
 }  // namespace

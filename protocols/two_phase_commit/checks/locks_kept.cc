@@ -13,14 +13,16 @@
 #include <vector>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
+#include "protocols/two_phase_commit/checks/keys_asked.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
 
-using Part = std::pair<NodeId, TxnId>;  // of a transaction, on a machine
-using Round = std::pair<Part, uint32_t>;
+using Part = KeysAsked::Part;
+using Round = KeysAsked::Round;
 
 class LocksKept final : public Checker {
  public:
@@ -29,12 +31,7 @@ class LocksKept final : public Checker {
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kStart) return forget(event.node);
     if (const auto* work = payload_as<wire::Work::Request>(event)) {
-      std::map<std::string, bool>& keys =
-          asked_[{{event.peer, from_wire(work->id())}, work->round()}];
-      for (const wire::Step& message : work->steps()) {
-        const Step step = from_wire(message);
-        keys[step.key] |= step.excludes();
-      }
+      asked_.add(event.peer, *work);
     } else if (const auto* done = payload_as<wire::Work::Response>(event)) {
       if (done->outcome() == wire::OUTCOME_UNKNOWN) use(event, *done);
     } else if (const auto* vote = payload_as<wire::Prepare::Response>(event)) {
@@ -46,23 +43,24 @@ class LocksKept final : public Checker {
   struct Use {
     TxnId id;
     bool excludes = false;
-    Fact moment;  // without its text
+    NodeId node{};
+    EventIndex event{};
+    Time time{};
 
     Fact fact(const std::string& key) const {
-      Fact told = moment;
-      told.text = fmt::format("has {} {} for {}", excludes ? "changed, or may change," : "read",
-                              key, to_string(id));
-      return told;
+      return {event, time, node,
+              fmt::format("has {} {} for {}", excludes ? "changed, or may change," : "read", key,
+                          to_string(id))};
     }
   };
-  using Uses = std::map<std::string, std::vector<Use>>;  // of each key, in order
+  using Uses = HashMap<std::string, std::vector<Use>>;  // of each key, in order
 
   // Its transactions are aborted, or in doubt with locks of another kind (LockHold).
   void forget(NodeId machine) {
     uses_.erase(machine);
     first_uses_.erase(machine);
-    std::erase_if(done_, [&](const Round& round) { return round.first.first == machine; });
-    std::erase_if(voted_, [&](const Part& part) { return part.first == machine; });
+    done_.erase_if([&](const Round& round) { return round.first.first == machine; });
+    voted_.erase_if([&](const Part& part) { return part.first == machine; });
   }
 
   void use(const TraceEvent& event, const wire::Work::Response& done) {
@@ -70,16 +68,21 @@ class LocksKept final : public Checker {
     const uint32_t round = done.round();
     lives_[{roles_.name_of(event.node), id}][round] = done.incarnation();
     const Round here{{event.node, id}, round};
-    if (!done_.insert(here).second) return;
-    for (const auto& [key, excludes] : asked_[here]) {
+    if (!done_.insert(here)) return;
+    auto& first_uses = first_uses_[event.node][id];
+    for (const auto& [key, excludes] : asked_.of(here)) {
       std::vector<Use>& uses = uses_[event.node][key];
-      first_uses_[event.node][id].try_emplace(key, uses.size());
-      uses.push_back({.id = id, .excludes = excludes, .moment = fact(event, {})});
+      first_uses.try_emplace(key, uses.size());
+      uses.push_back({.id = id,
+                      .excludes = excludes,
+                      .node = event.node,
+                      .event = event.index,
+                      .time = event.time});
     }
   }
 
   void judge(const TraceEvent& event, const TxnId& id) {
-    if (!voted_.insert({event.node, id}).second) return;
+    if (!voted_.insert({event.node, id})) return;
     evaluated();
     std::set<uint32_t> lives;
     for (const auto& [round, life] : lives_[{roles_.name_of(event.node), id}]) lives.insert(life);
@@ -120,13 +123,13 @@ class LocksKept final : public Checker {
 
   Roles roles_;
   // Of participants: in which life each round was done last. It may be done again after a crash.
-  std::map<Part, std::map<uint32_t, uint32_t>> lives_;
-  std::map<Round, std::map<std::string, bool>> asked_;  // which keys, and whether to change them
-  std::map<NodeId, Uses> uses_;                         // by machines, in their present lives
+  HashMap<Part, std::map<uint32_t, uint32_t>> lives_;
+  KeysAsked asked_;
+  HashMap<NodeId, Uses> uses_;  // by machines, in their present lives
   // Until its vote: where in uses_ a transaction has first used each key.
-  std::map<NodeId, std::map<TxnId, std::map<std::string, ptrdiff_t>>> first_uses_;
-  std::set<Round> done_;
-  std::set<Part> voted_;
+  HashMap<NodeId, HashMap<TxnId, std::map<std::string, ptrdiff_t>>> first_uses_;
+  HashSet<Round> done_;
+  HashSet<Part> voted_;
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -140,7 +141,7 @@ class NamesOnce final : public Checker {
     Fact fact;
   };
   std::map<NodeId, uint64_t> lives_;
-  std::map<TxnId, Named> named_;
+  HashMap<TxnId, Named> named_;
 };
 
 }  // namespace

@@ -1,13 +1,13 @@
 // AC4: a coordinator that heard YES from everybody, and in time, commits.
 #include <fmt/format.h>
 
-#include <map>
 #include <set>
 #include <utility>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -48,7 +48,7 @@ class Ac4 final : public Checker {
       poll->second.said_yes.insert(roles_.name_of(event.peer));
       if (poll->second.said_yes == poll->second.asked) evaluated();
     }
-    on_their_way_.erase(vote);
+    on_their_way_.erase(event.id);
   }
 
   void abort(const TraceEvent& event, const TxnId& id) {
@@ -63,8 +63,8 @@ class Ac4 final : public Checker {
 
   Roles roles_;
   Duration soon_;
-  std::map<TxnId, Poll> polls_;
-  std::map<uint64_t, TxnId> on_their_way_;  // by message
+  HashMap<TxnId, Poll> polls_;
+  HashMap<uint64_t, TxnId> on_their_way_;  // by message
 };
 
 }  // namespace
