@@ -8,6 +8,7 @@
 #include <compare>
 #include <cstdint>
 #include <string>
+#include <tuple>
 
 #include "sim/core/ids.h"
 
@@ -32,6 +33,7 @@ struct Dot {
   ReplicaId replica{};
   uint64_t number = 0;
 
+  auto fields() const { return std::tuple(replica, number); }
   auto operator<=>(const Dot&) const = default;
 };
 std::string to_string(const Dot& dot);  // "n2:5"

@@ -42,6 +42,12 @@ Wish wish_of(const wire::Change::Request& request, WallTime now) {
   return wish;
 }
 
+uint64_t hash_of(const Store& state) {
+  uint64_t hash = 0;
+  for (const auto& [key, object] : summary_of(state)) hash += mix(hash_bytes(key), object);
+  return hash;
+}
+
 }  // namespace
 
 Replica::Replica(Env& env, ReplicaOptions options)
@@ -305,7 +311,7 @@ void Replica::stamp(wire::Gossip* gossip) {
   gossip->set_process(clocks::number(clock_->process()));
 }
 
-void Replica::send(NodeId to, wire::Gossip gossip) {
+void Replica::send(NodeId to, wire::Gossip&& gossip) {
   stamp(&gossip);
   env_.send(to, std::move(gossip));
 }
@@ -357,8 +363,8 @@ void Replica::hear(const wire::Gossip& gossip) {
     if (const std::optional<Store> theirs = state_in(gossip)) learn(*theirs, &changed);
   }
   for (const wire::Update& message : gossip.updates()) {
+    if (shown_.seen().contains(dot_from(message.name()))) continue;
     Update update = update_from(message);
-    if (shown_.seen().contains(update.dot)) continue;
     if (shown_.is_ready_for(update)) {
       learn(std::move(update), &changed);
     } else if (waiting_.hold(std::move(update))) {
@@ -382,14 +388,13 @@ void Replica::note_confirmed(NodeId peer, const wire::Gossip& gossip) {
 }
 
 void Replica::learn(Update update, Keys* changed) {
+  hash_.reset();
   if (!shown_.apply(update)) return;
   for (const auto& [path, part] : update.change) changed->emplace(outermost(path));
   if (clock_) look_for_conflict(update);
   if (!ahead_.seen().contains(update.dot)) {
     ahead_.apply(update);
-    Record record;
-    store(update, record.logged.mutable_update());
-    unsaved_.push_back(std::move(record));
+    store(update, unsaved_.emplace_back().logged.mutable_update());
     has_unsaved_.notify_all();
   }
   log_.add(std::move(update));
@@ -412,6 +417,7 @@ void Replica::look_for_conflict(const Update& update) {
 void Replica::learn(const Store& theirs, Keys* changed) {
   changed->merge(all_objects());
   const VersionVector before = shown_.seen();
+  hash_.reset();
   shown_.join(theirs);
   changed->merge(all_objects());
   log_.skip(before, theirs.seen());
@@ -452,6 +458,7 @@ bool Replica::is_retired(NodeId replica) const {
 
 void Replica::perhaps_take_new_name() {
   const std::vector<std::string> retired = GrowOnlySet(shown_, kRetired).elements();
+  if (retired.empty()) return;
   if (std::find(retired.begin(), retired.end(), to_string(self_)) == retired.end()) return;
   env_.reached("crdt.took_new_name");
   const uint32_t life = std::max(clocks::life_of(self_) + 1, number(env_.incarnation()));
@@ -479,9 +486,8 @@ Replica::Keys Replica::all_objects() const {
 void Replica::report(const Keys& changed) {
   wire::Shown shown;
   store(shown_.seen(), shown.mutable_seen());
-  uint64_t hash = 0;
-  for (const auto& [key, object] : summary_of(shown_)) hash += mix(hash_bytes(key), object);
-  shown.set_hash(hash);
+  if (!hash_) hash_ = hash_of(shown_);
+  shown.set_hash(*hash_);
   for (const std::string& key : changed) {
     wire::Object& object = *shown.add_objects();
     object.set_key(key);

@@ -100,7 +100,7 @@ class Replica final : public Process {
   // What the peer has, whole; nothing if it has told only a part, and the rest has changed since.
   std::optional<Store> state_in(const wire::Gossip& gossip) const;
   void stamp(wire::Gossip* gossip);
-  void send(NodeId to, wire::Gossip gossip);
+  void send(NodeId to, wire::Gossip&& gossip);
   void tell_everybody(const std::vector<Update>& updates);
   void take_in(NodeId peer, const wire::Gossip& gossip);
   void hear(const wire::Gossip& gossip);
@@ -135,6 +135,7 @@ class Replica final : public Process {
   size_t records_ = 0;  // since the last checkpoint
   Signal has_unsaved_;
   Signal has_saved_;
+  std::optional<uint64_t> hash_;  // of shown_, if that has learned nothing since
 };
 
 }  // namespace seedbed::crdt

@@ -30,20 +30,18 @@ size_t bytes_of(const Counters& counters) {
 }
 
 void store(const Counters& counters, CountersField* field) {
-  std::vector<NodeId> replicas;
   for (const auto& [key, counter] : counters) {
     Counter& stored = *field->Add();
     stored.set_key(key);
-    replicas.clear();
-    for (const auto& [replica, count] : counter.added().entries()) replicas.push_back(replica);
-    for (const auto& [replica, count] : counter.taken().entries()) replicas.push_back(replica);
-    std::sort(replicas.begin(), replicas.end());
-    replicas.erase(std::unique(replicas.begin(), replicas.end()), replicas.end());
-    for (const NodeId replica : replicas) {
+    const GCounter::Entries& added = counter.added().entries();
+    const GCounter::Entries& taken = counter.taken().entries();
+    for (auto a = added.begin(), t = taken.begin(); a != added.end() || t != taken.end();) {
+      const bool adds = a != added.end() && (t == taken.end() || a->first <= t->first);
+      const bool takes = t != taken.end() && (!adds || t->first == a->first);
       Entry& entry = *stored.add_entries();
-      entry.set_replica(number(replica));
-      entry.set_added(counter.added().entry(replica));
-      entry.set_taken(counter.taken().entry(replica));
+      entry.set_replica(number(adds ? a->first : t->first));
+      if (adds) entry.set_added((a++)->second);
+      if (takes) entry.set_taken((t++)->second);
     }
     for (const auto& [to, given] : counter.rights().given()) {
       for (const auto& [from, amount] : given.entries()) {
@@ -59,7 +57,7 @@ void store(const Counters& counters, CountersField* field) {
 Counters counters_from(const CountersField& field) {
   Counters counters;
   for (const Counter& stored : field) {
-    PNCounter& counter = counters[stored.key()];
+    PNCounter& counter = counters.try_emplace(counters.end(), stored.key())->second;
     for (const Entry& entry : stored.entries()) {
       counter.increment(NodeId{entry.replica()}, entry.added());
       counter.decrement(NodeId{entry.replica()}, entry.taken());

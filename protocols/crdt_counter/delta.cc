@@ -25,6 +25,10 @@ Counters beyond(const Counters& all, const Counters& known) {
 }
 
 Gossip DeltaGossip::to(NodeId peer, const Counters& visible) {
+  return to_shared(peer, std::make_shared<const Counters>(visible));
+}
+
+Gossip DeltaGossip::to_shared(NodeId peer, const std::shared_ptr<const Counters>& visible) {
   Peer& other = peers_[peer];
   if (!other.shown) {
     if (other.last_number == 0) other.last_number = first_number_;
@@ -33,7 +37,9 @@ Gossip DeltaGossip::to(NodeId peer, const Counters& visible) {
   Gossip gossip;
   gossip.set_number(other.shown->number);
   gossip.set_confirms(other.heard);
-  store(beyond(visible, other.confirmed), gossip.mutable_counters());
+  if (other.confirmed == visible) return gossip;
+  const Counters nothing;
+  store(beyond(*visible, other.confirmed ? *other.confirmed : nothing), gossip.mutable_counters());
   return gossip;
 }
 
@@ -52,7 +58,7 @@ void DeltaGossip::note(Peer& other, const Gossip& gossip) const {
   if (late) return;
   other.heard = gossip.number();
   if (restarted && rules_.restart_forgets()) {
-    other.confirmed.clear();
+    other.confirmed.reset();
     other.shown.reset();
     return;
   }

@@ -17,6 +17,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 
 #include "protocols/crdt_counter/counters.h"
@@ -31,6 +32,8 @@ class DeltaGossip {
 
   // What to tell `peer` now, of all that is `visible`.
   Gossip to(NodeId peer, const Counters& visible);
+  // The same without a copy. It is quick while `visible` is the object that the peer has confirmed.
+  Gossip to_shared(NodeId peer, const std::shared_ptr<const Counters>& visible);
   // A gossip of the peer's has arrived, perhaps late or twice. False if it builds on what
   // this replica knew before it restarted.
   bool heard(NodeId peer, const Gossip& gossip);
@@ -39,11 +42,11 @@ class DeltaGossip {
   // Shown to a peer, and not confirmed yet.
   struct Shown {
     uint64_t number = 0;
-    Counters counters;
+    std::shared_ptr<const Counters> counters;
   };
   struct Peer {
-    uint64_t heard = 0;  // the newest of its numbers
-    Counters confirmed;
+    uint64_t heard = 0;                         // the newest of its numbers
+    std::shared_ptr<const Counters> confirmed;  // null: nothing
     std::optional<Shown> shown;
     uint64_t last_number = 0;
   };

@@ -1,8 +1,10 @@
 #include "protocols/crdt_counter/invariants.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "protocols/crdt_counter/own_file.h"
@@ -52,7 +54,7 @@ bool holds(const Counters& counters, const std::string& key, const PNCounter& co
 
 std::optional<Counters> reported_state(const TraceEvent& event) {
   if (event.kind != EventKind::kProbe) return std::nullopt;
-  const auto* report = dynamic_cast<const StateReport*>(event.payload);
+  const auto* report = payload_if<StateReport>(event);
   if (report == nullptr) return std::nullopt;
   return counters_from(report->counters());
 }
@@ -81,26 +83,26 @@ std::optional<std::string> ReportedStates::digest_in(const TraceEvent& event) {
 }
 
 std::optional<std::string> digest(const TraceEvent& event) {
-  const auto* report = dynamic_cast<const StateReport*>(event.payload);
+  const auto* report = payload_if<StateReport>(event);
   if (report == nullptr) return std::nullopt;
-  std::string text;
+  fmt::memory_buffer text;
   for (const Counter& counter : report->counters()) {
-    text += text.empty() ? "" : "; ";
-    text += counter.key();
+    if (text.size() > 0) text.append(std::string_view("; "));
+    text.append(counter.key());
     for (const Entry& entry : counter.entries()) {
-      fmt::format_to(std::back_inserter(text), " n{}:+{}-{}", entry.replica(), entry.added(),
-                     entry.taken());
+      fmt::format_to(fmt::appender(text), FMT_COMPILE(" n{}:+{}-{}"), entry.replica(),
+                     entry.added(), entry.taken());
     }
     for (const Gift& gift : counter.gifts()) {
-      fmt::format_to(std::back_inserter(text), " n{}>n{}:{}", gift.from(), gift.to(),
+      fmt::format_to(fmt::appender(text), FMT_COMPILE(" n{}>n{}:{}"), gift.from(), gift.to(),
                      gift.amount());
     }
   }
-  return text;
+  return fmt::to_string(text);
 }
 
 std::vector<Asked> asked_of(const TraceEvent& event) {
-  const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+  const auto* payload = payload_if<history::Operation>(event);
   if (payload == nullptr) return {};
   const Operation what = operation_from(event.name, *payload);
   if (what.amount <= 0) return {};
@@ -124,56 +126,65 @@ void OwnEntriesAreGreatest::on_event(const TraceEvent& event) {
   if (!state) return;
   Judged& judged = judged_[event.node];
   if (judged.state == state && judged.news == news_) return;
-  const PNCounter nothing;
-  // First what others know of it: an entry that the report lacks counts as 0.
-  for (auto next = greatest_.lower_bound({.replica = event.node, .key = {}, .part = {.name = {}}});
-       next != greatest_.end() && next->first.replica == event.node; ++next) {
-    const auto& [place, seen] = *next;
-    const auto counter = state->find(place.key);
-    const PNCounter& own = counter == state->end() ? nothing : counter->second;
-    const uint64_t count = entry(own, place);
-    if (count >= seen.count) continue;
-    violate(event,
-            fmt::format("{}: n{} holds {} as {} by itself, though {} had been reported of it",
-                        place.key, number(event.node), count, place.part.name, seen.count),
-            {seen.fact, fact(event, fmt::format("reports {} for itself", count))},
-            {.actual = fmt::format("{} {} by n{}, in what n{} knows of itself", count,
-                                   place.part.name, number(event.node), number(event.node)),
-             .expected = fmt::format("{} or more: what others have heard of its counting, it must "
-                                     "not forget",
-                                     seen.count)});
-  }
+  if (judged.state != state || judged.overtaken) judge_own(event, *state);
   for (const auto& [key, counter] : *state) {
-    if (judged.state != nullptr && holds(*judged.state, key, counter)) {
+    if (judged.state == state || (judged.state != nullptr && holds(*judged.state, key, counter))) {
       evaluated(entries_of(counter));  // none is greater than when it was last reported
       continue;
     }
-    look_at(event, key, counter.added(), {.name = "added"});
-    look_at(event, key, counter.taken(), {.name = "taken"});
+    look_at(event, key, counter.added(), {.kind = Part::Kind::kAdded});
+    look_at(event, key, counter.taken(), {.kind = Part::Kind::kTaken});
     for (const auto& [to, given] : counter.rights().given()) {
-      look_at(event, key, given, {.name = "given", .to = to});
+      look_at(event, key, given, {.kind = Part::Kind::kGiven, .to = to});
     }
   }
   judged = {.state = state, .news = news_};
 }
 
-uint64_t OwnEntriesAreGreatest::entry(const PNCounter& counter, const Place& place) {
-  if (place.part.name == "added") return counter.added().entry(place.replica);
-  if (place.part.name == "taken") return counter.taken().entry(place.replica);
-  const auto given = counter.rights().given().find(place.part.to);
-  return given == counter.rights().given().end() ? 0 : given->second.entry(place.replica);
+// Against what others know of it: an entry that the report lacks counts as 0.
+void OwnEntriesAreGreatest::judge_own(const TraceEvent& event, const Counters& state) {
+  constexpr std::array<std::string_view, 3> kNames{"added", "given", "taken"};
+  const PNCounter nothing;
+  for (const auto& [key, greatest] : greatest_[event.node]) {
+    const auto counter = state.find(key);
+    const PNCounter& own = counter == state.end() ? nothing : counter->second;
+    for (const auto& [part, seen] : greatest) {
+      const uint64_t count = entry(own, event.node, part);
+      if (count >= seen.count) continue;
+      const std::string_view name = kNames.at(static_cast<size_t>(part.kind));
+      Fact reported = seen.fact;
+      reported.text =
+          fmt::format("reports {} for replica {} in {}", seen.count, number(event.node), key);
+      violate(
+          event,
+          fmt::format("{}: n{} holds {} as {} by itself, though {} had been reported of it", key,
+                      number(event.node), count, name, seen.count),
+          {reported, fact(event, fmt::format("reports {} for itself", count))},
+          {.actual = fmt::format("{} {} by n{}, in what n{} knows of itself", count, name,
+                                 number(event.node), number(event.node)),
+           .expected = fmt::format("{} or more: what others have heard of its counting, it must "
+                                   "not forget",
+                                   seen.count)});
+    }
+  }
+}
+
+uint64_t OwnEntriesAreGreatest::entry(const PNCounter& counter, NodeId replica, Part part) {
+  if (part.kind == Part::Kind::kAdded) return counter.added().entry(replica);
+  if (part.kind == Part::Kind::kTaken) return counter.taken().entry(replica);
+  const auto given = counter.rights().given().find(part.to);
+  return given == counter.rights().given().end() ? 0 : given->second.entry(replica);
 }
 
 void OwnEntriesAreGreatest::look_at(const TraceEvent& event, const std::string& key,
                                     const GCounter& counts, Part part) {
   for (const auto& [replica, count] : counts.entries()) {
     evaluated();
-    Seen& seen = greatest_[{.replica = replica, .key = key, .part = part}];
+    Seen& seen = greatest_[replica][key][part];
     if (count <= seen.count) continue;
     ++news_;
-    seen = {.count = count,
-            .fact = fact(event, fmt::format("reports {} for replica {} in {}", count,
-                                            number(replica), key))};
+    judged_[replica].overtaken = true;
+    seen = {.count = count, .fact = fact(event, {})};
   }
 }
 
@@ -191,14 +202,29 @@ const OwnState& SavedStates::of(NodeId replica) {
   Kept& kept = kept_[replica];
   if (!kept.read) {
     const DurableFile* file = kept.disk.find(kOwnFile);
-    Result<OwnState> own = file == nullptr ? OwnState() : own_state_from(file->bytes());
-    kept.own = own ? *std::move(own) : OwnState();
+    const std::string_view bytes = file == nullptr ? std::string_view() : file->bytes();
+    if (bytes != kept.file) {
+      kept.file = bytes;
+      Result<OwnState> own = own_state_from(bytes);
+      kept.own = own ? *std::move(own) : OwnState();
+    }
     kept.read = true;
   }
   return kept.own;
 }
 
 namespace {
+
+// Whether `kept` has all that the replica itself has counted in `shown`.
+bool has_own(const PNCounter& kept, const PNCounter& shown, NodeId replica) {
+  for (const auto& [to, given] : shown.rights().given()) {
+    const auto place = kept.rights().given().find(to);
+    const uint64_t count = place == kept.rights().given().end() ? 0 : place->second.entry(replica);
+    if (count < given.entry(replica)) return false;
+  }
+  return kept.added().entry(replica) >= shown.added().entry(replica) &&
+         kept.taken().entry(replica) >= shown.taken().entry(replica);
+}
 
 std::string own_in_words(const PNCounter& counter, NodeId replica) {
   return in_words(
@@ -220,7 +246,7 @@ void OwnEntriesDurable::on_event(const TraceEvent& event) {
   for (const auto& [key, counter] : *state) {
     const auto place = saved.find(key);
     const PNCounter& kept = place == saved.end() ? nothing : place->second;
-    if (counter.of(event.node).beyond(kept) == nothing) continue;
+    if (has_own(kept, counter, event.node)) continue;
     violate(
         event,
         fmt::format("{}: replica {} shows +{} -{} by itself, which its disk does not have", key,
@@ -331,7 +357,7 @@ void ReadsArePossible::judge(const TraceEvent& event, const std::string& key, in
 void ReadsArePossible::on_event(const TraceEvent& event) {
   asked_.follow(event);
   if (event.kind == EventKind::kInvoke && event.name == kRead) {
-    if (const auto* payload = dynamic_cast<const history::Operation*>(event.payload)) {
+    if (const auto* payload = payload_if<history::Operation>(event)) {
       reads_[event.id] = payload->key();
     }
     return;
@@ -357,7 +383,7 @@ void ReadsAreHeld::on_event(const TraceEvent& event) {
     for (auto& [operation, read] : running_) read.states.push_back(state);
     last = std::move(state);
   } else if (event.kind == EventKind::kInvoke) {
-    const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+    const auto* payload = payload_if<history::Operation>(event);
     if (payload == nullptr || (event.name != kRead && event.name != kReadAll)) return;
     Running& read = running_[event.id];
     if (event.name == kRead) read.key = payload->key();

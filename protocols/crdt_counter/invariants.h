@@ -15,6 +15,7 @@
 #include "protocols/crdt_counter/own_file.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::crdt_counter {
 
@@ -75,7 +76,7 @@ class AskedFor {
   uint64_t& sum(const Asked& change);
 
   std::map<uint64_t, std::vector<Asked>> running_;  // by operation
-  std::map<std::string, Amounts> asked_;
+  HashMap<std::string, Amounts> asked_;
   uint64_t failures_ = 0;
 };
 
@@ -91,29 +92,27 @@ class OwnEntriesAreGreatest final : public Checker {
  private:
   struct Seen {
     uint64_t count = 0;
-    Fact fact;
+    Fact fact;  // without its text
   };
   // A part of a counter that only grows: rights that were given are one for each receiver.
   struct Part {
-    std::string_view name = "added";  // "taken", "given"
+    enum class Kind : uint8_t { kAdded, kGiven, kTaken };
+    Kind kind{};
     NodeId to{};
     auto operator<=>(const Part&) const = default;
   };
-  struct Place {  // of one entry
-    NodeId replica{};
-    std::string key;
-    Part part;
-    auto operator<=>(const Place&) const = default;
-  };
-  static uint64_t entry(const PNCounter& counter, const Place& place);
+  using Greatest = std::map<Part, Seen>;  // of one replica in one counter
+  static uint64_t entry(const PNCounter& counter, NodeId replica, Part part);
+  void judge_own(const TraceEvent& event, const Counters& state);
   void look_at(const TraceEvent& event, const std::string& key, const GCounter& counts, Part part);
 
   Reports reports_;
-  std::map<Place, Seen> greatest_;
+  std::map<NodeId, std::map<std::string, Greatest>> greatest_;
   uint64_t news_ = 0;  // how often something in it has grown
   struct Judged {
     ReportedStates::State state;
-    uint64_t news = 0;  // by then
+    uint64_t news = 0;       // by then
+    bool overtaken = false;  // since then, in one of its own entries by another's report
   };
   std::map<NodeId, Judged> judged_;
 };
@@ -133,6 +132,7 @@ class SavedStates {
     DurableImage disk;
     uint64_t changes = 0;
     bool read = false;  // into `own`, since the disk has changed
+    std::string file;   // from which that was read
     OwnState own;
   };
   std::map<NodeId, Kept> kept_;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -135,7 +136,7 @@ class StaleReadsExcused final : public ExcusedChecker {
         break;
       case EventKind::kInvoke:
         answers_[event.node].clear();
-        due_[event.node] = acknowledged_;
+        due_[event.node] = acknowledged_.size();
         break;
       case EventKind::kReturn:
         if (event.name == kReadAll) read(event, response_from(event));
@@ -178,7 +179,7 @@ class StaleReadsExcused final : public ExcusedChecker {
       unexplained_ = true;
       return;
     }
-    for (const Payment& payment : due_[event.node]) {
+    for (const Payment& payment : std::span(acknowledged_).first(due_[event.node])) {
       if (!facts_.empty() || knows_of(**state, payment)) continue;
       if (!sum_of(answer.balances, {payment.account})) continue;
       facts_ = {payment.fact, fact(event, fmt::format("is answered by a replica that has not heard "
@@ -200,7 +201,7 @@ class StaleReadsExcused final : public ExcusedChecker {
   std::map<NodeId, std::vector<ReportedStates::State>> answers_;
   std::map<std::pair<NodeId, uint64_t>, Payment> payments_;  // by client and operation
   std::vector<Payment> acknowledged_;
-  std::map<NodeId, std::vector<Payment>> due_;  // when a client asked: those that were acknowledged
+  std::map<NodeId, size_t> due_;  // when a client asked: how many of them there were
   std::vector<Fact> facts_;
   bool unexplained_ = false;
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "protocols/crdt_counter/crdt_counter.pb.h"
@@ -17,23 +18,38 @@ namespace {
 // given to each of the others.
 uint64_t source(uint32_t replica, uint64_t what) { return what << 32 | replica; }
 
-void add_views(const google::protobuf::RepeatedPtrField<Counter>& counters, ReplicaViews* to) {
+void add(ReplicaView& view, uint32_t replica, uint64_t what, uint64_t count) {
+  if (count == 0) return;
+  view.version.push_back({source(replica, what), count});
+  view.value += mix(source(replica, what), count);
+}
+
+void add_views(const CountersField& counters, ReplicaViews* to) {
   for (const Counter& counter : counters) {
-    ReplicaView view{.state = counter.key()};
+    ReplicaView& view = to->emplace_back();
+    view.state.append(counter.key());
     view.version.reserve(2 * counter.entries_size() + counter.gifts_size());
-    const auto add = [&](uint32_t replica, uint64_t what, uint64_t count) {
-      if (count == 0) return;
-      view.version.push_back({source(replica, what), count});
-      view.value += mix(source(replica, what), count);
-    };
-    for (const Entry& entry : counter.entries()) {
-      add(entry.replica(), 0, entry.added());
-      add(entry.replica(), 1, entry.taken());
+    for (const Entry& entry : counter.entries()) add(view, entry.replica(), 0, entry.added());
+    for (const Entry& entry : counter.entries()) add(view, entry.replica(), 1, entry.taken());
+    for (const Gift& gift : counter.gifts()) add(view, gift.from(), 2 + gift.to(), gift.amount());
+    if (!std::is_sorted(view.version.begin(), view.version.end())) {
+      std::sort(view.version.begin(), view.version.end());
     }
-    for (const Gift& gift : counter.gifts()) add(gift.from(), 2 + gift.to(), gift.amount());
-    std::sort(view.version.begin(), view.version.end());
-    to->push_back(std::move(view));
   }
+}
+
+StateVersion version_of(const PNCounter& counter) {
+  StateVersion version;
+  version.reserve(entries_of(counter));
+  const auto add_all = [&](const GCounter& counts, uint64_t what) {
+    for (const auto& [replica, count] : counts.entries()) {
+      version.push_back({source(number(replica), what), count});
+    }
+  };
+  add_all(counter.added(), 0);
+  add_all(counter.taken(), 1);
+  for (const auto& [to, given] : counter.rights().given()) add_all(given, 2 + number(to));
+  return version;
 }
 
 }  // namespace
@@ -59,11 +75,19 @@ void saved_of(SavedStates* saved, const TraceEvent& event, ReplicaViews* to) {
   saved->follow(event);
   if (event.name != kOwnFile) return;  // the file gets its name when it is whole
   const OwnState& own = saved->of(event.node);
-  Counters all = own.learned;
-  merge(all, own.counters);
-  StateReport report;
-  store(all, report.mutable_counters());
-  add_views(report.counters(), to);
+  std::map<std::string_view, StateVersion> all;
+  for (const auto& [key, counter] : own.learned) {
+    all.emplace_hint(all.end(), key, version_of(counter));
+  }
+  for (const auto& [key, counter] : own.counters) {
+    StateVersion& version = all[key];
+    version = join(version, version_of(counter));
+  }
+  for (auto& [key, version] : all) {
+    uint64_t value = 0;
+    for (const VersionPart& part : version) value += mix(part.source, part.count);
+    to->push_back({.state = std::string(key), .version = std::move(version), .value = value});
+  }
 }
 
 }  // namespace seedbed::crdt_counter

@@ -30,14 +30,22 @@ uint64_t word_at(std::string_view bytes, size_t at) {
 
 Status save_own(Disk& disk, const OwnState& own) {
   StoredState stored;
-  store(own.counters, stored.mutable_counters());
-  store(own.learned, stored.mutable_learned());
+  store(own, &stored);
+  return save_stored(disk, stored);
+}
+
+void store(const OwnState& own, StoredState* stored) {
+  store(own.counters, stored->mutable_counters());
+  store(own.learned, stored->mutable_learned());
   for (const auto& [client, last] : own.last_operations) {
-    Session& session = *stored.add_sessions();
+    Session& session = *stored->add_sessions();
     session.set_client(number(client));
     session.set_last_operation(last.number);
     session.set_answer(last.answer);
   }
+}
+
+Status save_stored(Disk& disk, const StoredState& stored) {
   const std::string content = stored.SerializeAsString();
   std::string bytes;
   append_word(&bytes, hash_bytes(content));

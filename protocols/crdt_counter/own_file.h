@@ -30,6 +30,9 @@ inline constexpr std::string_view kOwnFile = "own";
 // Blocks. Durable when it returns ok: written beside, synced, renamed, and the new name synced.
 // After an error the old state still stands, or the new one: save again before anybody hears of it.
 Status save_own(Disk& disk, const OwnState& own);
+// The same in two steps.
+void store(const OwnState& own, StoredState* stored);
+Status save_stored(Disk& disk, const StoredState& stored);
 
 // Blocks. What was saved last; nothing if nothing ever was. kCorrupt if the file is not as it was
 // written, which a crash alone never brings about. It need not be durable: see secure_own().

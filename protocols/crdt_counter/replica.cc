@@ -46,6 +46,8 @@ void Replica::start() {
     if (!own_.learned.empty()) env_.reached("crdt_counter.knew_others_at_start");
     merge(visible_, own_.learned);
   }
+  own_.learned.clear();
+  note_visible();
   report();
 
   env_.on<Gossip>([this](NodeId from, const Gossip& gossip) { take_in(from, gossip); });
@@ -135,13 +137,10 @@ void Replica::keep_saving() {
       env_.sleep(std::chrono::milliseconds(late));
     }
     OwnState saving = own_;
-    saving.learned = news_ ? visible_ : Counters();
     if (!options_.rules.saves_requests()) saving.last_operations.clear();
     const uint64_t changes = changes_;
     if (changes > visible_changes_ + 1) env_.reached("crdt_counter.saved_several_at_once");
-    if (options_.rules.durable_before_visible()) {
-      save(saving);
-    }
+    if (options_.rules.durable_before_visible()) save(saving);
     visible_changes_ = changes;
     learn(saving.counters);
     saved_.notify_all();
@@ -151,8 +150,11 @@ void Replica::keep_saving() {
 // There may be room again later. Any other failure leaves open what the disk holds, which a restart
 // finds out.
 void Replica::save(const OwnState& own) {
+  stored_.Clear();
+  store(own, &stored_);
+  if (news_) *stored_.mutable_learned() = report_.counters();
   for (;;) {
-    const Status saved = save_own(env_.disk(), own);
+    const Status saved = save_stored(env_.disk(), stored_);
     if (saved) return;
     if (saved.error() != Error::kNoSpace) {
       env_.reached("crdt_counter.stopped_for_disk");
@@ -173,7 +175,8 @@ std::vector<NodeId> Replica::others() const {
 Gossip Replica::gossip_for(NodeId peer) {
   Gossip gossip;
   if (news_ && !env_.buggify(kTellAll)) {
-    gossip = news_->to(peer, visible_);
+    if (!gossiped_) gossiped_ = std::make_shared<const Counters>(visible_);
+    gossip = news_->to_shared(peer, gossiped_);
     if (gossip.counters_size() < static_cast<int>(visible_.size())) {
       env_.reached("crdt_counter.told_only_news");
     }
@@ -223,15 +226,19 @@ void Replica::keep_connected(NodeId other, Duration interval) {
 
 void Replica::learn(const Counters& news) {
   const bool is_new = merge(visible_, news, options_.rules);
-  env_.holds("counters", bytes_of(visible_));
+  if (is_new) note_visible();
+  env_.holds("counters", bytes_);
   if (is_new) report();
 }
 
-void Replica::report() {
+void Replica::note_visible() {
+  bytes_ = bytes_of(visible_);
+  gossiped_.reset();
   report_.Clear();
   store(visible_, report_.mutable_counters());
-  env_.probe(report_);
 }
+
+void Replica::report() { env_.probe(report_); }
 
 int64_t Replica::value_of(const std::string& key) const {
   const auto place = visible_.find(key);

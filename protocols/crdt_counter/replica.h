@@ -78,7 +78,7 @@ class Replica final : public Process {
   void make_visible();
   // Writes `own_` out whenever it has changed, one write for all that came meanwhile.
   void keep_saving();
-  // Blocks until `own` is durable, or ends the process.
+  // Blocks until `own` is durable with what it has learned, or ends the process.
   void save(const OwnState& own);
   void keep_gossiping();
   // The same over connections, to one other.
@@ -88,6 +88,7 @@ class Replica final : public Process {
   Gossip gossip_for(NodeId peer);
   void take_in(NodeId peer, const Gossip& gossip);
   void learn(const Counters& news);
+  void note_visible();
   void report();
   int64_t value_of(const std::string& key) const;
 
@@ -97,7 +98,12 @@ class Replica final : public Process {
   Counters visible_;      // what it answers and gossips: durable, and what the others have told
   uint64_t changes_ = 0;  // of own_
   uint64_t visible_changes_ = 0;  // of them, those that are in visible_
-  StateReport report_;            // the last one, kept for its memory
+  // visible_ in other forms, made once for each change of it.
+  StateReport report_;
+  size_t bytes_ = 0;
+  std::shared_ptr<const Counters> gossiped_;  // null until it is needed
+
+  StoredState stored_;  // the last one, kept for its memory
   Signal changed_;
   Signal saved_;
   std::optional<DeltaGossip> news_;           // of version 2

@@ -173,7 +173,7 @@ class Durability final : public Checker {
     if (event.kind == EventKind::kSend) look_for_shown(event);
     if (event.kind != EventKind::kReturn || event.name == kGet) return;
     if (outcome_from(event.value) != Outcome::kOk) return;
-    const auto* answer = dynamic_cast<const history::Operation*>(event.payload);
+    const auto* answer = payload_if<history::Operation>(event);
     if (answer != nullptr && answer->output() == kMismatch) return;
     evaluated();
     const EventId id{.client = static_cast<uint32_t>(event.id / kNumbersPerClient),

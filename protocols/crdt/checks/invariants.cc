@@ -167,7 +167,7 @@ void ReadsAreHeld::on_event(const TraceEvent& event) {
       read.values.push_back(shown_->of(event.node).value(read.key));
     }
   } else if (event.kind == EventKind::kInvoke && event.name == kRead) {
-    const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+    const auto* payload = payload_if<history::Operation>(event);
     if (payload == nullptr) return;
     Read& read = running_[event.id];
     read.key = payload->key();
@@ -177,7 +177,7 @@ void ReadsAreHeld::on_event(const TraceEvent& event) {
   } else if (event.kind == EventKind::kReturn) {
     const auto read = running_.find(event.id);
     if (read == running_.end()) return;
-    const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+    const auto* payload = payload_if<history::Operation>(event);
     const Response answer = response_from(outcome_from(event.value), *payload);
     const std::string found = answer.ok() ? answer.output.value_or("") : "";
     const auto& values = read->second.values;

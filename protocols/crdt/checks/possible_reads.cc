@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "protocols/crdt/checks/true_history.h"
+#include "sim/check/payload.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/operation.h"
 
@@ -30,7 +31,7 @@ bool begins_number(std::string_view text, size_t at) {
 }  // namespace
 
 void ReadsArePossible::on_event(const TraceEvent& event) {
-  const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
+  const auto* payload = payload_if<history::Operation>(event);
   if (payload == nullptr) return;
   if (event.kind == EventKind::kInvoke) {
     const Operation operation = operation_from(event.name, *payload);

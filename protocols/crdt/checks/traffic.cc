@@ -13,7 +13,7 @@ namespace seedbed::crdt {
 void ToldOnlyNews::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) {
     listens_[event.node] = false;
-    std::erase_if(heard_, [&](const auto& heard) { return heard.first.first == event.node; });
+    heard_.erase_if([&](const auto& heard) { return heard.first.first == event.node; });
   } else if (event.kind == EventKind::kProbe) {
     if (payload_as<wire::Shown>(event) != nullptr) listens_[event.node] = true;
   } else if (event.kind == EventKind::kReceive) {

@@ -3,11 +3,11 @@
 // missed.
 #pragma once
 
-#include <map>
 #include <utility>
 
 #include "protocols/clocks/version_vector.h"
 #include "sim/check/checker.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::crdt {
 
@@ -27,8 +27,8 @@ class ToldOnlyNews final : public Checker {
     clocks::VersionVector version;
   };
 
-  std::map<std::pair<NodeId, NodeId>, Heard> heard_;  // by receiver and sender
-  std::map<NodeId, bool> listens_;                    // from the moment on that it shows its state
+  HashMap<std::pair<NodeId, NodeId>, Heard> heard_;  // by receiver and sender
+  HashMap<NodeId, bool> listens_;                    // from the moment on that it shows its state
 };
 
 }  // namespace seedbed::crdt

@@ -35,14 +35,18 @@ bool seen_by_any(const Deed& deed, const Deeds& others, std::string_view functio
 
 // Of the updates at that very key, those that no removal of it sees, nor of what it lies in.
 Deeds standing(std::string_view key, const Deeds& visible) {
-  Deeds standing;
+  constexpr std::string_view kDeletes = "delete";
+  Deeds deletions;
   for (const Deed* deed : visible) {
-    if (deed->key != key || deed->function == "delete") continue;
-    const bool undone = std::any_of(visible.begin(), visible.end(), [&](const Deed* other) {
-      return other->function == "delete" && (other->key == key || lies_in(key, other->key)) &&
-             other->sees(*deed);
-    });
-    if (!undone) standing.push_back(deed);
+    if (deed->function != kDeletes) continue;
+    if (deed->key == key || lies_in(key, deed->key)) deletions.push_back(deed);
+  }
+  Deeds standing;
+  standing.reserve(visible.size());
+  for (const Deed* deed : visible) {
+    if (deed->key != key || deed->function == kDeletes) continue;
+    const auto undoes = [&](const Deed* deletion) { return deletion->sees(*deed); };
+    if (std::none_of(deletions.begin(), deletions.end(), undoes)) standing.push_back(deed);
   }
   return standing;
 }
@@ -217,6 +221,7 @@ Deeds TrueHistory::updates_of(std::string_view key, const clocks::VersionVector&
   Deeds updates;
   const auto object = of_object_.find(object_of(key));
   if (object == of_object_.end()) return updates;
+  updates.reserve(object->second.size());
   for (const clocks::Dot& dot : object->second) {
     if (!seen.contains(dot)) continue;
     for (const Deed& deed : deeds_.find(dot)->second) {

@@ -32,6 +32,7 @@
 #include "protocols/crdt/checks/true_text.h"
 #include "protocols/crdt/crdt.pb.h"
 #include "sim/check/checker.h"
+#include "sim/core/hash_map.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::crdt {
@@ -88,7 +89,7 @@ class TrueHistory {
 
   std::map<clocks::Dot, std::vector<Deed>> deeds_;  // an update may do several things
   std::map<std::string, std::vector<clocks::Dot>, std::less<>> of_object_;
-  std::map<std::pair<std::string, std::vector<clocks::Dot>>, std::string> known_;
+  HashMap<std::pair<std::string, std::vector<clocks::Dot>>, std::string> known_;
   std::map<std::string, TrueText, std::less<>> texts_;
   EventIndex last_ = kNoEvent;
 };
