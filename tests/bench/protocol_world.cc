@@ -70,6 +70,7 @@ class ProtocolWorld {
       checkers_.push_back(std::move(checker));
       scheduler_.stream().watch(*checkers_.back());
     }
+    share_history(checkers_);
   }
 
   WorldWork run() {
