@@ -1,6 +1,6 @@
 #include "protocols/calvin/core/partitioning.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
