@@ -63,4 +63,22 @@ constexpr uint64_t hash_bytes(std::string_view bytes, uint64_t seed = 0) {
   return mix(hash, little_endian_word(bytes.data(), bytes.size()));
 }
 
+// Some five times as quick, with one multiplication for 16 bytes. For tables and comparisons within
+// a process: choices, traces and files rest on hash_bytes(), whose values never change.
+inline uint64_t quick_hash(std::string_view bytes, uint64_t seed = 0) {
+  const auto take = [](uint64_t hash, uint64_t one, uint64_t other) {
+    return fold_multiply(one ^ 0xa0761d6478bd642fULL, other ^ hash ^ 0xe7037ed1a0b428dbULL);
+  };
+  uint64_t hash = (seed + 1) * 0x9e3779b97f4a7c15ULL + bytes.size() * 0xd1b54a32d192ed03ULL;
+  const char* next = bytes.data();
+  if (bytes.size() < 8) return scramble(take(hash, little_endian_word(next, bytes.size()), 0));
+  const char* const last = next + bytes.size() - 8;
+  for (; last - next > 8; next += 16) {
+    hash = take(hash, little_endian_word(next, 8), little_endian_word(next + 8, 8));
+  }
+  // The last two words may overlap, or be the same.
+  const char* const before = next < last ? next : last;
+  return scramble(take(hash, little_endian_word(before, 8), little_endian_word(last, 8)));
+}
+
 }  // namespace seedbed

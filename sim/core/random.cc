@@ -21,11 +21,11 @@ constexpr uint64_t log2_mantissa(uint64_t x) {
 
 constexpr int kTableBits = 8;
 constexpr auto kLog2 = [] {
-  std::array<uint64_t, (1 << kTableBits) + 1> table{};
+  std::array<uint32_t, (1 << kTableBits) + 1> table{};  // the last is 2^32, which wraps to 0
   for (size_t i = 0; i < (1 << kTableBits); ++i) {
-    table[i] = log2_mantissa((uint64_t{1} << 31) + (uint64_t{i} << (31 - kTableBits)));
+    table[i] = static_cast<uint32_t>(
+        log2_mantissa((uint64_t{1} << 31) + (uint64_t{i} << (31 - kTableBits))));
   }
-  table[1 << kTableBits] = uint64_t{1} << 32;
   return table;
 }();
 
@@ -39,9 +39,9 @@ uint64_t exponential(uint64_t bits) {
   const uint64_t mantissa = u << exponent;  // 1.63
   const uint64_t index = (mantissa << 1) >> (64 - kTableBits);
   const uint64_t fraction = (mantissa << (1 + kTableBits)) >> 32;  // 0.32
-  const uint64_t low = kLog2[index];
-  const uint64_t high = kLog2[index + 1];
-  const uint64_t log2 = low + (((high - low) * fraction) >> 32);
+  const uint32_t low = kLog2[index];
+  const uint32_t rise = kLog2[index + 1] - low;
+  const uint64_t log2 = low + ((rise * fraction) >> 32);
   // -log2(u / 2^64) = (exponent + 1) - log2(mantissa)
   const uint64_t negative_log2 = ((static_cast<uint64_t>(exponent) + 1) << 32) - log2;
   return (negative_log2 >> 32) * kLn2 + (((negative_log2 & UINT32_MAX) * kLn2) >> 32);

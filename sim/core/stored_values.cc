@@ -5,9 +5,8 @@
 namespace seedbed {
 
 std::string encode_number(int64_t number) {
-  ByteWriter out;
-  out.u64(static_cast<uint64_t>(number));
-  return out.take();
+  // As ByteWriter::u64() writes it, in a string that is too short to allocate.
+  return {reinterpret_cast<const char*>(&number), sizeof number};
 }
 
 std::optional<int64_t> decode_number(std::string_view value) {

@@ -10,10 +10,10 @@
 // leaves the list by unwinding. None of these may be shared between runs.
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <utility>
 
+#include "sim/core/fifo.h"
 #include "sim/core/prefetch.h"
 #include "sim/core/result.h"
 #include "sim/core/scheduler.h"
@@ -107,9 +107,8 @@ class Mailbox {
   // The same, of a value that is made in its place.
   template <class From>
   [[nodiscard]] bool emplace(From&& from) {
-    if (size_ >= capacity_) return false;
+    if (values_.size() >= capacity_) return false;
     values_.emplace_back(std::forward<From>(from));
-    ++size_;
     waiters_.notify_one();
     return true;
   }
@@ -128,21 +127,19 @@ class Mailbox {
     return take_first();
   }
 
-  size_t size() const { return size_; }
+  size_t size() const { return values_.size(); }
 
  private:
   // With a single return, the value is moved once.
   std::optional<T> take_first() {
     std::optional<T> value = std::move(values_.front());
     values_.pop_front();
-    --size_;
     return value;
   }
 
   WaitList waiters_;
   size_t capacity_;
-  std::deque<T> values_;
-  size_t size_ = 0;  // which a deque would have to work out
+  Fifo<T> values_;
 };
 
 }  // namespace seedbed

@@ -94,7 +94,7 @@ bool Injector::is_rare(const TraceEvent& event, Deed deed) {
   constexpr uint32_t kRare = 3;
   const uint64_t process =
       uint64_t{number(event.node)} << 32 | uint64_t{number(world_.node(event.node).incarnation())};
-  uint32_t& times = done_[{process, hash_bytes(event.name) + static_cast<uint64_t>(deed)}];
+  uint32_t& times = done_[{process, quick_hash(event.name) + static_cast<uint64_t>(deed)}];
   return times < kRare && ++times != 0;
 }
 

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
+
 namespace seedbed {
 namespace {
 
@@ -15,6 +18,26 @@ TEST(Hash, TellsPrefixesAndOrdersApart) {
   EXPECT_NE(hash_bytes("ab"), hash_bytes("a"));
   EXPECT_NE(hash_bytes(std::string_view("a\0", 2)), hash_bytes("a"));
   EXPECT_NE(mix(1, 2), mix(2, 1));
+}
+
+TEST(Hash, TheQuickOneDependsOnEveryBitTheLengthAndTheSeed) {
+  std::set<uint64_t> hashes;
+  size_t count = 0;
+  const auto add = [&](const std::string& bytes, uint64_t seed) {
+    hashes.insert(quick_hash(bytes, seed));
+    ++count;
+  };
+  for (size_t size = 0; size <= 50; ++size) {
+    const std::string zeros(size, '\0');
+    add(zeros, 0);
+    add(zeros, 1);
+    for (size_t bit = 0; bit < 8 * size; ++bit) {
+      std::string flipped = zeros;
+      flipped[bit / 8] = static_cast<char>(1 << (bit % 8));
+      add(flipped, 0);
+    }
+  }
+  EXPECT_EQ(hashes.size(), count);
 }
 
 TEST(Hash, ReadsEachLengthOfWordAsLittleEndian) {
