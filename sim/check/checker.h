@@ -97,13 +97,14 @@ class Checker : public EventSink {
   // There is a violation, which conclude() will tell of in finish().
   void announce_violation() { result_.status = CheckStatus::kViolation; }
 
-  // The first finding stands; later ones are ignored.
-  void violate(const TraceEvent& at, std::string message, std::vector<Fact> facts,
-               Contrast contrast = {});
+  // The first finding stands; later ones are ignored. (Being cold, these keep the code that words a
+  // finding out of the way of the code that runs for each event.)
+  [[gnu::cold]] void violate(const TraceEvent& at, std::string message, std::vector<Fact> facts,
+                             Contrast contrast = {});
   // The documented weakness of that id showed itself. Without it, this would be a finding of the
   // status `excused`: kViolation or kLiveness. Only the latter explains why clients wait in vain.
-  void excuse_by(std::string weakness, CheckStatus excused, std::string message,
-                 std::vector<Fact> facts, EventIndex at, Contrast contrast = {});
+  [[gnu::cold]] void excuse_by(std::string weakness, CheckStatus excused, std::string message,
+                               std::vector<Fact> facts, EventIndex at, Contrast contrast = {});
   void conclude(CheckStatus status, std::string message, std::vector<Fact> facts = {},
                 EventIndex at = kNoEvent, Contrast contrast = {});
 

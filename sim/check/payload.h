@@ -2,6 +2,10 @@
 // and want few: another type is told by the hash in the event's header, without a look at it.
 //
 //   if (const auto* vote = payload_as<wire::RequestVote>(event)) ...
+//
+// One that says which types it reads is not called for the others:
+//
+//   bool needs(Topic topic) const override { return is_about<wire::RequestVote>(topic); }
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -18,6 +22,18 @@ namespace seedbed {
   return hash_bytes(type.full_name());
 }
 
+template <class T>
+[[gnu::always_inline]] inline uint64_t hash_of_type() {
+  static const uint64_t type = hash_of_type(*T::descriptor());
+  return type;
+}
+
+// For EventSink::needs(): whether payloads of that topic are of one of these types.
+template <class... Types>
+bool is_about(Topic topic) {
+  return ((topic.type == hash_of_type<Types>()) || ...);
+}
+
 // The payload of any event, if it is a T. Quick where it is one.
 template <class T>
 const T* payload_if(const TraceEvent& event) {
@@ -29,8 +45,7 @@ const T* payload_if(const TraceEvent& event) {
 // event.h); null if it is of another type, or if there is none. Valid as long as the event is.
 template <class T>
 [[gnu::always_inline]] inline const T* payload_as(const TraceEvent& event) {
-  static const uint64_t type = hash_of_type(*T::descriptor());
-  return event.value == type ? payload_if<T>(event) : nullptr;
+  return event.value == hash_of_type<T>() ? payload_if<T>(event) : nullptr;
 }
 
 // The same for a `receive` event, which has the name of the type.

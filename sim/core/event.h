@@ -135,11 +135,20 @@ struct TraceEvent {
   const google::protobuf::Message* payload = nullptr;
 };
 
+// What a send, a receive or a probe is about.
+struct Topic {
+  EventKind kind{};
+  uint64_t type = 0;  // the hash of the name of its payload's type; see sim/check/payload.h
+};
+
 // Somebody who watches a run. Called in event order, inside the run; must not change the world.
 class EventSink {
  public:
   virtual ~EventSink() = default;
   virtual EventKinds interests() const { return EventKinds::all(); }
+  // Narrows interests(): false if events of that topic mean nothing to it. Asked once for each
+  // topic. It may be shown such events all the same, as when a recorded trace is judged.
+  virtual bool needs(Topic /*topic*/) const { return true; }
   virtual void on_event(const TraceEvent& event) = 0;
 };
 

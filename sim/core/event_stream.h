@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/core/event.h"
+#include "sim/core/flat_table.h"
 #include "sim/core/hash.h"
 
 namespace seedbed {
@@ -42,8 +43,8 @@ class EventStream {
   void watch(EventSink& sink);
 
   // Numbers, dates, hashes and shows the event; returns its index. Its cause is the event emitted
-  // or resumed from last.
-  [[gnu::always_inline]] EventIndex emit(const TraceEvent& event) {
+  // or resumed from last. With the `type` of its Topic, it is shown to those who need that.
+  [[gnu::always_inline]] EventIndex emit(const TraceEvent& event, uint64_t type = 0) {
     const EventIndex index{++count_};
     const EventIndex cause = std::exchange(current_, index);
     hash_.mix_in(event, now_);
@@ -62,8 +63,11 @@ class EventStream {
                              .bytes = {event.bytes.data(), event.bytes.size()},
                              .payload = event.payload};
       const Watchers& watchers = watchers_[static_cast<size_t>(event.kind)];
-      watchers.first->on_event(shown);
-      if (!watchers.others.empty()) watchers.show_others(shown);
+      if (watchers.alone != nullptr) {
+        watchers.alone->on_event(shown);
+      } else {
+        show(shown, type);
+      }
     }
     return index;
   }
@@ -84,12 +88,16 @@ class EventStream {
   Time now() const { return now_; }
 
  private:
-  // Of one kind of event. Most often there is one, and it is told without a loop.
+  using Sinks = std::vector<EventSink*>;  // in the order in which they began to watch
+  // Of one kind of event.
   struct Watchers {
-    EventSink* first = nullptr;
-    std::vector<EventSink*> others;
-    void show_others(const TraceEvent& event) const;
+    EventSink* alone = nullptr;  // if there is just one: it is told without a look-up or a loop
+    Sinks all;
   };
+
+  void show(const TraceEvent& event, uint64_t type);
+  const Sinks& audience(Topic topic);
+  [[gnu::noinline]] const Sinks& gather_audience(Topic topic);
 
   Time now_ = kStart;
   uint64_t count_ = 0;
@@ -97,6 +105,7 @@ class EventStream {
   TraceHash hash_;
   uint32_t interests_ = 0;  // union over all kinds, a bit each
   std::array<Watchers, kEventKinds> watchers_;
+  FlatTable<Sinks> audiences_;  // by topic: of those that have come up since the last watch()
 };
 
 }  // namespace seedbed

@@ -118,13 +118,15 @@ inline void Network::dispatch(PacketPtr&& packet, Duration delay) {
 }
 
 inline void Network::emit_send(const Packet& packet) {
+  const MessageType& type = packet.type();
   scheduler_.stream().emit({.kind = EventKind::kSend,
                             .node = packet.from,
                             .peer = packet.to,
                             .id = packet.id,
-                            .value = packet.type().hash,
-                            .name = packet.type().name,
-                            .payload = packet.message ? &packet.message.get() : nullptr});
+                            .value = type.hash,
+                            .name = type.name,
+                            .payload = packet.message ? &packet.message.get() : nullptr},
+                           type.hash);
 }
 
 // Most messages are. Wherever draw_lot() raises the odds of a rate, this must be false.

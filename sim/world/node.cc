@@ -313,7 +313,8 @@ inline void Node::hand_over(PacketPtr&& packet) {
                             .id = packet->id,
                             .value = packet->copy,
                             .name = packet->type().name,
-                            .payload = packet->message ? &packet->message.get() : nullptr});
+                            .payload = packet->message ? &packet->message.get() : nullptr},
+                           packet->type().hash);
   env_->deliver(std::move(packet));
 }
 
