@@ -204,11 +204,17 @@ void Scheduler::sleep(Duration duration) {
   teller.ended(false);
 }
 
+uint64_t Scheduler::priority_of(Task& task) {
+  if (task.wakeup_ != 0) {
+    task.priority_ = choices_.ambient(kWakeup, task.group_->scope_, std::exchange(task.wakeup_, 0));
+  }
+  return task.priority_;
+}
+
 void Scheduler::insert_by_priority(Task& task) {
-  TaskGroup& group = *task.group_;
-  task.priority_ = choices_.ambient(kWakeup, group.scope_, ++group.wakeups_);
+  const uint64_t priority = priority_of(task);
   Task* place = ready_.back();
-  while (place != nullptr && place->priority_ > task.priority_) place = ready_.previous(*place);
+  while (place != nullptr && priority_of(*place) > priority) place = ready_.previous(*place);
   ready_.insert_after(place, task);
 }
 

@@ -56,6 +56,7 @@ class Task {
   TaskBody body_;  // empty while the task is idle; found so when resumed, it ends the fiber
   Fiber fiber_;
   EventIndex wake_cause_{};
+  uint64_t wakeup_ = 0;    // its number in the group, as long as its priority is not drawn
   uint64_t priority_ = 0;  // among the ready; 0 is first in, first out
   bool deferred_ = false;  // its hook is in the group's deferred list, not in the ready list
   bool done_ = false;      // its body has returned
@@ -192,12 +193,14 @@ class Scheduler {
   void run_action(Action& action);
   void make_ready(Task& task) {
     if (options_.keyed_wakeups) {
-      insert_by_priority(task);
-    } else {
-      ready_.push_back(task);
+      task.wakeup_ = ++task.group_->wakeups_;
+      // Most tasks are ready alone, and need no priority unless somebody watches the draws.
+      if (!ready_.empty() || choices_.watched()) return insert_by_priority(task);
     }
+    ready_.push_back(task);
   }
   void insert_by_priority(Task& task);
+  uint64_t priority_of(Task& task);
   void defer(Task& task);
   // Its body has returned or its fiber was killed.
   void retire(Task& task);

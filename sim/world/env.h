@@ -120,9 +120,15 @@ class Env {
     using Response = typename Rpc::Response;
     serve_sealed(message_type<typename Rpc::Request>(), concurrency,
                  [handler = std::move(handler)](NodeId from, const SealedMessage& request) mutable {
-                   return seal_result<Response>([&]() -> Result<Response> {
+                   const auto respond = [&] {
                      return handler(from, *request.as<typename Rpc::Request>());
-                   });
+                   };
+                   // Either way it is made where it is sealed.
+                   if constexpr (std::is_same_v<decltype(respond()), Response>) {
+                     return Result<SealedMessage>(seal_returned(respond));
+                   } else {
+                     return seal_result<Response>([&]() -> Result<Response> { return respond(); });
+                   }
                  });
   }
 

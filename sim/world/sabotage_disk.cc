@@ -46,7 +46,7 @@ void SimDisk::forget_a_file() {
       std::next(durable_names_.begin(), static_cast<int64_t>(below(bits, durable_names_.size())));
   emit_durable(DurableChange::kUnlink, name->second, 0, name->first, {});
   durable_names_.erase(name);
-  cached_names_ = durable_names_;
+  names_to_change() = durable_names_;
 }
 
 void SimDisk::take_old_files() {

@@ -240,16 +240,13 @@ void SimDisk::take_trouble(const DiskTrouble& trouble) {
   }
 }
 
-bool SimDisk::strikes(const Site& site, Ratio odds, uint64_t operation, uint64_t& count,
-                      Label label) {
-  if (scheduler_.choices().fault(site, scope_, operation, odds, 1, label) == 0) return false;
-  ++count;
-  return true;
-}
-
 SimDisk::Inode* SimDisk::find(const std::string& path) {
-  const auto name = cached_names_.find(path);
-  return name == cached_names_.end() ? nullptr : &inode_of(name->second);
+  if (found_ == nullptr || found_->first != path) {
+    const auto name = cached_names_.find(path);
+    if (name == cached_names_.end()) return nullptr;
+    found_ = &*name;
+  }
+  return &inode_of(found_->second);
 }
 
 SimDisk::Inode& SimDisk::inode_of(uint64_t id) const {
@@ -291,7 +288,7 @@ Future<Nothing> SimDisk::write(std::string_view path, uint64_t offset, std::stri
       });
 }
 
-bool SimDisk::fails_to_change(uint64_t operation, Label label) {
+bool SimDisk::fails_to_change(uint64_t operation, const Label& label) {
   return strikes(sites::kWriteError, operation, faults_.write_errors, label);
 }
 
@@ -301,7 +298,7 @@ bool SimDisk::is_full() {
   return true;
 }
 
-WriteFate SimDisk::fate_of_write(uint64_t operation, Label label) {
+WriteFate SimDisk::fate_of_write(uint64_t operation, const Label& label) {
   Choices& choices = scheduler_.choices();
   if (choices.fault(sites::kPhantomWrite, scope_, operation, odds_.phantom_write, 1, label) != 0) {
     return WriteFate::kNowhere;
@@ -385,7 +382,7 @@ Future<Nothing> SimDisk::rename(std::string_view from, std::string_view to) {
         const auto name = cached_names_.find(from);
         if (name == cached_names_.end()) return Error::kNotFound;
         const uint64_t file = name->second;
-        cached_names_.erase(name);
+        names_to_change().erase(name);
         cached_names_[to] = file;
         name_changes_.push_back({.operation = operation, .path = to, .file = file, .from = from});
         return Nothing{};
@@ -397,7 +394,7 @@ Future<Nothing> SimDisk::remove(std::string_view path) {
       path, {.kind = "remove", .changes = true},
       [this](const std::string& path, uint64_t operation) -> Result<Nothing> {
         if (fails_to_change(operation)) return Error::kIo;
-        if (cached_names_.erase(path) == 0) return Error::kNotFound;
+        if (names_to_change().erase(path) == 0) return Error::kNotFound;
         name_changes_.push_back({.operation = operation, .path = path, .file = 0, .from = {}});
         return Nothing{};
       });
@@ -489,7 +486,7 @@ void SimDisk::crash() {
     }
   }
   name_changes_.clear();
-  cached_names_ = durable_names_;
+  names_to_change() = durable_names_;
 }
 
 // One unsynced change at a crash: kept (0), lost (1), cut off at a sector (2), or any subset of its

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/core/fifo.h"
 #include "sim/core/scheduler.h"
 #include "sim/world/disk.h"
 #include "sim/world/file_content.h"
@@ -137,6 +138,7 @@ class SimDisk final : public Disk {
   class Operation;    // in flight
 
   class EarlyAnswer;
+  using Names = std::map<std::string, uint64_t, std::less<>>;  // the ids of files, by path
 
   template <class T, class Effect>
   class OperationOf;
@@ -158,17 +160,27 @@ class SimDisk final : public Disk {
   void take_trouble(const DiskTrouble& trouble);
   Duration drawn_latency(const Operation& operation);
   // Whether the fault hits that operation; counts it.
-  bool strikes(const Site& site, Ratio odds, uint64_t operation, uint64_t& count, Label label = {});
+  bool strikes(const Site& site, Ratio odds, uint64_t operation, uint64_t& count,
+               const Label& label = {}) {
+    if (scheduler_.choices().fault(site, scope_, operation, odds, 1, label) == 0) return false;
+    ++count;
+    return true;
+  }
   // With the odds of its rate.
-  bool strikes(const Site& site, uint64_t operation, uint64_t& count, Label label = {}) {
+  bool strikes(const Site& site, uint64_t operation, uint64_t& count, const Label& label = {}) {
     return strikes(site, rates_.of(site), operation, count, label);
   }
   bool fails_to_read(uint64_t operation);
-  bool fails_to_change(uint64_t operation, Label label = {});
+  bool fails_to_change(uint64_t operation, const Label& label = {});
   bool is_full();
-  WriteFate fate_of_write(uint64_t operation, Label label);
+  WriteFate fate_of_write(uint64_t operation, const Label& label);
   Inode& create_file(const std::string& path, uint64_t operation);
   Inode* find(const std::string& path);
+  // cached_names_, for whoever takes names away.
+  Names& names_to_change() {
+    found_ = nullptr;
+    return cached_names_;
+  }
   Inode& inode_of(uint64_t id) const;
   std::string_view path_of(const Inode& inode) const;
   void make_durable(Inode& inode, const Change& change);
@@ -213,11 +225,12 @@ class SimDisk final : public Disk {
   uint64_t files_made_ = 0;
   DiskFaultCounts faults_;
   std::vector<std::unique_ptr<Inode>> files_;  // by id, without a gap, up to files_made_
-  std::map<std::string, uint64_t, std::less<>> cached_names_;
-  std::map<std::string, uint64_t, std::less<>> durable_names_;
+  Names cached_names_;
+  Names durable_names_;
   std::vector<NameChange> name_changes_;
+  const Names::value_type* found_ = nullptr;  // of cached_names_, last: most often asked for again
   bool doomed_ = false;
-  std::deque<std::unique_ptr<Operation>> in_flight_;
+  Fifo<std::unique_ptr<Operation>> in_flight_;
   std::vector<std::unique_ptr<Operation>> stillborn_;              // submitted when doomed
   std::map<uint32_t, std::map<std::string, std::string>> images_;  // path and content
   std::deque<std::unique_ptr<EarlyAnswer>> early_answers_;

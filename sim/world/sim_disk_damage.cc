@@ -116,7 +116,7 @@ void SimDisk::unlink_all() {
     emit_durable(DurableChange::kUnlink, file, 0, path, {});
   }
   files_.clear();
-  cached_names_.clear();
+  names_to_change().clear();
   durable_names_.clear();
 }
 

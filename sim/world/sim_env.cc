@@ -63,6 +63,8 @@ SimEnv::SimEnv(Node& node, Scheduler& scheduler, Network& network)
       scope_(scheduler.choices().scope(scope_text_)),
       tasks_(scheduler, scope_text_),
       sabotage_(node.options_.sabotage),
+      read_at_(scheduler.now()),
+      reading_(node.clock().now(read_at_)),
       last_call_(uint64_t{number(node.incarnation())} << 32) {
   tasks_.set_clock_rate(node.clock().drift_ppb());
   if (Asides* listener = Asides::listener()) listener->on_tasks(node.id(), tasks_);
@@ -83,10 +85,14 @@ Incarnation SimEnv::incarnation() const { return node_.incarnation(); }
 
 NodeTime SimEnv::now() {
   require_open();
-  if (sabotage_ == Sabotage::kWallClock && reads_wall_clock()) [[unlikely]] {
-    return NodeTime(node_.wall_now().time_since_epoch());
+  if (sabotage_ == Sabotage::kWallClock) [[unlikely]]
+    return mistaken_now();
+  // A steady clock never jumps, not even when its rate changes: an instant has one reading.
+  if (read_at_ != scheduler_.now()) {
+    read_at_ = scheduler_.now();
+    reading_ = node_.clock().now(read_at_);
   }
-  return node_.clock().now(scheduler_.now());
+  return reading_;
 }
 
 WallTime SimEnv::wall_now() {
@@ -157,13 +163,16 @@ uint64_t SimEnv::next_visit(const Site& site) {
 
 uint64_t SimEnv::buggify(const Site& site, uint64_t magnitudes) {
   require_open();
-  const Ratio odds = node_.buggify_odds(site);
-  // A place that is off need not be counted: it is off for the whole run.
-  if (odds.never() && !scheduler_.choices().watched()) return 0;
-  return visit(site, odds, magnitudes);
+  return site_off(site) == site.hash() ? 0 : visit(site, magnitudes);
 }
 
-uint64_t SimEnv::visit(const Site& site, Ratio odds, uint64_t magnitudes) {
+uint64_t SimEnv::visit(const Site& site, uint64_t magnitudes) {
+  const Ratio odds = node_.buggify_odds(site);
+  // A place that is off need not be counted: it is off for the whole run.
+  if (odds.never() && !scheduler_.choices().watched()) {
+    site_off(site) = site.hash();
+    return 0;
+  }
   const uint64_t value =
       scheduler_.choices().fault(site, scope_, next_visit(site), odds, magnitudes);
   if (value != 0) {
@@ -178,17 +187,20 @@ uint64_t SimEnv::visit(const Site& site, Ratio odds, uint64_t magnitudes) {
 
 void SimEnv::holds(std::string_view what, size_t bytes) {
   require_open();
-  const auto same = std::find_if(held_.begin(), held_.end(), [what](const Held& held) {
-    // A literal is known by its place, without a look at its characters.
-    return held.what.size() == what.size() &&
-           (held.what.data() == what.data() || held.what == what);
-  });
-  if (same != held_.end()) {
-    same->bytes = bytes;
-  } else {
-    held_.push_back({.what = what, .bytes = bytes});
+  // A literal is known by its place, without a look at its characters.
+  if (last_held_ == nullptr || last_held_->what.data() != what.data() ||
+      last_held_->what.size() != what.size()) {
+    last_held_ = &held_as(what);
   }
+  last_held_->bytes = bytes;
   if (node_.memory_is_limited_) node_.check_memory();
+}
+
+SimEnv::Held& SimEnv::held_as(std::string_view what) {
+  for (Held& held : held_) {
+    if (held.what == what) return held;
+  }
+  return held_.emplace_back(Held{.what = what, .bytes = 0});
 }
 
 size_t SimEnv::bytes_held() const {
@@ -206,10 +218,14 @@ size_t SimEnv::requests_running() const {
 Scheduler& SimEnv::scheduler() { return scheduler_; }
 
 // Hashes each name once. A process has few types of probes, so a search is quicker than a hash.
-MessageType SimEnv::type_of_probe(const google::protobuf::Message& fact) {
+inline MessageType SimEnv::type_of_probe(const google::protobuf::Message& fact) {
   for (const ProbeType& known : probe_types_) {
     if (known.generated == &typeid(fact)) return known.type;
   }
+  return new_type_of_probe(fact);
+}
+
+MessageType SimEnv::new_type_of_probe(const google::protobuf::Message& fact) {
   const MessageType type = type_described_by(*fact.GetDescriptor());
   // Dynamic messages of all types are of one class.
   if (fact.GetReflection()->GetMessageFactory() ==
@@ -227,7 +243,8 @@ void SimEnv::probe(const google::protobuf::Message& fact) {
                             .id = number(node_.incarnation()),
                             .value = type.hash,
                             .name = type.name,
-                            .payload = &fact});
+                            .payload = &fact},
+                           type.hash);
 }
 
 void SimEnv::reached(ProbeName name) {
@@ -346,13 +363,12 @@ inline void SimEnv::execute(PacketPtr&& packet) {
   network_.emit_drop(*packet, DropReason::kUnserved);
 }
 
-bool SimEnv::reads_wall_clock() {
-  const Duration steady = node_.clock().now(scheduler_.now()).time_since_epoch();
-  const bool differs = node_.wall_now().time_since_epoch() != steady;
-  if (differs && !std::exchange(read_wall_clock_, true)) {
+NodeTime SimEnv::mistaken_now() {
+  const NodeTime wall(node_.wall_now().time_since_epoch());
+  if (wall != node_.clock().now(scheduler_.now()) && !std::exchange(read_wall_clock_, true)) {
     strike(scheduler_.stream(), node_.id(), sabotage_);
   }
-  return differs;
+  return wall;
 }
 
 // A call that asks the same server the same kind of question: who does not number his questions

@@ -2,6 +2,7 @@
 // crash, gone when the last of the process is.
 #pragma once
 
+#include <array>
 #include <string>
 #include <typeinfo>
 #include <vector>
@@ -109,15 +110,18 @@ class SimEnv final : public Env {
   }
   [[noreturn, gnu::cold]] void refuse() const;
   [[gnu::noinline]] Draws& first_draws(const Site& site);
-  [[gnu::noinline]] uint64_t visit(const Site& site, Ratio odds, uint64_t magnitudes);
+  [[gnu::noinline]] uint64_t visit(const Site& site, uint64_t magnitudes);
+  uint64_t& site_off(const Site& site) { return sites_off_[site.hash() % sites_off_.size()]; }
+  [[gnu::noinline]] Held& held_as(std::string_view what);
   uint64_t next_visit(const Site& site);
   uint64_t draw(const Site& site, Draws& draws);
   MessageType type_of_probe(const google::protobuf::Message& fact);
+  [[gnu::noinline]] MessageType new_type_of_probe(const google::protobuf::Message& fact);
   void answer(Packet& packet);
   void execute(PacketPtr&& packet);
   Service* service_for(const MessageType& type);
   // What its code does wrong, if it is sabotaged.
-  [[gnu::noinline]] bool reads_wall_clock();
+  [[gnu::noinline]] NodeTime mistaken_now();
   [[gnu::noinline]] Call* mistaken_for(const Packet& late);
   void serve_request(Service& service, PacketPtr&& packet);
   void respond(PacketPtr&& packet, Result<SealedMessage>&& response);
@@ -133,6 +137,9 @@ class SimEnv final : public Env {
   mutable uint32_t refusals_ = 0;  // calls after the end
   const Sabotage sabotage_;
   bool read_wall_clock_ = false;  // when it showed something else
+  Time read_at_;                  // when now() was asked last
+  NodeTime reading_;
+  Held* last_held_ = nullptr;  // in held_
   // Unique among all incarnations of the node: an answer may arrive after a restart.
   uint64_t last_call_;
   std::vector<Listener> listeners_;
@@ -143,6 +150,7 @@ class SimEnv final : public Env {
   std::vector<Visits> visits_;
   std::vector<Held> held_;
   std::vector<ProbeType> probe_types_;
+  std::array<uint64_t, 32> sites_off_{};  // hashes of some places of buggify() that never fire
 };
 
 }  // namespace seedbed

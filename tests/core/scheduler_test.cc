@@ -239,5 +239,26 @@ TEST(SchedulerTies, AreOrderedBySeedWhenWakeUpsAreKeyed) {
   EXPECT_GT(orders.size(), 5u);
 }
 
+// A task that is ready alone gets its priority only when another joins it, unless draws are logged.
+TEST(SchedulerTies, AreOrderedAlikeWhileChoicesAreLogged) {
+  const auto order = [](uint64_t seed, bool logged) {
+    Choices choices(seed);
+    if (logged) choices.start_logging();
+    StackPool stacks;
+    Scheduler scheduler(choices, stacks, {.keyed_wakeups = true});
+    TaskGroup group(scheduler, "n1");
+    std::string order;
+    for (char name = 'a'; name < 'd'; ++name) {
+      scheduler.spawn(group, "task", [&, name] {
+        order += name;
+        scheduler.spawn(group, "next", [&, name] { order += static_cast<char>(name + 10); });
+      });
+    }
+    scheduler.run();
+    return order;
+  };
+  for (uint64_t seed = 0; seed < 20; ++seed) EXPECT_EQ(order(seed, false), order(seed, true));
+}
+
 }  // namespace
 }  // namespace seedbed
