@@ -6,6 +6,8 @@
 namespace seedbed::storage {
 namespace {
 
+constexpr uint64_t kBytesBetweenMarks = 512;
+
 LogFiles files_of(const DurableImage& image, const FileNames& names) {
   LogFiles files;
   for (const auto& [path, id] : image.names()) {
@@ -73,8 +75,23 @@ void DurableLog::rescan() {
   checkpoint_file_ = checkpoint_file();
   reader_ = LogReader();
   records_ = RecordReader();
-  parts_.clear();
-  enter(first_segment(files, covered));
+  std::vector<Part> known = std::exchange(parts_, {});
+  if (!enter(first_segment(files, covered))) return;
+  for (Part& part : known) {
+    if (part.number == parts_[0].number && part.file == parts_[0].file) skip_covered(part);
+  }
+}
+
+// Batches that were found whole and in their chain still are, as long as no byte of them changes.
+void DurableLog::skip_covered(Part& known) {
+  const size_t unchanged = image_->file(known.file).unchanged();
+  std::erase_if(known.marks, [&](const LogReader& mark) {
+    return mark.end().lsn >= first_ || mark.end().offset > unchanged;
+  });
+  if (known.marks.empty()) return;
+  reader_ = known.marks.back();
+  parts_[0].end = reader_.end().offset;
+  parts_[0].marks = {reader_};
 }
 
 bool DurableLog::enter(uint64_t number) {
@@ -94,7 +111,10 @@ std::optional<BatchView> DurableLog::next_batch() {
     Part& part = parts_.back();
     const auto batch = reader_.next(image_->file(part.file).bytes());
     part.end = reader_.end().offset;
-    if (batch) return batch;
+    if (!batch) continue;
+    const uint64_t marked = part.marks.empty() ? 0 : part.marks.back().end().offset;
+    if (part.end - marked >= kBytesBetweenMarks) part.marks.push_back(reader_);
+    return batch;
   } while (enter(reader_.end().segment + 1));
   return std::nullopt;
 }

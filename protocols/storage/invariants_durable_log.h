@@ -10,9 +10,9 @@
 //   image.settle();
 //
 // Durable bytes may arrive in any order; what lies behind a gap counts once the gap is filled.
-// Appending costs no more than reading what was appended. The log is read again from its beginning
-// only when bytes that had been read change, when a checkpoint comes, or when segments go that had
-// been read.
+// Appending costs no more than reading what was appended. The log is read again only when bytes
+// that had been read change, when a checkpoint comes, or when segments go that had been read: from
+// the checkpoint on, if the bytes before it stand as they were read.
 #pragma once
 
 #include <optional>
@@ -54,6 +54,7 @@ class DurableLog {
     uint64_t number = 0;
     uint64_t file = 0;
     uint64_t end = 0;
+    std::vector<LogReader> marks;  // the reader behind some of its batches, in order
   };
 
   bool stands() const;
@@ -62,6 +63,7 @@ class DurableLog {
   uint64_t checkpoint_file() const;
   void rescan();
   bool enter(uint64_t number);
+  void skip_covered(Part& known);
   std::optional<BatchView> next_batch();
 
   FileNames names_;

@@ -50,9 +50,9 @@ void Wal::write_next() {
   if (!busy_) return;
   writing_ = std::move(waiting_.front());
   waiting_.pop_front();
-  disk_
-      .write(names_.segment(writing_.segment()), writing_.offset(), writing_.bytes.take(),
-             writing_.label)
+  if (std::exchange(named_, writing_.segment()) != writing_.segment())
+    path_ = names_.segment(named_);
+  disk_.write(path_, writing_.offset(), writing_.bytes.take(), writing_.label)
       .then([this](const Result<Nothing>& result) {
         if (poisoned_) return;
         if (result) return written();
@@ -73,14 +73,13 @@ void Wal::written() {
 // need not make a new length durable. A disk that is too full for that may have room for less.
 void Wal::preallocate() {
   if (!options_.preallocate || writing_.end.offset >= options_.segment_bytes) return;
-  disk_.truncate(names_.segment(writing_.segment()), options_.segment_bytes)
-      .then([this](const Result<Nothing>& result) {
-        if (!result && result.error() != Error::kNoSpace) poison(result.error());
-      });
+  disk_.truncate(path_, options_.segment_bytes).then([this](const Result<Nothing>& result) {
+    if (!result && result.error() != Error::kNoSpace) poison(result.error());
+  });
 }
 
 void Wal::sync() {
-  disk_.sync(names_.segment(writing_.segment())).then([this](const Result<Nothing>& result) {
+  disk_.sync(path_).then([this](const Result<Nothing>& result) {
     if (poisoned_) return;
     if (result) return synced();
     if (options_.rules.may_sync_again()) return sync();

@@ -39,6 +39,7 @@
 #include "protocols/storage/files.h"
 #include "protocols/storage/recovery.h"
 #include "protocols/storage/rules.h"
+#include "sim/core/fifo.h"
 #include "sim/world/disk.h"
 
 namespace seedbed::storage {
@@ -158,9 +159,11 @@ class Wal {
 
   std::deque<Chunk> waiting_;
   Chunk writing_;
-  bool busy_ = false;           // with writing_
-  std::deque<Done> undecided_;  // of batches, in order
-  Done checkpoint_done_;        // null if none is going on
+  uint64_t named_ = 0;    // the segment that was written last,
+  std::string path_;      // and its path
+  bool busy_ = false;     // with writing_
+  Fifo<Done> undecided_;  // of batches, in order
+  Done checkpoint_done_;  // null if none is going on
   std::optional<Error> poisoned_;
 };
 

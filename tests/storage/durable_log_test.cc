@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "protocols/storage/invariants_durable_log.h"
+#include "tests/random.h"
 
 namespace seedbed::storage {
 namespace {
@@ -87,6 +88,40 @@ TEST_F(DurableLogTest, BeginsBehindACheckpointWhenThatHasItsName) {
   change(DurableChange::kUnlink, 1, 0, names.segment(1), {});
   EXPECT_EQ(read, (Lsns{3}));
   EXPECT_EQ(log.end().lsn, 3u);
+}
+
+// One long segment, of which checkpoints cover more and more, while a byte here and there is damaged
+// and mended.
+TEST_F(DurableLogTest, FindsWhatRecoveryFindsAlthoughItSkipsWhatACheckpointCovers) {
+  constexpr Lsn kRecords = 60;
+  Encoder encoder(log.end(), {.salt = 1, .segment_bytes = 1 << 20});
+  std::deque<Chunk> chunks;
+  for (Lsn lsn = log.end().lsn; lsn < kRecords; ++lsn) {
+    Batch batch;
+    batch.add(1, std::string(100, 'x'));
+    encoder.add(batch, chunks);
+  }
+  const std::string segment = segments[2] + chunks[0].bytes.take();
+  change(DurableChange::kWrite, 3, 0, {}, segment);
+  const auto expect_as_recovered = [&] {
+    const Found found = find_log(image, names);
+    Lsns recovered;
+    for (const RecordView& record : found.records) recovered.push_back(record.lsn);
+    EXPECT_EQ(read, recovered);
+    EXPECT_EQ(log.end(), found.end);
+  };
+  Random random(1);
+  for (Lsn covered = 3; covered <= kRecords; covered += 1 + random.below(4)) {
+    change(DurableChange::kWrite, 100 + covered, 0, {}, encode_checkpoint(covered, "state"));
+    change(DurableChange::kLink, 100 + covered, 0, names.checkpoint(), {});
+    EXPECT_EQ(read.size(), kRecords - covered);
+    expect_as_recovered();
+    const uint64_t at = kSegmentHeaderSize + random.below(segment.size() - kSegmentHeaderSize);
+    change(DurableChange::kWrite, 3, at, {}, std::string(1, static_cast<char>(~segment[at])));
+    EXPECT_LT(log.end().lsn, kRecords);
+    expect_as_recovered();
+    change(DurableChange::kWrite, 3, at, {}, segment.substr(at, 1));
+  }
 }
 
 TEST_F(DurableLogTest, NoticesACheckpointThatChanges) {
