@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <typeinfo>
 #include <utility>
 
 #include "sim/core/check.h"
@@ -10,9 +11,10 @@ namespace seedbed {
 namespace {
 
 const history::Operation& payload_of(const TraceEvent& event) {
-  const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
-  if (payload == nullptr) refuse(event, "does not say what was asked or answered");
-  return *payload;
+  if (event.payload == nullptr || typeid(*event.payload) != typeid(history::Operation)) {
+    refuse(event, "does not say what was asked or answered");
+  }
+  return static_cast<const history::Operation&>(*event.payload);
 }
 
 StepKind kind_of(const TransactionStep& step) {

@@ -17,7 +17,7 @@ void LinearizabilityChecker::on_event(const TraceEvent& event) {
 LinearLive& LinearizabilityChecker::key_of(const Operation& operation) {
   const std::string_view name = model_.by_key ? operation.key : std::string_view();
   const auto [number, fresh] =
-      numbers_.find_or_insert(hash_bytes(name), static_cast<uint32_t>(keys_.size()),
+      numbers_.find_or_insert(quick_hash(name), static_cast<uint32_t>(keys_.size()),
                               [&](uint32_t i) { return names_[i] == name; });
   if (fresh) {
     names_.emplace_back(name);

@@ -27,12 +27,12 @@ size_t bytes_of(const Entry& entry) {
 LinearLive::LinearLive(const Model& model, const LinearizabilityOptions& options)
     : model_(model),
       options_(options),
-      sweep_(model, options.initial.value_or(model.initial), sweep_options(options)),
       initial_(options.initial.value_or(model.initial)),
-      next_look_(options.kept / 2) {}
+      next_look_(options.kept / 2),
+      sweep_(model, initial_, sweep_options(options)) {}
 
 LinearLive::Running* LinearLive::invoke(Entry entry) {
-  kept_.push_back({.entry = std::move(entry)});
+  kept_.emplace_back().entry = std::move(entry);
   Running& running = kept_.back();
   running.self = std::prev(kept_.end());
   if (status_ == Status::kFine) events_.push_back({&running, false});
@@ -72,10 +72,20 @@ void LinearLive::advance() {
     events_.pop_front();
     if (event.ends) {
       end(event.running);
-    } else {
+    } else if (!passes(event.running)) {
       begin(event.running);
     }
   }
+}
+
+// Most operations have their key to themselves: the next event is their own end.
+bool LinearLive::passes(Running* running) {
+  if (events_.empty() || events_.front().running != running) return false;
+  if (!sweep_.pass(Exchange(running->entry.operation, &running->entry.response))) return false;
+  events_.pop_front();
+  running->judged = true;
+  ended(running);
+  return true;
 }
 
 void LinearLive::begin(Running* running) {
@@ -94,6 +104,10 @@ void LinearLive::begin(Running* running) {
 
 void LinearLive::end(Running* running) {
   sweep_.end(*running->swept);
+  ended(running);
+}
+
+void LinearLive::ended(const Running* running) {
   culprit_ = running;
   if (sweep_.status() == SearchStatus::kIllegal) status_ = Status::kIllegal;
   if (sweep_.status() == SearchStatus::kUnfinished) status_ = Status::kUndecided;

@@ -14,7 +14,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <list>
 #include <optional>
 #include <string>
@@ -22,6 +21,7 @@
 #include "sim/check/checker.h"
 #include "sim/check/linear/linearizability.h"
 #include "sim/check/linear/sweep.h"
+#include "sim/core/fifo.h"
 
 namespace seedbed {
 
@@ -63,8 +63,10 @@ class LinearLive {
 
   void answered(Running* running, bool known);
   void advance();
+  bool passes(Running* running);
   void begin(Running* running);
   void end(Running* running);
+  void ended(const Running* running);
   void forget();
   void drop(Running* running);
   void drop_all();
@@ -73,10 +75,9 @@ class LinearLive {
 
   const Model& model_;
   LinearizabilityOptions options_;
-  LinearSweep sweep_;
   Status status_ = Status::kFine;
   std::list<Running> kept_;           // by invocations
-  std::deque<Event> events_;          // that were not judged yet
+  Fifo<Event> events_;                // that were not judged yet
   std::string initial_;               // the state before all that are kept
   std::optional<std::string> mark_;   // the state after all that are past, and nothing but them
   const Running* culprit_ = nullptr;  // of the last end that was judged
@@ -86,6 +87,7 @@ class LinearLive {
   size_t next_look_;                  // when so many are kept
   uint64_t judged_ = 0;
   size_t bytes_ = 0;  // of what is kept
+  LinearSweep sweep_;
 };
 
 struct LinearLive::Running {

@@ -17,6 +17,7 @@
 #include "sim/check/linear/sweep.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/core/check.h"
 
@@ -33,11 +34,26 @@ const Operation& nobody_asked() {
 }  // namespace
 
 LinearSweep::LinearSweep(const Model& model, std::string_view initial, const SweepOptions& options)
-    : model_(model),
-      options_(options),
-      transitions_(std::make_unique<Transitions>(model, initial)) {
-  rows_.reset(2);
-  one_ = {pack({Transitions::kInitial, false}), 0};
+    : model_(model), at_rest_(initial), options_(options) {}
+
+bool LinearSweep::pass(const Exchange& exchange) {
+  if (!at_rest_) {
+    const bool alone = active_.empty() && is_settled() && !unpack(rows_.row(0)).idle;
+    if (!alone) return false;
+  }
+  if (options_.order || !is(LinearDefect::kNone)) return false;
+  std::string next;
+  if (!model_.step(state(), exchange, &next)) return false;
+  ++steps_;
+  at_rest_ = std::move(next);
+  return true;
+}
+
+void LinearSweep::leave_rest() {
+  if (transitions_ == nullptr) transitions_ = std::make_unique<Transitions>(model_, *at_rest_);
+  one_.assign(std::max<size_t>(rows_.width(), 2), 0);
+  one_[0] = pack({transitions_->intern(*std::exchange(at_rest_, std::nullopt)), false});
+  rows_.reset(one_.size());
   rows_.add(one_.data(), kNoStep);
 }
 
@@ -64,6 +80,7 @@ void LinearSweep::widen() {
 }
 
 SweptOperation LinearSweep::call(const Exchange& exchange, bool required, uint32_t name) {
+  if (at_rest_) leave_rest();
   const uint32_t number = free_slot();
   const uint32_t what = transitions_->classify(exchange);
   slots_[number] = {.exchange = exchange,
@@ -278,17 +295,20 @@ void LinearSweep::release(uint32_t slot) {
 }
 
 bool LinearSweep::is_settled() const {
+  if (at_rest_) return true;
   if (status_ != SearchStatus::kLinearizable || rows_.size() != 1) return false;
   const uint64_t* row = rows_.row(0);
   return std::all_of(row + 1, row + rows_.width(), [](uint64_t word) { return word == 0; });
 }
 
 const std::string& LinearSweep::state() const {
+  if (at_rest_) return *at_rest_;
   CHECK(is_settled());
   return transitions_->state(unpack(rows_.row(0)).state);
 }
 
 void LinearSweep::tidy_up() {
+  if (at_rest_) return transitions_.reset();
   if (rows_.size() == 0) return;
   const Transitions& old = *transitions_;
   auto fresh = std::make_unique<Transitions>(model_, old.state(unpack(rows_.row(0)).state));
@@ -307,6 +327,7 @@ void LinearSweep::tidy_up() {
 std::vector<uint32_t> LinearSweep::order() const {
   CHECK(options_.order && status_ == SearchStatus::kLinearizable);
   std::vector<uint32_t> names;
+  if (at_rest_) return names;  // nothing was called
   for (uint32_t i = rows_.origin(0); i != kNoStep; i = trail_[i].before) {
     names.push_back(trail_[i].name);
   }
@@ -315,8 +336,9 @@ std::vector<uint32_t> LinearSweep::order() const {
 }
 
 size_t LinearSweep::bytes() const {
-  return transitions_->bytes() + rows_.bytes() + next_.bytes() + work_.bytes() +
-         slots_.size() * sizeof(Slot) + trail_.size() * sizeof(Step);
+  const size_t states = transitions_ != nullptr ? transitions_->bytes() : 0;
+  return states + rows_.bytes() + next_.bytes() + work_.bytes() + slots_.size() * sizeof(Slot) +
+         trail_.size() * sizeof(Step);
 }
 
 }  // namespace seedbed

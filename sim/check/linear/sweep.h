@@ -14,6 +14,8 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -49,6 +51,10 @@ class LinearSweep {
   SweptOperation call(const Exchange& exchange, bool required, uint32_t name = 0);
   // The required operation ends.
   void end(SweptOperation operation);
+
+  // The required operation begins and ends, if that needs no configurations: nothing else stays,
+  // and it is legal. False, and nothing has changed, if it needs call() and end().
+  bool pass(const Exchange& exchange);
 
   // kUnfinished: too many configurations; nothing more will be known.
   SearchStatus status() const { return status_; }
@@ -106,6 +112,7 @@ class LinearSweep {
     return (uint64_t{one.state} << 1) | (one.idle ? 1 : 0);
   }
 
+  void leave_rest();
   uint32_t free_slot();
   void widen();
   void release(uint32_t slot);
@@ -121,6 +128,9 @@ class LinearSweep {
   void free_what_all_have();
 
   const Model& model_;
+  // The state, from the beginning or from a pass() until the next call(). Meanwhile rows_ mean
+  // nothing, and there need not be transitions_.
+  std::optional<std::string> at_rest_;
   SweepOptions options_;
   std::unique_ptr<Transitions> transitions_;
   size_t tidy_at_ = size_t{1} << 20;  // bytes of transitions

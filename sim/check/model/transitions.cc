@@ -7,18 +7,18 @@
 namespace seedbed {
 namespace {
 
-uint64_t hash_of(const std::optional<std::string>& value) { return value ? hash_bytes(*value) : 1; }
+uint64_t hash_of(const std::optional<std::string>& value) { return value ? quick_hash(*value) : 1; }
 
 uint64_t hash_of(const Exchange& exchange) {
   const Operation& operation = exchange.operation();
-  uint64_t hash = hash_bytes(operation.function, hash_bytes(operation.argument));
+  uint64_t hash = quick_hash(operation.function, quick_hash(operation.argument));
   hash = mix(hash, hash_of(operation.expected) + static_cast<uint64_t>(operation.amount));
   for (const Step& step : exchange.steps()) hash = mix(hash, number(step.key) ^ number(step.value));
   const Response* response = exchange.response();
   if (response == nullptr) return hash;
   for (const ValueId element : exchange.elements()) hash = mix(hash, number(element));
   for (const Balance& balance : response->balances) {
-    hash = mix(hash, hash_bytes(balance.account) ^ static_cast<uint64_t>(balance.amount));
+    hash = mix(hash, quick_hash(balance.account) ^ static_cast<uint64_t>(balance.amount));
   }
   return mix(hash, hash_of(response->output) + static_cast<uint64_t>(response->number));
 }
@@ -54,7 +54,7 @@ Transitions::Transitions(const Model& model, std::string_view initial) : model_(
 
 uint32_t Transitions::intern(std::string_view state) {
   const auto [number, fresh] =
-      state_numbers_.find_or_insert(hash_bytes(state), static_cast<uint32_t>(states_.size()),
+      state_numbers_.find_or_insert(quick_hash(state), static_cast<uint32_t>(states_.size()),
                                     [&](uint32_t i) { return states_[i] == state; });
   if (fresh) {
     bytes_ += sizeof(std::string) + state.size();

@@ -19,7 +19,7 @@ std::string seconds(Duration duration) {
 
 ProgressChecker::ProgressChecker(std::string name, std::vector<NodeId> clients, Duration bound)
     : Checker(std::move(name)), bound_(bound) {
-  for (const NodeId client : clients) clients_.emplace(client, Waiting());
+  for (const NodeId client : clients) clients_.try_emplace(client);
 }
 
 void ProgressChecker::on_event(const TraceEvent& event) {
@@ -31,7 +31,7 @@ void ProgressChecker::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kEnd) ended_at_ = event.time;
   follow_before(event);
   if (!healed_) return;
-  if (event.kind == EventKind::kOutside && clients_.erase(event.node) != 0) {
+  if (event.kind == EventKind::kOutside && clients_.erase(event.node)) {
     evaluated();  // nobody can serve it
   }
   const auto client = clients_.find(event.node);
@@ -61,15 +61,13 @@ void ProgressChecker::follow_before(const TraceEvent& event) {
   if (client == clients_.end()) return;
   Asked& before = client->second.before;
   if (event.kind == EventKind::kInvoke) {
-    before = {};
-    if (healed_) return;
-    before = {.id = event.id,
-              .event = event.index,
-              .time = event.time,
-              .function = std::string(event.name)};
+    before.event = healed_ ? kNoEvent : event.index;
+    before.id = event.id;
+    before.time = event.time;
+    before.function = event.name;
   } else if (event.kind == EventKind::kCrash ||
              (event.kind == EventKind::kReturn && event.id == before.id)) {
-    before = {};
+    before.event = kNoEvent;
   }
 }
 
@@ -88,7 +86,8 @@ void ProgressChecker::conclude_waiting(NodeId client, const Asked& asked) {
 
 void ProgressChecker::finish() {
   if (!healed_) return;
-  for (auto& [client, waiting] : clients_) {
+  for (const auto* entry : clients_.in_order()) {
+    const auto& [client, waiting] = *entry;
     if (waiting.before.event != kNoEvent && ended_at_ >= healed_at_ + bound_) {
       return conclude_waiting(client, waiting.before);
     }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/check/checker.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed {
 
@@ -44,7 +45,7 @@ class ProgressChecker final : public Checker {
   void follow_before(const TraceEvent& event);
   void conclude_waiting(NodeId client, const Asked& asked);
 
-  std::map<NodeId, Waiting> clients_;
+  HashMap<NodeId, Waiting> clients_;
   Duration bound_;
   bool healed_ = false;
   Time healed_at_{};
