@@ -29,6 +29,10 @@ class ReplicasAgree final : public Checker {
       : Checker("ReplicasAgree"), entries_(grace), configurations_(founders) {}
 
   EventKinds interests() const override { return DueEntries::interests().with(EventKind::kCut); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::Applied, wire::Restored, wire::RoleChanged, wire::ConfigurationChanged>(
+        topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     entries_.follow(event);

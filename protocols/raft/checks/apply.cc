@@ -1,12 +1,12 @@
 // StateMachineSafety (§3.6.3) and ExactlyOnce (§6.3): what is done with what was committed.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "protocols/raft/checks/by_sequence.h"
 #include "protocols/raft/checks/invariants.h"
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/payload.h"
@@ -23,6 +23,7 @@ class StateMachineSafety final : public Checker {
  public:
   StateMachineSafety() : Checker("StateMachineSafety") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return is_about<wire::Applied, wire::Restored>(topic); }
 
   void on_event(const TraceEvent& event) override {
     if (const auto* restored = payload_as<wire::Restored>(event)) {
@@ -102,6 +103,7 @@ class DeterministicApply final : public Checker {
  public:
   DeterministicApply() : Checker("DeterministicApply") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return is_about<wire::Applied>(topic); }
 
   void on_event(const TraceEvent& event) override {
     const auto* applied = payload_as<wire::Applied>(event);
@@ -133,41 +135,30 @@ class ExactlyOnce final : public Checker {
  public:
   ExactlyOnce() : Checker("ExactlyOnce") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return is_about<wire::Applied>(topic); }
   void on_event(const TraceEvent& event) override {
     const auto* applied = payload_as<wire::Applied>(event);
     if (applied == nullptr || !applied->executed() || applied->session() == 0) return;
     evaluated();
-    const Execution now{.sequence = applied->sequence(), .index = applied->entry().index()};
-    std::vector<Execution>& session = by_session_[{applied->session(), 0}];
-    const auto place = std::lower_bound(
-        session.begin(), session.end(), now,
-        [](const Execution& a, const Execution& b) { return a.sequence < b.sequence; });
-    if (place == session.end() || place->sequence != now.sequence) {
-      session.insert(place, now);
-      return;
-    }
-    if (place->index == now.index) return;
+    const uint64_t index = applied->entry().index();
+    const uint64_t first =
+        by_session_[{applied->session(), 0}].try_emplace(applied->sequence(), index).first;
+    if (first == index) return;
     violate(
         event,
         fmt::format("operation {} of session {} was executed twice: at index {} and, by n{}, at "
                     "index {}",
-                    applied->sequence(), applied->session(), place->index,
-                    seedbed::number(event.node), now.index),
-        {fact(event,
-              fmt::format("executes operation {} of session {} at index {}; it was "
-                          "executed at index {}",
-                          applied->sequence(), applied->session(), now.index, place->index))},
-        {.actual = fmt::format("entry {} executes it again", now.index),
-         .expected =
-             fmt::format("the answer that entry {} gave, without executing it", place->index)});
+                    applied->sequence(), applied->session(), first, seedbed::number(event.node),
+                    index),
+        {fact(event, fmt::format("executes operation {} of session {} at index {}; it was "
+                                 "executed at index {}",
+                                 applied->sequence(), applied->session(), index, first))},
+        {.actual = fmt::format("entry {} executes it again", index),
+         .expected = fmt::format("the answer that entry {} gave, without executing it", first)});
   }
 
  private:
-  struct Execution {
-    uint64_t sequence = 0;
-    uint64_t index = 0;
-  };
-  FlatTable<std::vector<Execution>> by_session_;  // in order of sequence: they nearly come so
+  FlatTable<BySequence<uint64_t>> by_session_;  // at which index each was executed first
 };
 
 }  // namespace

@@ -4,15 +4,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/raft/checks/by_sequence.h"
 #include "protocols/raft/checks/configurations.h"
 #include "protocols/raft/checks/invariants.h"
 #include "protocols/raft/raft.pb.h"
 #include "protocols/raft/server/convert.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/durability.h"
-#include "sim/check/run_history.h"
-#include "sim/core/flat_table.h"
 #include "sim/core/hash_map.h"
+#include "sim/history/history.h"
 
 namespace seedbed::raft {
 namespace {
@@ -32,7 +32,9 @@ class AcknowledgedIsDurable final : public Checker {
     return EventKinds(EventKind::kProbe, EventKind::kDurable, EventKind::kStart, EventKind::kCrash,
                       EventKind::kInvoke, EventKind::kReturn);
   }
-  void share(const std::shared_ptr<RunHistory>& history) override { history_ = history; }
+  bool needs(Topic topic) const override {
+    return is_about<wire::Applied, wire::ConfigurationChanged>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     configurations_.follow(event);
@@ -40,15 +42,8 @@ class AcknowledgedIsDurable final : public Checker {
       case EventKind::kProbe:
         if (const auto* applied = payload_as<wire::Applied>(event)) execute(*applied);
         break;
-      case EventKind::kReturn:
-      case EventKind::kInvoke:
-        history_->follow(event);
-        if (event.kind == EventKind::kReturn) {
-          acknowledge(event, history_->last_returned());
-        } else {
-          before_[number(event.node)] = latest_[number(event.node)];
-        }
-        break;
+      case EventKind::kInvoke: invoke(event); break;
+      case EventKind::kReturn: complete(event); break;
       case EventKind::kDurable: logs_->follow(event); break;
       case EventKind::kCrash:
       case EventKind::kStart: look(event); break;
@@ -63,34 +58,52 @@ class AcknowledgedIsDurable final : public Checker {
   void finish() override { look(last_); }
 
  private:
-  // A client's operation by its own number.
-  using Operation = std::pair<uint64_t, uint64_t>;
+  // The entries that have executed something for one client.
+  struct Client {
+    BySequence<EntryId> first;  // that executed each of its operations
+    EntryId latest;
+    EntryId before;  // the latest when its present operation began
+  };
+
+  void invoke(const TraceEvent& event) {
+    if (!running_.try_emplace(event.id, entry_from(event)).second) {
+      refuse(event, "comes while the same one is running");
+    }
+    Client& client = clients_[number(event.node)];
+    client.before = client.latest;
+  }
+
+  void complete(const TraceEvent& event) {
+    const auto running = running_.find(event.id);
+    if (running == running_.end()) refuse(event, "has no invocation before it");
+    running->second.response = response_from(event);
+    acknowledge(event, running->second);
+    running_.erase(event.id);
+  }
 
   void execute(const wire::Applied& applied) {
     const EntryId entry = from_wire(applied.entry());
-    if (applied.client() != 0) clients_[entry.index] = applied.client();
+    if (applied.client() != 0) sessions_[entry.index] = &clients_[applied.client()];
     if (!applied.executed() || applied.session() == 0) return;
-    const auto client = clients_.find(applied.session());
-    if (client == clients_.end()) return;
-    EntryId& last = latest_[client->second];
-    if (entry.index > last.index) last = entry;
-    if (numbering_ == Numbering::kOperations) {
-      std::optional<EntryId>& first = executed_[{client->second, applied.sequence()}];
-      if (!first) first = entry;
-    }
+    const auto session = sessions_.find(applied.session());
+    if (session == sessions_.end()) return;
+    Client& client = *session->second;
+    if (entry.index > client.latest.index) client.latest = entry;
+    if (numbering_ == Numbering::kOperations) client.first.try_emplace(applied.sequence(), entry);
   }
 
   // By which entry the operation of that number, which has just ended, was executed: if that took
   // several commands, the last one of the client since it began.
   std::optional<EntryId> executed(uint64_t id) const {
     constexpr uint64_t kNumbersPerClient = 1'000'000;  // as ClientPlan::first_id counts
-    const Operation operation{id / kNumbersPerClient, id % kNumbersPerClient};
+    const auto found = clients_.find(id / kNumbersPerClient);
+    if (found == clients_.end()) return std::nullopt;
+    const Client& client = found->second;
     if (numbering_ == Numbering::kOperations) {
-      const auto* first = executed_.find({operation.first, operation.second});
-      return first == nullptr ? std::nullopt : *first;
+      const EntryId* first = client.first.find(id % kNumbersPerClient);
+      return first == nullptr ? std::nullopt : std::optional(*first);
     }
-    const EntryId last = latest_.at(operation.first);
-    return last == before_.at(operation.first) ? std::nullopt : std::optional(last);
+    return client.latest == client.before ? std::nullopt : std::optional(client.latest);
   }
 
   // What takes several commands may find out beside the log.
@@ -148,12 +161,10 @@ class AcknowledgedIsDurable final : public Checker {
 
   std::shared_ptr<ServerLogs> logs_;
   ConfigurationsSeen configurations_;
-  std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();
-  HashMap<uint64_t, uint64_t> clients_;  // who opened each session
+  HashMap<uint64_t, seedbed::Entry> running_;  // by id
+  HashMap<uint64_t, Client> clients_;
+  HashMap<uint64_t, Client*> sessions_;  // who opened each
   Numbering numbering_;
-  FlatTable<std::optional<EntryId>> executed_;  // by Operation: the first entry that did
-  HashMap<uint64_t, EntryId> latest_;           // that executed anything for a client
-  HashMap<uint64_t, EntryId> before_;           // the same, when its present operation began
   EntryId acknowledged_;  // the last entry that executed an acknowledged operation
   uint64_t number_ = 0;   // that operation
   TraceEvent last_;       // when, and where

@@ -28,6 +28,9 @@ class CommitQuorumDurable final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kCrash, EventKind::kDurable);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::CommitAdvanced, wire::ConfigurationChanged>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {
       logs_->follow(event);
@@ -110,6 +113,7 @@ class CommitTermRule final : public Checker {
  public:
   CommitTermRule() : Checker("CommitTermRule") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return is_about<wire::CommitAdvanced>(topic); }
   void on_event(const TraceEvent& event) override {
     const auto* advance = payload_as<wire::CommitAdvanced>(event);
     if (advance == nullptr || !advance->leads()) return;
@@ -136,6 +140,9 @@ class LeaderCompleteness final : public Checker {
       : Checker("LeaderCompleteness"), logs_(std::move(logs)) {}
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kDurable);
+  }
+  bool needs(Topic topic) const override {
+    return is_about<wire::CommitAdvanced, wire::RoleChanged>(topic);
   }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {

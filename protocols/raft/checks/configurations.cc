@@ -21,21 +21,26 @@ bool is_quorum_of(const Configuration& configuration, const std::function<bool(N
 void ConfigurationsSeen::follow(const TraceEvent& event) {
   if (event.kind == EventKind::kCrash) {
     in_force_.erase(event.node);
+  } else if (event.kind != EventKind::kProbe) {
     return;
+  } else if (const auto* applied = payload_as<wire::Applied>(event)) {
+    if (applied->entry().index() <= last_entry_) commit(from_wire(applied->entry()));
+  } else if (const auto* change = payload_as<wire::ConfigurationChanged>(event)) {
+    put_in_force(event, *change);
   }
-  if (event.kind != EventKind::kProbe) return;
-  if (const auto* change = payload_as<wire::ConfigurationChanged>(event)) {
-    const EntryId at = from_wire(change->at());
-    past_[event.node].push_back({in_force(event.node), event.time});
-    in_force_[event.node] = at;
-    if (at.index > 0) entries_[{at.index, at.term}] = from_wire(change->configuration());
-    return;
-  }
-  if (entries_.empty()) return;
-  if (const auto* applied = payload_as<wire::Applied>(event)) {
-    const EntryId id = from_wire(applied->entry());
-    if (entries_.contains({id.index, id.term})) committed_[id.index] = id.term;
-  }
+}
+
+void ConfigurationsSeen::put_in_force(const TraceEvent& event,
+                                      const wire::ConfigurationChanged& change) {
+  const EntryId at = from_wire(change.at());
+  past_[event.node].push_back({in_force(event.node), event.time});
+  in_force_[event.node] = at;
+  if (at.index > 0) entries_[{at.index, at.term}] = from_wire(change.configuration());
+  last_entry_ = std::max(last_entry_, at.index);
+}
+
+void ConfigurationsSeen::commit(EntryId entry) {
+  if (entries_.contains({entry.index, entry.term})) committed_[entry.index] = entry.term;
 }
 
 const Configuration& ConfigurationsSeen::in_force(NodeId server) const {

@@ -14,6 +14,10 @@
 
 namespace seedbed::raft {
 
+namespace wire {
+class ConfigurationChanged;
+}
+
 // Whether those who say yes are a majority of the voters and, in joint consensus, of the outgoing
 // ones, too. Checks count for themselves: servers that count wrongly must not be judged by their
 // own arithmetic.
@@ -24,7 +28,8 @@ class ConfigurationsSeen {
   explicit ConfigurationsSeen(const std::vector<NodeId>& founders)
       : founders_{.voters = founders} {}
 
-  // Takes in any event; needs probes and crashes.
+  // Takes in any event. Needs crashes and the probe ConfigurationChanged; to tell what is committed,
+  // the probe Applied as well.
   void follow(const TraceEvent& event);
 
   // Whether the server is up and has said what it goes by; the first thing that it says.
@@ -46,6 +51,11 @@ class ConfigurationsSeen {
     Time until{};  // it was in force
   };
 
+  [[gnu::cold]] void put_in_force(const TraceEvent& event,
+                                  const wire::ConfigurationChanged& change);
+  [[gnu::noinline]] void commit(EntryId entry);
+
+  LogIndex last_entry_ = 0;  // the highest index in entries_
   Configuration founders_;
   std::map<NodeId, std::vector<Past>> past_;  // of each server, in order
   std::map<NodeId, EntryId> in_force_;

@@ -6,13 +6,16 @@
 
 namespace seedbed::raft {
 
+bool RaftCoverage::needs(Topic topic) const { return is_about<wire::RoleChanged>(topic); }
+
 void RaftCoverage::on_event(const TraceEvent& event) {
-  const auto* change = payload_as<wire::RoleChanged>(event);
-  if (event.kind == EventKind::kProbe && change == nullptr) return;
-  Server& server = servers_[event.node];
+  if (number(event.node) >= servers_.size()) servers_.resize(number(event.node) + 1);
+  Server& server = servers_[number(event.node)];
   switch (event.kind) {
     case EventKind::kProbe:
-      server.leads = change->role() == static_cast<uint32_t>(Role::kLeader);
+      if (const auto* change = payload_as<wire::RoleChanged>(event)) {
+        server.leads = change->role() == static_cast<uint32_t>(Role::kLeader);
+      }
       return;
     case EventKind::kDiskSubmit: server.submitted = event.id; return;
     case EventKind::kDiskComplete: server.completed = event.id; return;

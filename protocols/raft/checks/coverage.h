@@ -3,9 +3,9 @@
 #pragma once
 
 #include <functional>
+#include <vector>
 
 #include "sim/core/event.h"
-#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 
@@ -18,6 +18,7 @@ class RaftCoverage final : public EventSink {
     return EventKinds(EventKind::kProbe, EventKind::kDiskSubmit, EventKind::kDiskComplete,
                       EventKind::kCrash, EventKind::kPause);
   }
+  bool needs(Topic topic) const override;
   void on_event(const TraceEvent& event) override;
 
  private:
@@ -28,7 +29,7 @@ class RaftCoverage final : public EventSink {
   };
 
   Reached reached_;
-  HashMap<NodeId, Server> servers_;
+  std::vector<Server> servers_;  // by number
 };
 
 }  // namespace seedbed::raft

@@ -33,6 +33,9 @@ class LeaseExclusion final : public Checker {
  public:
   LeaseExclusion() : Checker("LeaseExclusion") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::RoleChanged, wire::LeaseUsed>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (const auto* change = payload_as<wire::RoleChanged>(event)) {
@@ -67,6 +70,10 @@ class PromiseKept final : public Checker {
   PromiseKept(Duration lasts, std::shared_ptr<Promises> promises)
       : Checker("PromiseKept"), lasts_(lasts), promises_(std::move(promises)) {}
   EventKinds interests() const override { return Promises::interests().with(EventKind::kProbe); }
+  bool needs(Topic topic) const override {
+    return Promises::needs(topic) || is_about<wire::RoleChanged, wire::TimeoutNow,
+                                              wire::RequestVote, wire::RequestVoteResponse>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     promises_->follow(event);
@@ -118,6 +125,10 @@ class LeaseBacked final : public Checker {
         promises_(std::move(promises)) {}
   EventKinds interests() const override {
     return Promises::interests().with(EventKind::kProbe).with(EventKind::kCrash);
+  }
+  bool needs(Topic topic) const override {
+    return Promises::needs(topic) ||
+           is_about<wire::TimeoutNow, wire::LeaseUsed, wire::ConfigurationChanged>(topic);
   }
 
   void on_event(const TraceEvent& event) override {

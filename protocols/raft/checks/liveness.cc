@@ -15,6 +15,7 @@
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/progress.h"
+#include "sim/core/hash_map.h"
 #include "sim/core/limits.h"
 
 namespace seedbed::raft {
@@ -43,6 +44,9 @@ class ProgressCheck final : public Checker {
         .with(EventKind::kInvoke)
         .with(EventKind::kReturn)
         .with(EventKind::kEnd);
+  }
+  bool needs(Topic topic) const override {
+    return is_about<wire::RoleChanged, wire::ConfigurationChanged>(topic);
   }
   void on_event(const TraceEvent& event) override {
     if (Standstill::interests().contains(event.kind)) standstill_.follow(event);
@@ -88,14 +92,15 @@ class ProgressCheck final : public Checker {
 
   // Or, if nobody does, who was answered last.
   Fact first_that_waits() const {
-    const auto first =
-        std::min_element(waits_.begin(), waits_.end(),
-                         [](const auto& a, const auto& b) { return a.second < b.second; });
-    if (first == waits_.end()) {
+    const auto waits = waits_.in_order();
+    if (waits.empty()) {
       Fact last = answered_;
       last.text = fmt::format("c{} is answered, and has more to ask", number(last.node));
       return last;
     }
+    const auto* first =
+        *std::min_element(waits.begin(), waits.end(),
+                          [](const auto* a, const auto* b) { return a->second < b->second; });
     const auto [since, event] = first->second;
     return {event, since, first->first,
             fmt::format("c{} asks, and has no answer", number(first->first))};
@@ -105,8 +110,8 @@ class ProgressCheck final : public Checker {
   std::optional<Time> healed_at_;
   bool out_of_time_ = false;
   EventIndex end_event_{};
-  std::map<NodeId, std::pair<Time, EventIndex>> waits_;  // for an answer, since when
-  Fact answered_;                                        // last, and who
+  HashMap<NodeId, std::pair<Time, EventIndex>> waits_;  // for an answer, since when
+  Fact answered_;                                       // last, and who
   Standstill standstill_;
 };
 

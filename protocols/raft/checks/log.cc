@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
 
 #include "protocols/raft/checks/invariants.h"
 #include "protocols/raft/checks/server_logs.h"
@@ -52,22 +55,25 @@ class LogMatching final : public Checker {
     NodeId node{};
   };
 
+  std::optional<Known>& known(EntryId id) {
+    if (first_.size() < id.index) first_.resize(id.index);
+    std::optional<Known>& first = first_[id.index - 1];
+    return !first || first->term == id.term ? first : later_[{id.index, id.term}];
+  }
+
   void check(const TraceEvent& event, const WalFollower& log, LogIndex index) {
     evaluated();
     const EntryId id{.index = index, .term = *log.term_at(index)};
     const uint64_t content = *log.content_hash(index);
     const Term previous = *log.term_at(index - 1);
-    if (known_.size() < index) known_.resize(index);
-    std::vector<Known>& known = known_[index - 1];
-    const auto found = std::find_if(known.begin(), known.end(),
-                                    [&](const Known& other) { return other.term == id.term; });
-    if (found == known.end()) {
-      known.push_back({.term = id.term,
-                       .previous = previous,
-                       .content = content,
-                       .event = event.index,
-                       .time = event.time,
-                       .node = event.node});
+    std::optional<Known>& found = known(id);
+    if (!found) {
+      found = {.term = id.term,
+               .previous = previous,
+               .content = content,
+               .event = event.index,
+               .time = event.time,
+               .node = event.node};
       return;
     }
     if (found->content == content && found->previous == previous) return;
@@ -96,7 +102,8 @@ class LogMatching final : public Checker {
 
   std::shared_ptr<ServerLogs> logs_;
   HashMap<NodeId, std::vector<Term>> seen_;  // what was checked of each server's log
-  std::vector<std::vector<Known>> known_;    // by index, from 1: one of each term
+  std::vector<std::optional<Known>> first_;  // by index, from 1: what was seen there first
+  HashMap<std::pair<LogIndex, Term>, std::optional<Known>> later_;  // of other terms
 };
 
 // When an acknowledgement enters the network, the follower's disk holds the log of the leader of
@@ -108,6 +115,9 @@ class AckDurable final : public Checker {
       : Checker("AckDurable"), logs_(std::move(logs)) {}
   EventKinds interests() const override {
     return EventKinds(EventKind::kSend, EventKind::kDurable);
+  }
+  bool needs(Topic topic) const override {
+    return is_about<wire::AppendEntries, wire::AppendEntriesResponse, wire::InstallSnapshot>(topic);
   }
 
   void on_event(const TraceEvent& event) override {

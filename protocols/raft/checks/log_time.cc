@@ -16,6 +16,7 @@ class LogTimeChecker final : public Checker {
  public:
   explicit LogTimeChecker(int64_t drift_ppm) : Checker("LogTime"), drift_ppm_(drift_ppm) {}
   EventKinds interests() const override { return EventKinds(EventKind::kSend); }
+  bool needs(Topic topic) const override { return is_about<wire::AppendEntries>(topic); }
 
   void on_event(const TraceEvent& event) override {
     const auto* append = payload_as<wire::AppendEntries>(event);

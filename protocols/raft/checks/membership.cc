@@ -64,6 +64,9 @@ class ConfigOverlap final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kCrash, EventKind::kDurable);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::ConfigurationChanged, wire::RoleChanged>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {
@@ -149,6 +152,9 @@ class ConfigRollback final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kStart, EventKind::kDurable);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::ConfigurationChanged, wire::Applied>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {
@@ -233,6 +239,9 @@ class ConfigSteps final : public Checker {
   explicit ConfigSteps(const std::vector<NodeId>& founders)
       : Checker("ConfigSteps"), founders_{.voters = founders} {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe, EventKind::kCrash); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::RoleChanged, wire::CommitAdvanced, wire::ConfigurationChanged>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kCrash) {

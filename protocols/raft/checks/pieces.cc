@@ -23,6 +23,9 @@ class OnePieceAtATime final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kSend, EventKind::kCrash);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::InstallSnapshot, wire::RoleChanged>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kSend) {

@@ -14,14 +14,9 @@ Fact VotersPromise::fact() const {
           .text = fmt::format("answers n{}, which leads term {}", number(leader), term)};
 }
 
-void Promises::follow(const TraceEvent& event) {
-  if (event.index <= seen_ && event.index != kNoEvent) return;
-  seen_ = event.index;
-  if (event.kind == EventKind::kReceive) {
-    hear(event);
-  } else if (event.kind == EventKind::kSend) {
-    answer(event);
-  }
+bool Promises::needs(Topic topic) {
+  return topic.kind == EventKind::kReceive ? is_about<wire::AppendEntries>(topic)
+                                           : is_about<wire::AppendEntriesResponse>(topic);
 }
 
 void Promises::hear(const TraceEvent& event) {

@@ -32,8 +32,17 @@ struct VotersPromise {
 class Promises {
  public:
   static EventKinds interests() { return EventKinds(EventKind::kSend, EventKind::kReceive); }
+  static bool needs(Topic topic);
   // Takes in any event; the same one again changes nothing.
-  void follow(const TraceEvent& event);
+  void follow(const TraceEvent& event) {
+    if (event.index <= seen_ && event.index != kNoEvent) return;
+    seen_ = event.index;
+    if (event.kind == EventKind::kReceive) {
+      hear(event);
+    } else if (event.kind == EventKind::kSend) {
+      answer(event);
+    }
+  }
 
   // The last that the voter gave to that leader; null if it gave none.
   const VotersPromise* to(NodeId leader, NodeId voter) const;

@@ -22,6 +22,9 @@ class QueryIndex final : public Checker {
  public:
   QueryIndex() : Checker("QueryIndex") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe, EventKind::kCrash); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::CommitAdvanced, wire::QueryAsked, wire::QueryServed>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kCrash) {
@@ -30,13 +33,14 @@ class QueryIndex final : public Checker {
       note_commit(event, advance->through().index());
     } else if (const auto* asked = payload_as<wire::QueryAsked>(event)) {
       asked_[event.node][asked->id()] = {
-          .committed = committed_, .by = commit_, .asked = fact(event, "was asked a query")};
+          .committed = committed_, .by = commit_, .asked = fact(event, "")};
     } else if (const auto* served = payload_as<wire::QueryServed>(event)) {
       judge(event, *served);
     }
   }
 
  private:
+  // Facts get their texts when there is something to tell.
   struct Asked {
     uint64_t committed = 0;
     std::optional<Fact> by;  // who knew
@@ -46,7 +50,7 @@ class QueryIndex final : public Checker {
   void note_commit(const TraceEvent& event, uint64_t index) {
     if (index <= committed_) return;
     committed_ = index;
-    commit_ = fact(event, fmt::format("knew that {} was committed", index));
+    commit_ = fact(event, "");
   }
 
   void judge(const TraceEvent& event, const wire::QueryServed& served) {
@@ -54,9 +58,11 @@ class QueryIndex final : public Checker {
     const auto query = asked.find(served.id());
     if (query == asked.end()) return;
     evaluated();
-    const Asked one = query->second;
+    Asked one = std::move(query->second);
     asked.erase(query);
     if (served.index() >= one.committed) return;
+    one.by->text = fmt::format("knew that {} was committed", one.committed);
+    one.asked.text = "was asked a query";
     violate(event,
             fmt::format("n{} answered a query from the state after entry {}, although n{} knew "
                         "before it came that {} was committed",
@@ -82,6 +88,11 @@ class QueryConfirmed final : public Checker {
       : Checker("QueryConfirmed"), configurations_(founders), promises_(std::move(promises)) {}
   EventKinds interests() const override {
     return Promises::interests().with(EventKind::kProbe).with(EventKind::kCrash);
+  }
+  bool needs(Topic topic) const override {
+    return Promises::needs(topic) ||
+           is_about<wire::QueryAsked, wire::QueryServed, wire::ReadIndexResponse,
+                    wire::ConfigurationChanged>(topic);
   }
 
   void on_event(const TraceEvent& event) override {

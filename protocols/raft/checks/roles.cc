@@ -93,6 +93,7 @@ class LeaderAppendOnly final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kDurable, EventKind::kCrash);
   }
+  bool needs(Topic topic) const override { return is_about<wire::RoleChanged>(topic); }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {
       logs_->follow(event);
@@ -144,6 +145,9 @@ class CommitMono final : public Checker {
  public:
   CommitMono() : Checker("CommitMono") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::CommitAdvanced, wire::Applied>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     if (const auto* advance = payload_as<wire::CommitAdvanced>(event)) {
       commit(event, *advance);
@@ -204,6 +208,7 @@ class RoleChanges final : public Checker {
  public:
   RoleChanges() : Checker("RoleChanges") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe, EventKind::kCrash); }
+  bool needs(Topic topic) const override { return is_about<wire::RoleChanged>(topic); }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kCrash) {
       servers_.erase(event.node);
@@ -271,6 +276,7 @@ class TermBegins final : public Checker {
  public:
   TermBegins() : Checker("TermBegins") {}
   EventKinds interests() const override { return EventKinds(EventKind::kSend); }
+  bool needs(Topic topic) const override { return is_about<wire::AppendEntries>(topic); }
   void on_event(const TraceEvent& event) override {
     const auto* append = payload_as<wire::AppendEntries>(event);
     if (append == nullptr || append->term() <= begun_) return;

@@ -14,26 +14,22 @@
 
 namespace seedbed::raft {
 
-ServerLogs::ServerLogs(const std::vector<NodeId>& servers) {
+ServerLogs::ServerLogs(const std::vector<NodeId>& servers) : nodes_(servers) {
   for (const NodeId node : servers) servers_.emplace_back().node = node;
 }
 
 ServerLogs::Server* ServerLogs::find(NodeId node) {
-  for (Server& server : servers_) {
-    if (server.node == node) return &server;
-  }
-  return nullptr;
+  return const_cast<Server*>(std::as_const(*this).find(node));
 }
 
 const ServerLogs::Server* ServerLogs::find(NodeId node) const {
-  for (const Server& server : servers_) {
-    if (server.node == node) return &server;
+  for (size_t i = 0; i < nodes_.size(); ++i) {
+    if (nodes_[i] == node) return &servers_[i];
   }
   return nullptr;
 }
 
-void ServerLogs::follow(const TraceEvent& event) {
-  if (event.index <= seen_ && event.index != kNoEvent) return;
+void ServerLogs::take_in(const TraceEvent& event) {
   seen_ = event.index;
   Server* server = find(event.node);
   if (server == nullptr) return;
@@ -67,7 +63,7 @@ std::vector<NodeId> ServerLogs::holders(EntryId entry) const {
   std::vector<NodeId> holders;
   holders.reserve(servers_.size());
   for (const Server& server : servers_) {
-    if (at(server.node).holds(entry)) holders.push_back(server.node);
+    if (server.log.holds(entry)) holders.push_back(server.node);
   }
   return holders;
 }

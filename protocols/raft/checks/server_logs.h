@@ -18,7 +18,9 @@ class ServerLogs {
   explicit ServerLogs(const std::vector<NodeId>& servers);
 
   // Takes in a `durable` event; ignores other nodes, and events that it has seen.
-  void follow(const TraceEvent& event);
+  void follow(const TraceEvent& event) {
+    if (event.index > seen_ || event.index == kNoEvent) take_in(event);
+  }
 
   // What the server would recover if it lost power now.
   const WalFollower& at(NodeId server) const;
@@ -49,9 +51,11 @@ class ServerLogs {
     Time cut_at{};
   };
 
+  void take_in(const TraceEvent& event);
   Server* find(NodeId node);
   const Server* find(NodeId node) const;
 
+  std::vector<NodeId> nodes_;  // of servers_, where a search touches little memory
   std::vector<Server> servers_;
   EventIndex seen_ = kNoEvent;
   WalFollower empty_;

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "protocols/raft/checks/invariants.h"
 #include "protocols/raft/kv/command.h"
@@ -13,6 +13,7 @@
 #include "protocols/raft/raft.pb.h"
 #include "protocols/raft/server/convert.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::raft {
 namespace {
@@ -28,10 +29,13 @@ class SessionLasts final : public Checker {
  public:
   explicit SessionLasts(const KvLimits& limits) : Checker("SessionLasts"), limits_(limits) {}
   EventKinds interests() const override { return EventKinds(EventKind::kSend, EventKind::kProbe); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::AppendEntries, wire::Applied>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (const auto* append = payload_as<wire::AppendEntries>(event)) {
-      for (const wire::Entry& entry : append->entries()) learn(entry);
+      learn(*append);
     } else if (const auto* applied = payload_as<wire::Applied>(event)) {
       apply(event, *applied);
     }
@@ -49,14 +53,21 @@ class SessionLasts final : public Checker {
   struct Session {
     LogIndex last_used = 0;
     LogTime last_active{};
-    TraceEvent event;       // by which it was used last
+    EventIndex event{};  // by which it was used last, when, and where
+    Time time{};
+    NodeId node{};
     bool open = false;      // certainly, when it was used last
     uint64_t sequence = 0;  // the highest
     uint64_t lowest_unanswered = 0;
   };
 
+  void learn(const wire::AppendEntries& append) {
+    for (const wire::Entry& entry : append.entries()) {
+      if (entry.index() > applied_) learn(entry);
+    }
+  }
+
   void learn(const wire::Entry& entry) {
-    if (entry.index() <= applied_) return;
     const auto [place, is_new] = logged_.try_emplace({entry.index(), Term{entry.term()}});
     if (!is_new || EntryKind(entry.kind()) != EntryKind::kCommand) return;
     const auto stamped = decode_stamped(entry.data());
@@ -79,26 +90,37 @@ class SessionLasts final : public Checker {
     const auto found = logged_.find({entry.index, entry.term});
     if (found == logged_.end() || entry.index != applied_ + 1) {
       sessions_.clear();  // a leader that is alone sends nothing
+      places_.clear();
     } else {
       time_ = std::max(time_, found->second.time);
       if (found->second.opens) {
-        sessions_[entry.index] = used(event, entry.index, true);
+        session_of(entry.index) = used(event, entry.index, true);
       } else if (found->second.session != 0) {
         use(event, found->second, entry.index, applied.executed());
       }
     }
     applied_ = entry.index;
-    logged_.erase(logged_.begin(), logged_.lower_bound({applied_ + 1, Term{}}));
+    logged_.erase({entry.index, entry.term});
+  }
+
+  Session& session_of(uint64_t id) {
+    const auto [place, is_new] = places_.try_emplace(id, sessions_.size());
+    return is_new ? sessions_.emplace_back() : sessions_[place->second];
   }
 
   Session used(const TraceEvent& event, LogIndex index, bool open) const {
-    return {.last_used = index, .last_active = time_, .event = event, .open = open};
+    return {.last_used = index,
+            .last_active = time_,
+            .event = event.index,
+            .time = event.time,
+            .node = event.node,
+            .open = open};
   }
 
   void use(const TraceEvent& event, const Logged& logged, LogIndex index, bool executed) {
     const bool asks = logged.sequence != 0;
     if (!asks && !executed) return;  // the version in force knows nothing of it
-    Session& session = sessions_[logged.session];
+    Session& session = session_of(logged.session);
     const bool lasts = session.open && !may_be_over(session);
     const bool is_new =
         logged.sequence > session.sequence && logged.sequence >= session.lowest_unanswered;
@@ -113,8 +135,8 @@ class SessionLasts final : public Checker {
   bool may_be_over(const Session& session) const {
     if (time_ - session.last_active >= limits_.session_timeout) return true;
     if (sessions_.size() <= limits_.sessions) return false;
-    const auto later = std::count_if(sessions_.begin(), sessions_.end(), [&](const auto& other) {
-      return other.second.last_used > session.last_used;
+    const auto later = std::count_if(sessions_.begin(), sessions_.end(), [&](const Session& other) {
+      return other.last_used > session.last_used;
     });
     return static_cast<uint64_t>(later) >= limits_.sessions;
   }
@@ -126,8 +148,8 @@ class SessionLasts final : public Checker {
             fmt::format("session {} is over, although it was silent for {} ms only, by the time in "
                         "the log",
                         id, silent.count()),
-            {fact(session.event,
-                  fmt::format("applies entry {}, which uses session {}", session.last_used, id)),
+            {Fact{session.event, session.time, session.node,
+                  fmt::format("applies entry {}, which uses session {}", session.last_used, id)},
              fact(event, fmt::format("refuses an operation of session {}", id))},
             {.actual = fmt::format("session {} is over after {} ms of silence", id, silent.count()),
              .expected = fmt::format(
@@ -137,10 +159,11 @@ class SessionLasts final : public Checker {
   }
 
   KvLimits limits_;
-  std::map<Place, Logged> logged_;  // what was sent, and is not applied yet
-  LogIndex applied_ = 0;            // by whoever was first
+  HashMap<Place, Logged> logged_;  // what was sent, and was not applied
+  LogIndex applied_ = 0;           // by whoever was first
   LogTime time_{};
-  std::map<uint64_t, Session> sessions_;  // also those that are over
+  std::vector<Session> sessions_;     // also those that are over
+  HashMap<uint64_t, size_t> places_;  // in there, by id
 };
 
 }  // namespace

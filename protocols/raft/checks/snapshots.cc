@@ -28,6 +28,9 @@ class SnapshotOK final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kCrash, EventKind::kDurable);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::Applied, wire::ConfigurationChanged>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {

@@ -19,6 +19,9 @@ class TransferQuiet final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kSend, EventKind::kCrash);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::AppendEntries, wire::TransferChanged, wire::RoleChanged>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kSend) {

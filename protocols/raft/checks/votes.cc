@@ -23,6 +23,7 @@ class ElectionSafety final : public Checker {
  public:
   ElectionSafety() : Checker("ElectionSafety") {}
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return is_about<wire::RoleChanged>(topic); }
   void on_event(const TraceEvent& event) override {
     const auto* change = payload_as<wire::RoleChanged>(event);
     if (change == nullptr || change->role() != static_cast<uint32_t>(Role::kLeader)) return;
@@ -68,6 +69,10 @@ class ElectedByQuorum final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kSend, EventKind::kCrash);
   }
+  bool needs(Topic topic) const override {
+    return is_about<wire::RequestVote, wire::RequestVoteResponse, wire::RoleChanged,
+                    wire::ConfigurationChanged>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kSend) {
       if (const auto vote = vote_in(event)) {
@@ -111,6 +116,9 @@ class VoteOnce final : public Checker {
  public:
   VoteOnce() : Checker("VoteOnce") {}
   EventKinds interests() const override { return EventKinds(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::RequestVote, wire::RequestVoteResponse>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     const std::optional<Vote> vote = vote_in(event);
     if (!vote) return;
@@ -143,6 +151,9 @@ class VoteDurable final : public Checker {
       : Checker("VoteDurable"), logs_(std::move(logs)) {}
   EventKinds interests() const override {
     return EventKinds(EventKind::kSend, EventKind::kDurable);
+  }
+  bool needs(Topic topic) const override {
+    return is_about<wire::RequestVote, wire::RequestVoteResponse>(topic);
   }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kDurable) {

@@ -28,7 +28,7 @@ void WalFollower::look(const DurableImage& image) {
     } else {
       const auto& entry = std::get<WalEntry>(*record);
       const auto kind = static_cast<uint64_t>(entry.kind);
-      entries_.push_back({entry.term, hash_bytes(entry.data, kind)});
+      entries_.push_back({entry.term, quick_hash(entry.data, kind)});
       if (entry.kind != EntryKind::kConfiguration) continue;
       if (auto configuration = decode_configuration(entry.data)) {
         configurations_.push_back({entry.index, *std::move(configuration)});

@@ -27,18 +27,18 @@ size_t count(const Ids& ids, const std::function<bool(NodeId)>& yes) {
   return count;
 }
 
-// Asks every value as often as there are ids, which are few, and needs no memory.
+// The lowest of the values of the majority that has come furthest.
 uint64_t held_by_majority(const Ids& ids, const std::function<uint64_t(NodeId)>& value) {
-  std::vector<uint64_t> values;
-  values.reserve(ids.size());
-  for (const NodeId id : ids) values.push_back(value(id));
-  uint64_t highest = 0;
-  for (const uint64_t reached : values) {
-    size_t holders = 0;
-    for (const uint64_t other : values) holders += other >= reached ? 1 : 0;
-    highest = std::max(highest, holders >= majority(ids) ? reached : 0);
+  std::vector<uint64_t> furthest(majority(ids));  // in falling order
+  for (const NodeId id : ids) {
+    uint64_t reached = value(id);
+    for (uint64_t& kept : furthest) {
+      const uint64_t lower = std::min(kept, reached);
+      kept = std::max(kept, reached);
+      reached = lower;
+    }
   }
-  return highest;
+  return furthest.back();
 }
 
 // `now` with the change made, as if nothing had to be waited for.

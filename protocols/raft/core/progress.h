@@ -12,10 +12,10 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <variant>
 
 #include "protocols/raft/core/types.h"
+#include "sim/core/fifo.h"
 #include "sim/core/time.h"
 
 namespace seedbed::raft {
@@ -45,7 +45,7 @@ class Window {
     uint64_t bytes = 0;
     bool operator==(const Sent&) const = default;
   };
-  std::deque<Sent> sent_;
+  Fifo<Sent> sent_;
   uint64_t bytes_ = 0;
 };
 

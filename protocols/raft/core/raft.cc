@@ -111,7 +111,9 @@ void Raft::take_ready(Ready& ready) {
     advance_membership(*leader);
   }
   if (auto* leader = std::get_if<Leader>(&state_)) {
-    for (Progress& follower : leader->followers) replicate(follower);
+    for (Progress& follower : leader->followers) {
+      if (follower.next() <= log_.last_index() || follower.installing()) replicate(follower);
+    }
     advance_transfer(*leader);
     ask_for_reads(*leader);
   }
@@ -134,20 +136,9 @@ void Raft::take_ready(Ready& ready) {
   applied_ = commit_;
 }
 
-// Messages written in this term leave at once if the term is durable, else when it is.
-void Raft::send(NodeId to, Message&& message) {
-  send_after(writes_.ticket_of_hard_state(), to, std::move(message));
-}
-
 void Raft::send_after(Ticket ticket, NodeId to, Message&& message) {
-  // Converts to an envelope in its place, so that the message is moved once.
-  struct Addressed {
-    NodeId to;
-    Message& message;
-    explicit operator Envelope() const { return {to, std::move(message)}; }
-  };
   if (ticket <= writes_.completed()) {
-    outbox_.emplace_back(Addressed{to, message});
+    outbox_.push_back({to, std::move(message)});
   } else {
     withheld_.push_back({ticket, hard_state_.term, {to, std::move(message)}});
   }
@@ -225,7 +216,7 @@ void Raft::follow(Term term, std::optional<NodeId> leader) {
 // A leader has spoken: its follower gives it time (§3.4), and votes for nobody else meanwhile
 // (§4.2.3).
 void Raft::hear_leader(Term term, NodeId leader) {
-  follow(term, leader);
+  if (term != hard_state_.term || this->leader() != leader) follow(term, leader);
   std::get<Follower>(state_).election_due = draw_election_due();
   leader_heard_ = now_;
   refused_as_learner_ = false;

@@ -26,7 +26,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -38,6 +37,7 @@
 #include "protocols/raft/core/rules.h"
 #include "protocols/raft/core/types.h"
 #include "protocols/raft/core/write_queue.h"
+#include "sim/core/fifo.h"
 #include "sim/core/ids.h"
 #include "sim/core/time.h"
 
@@ -206,7 +206,20 @@ class Raft {
   void hear_leader(Term term, NodeId leader);
   void note_role();
   void note(Occasion occasion) { occasions_.note(occasion); }
-  void send(NodeId to, Message&& message);
+  // Messages written in this term leave at once if the term is durable, else when it is.
+  template <class Kind>
+  void send(NodeId to, Kind&& message) {
+    // Converts to an envelope in its place, so that the message is moved once.
+    struct Addressed {
+      NodeId to;
+      Kind& message;
+      explicit operator Envelope() const { return {to, std::forward<Kind>(message)}; }
+    };
+    if (const Ticket ticket = writes_.ticket_of_hard_state(); ticket > writes_.completed()) {
+      return send_after(ticket, to, std::forward<Kind>(message));
+    }
+    outbox_.emplace_back(Addressed{to, message});
+  }
   void send_after(Ticket ticket, NodeId to, Message&& message);
   void stale(StaleCompletion::What what, Ticket ticket);
   void release_withheld();
@@ -314,8 +327,8 @@ class Raft {
   std::optional<Incoming> incoming_;
   bool restore_ = false;  // the snapshot is to be handed to the state machine
 
-  std::deque<Withheld> withheld_;
-  std::deque<PendingAck> pending_acks_;
+  Fifo<Withheld> withheld_;
+  Fifo<PendingAck> pending_acks_;
   std::vector<Envelope> outbox_;
   std::vector<ReadGrant> reads_;
   std::vector<Notice> notices_;

@@ -96,8 +96,9 @@ Ticket WriteQueue::ticket_of_hard_state() const {
 Ticket WriteQueue::ticket_of(LogIndex index) const {
   if (index <= durable_) return 0;
   if (index > submitted_) return upcoming();
-  for (auto write = in_flight_.rbegin(); write != in_flight_.rend(); ++write) {
-    if (write->first <= index && index <= write->last) return write->ticket;
+  for (size_t left = in_flight_.size(); left > 0; --left) {
+    const InFlight& write = in_flight_[left - 1];
+    if (write.first <= index && index <= write.last) return write.ticket;
   }
   INVARIANT(false, "entry {} is neither durable nor on its way to the disk", index);
 }

@@ -14,11 +14,11 @@
 // write, complete or not, takes it back.
 #pragma once
 
-#include <deque>
 #include <optional>
 
 #include "protocols/raft/core/log.h"
 #include "protocols/raft/core/types.h"
+#include "sim/core/fifo.h"
 
 namespace seedbed::raft {
 
@@ -77,7 +77,7 @@ class WriteQueue {
   std::optional<HardState> staged_hard_state_;
   std::optional<Snapshot> staged_snapshot_;
   std::optional<LogIndex> staged_truncation_;
-  std::deque<InFlight> in_flight_;
+  Fifo<InFlight> in_flight_;
   Ticket last_ticket_ = 0;
   Ticket completed_ = 0;
   Ticket hard_state_ticket_ = 0;

@@ -48,20 +48,30 @@ Applied KvStateMachine::apply(const Entry& entry, NodeTime local) {
             last_applied_);
   last_applied_ = std::max(last_applied_, entry.index);
   ++logged_.count;
-  Applied applied;
-  if (entry.kind == EntryKind::kCommand) {
-    if (std::optional<Stamped> stamped = decode_stamped(entry.data)) {
-      if (stamped->time) time_ = rules_.time_after(time_, *stamped->time, local);
-      applied = apply_command(entry.index, std::move(stamped->command));
-    } else {
-      applied.result.status = KvStatus::kBadCommand;
-    }
-  }
+  const bool is_command = entry.kind == EntryKind::kCommand;
+  std::optional<Stamped> stamped = is_command ? decode_stamped(entry.data) : std::nullopt;
+  if (stamped) prefetch(stamped->command);
+  roll_history(entry);
+  if (stamped && stamped->time) time_ = rules_.time_after(time_, *stamped->time, local);
+  Applied applied = stamped ? apply_command(entry.index, std::move(stamped->command)) : Applied();
+  if (is_command && !stamped) applied.result.status = KvStatus::kBadCommand;
   // Long values are not hashed again where that was done already.
   if (applied.result_hash == 0) applied.result_hash = hash_of(applied.result);
-  roll_history(entry, rules_.hash_in_history(applied.result_hash, data_.salt()));
+  history_ = mix(history_, rules_.hash_in_history(applied.result_hash, data_.salt()));
   applied.state_hash = state_hash();
   return applied;
+}
+
+// A large map is not in the cache. The place of the key comes while the entry is hashed.
+void KvStateMachine::prefetch(const Command& command) const {
+  constexpr size_t kLarge = 64;
+  const auto* request = std::get_if<Request>(&command);
+  if (request == nullptr || data_.size() < kLarge) return;
+  std::visit(
+      [this](const auto& operation) {
+        if constexpr (requires { operation.key; }) data_.prefetch(operation.key);
+      },
+      request->operation);
 }
 
 Applied KvStateMachine::apply_command(LogIndex index, Command&& command) {
@@ -359,12 +369,11 @@ void KvStateMachine::count(Session& session) {
   contents_ += session.hash;
 }
 
-void KvStateMachine::roll_history(const Entry& entry, uint64_t result_hash) {
+void KvStateMachine::roll_history(const Entry& entry) {
   history_ = mix(history_, entry.index);
   history_ = mix(history_, number(entry.term));
   history_ = mix(history_, static_cast<uint64_t>(entry.kind));
   history_ = hash_bytes(entry.data, history_);
-  history_ = mix(history_, result_hash);
 }
 
 }  // namespace seedbed::raft

@@ -192,7 +192,8 @@ class KvStateMachine {
   void put(const std::string& key, std::string&& text);
   bool erase(const std::string& key);
   void count(Session& session);
-  void roll_history(const Entry& entry, uint64_t result_hash);
+  void prefetch(const Command& command) const;
+  void roll_history(const Entry& entry);
 
   KvRules rules_;
   KvLimits limits_;

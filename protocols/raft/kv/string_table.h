@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "sim/core/hash.h"
+#include "sim/core/prefetch.h"
 
 namespace seedbed::raft {
 
@@ -41,6 +42,11 @@ class StringTable {
   }
   const Value* find(std::string_view key) const {
     return const_cast<StringTable*>(this)->find(key);
+  }
+
+  // The key will be asked for soon.
+  void prefetch(std::string_view key) const {
+    if (!slots_.empty()) prefetch_range(&slots_[hash_of(key) & mask()], sizeof(Slot));
   }
 
   // Adds a default one if there is none.
@@ -105,7 +111,7 @@ class StringTable {
   };
 
   uint64_t hash_of(std::string_view key) const {
-    return hash_bytes(key, salt_) | uint64_t{1} << 63;
+    return quick_hash(key, salt_) | uint64_t{1} << 63;
   }
   size_t mask() const { return slots_.size() - 1; }
   size_t next(size_t at) const { return (at + 1) & mask(); }

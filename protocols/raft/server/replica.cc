@@ -310,10 +310,10 @@ void Replica::apply_all(std::vector<Entry>& committed) {
 }
 
 void Replica::compact(LogIndex through) {
+  const LogIndex uncovered = machine_.last_applied() - raft_->snapshot().last.index;
+  if (options_.snapshot_entries == 0 || uncovered < options_.snapshot_entries) return;
   if (!options_.kv_rules.may_take_snapshot(machine_.last_applied(), through)) return;
-  if (options_.snapshot_entries == 0 || storage_.saving() || !raft_->may_compact()) return;
-  const LogIndex covered = raft_->snapshot().last.index;
-  if (machine_.last_applied() - covered < options_.snapshot_entries) return;
+  if (storage_.saving() || !raft_->may_compact()) return;
   const Snapshot& snapshot = raft_->compact(machine_.snapshot());
   storage_.save(snapshot, raft_->log().base(), [this](bool kept) {
     if (kept) {
