@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <fstream>
+
 #include "sim/core/hash.h"
 
 namespace seedbed {
@@ -10,7 +12,15 @@ namespace {
 constexpr std::string_view kBuildNote = "build";
 
 std::string build_of(const Context& context) {
-  return hash_text(hash_bytes(read_file(context.executable)));
+  // In pieces: a program has tens of megabytes, and every hunt of a changed work tree asks.
+  std::ifstream file(context.executable, std::ios::binary);
+  if (!file) throw ConfigError(fmt::format("{}: cannot be read", context.executable));
+  std::string piece(size_t{64} << 10, '\0');
+  uint64_t hash = 0;
+  while (file.read(piece.data(), std::ssize(piece)).gcount() > 0) {
+    hash = quick_hash({piece.data(), static_cast<size_t>(file.gcount())}, hash);
+  }
+  return hash_text(hash);
 }
 
 // A revision that stands for one text of the source.
