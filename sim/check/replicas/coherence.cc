@@ -84,6 +84,7 @@ void CoherenceChecker::on_event(const TraceEvent& event) {
         state.held.erase(event.node);
         state.merged.erase(event.node);
       }
+      marks_.erase(event.node);
       break;
     case EventKind::kReceive: take_in(event); break;
     case EventKind::kDurable:
@@ -92,7 +93,11 @@ void CoherenceChecker::on_event(const TraceEvent& event) {
       for (const ReplicaView& view : views_) note_causes(view, &states_[view.state]);
       break;
     case EventKind::kProbe:
-      coherence_.views(event, &views_);
+      if (coherence_.changed_views) {
+        evaluated(coherence_.changed_views(event, &marks_[event.node], &views_));
+      } else {
+        coherence_.views(event, &views_);
+      }
       for (const ReplicaView& view : views_) look(event, view);
       break;
     default: break;
@@ -158,6 +163,7 @@ void CoherenceChecker::merge_received() {
     merged.version = std::move(version);
   }
   received_.views.clear();
+  marks_.erase(received_.by.node);  // a view that stays as it was may lack this
 }
 
 void CoherenceChecker::look(const TraceEvent& event, const ReplicaView& view) {
@@ -206,15 +212,21 @@ void CoherenceChecker::take_down(const ReplicaView& view, Seen* seen) const {
 bool CoherenceChecker::same_value(const ReplicaView& view, State* state) {
   const auto [known, is_new] = state->values.try_emplace(view.version);
   if (is_new) {
-    take_down(view, &known->second);
-    state->order.push_back(view.version);
-    if (state->order.size() > kMostValues) {
-      state->values.erase(state->order.front());
-      state->order.pop_front();
+    known->second = {.event = event_->index,
+                     .time = event_->time,
+                     .node = event_->node,
+                     .version = {},
+                     .value = view.value};
+    if (state->order.size() < kMostValues) {
+      state->order.push_back(&known->first);
+    } else {
+      state->values.erase(*std::exchange(state->order[state->oldest], &known->first));
+      state->oldest = (state->oldest + 1) % kMostValues;
     }
     return true;
   }
   if (known->second.value == view.value) return true;
+  known->second.version = view.version;
   return contradict(known->second, "held another value at", view,
                     fmt::format("{} and {} are both at {}{}, and hold different values",
                                 server_name(known->second.node), server_name(event_->node),

@@ -21,8 +21,8 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <string>
@@ -67,7 +67,7 @@ struct Coherence {
   using ViewsOf = std::function<void(const TraceEvent& event, ReplicaViews* to)>;
 
   // Of probes of `event.node`.
-  ViewsOf views;
+  ViewsOf views = {};
   // What a delivered message brought to `event.node`, which the next view of it must contain.
   // Values do not count. Empty: nothing is merged.
   ViewsOf merged = {};
@@ -80,6 +80,11 @@ struct Coherence {
   ViewsOf made = {};
   // What a source counts, for reports ("added by n1"); empty: its updates.
   std::function<std::string(uint64_t source)> in_words = {};
+  // Instead of `views`, where a replica reports many states and few of them change. It may leave
+  // out those that are as in the replica's last report, and returns their number. `to` is empty;
+  // `mark` is its own to write, one for each replica, and is set to 0 when all views are needed.
+  std::function<size_t(const TraceEvent& event, uint64_t* mark, ReplicaViews* to)> changed_views =
+      {};
 };
 
 // Evaluates views.
@@ -102,8 +107,13 @@ class CoherenceChecker final : public Checker {
     NodeId from{};  // of what was merged: who told it
   };
   struct State {
-    HashMap<StateVersion, Seen> values;  // the latest versions that anybody held
-    std::deque<StateVersion> order;      // the same, in the order in which they were first seen
+    State() = default;
+    State(const State&) = delete;  // `order` would point into the original
+
+    HashMap<StateVersion, Seen> values;  // the latest versions that anybody held, as keys only
+    // Those keys, in a ring: each new one takes the place of the oldest.
+    std::vector<const StateVersion*> order;
+    size_t oldest = 0;
     HashMap<NodeId, Seen> held;
     HashMap<NodeId, Seen> merged;  // and not yet in a view
     // What each source had seen when it made its update of that number.
@@ -125,6 +135,7 @@ class CoherenceChecker final : public Checker {
 
   Coherence coherence_;
   HashMap<std::string, State> states_;
+  HashMap<NodeId, uint64_t> marks_;  // of Coherence::changed_views
   ReplicaViews views_;
   const TraceEvent* event_ = nullptr;  // the one that is looked at
   // The last message, as long as its receiver may still turn out not to have listened.

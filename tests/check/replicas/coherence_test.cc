@@ -2,6 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include "sim/core/hash.h"
 #include "tests/check/script.h"
 
 namespace seedbed {
@@ -26,9 +31,22 @@ void parse(const TraceEvent& event, ReplicaViews* to) {
   to->push_back(std::move(view));
 }
 
+size_t parse_changed(const TraceEvent& event, uint64_t* mark, ReplicaViews* to) {
+  const uint64_t hash = hash_bytes(event.bytes);
+  if (std::exchange(*mark, hash) == hash) return 1;
+  parse(event, to);
+  return 0;
+}
+
 class Replicas {
  public:
   explicit Replicas(bool causal = false) : causal_(causal) {}
+
+  // Views that are as the last of their replica are left out, where the checker permits.
+  Replicas& briefly() {
+    briefly_ = true;
+    return *this;
+  }
 
   Replicas& holds(uint32_t node, std::string view) {
     return say(EventKind::kProbe, "view", node, view);
@@ -41,9 +59,10 @@ class Replicas {
   Replicas& starts(uint32_t node) { return say(EventKind::kStart, "", node, ""); }
 
   CheckResult judged() {
-    CoherenceChecker checker(
-        "Coherent",
-        {.views = parse, .merged = parse, .sources_are_replicas = true, .causal = causal_});
+    Coherence coherence{
+        .views = parse, .merged = parse, .sources_are_replicas = true, .causal = causal_};
+    if (briefly_) coherence.changed_views = parse_changed;
+    CoherenceChecker checker("Coherent", std::move(coherence));
     return script_.play(checker);
   }
 
@@ -56,6 +75,7 @@ class Replicas {
   }
 
   bool causal_;
+  bool briefly_ = false;
   Script script_;
   int64_t now_ = 0;
 };
@@ -119,6 +139,47 @@ TEST(Coherence, DoesNotExpectAMergeOfWhatNobodyListenedTo) {
   Replicas good;
   good.starts(2).told(2, "n1=1").unserved().holds(2, "n2=2 value=7");
   EXPECT_EQ(good.judged().status, CheckStatus::kPass);
+}
+
+TEST(Coherence, CountsViewsThatAreLeftOut) {
+  Replicas good;
+  good.briefly().holds(1, "n1=1 value=5").holds(1, "n1=1 value=5").holds(1, "n1=2 value=6");
+  const CheckResult result = good.judged();
+  EXPECT_EQ(result.status, CheckStatus::kPass);
+  EXPECT_EQ(result.evaluated, 3u);
+}
+
+TEST(Coherence, AsksForAnUnchangedViewAfterAMerge) {
+  Replicas bad;
+  bad.briefly().holds(2, "n2=1 value=6").told(2, "n1=1").holds(2, "n2=1 value=6");
+  EXPECT_EQ(bad.judged().message, "n2 holds {n2: 1}, though it was told of {n1: 1}");
+}
+
+TEST(Coherence, AsksForAnUnchangedViewAfterAStart) {
+  Replicas bad;
+  bad.briefly()
+      .holds(1, "n1=2 value=6")
+      .starts(1)
+      .holds(1, "n1=2 value=6")
+      .holds(1, "n1=1 value=5");
+  EXPECT_EQ(bad.judged().message, "n1 went back from {n1: 2} to {n1: 1}");
+}
+
+TEST(Coherence, ComparesValuesOfTheLatest256Versions) {
+  const auto status_if_differs_at = [](uint64_t position) {
+    Script script;
+    for (int64_t at = 1; at <= 601; ++at) script.at(at, EventKind::kProbe, at <= 600 ? 1 : 2);
+    uint64_t applied = 0;
+    const auto views = [&](const TraceEvent& event, ReplicaViews* to) {
+      const bool first = event.node == NodeId{1};
+      to->push_back({.version = {{0, first ? ++applied : position}}, .value = first ? 1u : 2u});
+    };
+    CoherenceChecker checker("Coherent", {.views = views});
+    return script.play(checker).status;
+  };
+  EXPECT_EQ(status_if_differs_at(600), CheckStatus::kViolation);
+  EXPECT_EQ(status_if_differs_at(345), CheckStatus::kViolation);
+  EXPECT_EQ(status_if_differs_at(344), CheckStatus::kPass);
 }
 
 TEST(Coherence, TakesAnAbsentSourceForNothing) {
