@@ -3,12 +3,30 @@
 // merge all that was visible to whoever sent them.
 #include "protocols/crdt_counter/delta.h"
 
-#include <algorithm>
+#include <utility>
 
 namespace seedbed::crdt_counter {
 namespace {
 
 uint64_t incarnation_of(uint64_t number) { return number >> 32; }
+
+// Stores beyond(all, known).
+void store_news(const Snapshot& all, const Snapshot& known, CountersField* field) {
+  const PNCounter nothing;
+  auto old = known.begin();
+  for (const auto& named : all) {
+    if (old != known.end() && *old == named) {
+      ++old;
+      continue;
+    }
+    while (old != known.end() && (*old)->first < named->first) ++old;
+    const bool is_known = old != known.end() && (*old)->first == named->first;
+    Counter& stored = *field->Add();
+    stored.set_key(named->first);
+    store_beyond(named->second, is_known ? (*old++)->second : nothing, &stored);
+    if (stored.entries().empty() && stored.gifts().empty()) field->RemoveLast();
+  }
+}
 
 }  // namespace
 
@@ -25,22 +43,28 @@ Counters beyond(const Counters& all, const Counters& known) {
 }
 
 Gossip DeltaGossip::to(NodeId peer, const Counters& visible) {
-  return to_shared(peer, std::make_shared<const Counters>(visible));
+  Snapshot all;
+  for (const NamedCounter& named : visible) {
+    all.push_back(std::make_shared<const NamedCounter>(named));
+  }
+  Gossip gossip;
+  to_shared(peer, std::make_shared<const Snapshot>(std::move(all)), &gossip);
+  return gossip;
 }
 
-Gossip DeltaGossip::to_shared(NodeId peer, const std::shared_ptr<const Counters>& visible) {
+void DeltaGossip::to_shared(NodeId peer, const std::shared_ptr<const Snapshot>& visible,
+                            Gossip* gossip) {
   Peer& other = peers_[peer];
   if (!other.shown) {
     if (other.last_number == 0) other.last_number = first_number_;
     other.shown = Shown{.number = ++other.last_number, .counters = visible};
   }
-  Gossip gossip;
-  gossip.set_number(other.shown->number);
-  gossip.set_confirms(other.heard);
-  if (other.confirmed == visible) return gossip;
-  const Counters nothing;
-  store(beyond(*visible, other.confirmed ? *other.confirmed : nothing), gossip.mutable_counters());
-  return gossip;
+  gossip->Clear();
+  gossip->set_number(other.shown->number);
+  gossip->set_confirms(other.heard);
+  if (other.confirmed == visible) return;
+  const Snapshot nothing;
+  store_news(*visible, other.confirmed ? *other.confirmed : nothing, gossip->mutable_counters());
 }
 
 // What it confirms tells which life of this replica the peer has heard of last; 0: of none, and

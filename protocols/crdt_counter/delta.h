@@ -32,8 +32,9 @@ class DeltaGossip {
 
   // What to tell `peer` now, of all that is `visible`.
   Gossip to(NodeId peer, const Counters& visible);
-  // The same without a copy. It is quick while `visible` is the object that the peer has confirmed.
-  Gossip to_shared(NodeId peer, const std::shared_ptr<const Counters>& visible);
+  // The same without a copy. Passes over what `visible` shares with what the peer has confirmed.
+  // What was in `gossip` is replaced.
+  void to_shared(NodeId peer, const std::shared_ptr<const Snapshot>& visible, Gossip* gossip);
   // A gossip of the peer's has arrived, perhaps late or twice. False if it builds on what
   // this replica knew before it restarted.
   bool heard(NodeId peer, const Gossip& gossip);
@@ -42,11 +43,11 @@ class DeltaGossip {
   // Shown to a peer, and not confirmed yet.
   struct Shown {
     uint64_t number = 0;
-    std::shared_ptr<const Counters> counters;
+    std::shared_ptr<const Snapshot> counters;
   };
   struct Peer {
     uint64_t heard = 0;                         // the newest of its numbers
-    std::shared_ptr<const Counters> confirmed;  // null: nothing
+    std::shared_ptr<const Snapshot> confirmed;  // null: nothing
     std::optional<Shown> shown;
     uint64_t last_number = 0;
   };

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "protocols/crdt_counter/own_file.h"
@@ -16,38 +15,14 @@
 namespace seedbed::crdt_counter {
 namespace {
 
-Amounts known(const PNCounter& counter) {
-  return {.added = counter.added().value(), .taken = counter.taken().value()};
-}
-
 std::string in_words(const Amounts& amounts) {
   return fmt::format("+{} -{}", amounts.added, amounts.taken);
 }
 
-bool same(const Entry& one, const Entry& other) {
-  return one.replica() == other.replica() && one.added() == other.added() &&
-         one.taken() == other.taken();
-}
-bool same(const Gift& one, const Gift& other) {
-  return one.from() == other.from() && one.to() == other.to() && one.amount() == other.amount();
-}
-bool same(const Counter& one, const Counter& other);
-
-template <class T>
-bool same(const google::protobuf::RepeatedPtrField<T>& some,
-          const google::protobuf::RepeatedPtrField<T>& others) {
-  return std::equal(some.begin(), some.end(), others.begin(), others.end(),
-                    [](const T& one, const T& other) { return same(one, other); });
-}
-
-bool same(const Counter& one, const Counter& other) {
-  return one.key() == other.key() && same(one.entries(), other.entries()) &&
-         same(one.gifts(), other.gifts());
-}
-
-bool holds(const Counters& counters, const std::string& key, const PNCounter& counter) {
-  const auto place = counters.find(key);
-  return place != counters.end() && place->second == counter;
+// What that replica has counted itself.
+Amounts own_in(const StateVersion& version, NodeId replica) {
+  return {.added = count_of(version, Source{replica, Source::kAdded}.code()),
+          .taken = count_of(version, Source{replica, Source::kTaken}.code())};
 }
 
 }  // namespace
@@ -59,20 +34,14 @@ std::optional<Counters> reported_state(const TraceEvent& event) {
   return counters_from(report->counters());
 }
 
-ReportedStates::State ReportedStates::in(const TraceEvent& event) {
-  if (event.kind != EventKind::kProbe) return nullptr;
-  const auto* report = payload_as<StateReport>(event);
-  if (report == nullptr) return nullptr;
+const ReportedStates::State& ReportedStates::in(const TraceEvent& event) {
+  if (std::exchange(asked_, event.index) == event.index && event.index != kNoEvent) return answer_;
+  const auto* report = event.kind == EventKind::kProbe ? payload_as<StateReport>(event) : nullptr;
+  if (report == nullptr) return answer_ = nullptr;
   Last& last = last_[event.node];
-  if (event.index != kNoEvent && std::exchange(last.event, event.index) == event.index) {
-    return last.state;
-  }
-  if (last.state == nullptr || !same(last.report.counters(), report->counters())) {
-    last.report = *report;
-    last.state = std::make_shared<const Counters>(counters_from(report->counters()));
-    last.digest.clear();
-  }
-  return last.state;
+  answer_ = tallies_after(last.state, report->counters());
+  if (answer_ != last.state) last = {.state = answer_, .digest = {}};
+  return answer_;
 }
 
 std::optional<std::string> ReportedStates::digest_in(const TraceEvent& event) {
@@ -121,70 +90,65 @@ bool may_have_happened(const TraceEvent& returned) {
          !response_from(returned).is_insufficient();
 }
 
+// What a replica reported last held against all that was known then, and was taken in. So only less
+// in its own report, or more in another's, can break the promise.
 void OwnEntriesAreGreatest::on_event(const TraceEvent& event) {
-  const ReportedStates::State state = reports_->in(event);
+  const ReportedStates::State& state = reports_->in(event);
   if (!state) return;
   Judged& judged = judged_[event.node];
-  if (judged.state == state && judged.news == news_) return;
-  if (judged.state != state || judged.overtaken) judge_own(event, *state);
-  for (const auto& [key, counter] : *state) {
-    if (judged.state == state || (judged.state != nullptr && holds(*judged.state, key, counter))) {
-      evaluated(entries_of(counter));  // none is greater than when it was last reported
-      continue;
-    }
-    look_at(event, key, counter.added(), {.kind = Part::Kind::kAdded});
-    look_at(event, key, counter.taken(), {.kind = Part::Kind::kTaken});
-    for (const auto& [to, given] : counter.rights().given()) {
-      look_at(event, key, given, {.kind = Part::Kind::kGiven, .to = to});
-    }
-  }
-  judged = {.state = state, .news = news_};
+  if (judged.state == state->number && judged.news == news_) return;
+  evaluated(state->entries);
+  if (state->shrunk > judged.state || judged.overtaken) judge_own(event, *state);
+  for (const auto& tally : state->changed_since(judged.state)) look_at(event, *tally);
+  judged = {.state = state->number, .news = news_};
 }
 
 // Against what others know of it: an entry that the report lacks counts as 0.
-void OwnEntriesAreGreatest::judge_own(const TraceEvent& event, const Counters& state) {
-  constexpr std::array<std::string_view, 3> kNames{"added", "given", "taken"};
-  const PNCounter nothing;
-  for (const auto& [key, greatest] : greatest_[event.node]) {
-    const auto counter = state.find(key);
-    const PNCounter& own = counter == state.end() ? nothing : counter->second;
-    for (const auto& [part, seen] : greatest) {
-      const uint64_t count = entry(own, event.node, part);
-      if (count >= seen.count) continue;
-      const std::string_view name = kNames.at(static_cast<size_t>(part.kind));
-      Fact reported = seen.fact;
-      reported.text =
-          fmt::format("reports {} for replica {} in {}", seen.count, number(event.node), key);
-      violate(
-          event,
-          fmt::format("{}: n{} holds {} as {} by itself, though {} had been reported of it", key,
-                      number(event.node), count, name, seen.count),
-          {reported, fact(event, fmt::format("reports {} for itself", count))},
-          {.actual = fmt::format("{} {} by n{}, in what n{} knows of itself", count, name,
-                                 number(event.node), number(event.node)),
-           .expected = fmt::format("{} or more: what others have heard of its counting, it must "
-                                   "not forget",
-                                   seen.count)});
+void OwnEntriesAreGreatest::judge_own(const TraceEvent& event, const Tallies& state) {
+  for (const auto* named : greatest_.in_order()) {
+    const std::string& key = named->first;
+    const StateVersion& own = state.version(key);
+    // Of several the first is told: added, given, taken.
+    const Seen* lost = nullptr;
+    for (const Seen& seen : named->second) {
+      if (Source::from(seen.source).replica != event.node) continue;
+      if (count_of(own, seen.source) >= seen.count) continue;
+      if (lost == nullptr || Source::from(lost->source).what == Source::kTaken) lost = &seen;
     }
+    if (lost == nullptr) continue;
+    const uint64_t count = count_of(own, lost->source);
+    const uint64_t what = Source::from(lost->source).what;
+    const std::string_view name = what == Source::kAdded   ? "added"
+                                  : what == Source::kTaken ? "taken"
+                                                           : "given";
+    const Fact reported{
+        lost->event, lost->time, lost->node,
+        fmt::format("reports {} for replica {} in {}", lost->count, number(event.node), key)};
+    violate(event,
+            fmt::format("{}: n{} holds {} as {} by itself, though {} had been reported of it", key,
+                        number(event.node), count, name, lost->count),
+            {reported, fact(event, fmt::format("reports {} for itself", count))},
+            {.actual = fmt::format("{} {} by n{}, in what n{} knows of itself", count, name,
+                                   number(event.node), number(event.node)),
+             .expected = fmt::format("{} or more: what others have heard of its counting, it must "
+                                     "not forget",
+                                     lost->count)});
+    return;
   }
 }
 
-uint64_t OwnEntriesAreGreatest::entry(const PNCounter& counter, NodeId replica, Part part) {
-  if (part.kind == Part::Kind::kAdded) return counter.added().entry(replica);
-  if (part.kind == Part::Kind::kTaken) return counter.taken().entry(replica);
-  const auto given = counter.rights().given().find(part.to);
-  return given == counter.rights().given().end() ? 0 : given->second.entry(replica);
-}
-
-void OwnEntriesAreGreatest::look_at(const TraceEvent& event, const std::string& key,
-                                    const GCounter& counts, Part part) {
-  for (const auto& [replica, count] : counts.entries()) {
-    evaluated();
-    Seen& seen = greatest_[replica][key][part];
-    if (count <= seen.count) continue;
+void OwnEntriesAreGreatest::look_at(const TraceEvent& event, const Tally& tally) {
+  std::vector<Seen>& greatest = greatest_[tally.key];
+  auto seen = greatest.begin();
+  for (const auto& [source, count] : tally.version) {
+    while (seen != greatest.end() && seen->source < source) ++seen;
+    if (seen == greatest.end() || seen->source != source) {
+      seen = greatest.insert(seen, {.source = source});
+    }
+    if (count <= seen->count) continue;
     ++news_;
-    judged_[replica].overtaken = true;
-    seen = {.count = count, .fact = fact(event, {})};
+    judged_[Source::from(source).replica].overtaken = true;
+    *seen = {source, count, event.index, event.time, event.node};
   }
 }
 
@@ -195,67 +159,58 @@ void SavedStates::follow(const TraceEvent& event) {
   Kept& kept = kept_[event.node];
   kept.disk.apply(event);
   kept.read = false;
-  ++kept.changes;
 }
 
-const OwnState& SavedStates::of(NodeId replica) {
+const SavedStates::Content& SavedStates::of(NodeId replica) {
   Kept& kept = kept_[replica];
-  if (!kept.read) {
-    const DurableFile* file = kept.disk.find(kOwnFile);
-    const std::string_view bytes = file == nullptr ? std::string_view() : file->bytes();
-    if (bytes != kept.file) {
-      kept.file = bytes;
-      Result<OwnState> own = own_state_from(bytes);
-      kept.own = own ? *std::move(own) : OwnState();
-    }
-    kept.read = true;
+  if (std::exchange(kept.read, true)) return kept.own;
+  const DurableFile* file = kept.disk.find(kOwnFile);
+  const std::string_view bytes = file == nullptr ? std::string_view() : file->bytes();
+  if (kept.own.counters != nullptr && bytes == kept.file) return kept.own;
+  kept.file = bytes;
+  if (!read(bytes, &kept.own)) {
+    kept.own = {.counters = tallies_after(kept.own.counters, PiecesField()),
+                .last_operations = {},
+                .learned = tallies_after(kept.own.learned, PiecesField())};
   }
   return kept.own;
 }
 
-namespace {
-
-// Whether `kept` has all that the replica itself has counted in `shown`.
-bool has_own(const PNCounter& kept, const PNCounter& shown, NodeId replica) {
-  for (const auto& [to, given] : shown.rights().given()) {
-    const auto place = kept.rights().given().find(to);
-    const uint64_t count = place == kept.rights().given().end() ? 0 : place->second.entry(replica);
-    if (count < given.entry(replica)) return false;
-  }
-  return kept.added().entry(replica) >= shown.added().entry(replica) &&
-         kept.taken().entry(replica) >= shown.taken().entry(replica);
+bool SavedStates::read(std::string_view file, Content* own) {
+  if (!pieces_from(file, &pieces_)) return false;
+  Content found{.counters = tallies_after(own->counters, pieces_.counters()),
+                .last_operations = last_operations_from(pieces_.sessions()),
+                .learned = tallies_after(own->learned, pieces_.learned())};
+  if (found.counters == nullptr || found.learned == nullptr) return false;
+  *own = std::move(found);
+  return true;
 }
 
-std::string own_in_words(const PNCounter& counter, NodeId replica) {
-  return in_words(
-      {.added = counter.added().entry(replica), .taken = counter.taken().entry(replica)});
-}
-
-}  // namespace
-
+// What was durable when it was last shown is so still, unless the disk has lost something.
 void OwnEntriesDurable::on_event(const TraceEvent& event) {
   saved_->follow(event);
-  const ReportedStates::State state = reports_->in(event);
+  const ReportedStates::State& state = reports_->in(event);
   if (!state) return;
   evaluated();
+  const Tallies& saved = *saved_->of(event.node).counters;
   Judged& judged = judged_[event.node];
-  if (judged.state == state && judged.changes == saved_->changes(event.node)) return;
-  judged = {.state = state, .changes = saved_->changes(event.node)};
-  const Counters& saved = saved_->of(event.node).counters;
-  const PNCounter nothing;
-  for (const auto& [key, counter] : *state) {
-    const auto place = saved.find(key);
-    const PNCounter& kept = place == saved.end() ? nothing : place->second;
-    if (has_own(kept, counter, event.node)) continue;
-    violate(
-        event,
-        fmt::format("{}: replica {} shows +{} -{} by itself, which its disk does not have", key,
-                    number(event.node), counter.added().entry(event.node),
-                    counter.taken().entry(event.node)),
-        {fact(event, fmt::format("reports what it has counted in {}", key))},
-        {.actual = fmt::format("it shows {} by itself; its disk has {}",
-                               own_in_words(counter, event.node), own_in_words(kept, event.node)),
-         .expected = "on its disk before anybody sees it"});
+  const uint64_t durable = saved.shrunk > judged.saved ? 0 : judged.shown;
+  judged = {.shown = state->number, .saved = saved.number};
+  for (const auto& tally : state->changed_since(durable)) {
+    const StateVersion& kept = saved.version(tally->key);
+    const auto is_missing = [&](const VersionPart& part) {
+      return Source::from(part.source).replica == event.node &&
+             count_of(kept, part.source) < part.count;
+    };
+    if (std::none_of(tally->version.begin(), tally->version.end(), is_missing)) continue;
+    const std::string shown = in_words(own_in(tally->version, event.node));
+    violate(event,
+            fmt::format("{}: replica {} shows {} by itself, which its disk does not have",
+                        tally->key, number(event.node), shown),
+            {fact(event, fmt::format("reports what it has counted in {}", tally->key))},
+            {.actual = fmt::format("it shows {} by itself; its disk has {}", shown,
+                                   in_words(own_in(kept, event.node))),
+             .expected = "on its disk before anybody sees it"});
   }
 }
 
@@ -314,29 +269,28 @@ Amounts AskedFor::of(const std::string& key) const {
   return place == asked_.end() ? Amounts() : place->second;
 }
 
+// What was within bounds is so still, unless an operation has failed since.
 void NothingCountedTwice::on_event(const TraceEvent& event) {
   asked_.follow(event);
-  const ReportedStates::State state = reports_->in(event);
+  const ReportedStates::State& state = reports_->in(event);
   if (!state) return;
   evaluated();
   Judged& judged = judged_[event.node];
-  if (judged.state == state && judged.failures == asked_.failures()) return;
-  judged = {.state = state, .failures = asked_.failures()};
-  judge(event, *state);
+  const uint64_t within = judged.failures == asked_.failures() ? judged.state : 0;
+  judged = {.state = state->number, .failures = asked_.failures()};
+  for (const auto& tally : state->changed_since(within)) judge(event, *tally);
 }
 
-void NothingCountedTwice::judge(const TraceEvent& event, const Counters& state) {
-  for (const auto& [key, counter] : state) {
-    const Amounts knows = known(counter);
-    const Amounts asked = asked_.of(key);
-    if (knows.added <= asked.added && knows.taken <= asked.taken) continue;
-    violate(event,
-            fmt::format("{}: replica {} knows of {}, but clients asked for no more than {}", key,
-                        number(event.node), in_words(knows), in_words(asked)),
-            {fact(event, fmt::format("reports {} for {}", in_words(knows), key))},
-            {.actual = in_words(knows),
-             .expected = fmt::format("at most {}, for which clients have asked", in_words(asked))});
-  }
+void NothingCountedTwice::judge(const TraceEvent& event, const Tally& tally) {
+  const Amounts knows = amounts_in(tally.version);
+  const Amounts asked = asked_.of(tally.key);
+  if (knows.added <= asked.added && knows.taken <= asked.taken) return;
+  violate(event,
+          fmt::format("{}: replica {} knows of {}, but clients asked for no more than {}",
+                      tally.key, number(event.node), in_words(knows), in_words(asked)),
+          {fact(event, fmt::format("reports {} for {}", in_words(knows), tally.key))},
+          {.actual = in_words(knows),
+           .expected = fmt::format("at most {}, for which clients have asked", in_words(asked))});
 }
 
 void ReadsArePossible::judge(const TraceEvent& event, const std::string& key, int64_t value) {
@@ -377,11 +331,11 @@ void ReadsArePossible::on_event(const TraceEvent& event) {
 }
 
 void ReadsAreHeld::on_event(const TraceEvent& event) {
-  if (ReportedStates::State state = reports_->in(event)) {
+  if (const ReportedStates::State& state = reports_->in(event)) {
     ReportedStates::State& last = last_[event.node];
     if (last == state) return;
     for (auto& [operation, read] : running_) read.states.push_back(state);
-    last = std::move(state);
+    last = state;
   } else if (event.kind == EventKind::kInvoke) {
     const auto* payload = payload_if<history::Operation>(event);
     if (payload == nullptr || (event.name != kRead && event.name != kReadAll)) return;
@@ -405,10 +359,8 @@ void ReadsAreHeld::judge(const TraceEvent& event, const Running& read) {
     found[balance.account] = balance.amount - opening_balance(balance.account);
   }
   const auto holds = [&](const ReportedStates::State& state) {
-    return std::all_of(found.begin(), found.end(), [&](const auto& one) {
-      const auto counter = state->find(one.first);
-      return one.second == (counter == state->end() ? 0 : counter->second.value());
-    });
+    return std::all_of(found.begin(), found.end(),
+                       [&](const auto& one) { return one.second == state->value(one.first); });
   };
   if (std::any_of(read.states.begin(), read.states.end(), holds)) return;
   const std::string what =
@@ -420,7 +372,7 @@ void ReadsAreHeld::judge(const TraceEvent& event, const Running& read) {
 
 void NoIncrementLost::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kDurable || event.kind == EventKind::kStart) {
-    disks_[event.node].apply(event);
+    saved_->follow(event);
   } else if (event.kind == EventKind::kCrash) {
     reported_.erase(event.node);
   } else if (event.kind == EventKind::kInvoke) {
@@ -437,31 +389,25 @@ void NoIncrementLost::on_event(const TraceEvent& event) {
       }
     }
     running_.erase(place);
-  } else if (ReportedStates::State state = reports_->in(event)) {
-    reported_[event.node] = {.state = std::move(state), .event = event.index, .time = event.time};
+  } else if (const ReportedStates::State& state = reports_->in(event)) {
+    reported_[event.node] = {.state = state, .event = event.index, .time = event.time};
   }
 }
 
 void NoIncrementLost::finish() {
-  Counters together;
-  for (const NodeId replica : replicas_) {
-    const auto place = reported_.find(replica);
-    if (place != reported_.end()) {
-      merge(together, *place->second.state);
-    } else if (const DurableFile* own = disks_[replica].find(kOwnFile)) {
-      if (const Result<OwnState> kept = own_state_from(own->bytes())) {
-        merge(together, kept->counters);
-      }
-    }
-  }
   for (const auto& [key, acknowledged] : acknowledged_) {
-    const Amounts knows = known(together[key]);
+    StateVersion together;
+    for (const NodeId replica : replicas_) {
+      const auto up = reported_.find(replica);
+      const auto& state = up != reported_.end() ? up->second.state : saved_->of(replica).counters;
+      together = join(together, state->version(key));
+    }
+    const Amounts knows = amounts_in(together);
     if (knows.added >= acknowledged.added && knows.taken >= acknowledged.taken) continue;
     std::vector<Fact> facts;
     EventIndex last{};
     for (const auto& [replica, reported] : reported_) {
-      const auto counter = reported.state->find(key);
-      const Amounts own = counter == reported.state->end() ? Amounts{} : known(counter->second);
+      const Amounts own = amounts_in(reported.state->version(key));
       facts.push_back({reported.event, reported.time, replica,
                        fmt::format("last reports {} for {}", in_words(own), key)});
       last = std::max(last, reported.event);

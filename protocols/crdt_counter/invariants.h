@@ -12,6 +12,7 @@
 
 #include "protocols/crdt_counter/counters.h"
 #include "protocols/crdt_counter/crdt_counter.pb.h"
+#include "protocols/crdt_counter/invariants_tallies.h"
 #include "protocols/crdt_counter/own_file.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
@@ -25,32 +26,26 @@ std::optional<Counters> reported_state(const TraceEvent& event);
 // checks, and they need not judge it again. The invariants share one (sim/check/shared_views.h).
 class ReportedStates {
  public:
-  using State = std::shared_ptr<const Counters>;
+  using State = std::shared_ptr<const Tallies>;
   // The state in that event; nullptr if it is no StateReport. The very same object as long as the
-  // node reports the same.
-  State in(const TraceEvent& event);
+  // node reports the same. The reference is valid until the next call.
+  const State& in(const TraceEvent& event);
   // digest() of that event.
   std::optional<std::string> digest_in(const TraceEvent& event);
 
  private:
   struct Last {
-    EventIndex event = kNoEvent;  // every check asks about it
-    StateReport report;
     State state;
     std::string digest;  // once somebody has asked for it
   };
   std::map<NodeId, Last> last_;
+  EventIndex asked_ = kNoEvent;  // the last event: every check asks about it
+  State answer_;
 };
 using Reports = std::shared_ptr<ReportedStates>;
 
 // The same as text, which is equal if the states are: what ConvergenceChecker compares.
 std::optional<std::string> digest(const TraceEvent& event);
-
-// Additions and subtractions of one counter, summed over clients.
-struct Amounts {
-  uint64_t added = 0;
-  uint64_t taken = 0;
-};
 
 // What an operation does to one counter.
 struct Asked {
@@ -90,27 +85,22 @@ class OwnEntriesAreGreatest final : public Checker {
   void on_event(const TraceEvent& event) override;
 
  private:
+  // The greatest count of a source that anybody has reported.
   struct Seen {
+    uint64_t source = 0;
     uint64_t count = 0;
-    Fact fact;  // without its text
+    EventIndex event{};
+    Time time{};
+    NodeId node{};
   };
-  // A part of a counter that only grows: rights that were given are one for each receiver.
-  struct Part {
-    enum class Kind : uint8_t { kAdded, kGiven, kTaken };
-    Kind kind{};
-    NodeId to{};
-    auto operator<=>(const Part&) const = default;
-  };
-  using Greatest = std::map<Part, Seen>;  // of one replica in one counter
-  static uint64_t entry(const PNCounter& counter, NodeId replica, Part part);
-  void judge_own(const TraceEvent& event, const Counters& state);
-  void look_at(const TraceEvent& event, const std::string& key, const GCounter& counts, Part part);
+  void judge_own(const TraceEvent& event, const Tallies& state);
+  void look_at(const TraceEvent& event, const Tally& tally);
 
   Reports reports_;
-  std::map<NodeId, std::map<std::string, Greatest>> greatest_;
-  uint64_t news_ = 0;  // how often something in it has grown
+  HashMap<std::string, std::vector<Seen>> greatest_;  // by key, and then by source
+  uint64_t news_ = 0;                                 // how often something in it has grown
   struct Judged {
-    ReportedStates::State state;
+    uint64_t state = 0;      // its number
     uint64_t news = 0;       // by then
     bool overtaken = false;  // since then, in one of its own entries by another's report
   };
@@ -122,20 +112,27 @@ class SavedStates {
  public:
   // Takes in a `durable` or `start` event; ignores others, and events that it has seen.
   void follow(const TraceEvent& event);
+  // As OwnState. The pointers are never null.
+  struct Content {
+    ReportedStates::State counters;
+    std::map<NodeId, LastOperation> last_operations;
+    ReportedStates::State learned;
+  };
   // What the replica would find if it lost power now. Valid until the next follow().
-  const OwnState& of(NodeId replica);
-  // How often the replica's disk has changed.
-  uint64_t changes(NodeId replica) { return kept_[replica].changes; }
+  const Content& of(NodeId replica);
 
  private:
   struct Kept {
     DurableImage disk;
-    uint64_t changes = 0;
     bool read = false;  // into `own`, since the disk has changed
     std::string file;   // from which that was read
-    OwnState own;
+    Content own;
   };
+  // False if it is corrupt.
+  bool read(std::string_view file, Content* own);
+
   std::map<NodeId, Kept> kept_;
+  StoredPieces pieces_;  // the last ones, kept for their memory
   EventIndex seen_ = kNoEvent;
 };
 using Saved = std::shared_ptr<SavedStates>;
@@ -152,9 +149,10 @@ class OwnEntriesDurable final : public Checker {
   void on_event(const TraceEvent& event) override;
 
  private:
+  // The numbers of the states.
   struct Judged {
-    ReportedStates::State state;
-    uint64_t changes = 0;  // of the disk by then
+    uint64_t shown = 0;
+    uint64_t saved = 0;
   };
   Saved saved_;
   Reports reports_;
@@ -185,10 +183,10 @@ class NothingCountedTwice final : public Checker {
   void on_event(const TraceEvent& event) override;
 
  private:
-  void judge(const TraceEvent& event, const Counters& state);
+  void judge(const TraceEvent& event, const Tally& tally);
 
   struct Judged {
-    ReportedStates::State state;
+    uint64_t state = 0;     // its number
     uint64_t failures = 0;  // of operations by then
   };
   Reports reports_;
@@ -237,8 +235,12 @@ class ReadsAreHeld final : public Checker {
 class NoIncrementLost final : public Checker {
  public:
   explicit NoIncrementLost(std::vector<NodeId> replicas,
-                           Reports reports = std::make_shared<ReportedStates>())
-      : Checker("NoIncrementLost"), replicas_(std::move(replicas)), reports_(std::move(reports)) {}
+                           Reports reports = std::make_shared<ReportedStates>(),
+                           Saved saved = std::make_shared<SavedStates>())
+      : Checker("NoIncrementLost"),
+        replicas_(std::move(replicas)),
+        reports_(std::move(reports)),
+        saved_(std::move(saved)) {}
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kStart, EventKind::kCrash, EventKind::kDurable,
                       EventKind::kInvoke, EventKind::kReturn);
@@ -255,10 +257,10 @@ class NoIncrementLost final : public Checker {
 
   std::vector<NodeId> replicas_;
   Reports reports_;
+  Saved saved_;
   std::map<uint64_t, std::vector<Asked>> running_;  // by operation
   std::map<std::string, Amounts> acknowledged_;
   std::map<NodeId, Reported> reported_;  // last, of those that are up
-  std::map<NodeId, DurableImage> disks_;
 };
 
 }  // namespace seedbed::crdt_counter

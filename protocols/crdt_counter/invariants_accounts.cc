@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/crdt_counter/delta.h"
 #include "protocols/crdt_counter/invariants.h"
+#include "protocols/crdt_counter/invariants_tallies.h"
 #include "sim/check/payload.h"
 #include "sim/history/history.h"
 
@@ -27,30 +27,38 @@ struct Payment {
   Fact fact;
 };
 
-// nullopt: nothing is granted by that event.
-std::optional<Payment> payment_in(const TraceEvent& event) {
-  const auto* judged = payload_as<Judged>(event);
-  if (judged == nullptr || judged->answer() != COUNTED) return std::nullopt;
-  const Counters view = counters_from(judged->view());
-  for (const Change& change : judged->request().changes()) {
-    const auto place = view.find(change.key());
-    if (change.amount() >= 0 || place == view.end()) continue;
-    const auto amount = static_cast<uint64_t>(-change.amount());
-    return Payment{
-        .replica = event.node,
-        .account = change.key(),
-        .taken = place->second.taken().entry(event.node) + amount,
-        .fact = fact(event, fmt::format("takes {} from {}, which holds {} by all that "
-                                        "it knows",
-                                        amount, change.key(),
-                                        opening_balance(change.key()) + place->second.value()))};
+// What the replica knew of an account; nullopt if that had no part in its judgement.
+std::optional<StateVersion> seen_of(const Judged& judged, const std::string& account) {
+  for (const Counter& counter : judged.view()) {
+    if (counter.key() == account) return version_of(counter);
   }
   return std::nullopt;
 }
 
-bool knows_of(const Counters& state, const Payment& payment) {
-  const auto place = state.find(payment.account);
-  return place != state.end() && place->second.taken().entry(payment.replica) >= payment.taken;
+// nullopt: nothing is granted by that event.
+std::optional<Payment> payment_in(const TraceEvent& event) {
+  const auto* judged = payload_as<Judged>(event);
+  if (judged == nullptr || judged->answer() != COUNTED) return std::nullopt;
+  for (const Change& change : judged->request().changes()) {
+    const std::optional<StateVersion> seen = seen_of(*judged, change.key());
+    if (change.amount() >= 0 || !seen) continue;
+    const auto amount = static_cast<uint64_t>(-change.amount());
+    const Amounts sums = amounts_in(*seen);
+    const auto gained = static_cast<int64_t>(sums.added - sums.taken);
+    return Payment{
+        .replica = event.node,
+        .account = change.key(),
+        .taken = count_of(*seen, Source{event.node, Source::kTaken}.code()) + amount,
+        .fact =
+            fact(event, fmt::format("takes {} from {}, which holds {} by all that it knows", amount,
+                                    change.key(), opening_balance(change.key()) + gained))};
+  }
+  return std::nullopt;
+}
+
+// `account`: the one that it was taken from.
+bool knows_of(const StateVersion& account, const Payment& payment) {
+  return count_of(account, Source{payment.replica, Source::kTaken}.code()) >= payment.taken;
 }
 
 // nullopt if one of them was not read.
@@ -82,12 +90,12 @@ class OverdraftsExcused final : public ExcusedChecker {
     const std::optional<Payment> payment = payment_in(event);
     if (!payment) return;
     const auto* judged = payload_as<Judged>(event);
-    const Counters view = counters_from(judged->view());
     std::vector<Fact>& apart =
         covers_[Accounts(judged->request().cover().begin(), judged->request().cover().end())];
     for (const std::string& account : judged->request().cover()) {
+      const StateVersion seen = seen_of(*judged, account).value_or(StateVersion());
       for (const auto& [replica, other] : last_[account]) {
-        if (apart.empty() && !knows_of(view, other)) apart = {other.fact, payment->fact};
+        if (apart.empty() && !knows_of(seen, other)) apart = {other.fact, payment->fact};
       }
     }
     last_[payment->account].insert_or_assign(payment->replica, *payment);
@@ -131,7 +139,7 @@ class StaleReadsExcused final : public ExcusedChecker {
       case EventKind::kSend:
         if (payload_as<ReadAll::Response>(event) != nullptr) {
           const ReportedStates::State& state = states_[event.node];
-          answers_[event.peer].push_back(state ? state : std::make_shared<const Counters>());
+          answers_[event.peer].push_back(state ? state : std::make_shared<const Tallies>());
         }
         break;
       case EventKind::kInvoke:
@@ -148,8 +156,8 @@ class StaleReadsExcused final : public ExcusedChecker {
 
  private:
   void hear(const TraceEvent& event) {
-    if (ReportedStates::State state = reports_->in(event)) {
-      states_[event.node] = std::move(state);
+    if (const ReportedStates::State& state = reports_->in(event)) {
+      states_[event.node] = state;
     } else if (std::optional<Payment> payment = payment_in(event)) {
       const auto* judged = payload_as<Judged>(event);
       payments_.insert_or_assign({NodeId{judged->client()}, judged->request().operation()},
@@ -170,9 +178,7 @@ class StaleReadsExcused final : public ExcusedChecker {
     const auto state = std::find_if(answers.begin(), answers.end(), [&](const auto& one) {
       return std::all_of(
           answer.balances.begin(), answer.balances.end(), [&](const Balance& balance) {
-            const auto counter = one->find(balance.account);
-            const int64_t gained = counter == one->end() ? 0 : counter->second.value();
-            return balance.amount == opening_balance(balance.account) + gained;
+            return balance.amount == opening_balance(balance.account) + one->value(balance.account);
           });
     });
     if (state == answers.end()) {
@@ -180,7 +186,7 @@ class StaleReadsExcused final : public ExcusedChecker {
       return;
     }
     for (const Payment& payment : std::span(acknowledged_).first(due_[event.node])) {
-      if (!facts_.empty() || knows_of(**state, payment)) continue;
+      if (!facts_.empty() || knows_of((*state)->version(payment.account), payment)) continue;
       if (!sum_of(answer.balances, {payment.account})) continue;
       facts_ = {payment.fact, fact(event, fmt::format("is answered by a replica that has not heard "
                                                       "of what n{} took from {}",
@@ -211,11 +217,12 @@ class StaleReadsExcused final : public ExcusedChecker {
 void CoveredByOwnView::on_event(const TraceEvent& event) {
   if (event.kind != EventKind::kProbe) {
     knows_.erase(event.node);
-    merged_.erase(event.node);
-  } else if (const ReportedStates::State state = reports_->in(event)) {
-    if (merged_[event.node] == state) return;
-    merged_[event.node] = state;
-    merge(knows_[event.node], *state);
+  } else if (const ReportedStates::State& state = reports_->in(event)) {
+    Knowledge& knows = knows_[event.node];
+    for (const auto& tally : state->changed_since(std::exchange(knows.merged, state->number))) {
+      StateVersion& known = knows.counters[tally->key];
+      known = join(known, tally->version);
+    }
   } else if (const auto* judged = payload_as<Judged>(event)) {
     judge(event, *judged);
   }
@@ -223,20 +230,24 @@ void CoveredByOwnView::on_event(const TraceEvent& event) {
 
 void CoveredByOwnView::judge(const TraceEvent& event, const Judged& judged) {
   evaluated();
-  Counters& knows = knows_[event.node];
-  const Counters view = counters_from(judged.view());
+  HashMap<std::string, StateVersion>& knows = knows_[event.node].counters;
   for (const std::string& key : judged.request().cover()) {
-    const auto seen = view.find(key);
-    const PNCounter overlooked = knows[key].beyond(seen == view.end() ? PNCounter() : seen->second);
-    if (overlooked == PNCounter()) continue;
+    const StateVersion seen = seen_of(judged, key).value_or(StateVersion());
+    if (contains(seen, knows[key])) continue;
+    StateVersion overlooked = knows[key];
+    std::erase_if(overlooked, [&](const VersionPart& part) {
+      return part.count <= count_of(seen, part.source);
+    });
+    const auto [added, taken] = amounts_in(overlooked);
     violate(
         event, fmt::format("replica {} overlooks what it knows of {}", number(event.node), key),
-        {fact(event, fmt::format("judges a request, and overlooks +{} -{} in {}",
-                                 overlooked.added().value(), overlooked.taken().value(), key))},
+        {fact(event,
+              fmt::format("judges a request, and overlooks +{} -{} in {}", added, taken, key))},
         {.actual = fmt::format("it judges without +{} -{} in {}, which it has counted or heard of",
-                               overlooked.added().value(), overlooked.taken().value(), key),
+                               added, taken, key),
          .expected = "all that it knows, also what it is still saving"});
   }
+  const Counters view = counters_from(judged.view());
   const int64_t opening = judged.request().opening();
   if (escrow_ && escrow_->rights(view, opening) != holds(view, opening)) {
     violate(
@@ -269,11 +280,11 @@ void CoveredByOwnView::judge(const TraceEvent& event, const Judged& judged) {
   if (judged.answer() != COUNTED) return;
   for (const Change& change : judged.request().changes()) {
     const auto size = static_cast<uint64_t>(std::abs(change.amount()));
-    if (change.amount() > 0) {
-      knows[change.key()].increment(event.node, size);
-    } else {
-      knows[change.key()].decrement(event.node, size);
-    }
+    if (size == 0) continue;
+    const uint64_t source =
+        Source{event.node, change.amount() > 0 ? Source::kAdded : Source::kTaken}.code();
+    StateVersion& known = knows[change.key()];
+    known = join(known, {{source, count_of(known, source) + size}});
   }
 }
 

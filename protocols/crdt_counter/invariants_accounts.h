@@ -3,15 +3,19 @@
 // may miss what another replica has paid. Anything else is wrong.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "protocols/crdt_counter/counters.h"
 #include "protocols/crdt_counter/escrow.h"
 #include "protocols/crdt_counter/invariants.h"
 #include "sim/check/checker.h"
 #include "sim/check/excused.h"
+#include "sim/check/replicas/coherence.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::crdt_counter {
 
@@ -34,8 +38,11 @@ class CoveredByOwnView final : public Checker {
 
   std::optional<Escrow> escrow_;
   Reports reports_;
-  std::map<NodeId, ReportedStates::State> merged_;  // into `knows_`, last
-  std::map<NodeId, Counters> knows_;
+  struct Knowledge {
+    HashMap<std::string, StateVersion> counters;
+    uint64_t merged = 0;  // the number of the last state that is in them
+  };
+  std::map<NodeId, Knowledge> knows_;
 };
 
 // An overdraft is the weakness CRDT-W3 if replicas that did not know of each other have paid from

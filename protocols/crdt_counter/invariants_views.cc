@@ -2,92 +2,63 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
 #include <utility>
 
 #include "protocols/crdt_counter/crdt_counter.pb.h"
+#include "protocols/crdt_counter/invariants_tallies.h"
+#include "protocols/crdt_counter/own_file.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::crdt_counter {
-
 namespace {
 
-// Each count of a replica goes its own way: what it has added, what it has taken, and what it has
-// given to each of the others.
-uint64_t source(uint32_t replica, uint64_t what) { return what << 32 | replica; }
-
-void add(ReplicaView& view, uint32_t replica, uint64_t what, uint64_t count) {
-  if (count == 0) return;
-  view.version.push_back({source(replica, what), count});
-  view.value += mix(source(replica, what), count);
-}
-
-void add_views(const CountersField& counters, ReplicaViews* to) {
-  for (const Counter& counter : counters) {
-    ReplicaView& view = to->emplace_back();
-    view.state.append(counter.key());
-    view.version.reserve(2 * counter.entries_size() + counter.gifts_size());
-    for (const Entry& entry : counter.entries()) add(view, entry.replica(), 0, entry.added());
-    for (const Entry& entry : counter.entries()) add(view, entry.replica(), 1, entry.taken());
-    for (const Gift& gift : counter.gifts()) add(view, gift.from(), 2 + gift.to(), gift.amount());
-    if (!std::is_sorted(view.version.begin(), view.version.end())) {
-      std::sort(view.version.begin(), view.version.end());
-    }
-  }
-}
-
-StateVersion version_of(const PNCounter& counter) {
-  StateVersion version;
-  version.reserve(entries_of(counter));
-  const auto add_all = [&](const GCounter& counts, uint64_t what) {
-    for (const auto& [replica, count] : counts.entries()) {
-      version.push_back({source(number(replica), what), count});
-    }
-  };
-  add_all(counter.added(), 0);
-  add_all(counter.taken(), 1);
-  for (const auto& [to, given] : counter.rights().given()) add_all(given, 2 + number(to));
-  return version;
+void add_view(const std::string& key, StateVersion version, ReplicaViews* to) {
+  uint64_t value = 0;
+  for (const VersionPart& part : version) value += mix(part.source, part.count);
+  to->push_back({.state = key, .version = std::move(version), .value = value});
 }
 
 }  // namespace
 
 std::string source_in_words(uint64_t source) {
-  const auto replica = static_cast<uint32_t>(source);
-  const uint64_t what = source >> 32;
-  if (what >= 2) return fmt::format("given by n{} to n{}", replica, what - 2);
-  return fmt::format("{} by n{}", what == 0 ? "added" : "taken", replica);
+  const auto [replica, what] = Source::from(source);
+  if (what >= Source::kGiven) {
+    return fmt::format("given by n{} to n{}", number(replica), what - Source::kGiven);
+  }
+  return fmt::format("{} by n{}", what == Source::kAdded ? "added" : "taken", number(replica));
 }
 
-void views_of(const TraceEvent& event, ReplicaViews* to) {
-  const auto* report = payload_as<StateReport>(event);
-  if (report != nullptr) add_views(report->counters(), to);
+size_t changed_views_of(const Reports& reports, const TraceEvent& event, uint64_t* mark,
+                        ReplicaViews* to) {
+  const ReportedStates::State& state = reports->in(event);
+  if (!state) return 0;
+  for (const auto& tally : state->changed_since(std::exchange(*mark, state->number))) {
+    add_view(tally->key, tally->version, to);
+  }
+  return state->all.size() - to->size();
 }
 
 void merged_of(const TraceEvent& event, ReplicaViews* to) {
   const auto* gossip = received_as<Gossip>(event);
-  if (gossip != nullptr) add_views(gossip->counters(), to);
+  if (gossip == nullptr) return;
+  for (const Counter& counter : gossip->counters())
+    add_view(counter.key(), version_of(counter), to);
 }
 
-void saved_of(SavedStates* saved, const TraceEvent& event, ReplicaViews* to) {
-  saved->follow(event);
+void SavedViews::operator()(const TraceEvent& event, ReplicaViews* to) {
+  saved_->follow(event);
   if (event.name != kOwnFile) return;  // the file gets its name when it is whole
-  const OwnState& own = saved->of(event.node);
-  std::map<std::string_view, StateVersion> all;
-  for (const auto& [key, counter] : own.learned) {
-    all.emplace_hint(all.end(), key, version_of(counter));
+  const SavedStates::Content& own = saved_->of(event.node);
+  Told& told = told_[event.node];
+  if (own.counters->shrunk > told.counters || own.learned->shrunk > told.learned) told = {};
+  for (const auto& tally : own.counters->changed_since(told.counters)) {
+    add_view(tally->key, join(tally->version, own.learned->version(tally->key)), to);
   }
-  for (const auto& [key, counter] : own.counters) {
-    StateVersion& version = all[key];
-    version = join(version, version_of(counter));
+  for (const auto& tally : own.learned->changed_since(told.learned)) {
+    add_view(tally->key, join(tally->version, own.counters->version(tally->key)), to);
   }
-  for (auto& [key, version] : all) {
-    uint64_t value = 0;
-    for (const VersionPart& part : version) value += mix(part.source, part.count);
-    to->push_back({.state = std::string(key), .version = std::move(version), .value = value});
-  }
+  told = {.counters = own.counters->number, .learned = own.learned->number};
 }
 
 }  // namespace seedbed::crdt_counter

@@ -2,6 +2,7 @@
 // that is written beside may have been left by a crash, and be longer.
 #include "protocols/crdt_counter/own_file.h"
 
+#include <string>
 #include <utility>
 
 #include "sim/core/hash.h"
@@ -26,28 +27,47 @@ uint64_t word_at(std::string_view bytes, size_t at) {
   return word;
 }
 
+// False if the file is not as it was written.
+bool parse(std::string_view bytes, google::protobuf::Message* stored) {
+  if (bytes.size() < 2 * kWord) return false;
+  const uint64_t size = word_at(bytes, kWord);
+  if (size > bytes.size() - 2 * kWord) return false;
+  const std::string_view content = bytes.substr(2 * kWord, size);
+  return hash_bytes(content) == word_at(bytes, 0) &&
+         stored->ParseFromArray(content.data(), static_cast<int>(content.size()));
+}
+
 }  // namespace
 
 Status save_own(Disk& disk, const OwnState& own) {
   StoredState stored;
-  store(own, &stored);
-  return save_stored(disk, stored);
+  store(own.counters, stored.mutable_counters());
+  store(own.last_operations, stored.mutable_sessions());
+  store(own.learned, stored.mutable_learned());
+  return save_content(disk, stored.SerializeAsString());
 }
 
-void store(const OwnState& own, StoredState* stored) {
-  store(own.counters, stored->mutable_counters());
-  store(own.learned, stored->mutable_learned());
-  for (const auto& [client, last] : own.last_operations) {
-    Session& session = *stored->add_sessions();
+void store(const std::map<NodeId, LastOperation>& last_operations, SessionsField* field) {
+  for (const auto& [client, last] : last_operations) {
+    Session& session = *field->Add();
     session.set_client(number(client));
     session.set_last_operation(last.number);
     session.set_answer(last.answer);
   }
 }
 
-Status save_stored(Disk& disk, const StoredState& stored) {
-  const std::string content = stored.SerializeAsString();
+std::map<NodeId, LastOperation> last_operations_from(const SessionsField& field) {
+  std::map<NodeId, LastOperation> last_operations;
+  for (const Session& session : field) {
+    last_operations[NodeId{session.client()}] = {.number = session.last_operation(),
+                                                 .answer = session.answer()};
+  }
+  return last_operations;
+}
+
+Status save_content(Disk& disk, std::string_view content) {
   std::string bytes;
+  bytes.reserve(2 * kWord + content.size());
   append_word(&bytes, hash_bytes(content));
   append_word(&bytes, content.size());
   bytes += content;
@@ -80,22 +100,13 @@ Status secure_own(Disk& disk) {
 }
 
 Result<OwnState> own_state_from(std::string_view bytes) {
-  if (bytes.size() < 2 * kWord) return Error::kCorrupt;
-  const uint64_t size = word_at(bytes, kWord);
-  if (size > bytes.size() - 2 * kWord) return Error::kCorrupt;
-  const std::string content(bytes.substr(2 * kWord, size));
   StoredState stored;
-  if (hash_bytes(content) != word_at(bytes, 0) || !stored.ParseFromString(content)) {
-    return Error::kCorrupt;
-  }
-  OwnState own{.counters = counters_from(stored.counters()),
-               .last_operations = {},
-               .learned = counters_from(stored.learned())};
-  for (const Session& session : stored.sessions()) {
-    own.last_operations[NodeId{session.client()}] = {.number = session.last_operation(),
-                                                     .answer = session.answer()};
-  }
-  return own;
+  if (!parse(bytes, &stored)) return Error::kCorrupt;
+  return OwnState{.counters = counters_from(stored.counters()),
+                  .last_operations = last_operations_from(stored.sessions()),
+                  .learned = counters_from(stored.learned())};
 }
+
+bool pieces_from(std::string_view bytes, StoredPieces* pieces) { return parse(bytes, pieces); }
 
 }  // namespace seedbed::crdt_counter

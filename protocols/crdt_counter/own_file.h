@@ -30,9 +30,13 @@ inline constexpr std::string_view kOwnFile = "own";
 // Blocks. Durable when it returns ok: written beside, synced, renamed, and the new name synced.
 // After an error the old state still stands, or the new one: save again before anybody hears of it.
 Status save_own(Disk& disk, const OwnState& own);
-// The same in two steps.
-void store(const OwnState& own, StoredState* stored);
-Status save_stored(Disk& disk, const StoredState& stored);
+// The same for a StoredState that is serialized.
+Status save_content(Disk& disk, std::string_view content);
+
+// To and from the field `sessions` of StoredState and StoredPieces.
+using SessionsField = google::protobuf::RepeatedPtrField<Session>;
+void store(const std::map<NodeId, LastOperation>& last_operations, SessionsField* field);
+std::map<NodeId, LastOperation> last_operations_from(const SessionsField& field);
 
 // Blocks. What was saved last; nothing if nothing ever was. kCorrupt if the file is not as it was
 // written, which a crash alone never brings about. It need not be durable: see secure_own().
@@ -42,5 +46,7 @@ Result<OwnState> load_own(Disk& disk);
 Status secure_own(Disk& disk);
 // From the content of the file.
 Result<OwnState> own_state_from(std::string_view bytes);
+// The same without parsing the counters. False if it is corrupt.
+bool pieces_from(std::string_view bytes, StoredPieces* pieces);
 
 }  // namespace seedbed::crdt_counter

@@ -41,13 +41,13 @@ void Replica::start() {
   }
   own_ = *std::move(saved);
   if (!own_.counters.empty()) env_.reached("crdt_counter.recovered");
-  visible_ = own_.counters;
+  saving_.merge(own_.counters);
+  visible_.merge(own_.counters);
   if (news_) {
     if (!own_.learned.empty()) env_.reached("crdt_counter.knew_others_at_start");
-    merge(visible_, own_.learned);
+    visible_.merge(own_.learned);
   }
   own_.learned.clear();
-  note_visible();
   report();
 
   env_.on<Gossip>([this](NodeId from, const Gossip& gossip) { take_in(from, gossip); });
@@ -84,7 +84,7 @@ void Replica::serve_counters() {
   env_.serve<Increment>(
       [this](NodeId from, const Increment::Request& request) -> Result<Increment::Response> {
         const auto counted = once(from, request.operation(), [&] {
-          own_.counters[request.key()].increment(env_.self(), request.amount());
+          own(request.key()).increment(env_.self(), request.amount());
           return COUNTED;
         });
         if (!counted) return Error::kTimeout;
@@ -95,7 +95,7 @@ void Replica::serve_counters() {
   env_.serve<Decrement>(
       [this](NodeId from, const Decrement::Request& request) -> Result<Decrement::Response> {
         const auto counted = once(from, request.operation(), [&] {
-          own_.counters[request.key()].decrement(env_.self(), request.amount());
+          own(request.key()).decrement(env_.self(), request.amount());
           return COUNTED;
         });
         if (!counted) return Error::kTimeout;
@@ -120,6 +120,11 @@ std::optional<Answer> Replica::once(NodeId client, uint64_t operation,
   return answer;
 }
 
+PNCounter& Replica::own(const std::string& key) {
+  unsaved_.push_back(key);
+  return own_.counters[key];
+}
+
 void Replica::change_own() {
   ++changes_;
   changed_.notify_all();
@@ -136,25 +141,27 @@ void Replica::keep_saving() {
     if (const uint64_t late = env_.buggify(kLateSave, 30)) {
       env_.sleep(std::chrono::milliseconds(late));
     }
-    OwnState saving = own_;
-    if (!options_.rules.saves_requests()) saving.last_operations.clear();
+    for (const std::string& key : unsaved_) saving_.merge(key, own_.counters[key]);
+    unsaved_.clear();
     const uint64_t changes = changes_;
     if (changes > visible_changes_ + 1) env_.reached("crdt_counter.saved_several_at_once");
-    if (options_.rules.durable_before_visible()) save(saving);
+    if (options_.rules.durable_before_visible()) save();
     visible_changes_ = changes;
-    learn(saving.counters);
+    learned(visible_.merge(saving_, options_.rules));
     saved_.notify_all();
   }
 }
 
 // There may be room again later. Any other failure leaves open what the disk holds, which a restart
 // finds out.
-void Replica::save(const OwnState& own) {
+void Replica::save() {
   stored_.Clear();
-  store(own, &stored_);
-  if (news_) *stored_.mutable_learned() = report_.counters();
+  saving_.store(stored_.mutable_counters());
+  if (options_.rules.saves_requests()) store(own_.last_operations, stored_.mutable_sessions());
+  if (news_) visible_.store(stored_.mutable_learned());
+  const std::string content = stored_.SerializeAsString();
   for (;;) {
-    const Status saved = save_stored(env_.disk(), stored_);
+    const Status saved = save_content(env_.disk(), content);
     if (saved) return;
     if (saved.error() != Error::kNoSpace) {
       env_.reached("crdt_counter.stopped_for_disk");
@@ -172,18 +179,16 @@ std::vector<NodeId> Replica::others() const {
   return others;
 }
 
-Gossip Replica::gossip_for(NodeId peer) {
-  Gossip gossip;
+void Replica::gossip_for(NodeId peer, Gossip* gossip) {
   if (news_ && !env_.buggify(kTellAll)) {
-    if (!gossiped_) gossiped_ = std::make_shared<const Counters>(visible_);
-    gossip = news_->to_shared(peer, gossiped_);
-    if (gossip.counters_size() < static_cast<int>(visible_.size())) {
+    news_->to_shared(peer, visible_.snapshot(), gossip);
+    if (gossip->counters_size() < static_cast<int>(visible_.size())) {
       env_.reached("crdt_counter.told_only_news");
     }
   } else {
-    store(visible_, gossip.mutable_counters());
+    gossip->Clear();
+    *gossip->mutable_counters() = visible_.report().counters();
   }
-  return gossip;
 }
 
 void Replica::take_in(NodeId peer, const Gossip& gossip) {
@@ -195,11 +200,16 @@ void Replica::take_in(NodeId peer, const Gossip& gossip) {
       return;
     }
   }
-  Counters news = counters_from(gossip.counters());
-  std::erase_if(news, [&](const auto& one) {
-    return !options_.rules.merges(value_of(one.first), one.second.value());
-  });
-  learn(news);
+  bool is_new = false;
+  for (const Counter& told : gossip.counters()) {
+    // Most is told several times, until it is confirmed.
+    const PNCounter* mine = visible_.find(told.key());
+    if (mine != nullptr && !is_news(told, *mine, options_.rules)) continue;
+    const PNCounter theirs = counter_from(told);
+    if (!options_.rules.merges(value_of(told.key()), theirs.value())) continue;
+    is_new |= visible_.merge(told.key(), theirs, options_.rules);
+  }
+  learned(is_new);
 }
 
 void Replica::keep_gossiping() {
@@ -209,40 +219,35 @@ void Replica::keep_gossiping() {
     if (round % kReportEvery == 0) report();
     if (peers.empty() || env_.buggify(kSilent)) continue;
     const NodeId partner = peers[env_.random(kPartner, peers.size())];
-    env_.send(partner, gossip_for(partner));
+    Gossip gossip;
+    gossip_for(partner, &gossip);
+    env_.send(partner, std::move(gossip));
   }
 }
 
 void Replica::keep_connected(NodeId other, Duration interval) {
+  Gossip gossip;  // the last one, kept for its memory
   for (bool again = false;; again = true) {
     Result<Connection> connection = connections_->open(other, kConnect);
     if (connection && again) env_.reached("crdt_counter.connected_again");
     do {
       env_.sleep(interval);
       report();
-    } while (connection && connection->send(gossip_for(other)));
+      if (connection) gossip_for(other, &gossip);
+    } while (connection && connection->send(gossip));
   }
 }
 
-void Replica::learn(const Counters& news) {
-  const bool is_new = merge(visible_, news, options_.rules);
-  if (is_new) note_visible();
-  env_.holds("counters", bytes_);
+void Replica::learned(bool is_new) {
+  env_.holds("counters", visible_.bytes());
   if (is_new) report();
 }
 
-void Replica::note_visible() {
-  bytes_ = bytes_of(visible_);
-  gossiped_.reset();
-  report_.Clear();
-  store(visible_, report_.mutable_counters());
-}
-
-void Replica::report() { env_.probe(report_); }
+void Replica::report() { env_.probe(visible_.report()); }
 
 int64_t Replica::value_of(const std::string& key) const {
-  const auto place = visible_.find(key);
-  return place == visible_.end() ? 0 : place->second.value();
+  const PNCounter* counter = visible_.find(key);
+  return counter == nullptr ? 0 : counter->value();
 }
 
 }  // namespace seedbed::crdt_counter

@@ -13,8 +13,10 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
+#include "protocols/crdt_counter/counter_table.h"
 #include "protocols/crdt_counter/delta.h"
 #include "protocols/crdt_counter/escrow.h"
 #include "protocols/crdt_counter/own_file.h"
@@ -73,37 +75,38 @@ class Replica final : public Process {
   Result<Lend::Response> lend(NodeId to, const Lend::Request& request);
   // All that is known here of that counter, with what is being saved.
   PNCounter known(const std::string& key) const;
+  // To be changed.
+  PNCounter& own(const std::string& key);
   void change_own();
   // Blocks until what is counted up in `own_` is durable and visible.
   void make_visible();
   // Writes `own_` out whenever it has changed, one write for all that came meanwhile.
   void keep_saving();
-  // Blocks until `own` is durable with what it has learned, or ends the process.
-  void save(const OwnState& own);
+  // Blocks until `saving_` is durable with what it has learned, or ends the process.
+  void save();
   void keep_gossiping();
   // The same over connections, to one other.
   void keep_connected(NodeId other, Duration interval);
   void listen();
   std::vector<NodeId> others() const;
-  Gossip gossip_for(NodeId peer);
+  // Replaces what was in `gossip`.
+  void gossip_for(NodeId peer, Gossip* gossip);
   void take_in(NodeId peer, const Gossip& gossip);
-  void learn(const Counters& news);
-  void note_visible();
+  // Something was merged into `visible_`.
+  void learned(bool is_new);
   void report();
   int64_t value_of(const std::string& key) const;
 
   Env& env_;
   ReplicaOptions options_;
-  OwnState own_;          // ahead of what anybody may see
-  Counters visible_;      // what it answers and gossips: durable, and what the others have told
+  OwnState own_;                      // ahead of what anybody may see
+  std::vector<std::string> unsaved_;  // keys in own_ that have changed since a save last began
+  CounterTable saving_;               // the counters of own_ as they were then
+  CounterTable visible_;  // what it answers and gossips: durable, and what the others have told
   uint64_t changes_ = 0;  // of own_
   uint64_t visible_changes_ = 0;  // of them, those that are in visible_
-  // visible_ in other forms, made once for each change of it.
-  StateReport report_;
-  size_t bytes_ = 0;
-  std::shared_ptr<const Counters> gossiped_;  // null until it is needed
 
-  StoredState stored_;  // the last one, kept for its memory
+  StoredPieces stored_;  // the last one, kept for its memory
   Signal changed_;
   Signal saved_;
   std::optional<DeltaGossip> news_;           // of version 2

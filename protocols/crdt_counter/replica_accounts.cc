@@ -68,7 +68,7 @@ Answer Replica::count(NodeId client, const Move::Request& request) {
 }
 
 void Replica::count(const Change& change) {
-  PNCounter& counter = own_.counters[change.key()];
+  PNCounter& counter = own(change.key());
   const auto size = static_cast<uint64_t>(std::abs(change.amount()));
   if (change.amount() > 0) {
     counter.increment(env_.self(), size);
@@ -79,11 +79,10 @@ void Replica::count(const Change& change) {
 
 PNCounter Replica::known(const std::string& key) const {
   PNCounter counter;
-  const auto seen = visible_.find(key);
-  if (seen != visible_.end()) counter = seen->second;
-  const auto own = own_.counters.find(key);
+  if (const PNCounter* seen = visible_.find(key)) counter = *seen;
+  const auto mine = own_.counters.find(key);
   const bool counts = options_.rules.considers_unsaved();
-  if (counts && own != own_.counters.end()) counter.merge(own->second);
+  if (counts && mine != own_.counters.end()) counter.merge(mine->second);
   return counter;
 }
 

@@ -15,8 +15,8 @@ constexpr Duration kLend = 60ms;  // a client may have to wait for that from eac
 void Replica::borrow(const Move::Request& request) {
   const Accounts cover = accounts_in(request.cover());
   const int64_t opening = request.opening();
-  for (const NodeId lender : escrow_->lenders(env_.self(), view_of(cover), opening)) {
-    const Counters view = view_of(cover);
+  Counters view = view_of(cover);
+  for (const NodeId lender : escrow_->lenders(env_.self(), view, opening)) {
     if (judge(request, view) != OUT_OF_REACH) return;
     Lend::Request lend;
     *lend.mutable_accounts() = request.cover();
@@ -24,9 +24,11 @@ void Replica::borrow(const Move::Request& request) {
     lend.set_amount(
         static_cast<uint64_t>(taken_by(request) - escrow_->right(env_.self(), view, opening)));
     const auto answer = env_.call<Lend>(lender, std::move(lend), kLend);
-    if (!answer) continue;
-    env_.reached("crdt_counter.borrowed");
-    take_in(lender, answer->news());
+    if (answer) {
+      env_.reached("crdt_counter.borrowed");
+      take_in(lender, answer->news());
+    }
+    view = view_of(cover);
   }
 }
 
@@ -36,12 +38,12 @@ Result<Lend::Response> Replica::lend(NodeId to, const Lend::Request& request) {
   const int64_t right = escrow_->right(env_.self(), view_of(accounts), request.opening());
   const int64_t gift = std::min(right, std::max(right / 2, static_cast<int64_t>(request.amount())));
   if (gift > 0) {
-    own_.counters[accounts.front()].give(env_.self(), to, static_cast<uint64_t>(gift));
+    own(accounts.front()).give(env_.self(), to, static_cast<uint64_t>(gift));
     change_own();
     make_visible();
   }
   Lend::Response response;
-  *response.mutable_news() = gossip_for(to);
+  gossip_for(to, response.mutable_news());
   return response;
 }
 

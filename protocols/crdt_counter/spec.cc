@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <functional>
 #include <iterator>
 #include <optional>
 #include <utility>
@@ -128,16 +129,14 @@ std::vector<CheckSpec> checks_of_counters() {
        "increments",
        Evidence::kWorld,
        [](const Setup& setup) {
-         Coherence coherence{.views = views_of, .sources_are_replicas = true};
+         Coherence coherence{.sources_are_replicas = true};
+         coherence.changed_views = std::bind_front(changed_views_of, reports_of(setup));
          coherence.in_words = source_in_words;
          // Accounts are changed several at a time, and so travel with all that their maker had
          // seen. Other counters do not wait for each other.
          coherence.causal = setup.workload == "bank";
          if (coherence.causal) {
-           coherence.made = [saved = setup.views->get<SavedStates>()](const TraceEvent& event,
-                                                                      ReplicaViews* to) {
-             saved_of(saved.get(), event, to);
-           };
+           coherence.made = SavedViews(setup.views->get<SavedStates>());
          } else {
            coherence.merged = merged_of;
          }
@@ -147,7 +146,8 @@ std::vector<CheckSpec> checks_of_counters() {
        [](const Setup& setup) { return std::make_unique<NothingCountedTwice>(reports_of(setup)); }},
       {"NoIncrementLost", "no acknowledged increment is lost", Evidence::kWorld,
        [](const Setup& setup) {
-         return std::make_unique<NoIncrementLost>(setup.servers, reports_of(setup));
+         return std::make_unique<NoIncrementLost>(setup.servers, reports_of(setup),
+                                                  setup.views->get<SavedStates>());
        }},
       {"ReadsArePossible", "a read never returns more than clients have asked to add",
        Evidence::kClients, [](const Setup&) { return std::make_unique<ReadsArePossible>(); }},

@@ -1,0 +1,85 @@
+#include "protocols/crdt_counter/counter_table.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace seedbed::crdt_counter {
+
+size_t CounterTable::place_of(std::string_view key) const {
+  const auto before = [&](const Row& row) { return row.key < key; };
+  return static_cast<size_t>(std::partition_point(rows_.begin(), rows_.end(), before) -
+                             rows_.begin());
+}
+
+const PNCounter* CounterTable::find(std::string_view key) const {
+  const size_t place = place_of(key);
+  return place < rows_.size() && rows_[place].key == key ? &rows_[place].counter : nullptr;
+}
+
+bool CounterTable::merge(std::string_view key, const PNCounter& theirs, const Rules& rules) {
+  return merge_at(place_of(key), key, theirs, rules);
+}
+
+bool CounterTable::merge(const Counters& theirs, const Rules& rules) {
+  bool news = false;
+  for (const auto& [key, counter] : theirs) news |= merge(key, counter, rules);
+  return news;
+}
+
+bool CounterTable::merge(const CounterTable& theirs, const Rules& rules) {
+  bool news = false;
+  size_t place = 0;
+  for (const Row& row : theirs.rows_) {
+    while (place < rows_.size() && rows_[place].key < row.key) ++place;
+    news |= merge_at(place++, row.key, row.counter, rules);
+  }
+  return news;
+}
+
+bool CounterTable::merge_at(size_t place, std::string_view key, const PNCounter& theirs,
+                            const Rules& rules) {
+  CountersField& reported = *report_.mutable_counters();
+  const auto index = static_cast<int>(place);
+  const bool is_new = place == rows_.size() || rows_[place].key != key;
+  if (is_new) {
+    rows_.insert(rows_.begin() + index, Row{.key = std::string(key), .counter = {}});
+    reported.Add()->set_key(rows_[place].key);
+    std::rotate(reported.pointer_begin() + index, reported.pointer_end() - 1,
+                reported.pointer_end());
+  }
+  Row& row = rows_[place];
+  if (!row.counter.merge(theirs, rules) && !is_new) return false;
+  Counter& stored = reported[index];
+  stored.clear_entries();
+  stored.clear_gifts();
+  store_beyond(row.counter, PNCounter(), &stored);
+  bytes_ -= std::exchange(row.bytes, bytes_of(key, row.counter));
+  bytes_ += row.bytes;
+  row.serialized.clear();
+  row.frozen.reset();
+  snapshot_.reset();
+  return true;
+}
+
+void CounterTable::store(PiecesField* field) {
+  int index = 0;
+  for (Row& row : rows_) {
+    if (row.serialized.empty()) report_.counters(index).SerializeToString(&row.serialized);
+    *field->Add() = row.serialized;
+    ++index;
+  }
+}
+
+const std::shared_ptr<const Snapshot>& CounterTable::snapshot() {
+  if (snapshot_ != nullptr) return snapshot_;
+  Snapshot all;
+  all.reserve(rows_.size());
+  for (Row& row : rows_) {
+    if (!row.frozen) row.frozen = std::make_shared<const NamedCounter>(row.key, row.counter);
+    all.push_back(row.frozen);
+  }
+  snapshot_ = std::make_shared<const Snapshot>(std::move(all));
+  return snapshot_;
+}
+
+}  // namespace seedbed::crdt_counter

@@ -1,0 +1,167 @@
+#include "protocols/crdt_counter/invariants_tallies.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+namespace seedbed::crdt_counter {
+namespace {
+
+using Shared = std::shared_ptr<const Tally>;
+
+// In the order of their sources, if the counter is as store() makes it.
+template <class Visit>
+void for_each_part(const Counter& counter, Visit visit) {
+  const auto part = [&](uint32_t replica, uint64_t what, uint64_t count) {
+    if (count > 0) visit(VersionPart{Source{NodeId{replica}, what}.code(), count});
+  };
+  for (const Entry& entry : counter.entries()) part(entry.replica(), Source::kAdded, entry.added());
+  for (const Entry& entry : counter.entries()) part(entry.replica(), Source::kTaken, entry.taken());
+  for (const Gift& gift : counter.gifts()) {
+    part(gift.from(), Source::kGiven + gift.to(), gift.amount());
+  }
+}
+
+void add(const VersionPart& part, StateVersion* version) {
+  auto place = version->end();
+  while (place != version->begin() && std::prev(place)->source >= part.source) --place;
+  if (place != version->end() && place->source == part.source) {
+    place->count += part.count;
+  } else {
+    version->insert(place, part);
+  }
+}
+
+// Whether read() would give the same. In doubt it says no, and that is read.
+bool is(const Tally& tally, const Counter& counter) {
+  auto next = tally.version.begin();
+  bool same = tally.key == counter.key();
+  for_each_part(counter, [&](const VersionPart& part) {
+    same = same && next != tally.version.end() && *next++ == part;
+  });
+  return same && next == tally.version.end();
+}
+bool is(const Tally& tally, const std::string& bytes) {
+  return !bytes.empty() && tally.bytes == bytes;
+}
+
+std::optional<Tally> read(const Counter& counter) {
+  return Tally{.key = counter.key(), .version = version_of(counter)};
+}
+std::optional<Tally> read(const std::string& bytes) {
+  Counter counter;
+  if (!counter.ParseFromString(bytes)) return std::nullopt;
+  return Tally{.key = counter.key(), .version = version_of(counter), .bytes = bytes};
+}
+
+Tallies::List::const_iterator place_of(const Tallies::List& all, std::string_view key) {
+  return std::partition_point(all.begin(), all.end(),
+                              [&](const Shared& tally) { return tally->key < key; });
+}
+
+// Replicas list their counters by key and once; any other list is put in order, and added up.
+void put(Tally tally, Tallies* state) {
+  Tallies::List& all = state->all;
+  const bool in_order = all.empty() || all.back()->key < tally.key;
+  auto place = in_order ? all.cend() : place_of(all, tally.key);
+  if (place != all.cend() && (*place)->key == tally.key) {
+    for (const VersionPart& part : (*place)->version) add(part, &tally.version);
+    tally.bytes.clear();
+    place = all.erase(place);
+  }
+  all.insert(place, std::make_shared<const Tally>(std::move(tally)));
+  if (in_order) {
+    state->changed.push_back(all.back());
+  } else {
+    state->changed = all;
+  }
+}
+
+template <class Field>
+std::shared_ptr<const Tallies> after(const std::shared_ptr<const Tallies>& last,
+                                     const Field& counters) {
+  const Tallies none;
+  const Tallies& before = last ? *last : none;
+  auto [old, listed] =
+      std::mismatch(before.all.begin(), before.all.end(), counters.begin(), counters.end(),
+                    [](const Shared& tally, const auto& counter) { return is(*tally, counter); });
+  if (last && old == before.all.end() && listed == counters.end()) return last;
+
+  Tallies now{.all = {}, .changed = {}, .number = before.number + 1, .shrunk = before.shrunk};
+  now.all.reserve(static_cast<size_t>(counters.size()));
+  now.all.assign(before.all.begin(), old);
+  // Keys in now.all are less than that of `old`.
+  for (; listed != counters.end(); ++listed) {
+    if (old != before.all.end() && is(**old, *listed)) {
+      now.all.push_back(*old++);
+      continue;
+    }
+    std::optional<Tally> tally = read(*listed);
+    if (!tally) return nullptr;
+    for (; old != before.all.end() && (*old)->key <= tally->key; ++old) {
+      const bool kept = (*old)->key == tally->key && contains(tally->version, (*old)->version);
+      if (!kept) now.shrunk = now.number;
+    }
+    put(*std::move(tally), &now);
+  }
+  if (old != before.all.end()) now.shrunk = now.number;
+  const auto same = [](const Shared& one, const Shared& other) {
+    return one == other || (one->key == other->key && one->version == other->version);
+  };
+  if (last &&
+      std::equal(now.all.begin(), now.all.end(), before.all.begin(), before.all.end(), same)) {
+    return last;
+  }
+  for (const Shared& tally : now.all) now.entries += tally->version.size();
+  return std::make_shared<const Tallies>(std::move(now));
+}
+
+}  // namespace
+
+StateVersion version_of(const Counter& counter) {
+  StateVersion version;
+  version.reserve(static_cast<size_t>(2 * counter.entries_size() + counter.gifts_size()));
+  for_each_part(counter, [&](const VersionPart& part) { add(part, &version); });
+  return version;
+}
+
+Amounts amounts_in(const StateVersion& version) {
+  Amounts amounts;
+  for (const VersionPart& part : version) {
+    const uint64_t what = Source::from(part.source).what;
+    if (what == Source::kAdded) amounts.added += part.count;
+    if (what == Source::kTaken) amounts.taken += part.count;
+  }
+  return amounts;
+}
+
+const Tallies::List& Tallies::changed_since(uint64_t state) const {
+  static const List none;
+  if (state == number) return none;
+  return state + 1 == number ? changed : all;
+}
+
+const StateVersion& Tallies::version(std::string_view key) const {
+  static const StateVersion nothing;
+  const auto place = place_of(all, key);
+  return place != all.end() && (*place)->key == key ? (*place)->version : nothing;
+}
+
+int64_t Tallies::value(std::string_view key) const {
+  const Amounts amounts = amounts_in(version(key));
+  return static_cast<int64_t>(amounts.added - amounts.taken);
+}
+
+std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
+                                             const CountersField& counters) {
+  return after(last, counters);
+}
+
+std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
+                                             const PiecesField& counters) {
+  return after(last, counters);
+}
+
+}  // namespace seedbed::crdt_counter

@@ -1,0 +1,79 @@
+// Tallies: the counters of one replica as the checks read them, from its reports or from its disk.
+// Each time it shows all of them, and few have changed. Every one is compared with what it was, and
+// then a check need look only at those that are new to it.
+//
+//   state = tallies_after(state, report.counters());
+//   for (const auto& tally : state->changed_since(judged)) judge(*tally);
+//   judged = state->number;
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/crdt_counter/counters.h"
+#include "protocols/crdt_counter/crdt_counter.pb.h"
+#include "sim/check/replicas/coherence.h"
+#include "sim/core/ids.h"
+
+namespace seedbed::crdt_counter {
+
+// Additions and subtractions of one counter, summed over clients.
+struct Amounts {
+  uint64_t added = 0;
+  uint64_t taken = 0;
+};
+
+// Each count of a replica goes its own way, and is a source of a version: what it has added, what
+// it has taken, and what it has given to each of the others.
+struct Source {
+  static constexpr uint64_t kAdded = 0;
+  static constexpr uint64_t kTaken = 1;
+  static constexpr uint64_t kGiven = 2;  // plus the id of the receiver
+
+  NodeId replica{};
+  uint64_t what = kAdded;
+
+  static Source from(uint64_t code) { return {NodeId{static_cast<uint32_t>(code)}, code >> 32}; }
+  uint64_t code() const { return what << 32 | number(replica); }
+};
+
+// What is listed twice is added up, as in counters_from().
+StateVersion version_of(const Counter& counter);
+// Over all replicas.
+Amounts amounts_in(const StateVersion& version);
+
+// One counter.
+struct Tally {
+  std::string key;
+  StateVersion version;
+  std::string bytes = {};  // from which it was read, if it was on a disk
+};
+
+// One state.
+struct Tallies {
+  using List = std::vector<std::shared_ptr<const Tally>>;  // by key
+
+  List all;
+  List changed;          // of them, those that the state before it does not share
+  uint64_t number = 0;   // among the states of the replica, from 1
+  uint64_t shrunk = 0;   // the number of the last that lacked something of the one before it
+  uint64_t entries = 0;  // in all versions
+
+  // At least those that were different in the state of that number. 0: all.
+  const List& changed_since(uint64_t state) const;
+  // Empty if there is no such counter.
+  const StateVersion& version(std::string_view key) const;
+  int64_t value(std::string_view key) const;
+};
+
+// The state that follows `last`, which is null at first; `last` itself if nothing has changed.
+std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
+                                             const CountersField& counters);
+// The same; null if a piece is not a Counter.
+std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
+                                             const PiecesField& counters);
+
+}  // namespace seedbed::crdt_counter
