@@ -19,11 +19,6 @@ VersionVector::VersionVector(Entries entries) : entries_(std::move(entries)) {
   std::erase_if(entries_, [](const auto& entry) { return entry.second == 0; });
 }
 
-uint64_t VersionVector::of(ReplicaId replica) const {
-  const auto place = std::lower_bound(entries_.begin(), entries_.end(), replica, comes_before);
-  return place == entries_.end() || place->first != replica ? 0 : place->second;
-}
-
 bool VersionVector::contains(const VersionVector& other) const {
   auto mine = entries_.begin();
   for (const auto& [replica, number] : other.entries_) {

@@ -31,7 +31,12 @@ class VersionVector {
   // In any order; zeros are dropped.
   explicit VersionVector(Entries entries);
 
-  uint64_t of(ReplicaId replica) const;
+  uint64_t of(ReplicaId replica) const {
+    for (const auto& [other, number] : entries_) {  // they are few
+      if (other == replica) return number;
+    }
+    return 0;
+  }
   bool contains(const Dot& dot) const { return of(dot.replica) >= dot.number; }
   bool contains(const VersionVector& other) const;
 

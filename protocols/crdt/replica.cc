@@ -42,12 +42,6 @@ Wish wish_of(const wire::Change::Request& request, WallTime now) {
   return wish;
 }
 
-uint64_t hash_of(const Store& state) {
-  uint64_t hash = 0;
-  for (const auto& [key, object] : summary_of(state)) hash += mix(hash_bytes(key), object);
-  return hash;
-}
-
 }  // namespace
 
 Replica::Replica(Env& env, ReplicaOptions options)
@@ -171,20 +165,21 @@ void Replica::save(const std::vector<Record>& records) {
 }
 
 void Replica::show(const std::vector<Record>& records) {
-  std::vector<Update> updates;
+  std::vector<Update> updates;  // to be told at once
+  const uint64_t before = saved_;
   Keys changed;
   for (const Record& record : records) {
     if (!record.own) continue;
-    updates.push_back(*record.own);
+    if (options_.synchronisation == wire::OPERATIONS) updates.push_back(*record.own);
+    ++saved_;
     learn(*record.own, &changed);
     uint64_t& operation = shown_operations_[NodeId{record.logged.client()}];
     operation = std::max(operation, record.logged.operation());
   }
-  if (updates.empty()) return;
+  if (saved_ == before) return;
   report(changed);
-  saved_ += updates.size();
   has_saved_.notify_all();
-  if (options_.synchronisation == wire::OPERATIONS) tell_everybody(updates);
+  if (!updates.empty()) tell_everybody(updates);
 }
 
 // What it has in addition, which others have told and the log does not have yet, does no harm:
@@ -242,7 +237,6 @@ void Replica::restore(const wire::Saved& saved) {
   for (const wire::Session& session : saved.sessions()) {
     shown_operations_[NodeId{session.client()}] = session.last_operation();
   }
-  ahead_ = shown_;
 }
 
 void Replica::replay(const wire::Logged& logged) {
@@ -257,7 +251,7 @@ void Replica::replay(const wire::Logged& logged) {
     uint64_t& operation = shown_operations_[NodeId{logged.client()}];
     operation = std::max(operation, logged.operation());
   }
-  learn(std::move(update), &changed);
+  if (apply(update, &changed)) log_.add(std::move(update));
 }
 
 // --- The other replicas ---
@@ -384,20 +378,24 @@ void Replica::hear(const wire::Gossip& gossip) {
 void Replica::note_confirmed(NodeId peer, const wire::Gossip& gossip) {
   Confirmed& confirmed = confirmed_[peer];
   if (confirmed.by != ReplicaId{gossip.self()}) confirmed = {ReplicaId{gossip.self()}, {}};
-  confirmed.version.merge(version_from(gossip.durable()));
+  merge(gossip.durable(), &confirmed.version);
 }
 
 void Replica::learn(Update update, Keys* changed) {
-  hash_.reset();
-  if (!shown_.apply(update)) return;
-  for (const auto& [path, part] : update.change) changed->emplace(outermost(path));
-  if (clock_) look_for_conflict(update);
+  if (!apply(update, changed)) return;
   if (!ahead_.seen().contains(update.dot)) {
     ahead_.apply(update);
     store(update, unsaved_.emplace_back().logged.mutable_update());
     has_unsaved_.notify_all();
   }
   log_.add(std::move(update));
+}
+
+bool Replica::apply(const Update& update, Keys* changed) {
+  if (!shown_.apply(update)) return false;
+  for (const auto& [path, part] : update.change) changed->emplace(outermost(path));
+  if (clock_) look_for_conflict(update);
+  return true;
 }
 
 void Replica::look_for_conflict(const Update& update) {
@@ -417,7 +415,6 @@ void Replica::look_for_conflict(const Update& update) {
 void Replica::learn(const Store& theirs, Keys* changed) {
   changed->merge(all_objects());
   const VersionVector before = shown_.seen();
-  hash_.reset();
   shown_.join(theirs);
   changed->merge(all_objects());
   log_.skip(before, theirs.seen());
@@ -448,8 +445,7 @@ void Replica::retire(NodeId replica) {
 
 bool Replica::is_retired(NodeId replica) const {
   const auto confirmed = confirmed_.find(replica);
-  const std::vector<std::string> retired = GrowOnlySet(shown_, kRetired).elements();
-  return std::any_of(retired.begin(), retired.end(), [&](const std::string& name) {
+  return std::any_of(retired_.begin(), retired_.end(), [&](const std::string& name) {
     if (confirmed != confirmed_.end()) return name == to_string(confirmed->second.by);
     const std::string node = to_string(clocks::replica_of(replica, 1));
     return name == node || name.starts_with(node + "'");
@@ -457,9 +453,8 @@ bool Replica::is_retired(NodeId replica) const {
 }
 
 void Replica::perhaps_take_new_name() {
-  const std::vector<std::string> retired = GrowOnlySet(shown_, kRetired).elements();
-  if (retired.empty()) return;
-  if (std::find(retired.begin(), retired.end(), to_string(self_)) == retired.end()) return;
+  if (retired_.empty()) return;
+  if (std::find(retired_.begin(), retired_.end(), to_string(self_)) == retired_.end()) return;
   env_.reached("crdt.took_new_name");
   const uint32_t life = std::max(clocks::life_of(self_) + 1, number(env_.incarnation()));
   self_ = clocks::replica_of(env_.self(), life);
@@ -483,17 +478,27 @@ Replica::Keys Replica::all_objects() const {
   return keys;
 }
 
+void Replica::look_at(const std::string& key) {
+  const std::optional<uint64_t> object = hash_of(shown_, key);
+  const uint64_t share = object ? mix(hash_bytes(key), *object) : 0;
+  hash_ += share - std::exchange(shares_[key], share);
+  if (key == kRetired) retired_ = GrowOnlySet(shown_, kRetired).elements();
+}
+
 void Replica::report(const Keys& changed) {
-  wire::Shown shown;
-  store(shown_.seen(), shown.mutable_seen());
-  if (!hash_) hash_ = hash_of(shown_);
-  shown.set_hash(*hash_);
+  if (options_.rules.dot_is_key()) {  // then an update also changes objects that it does not name
+    for (const auto& [key, share] : shares_) look_at(key);
+  }
+  report_.Clear();
+  store(shown_.seen(), report_.mutable_seen());
   for (const std::string& key : changed) {
-    wire::Object& object = *shown.add_objects();
+    look_at(key);
+    wire::Object& object = *report_.add_objects();
     object.set_key(key);
     object.set_value(value_of(shown_, key));
   }
-  env_.probe(shown);
+  report_.set_hash(hash_);
+  env_.probe(report_);
 }
 
 }  // namespace seedbed::crdt

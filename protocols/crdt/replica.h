@@ -106,11 +106,16 @@ class Replica final : public Process {
   void hear(const wire::Gossip& gossip);
   void note_confirmed(NodeId peer, const wire::Gossip& gossip);
   void learn(Update update, Keys* changed);
+  // To `shown_` alone. False if it was known.
+  bool apply(const Update& update, Keys* changed);
   void learn(const Store& theirs, Keys* changed);
   // Says whether it is concurrent with the last update of its object, by their vector clocks.
   void look_for_conflict(const Update& update);
   void forget_what_all_have();
+  // `changed`: all objects that it has learned anything of since the last report.
   void report(const Keys& changed);
+  // Brings what is derived from that object in `shown_` up to date.
+  void look_at(const std::string& key);
   Keys all_objects() const;
 
   Env& env_;
@@ -135,7 +140,11 @@ class Replica final : public Process {
   size_t records_ = 0;  // since the last checkpoint
   Signal has_unsaved_;
   Signal has_saved_;
-  std::optional<uint64_t> hash_;  // of shown_, if that has learned nothing since
+  // Of shown_, as it was last reported.
+  std::map<std::string, uint64_t> shares_;  // of each object in hash_
+  uint64_t hash_ = 0;                       // their sum
+  std::vector<std::string> retired_;        // names
+  wire::Shown report_;                      // kept for its memory
 };
 
 }  // namespace seedbed::crdt

@@ -1,10 +1,23 @@
 #include "protocols/crdt/wire.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <utility>
 
 namespace seedbed::crdt {
+namespace {
+
+// By pointers: each access to such a field by its index is a call into the library.
+template <class Visit>
+void for_each_dot(const wire::Version& message, Visit visit) {
+  const int size = std::min(message.replicas_size(), message.numbers_size());
+  const uint64_t* replicas = message.replicas().data();
+  const uint64_t* numbers = message.numbers().data();
+  for (int i = 0; i < size; ++i) visit(Dot{ReplicaId{replicas[i]}, numbers[i]});
+}
+
+}  // namespace
 
 Dot dot_from(const wire::Name& name) {
   return {.replica = ReplicaId{name.replica()}, .number = name.number()};
@@ -17,22 +30,32 @@ void store(const Dot& dot, wire::Name* name) {
 
 void store(const VersionVector& version, wire::Version* message) {
   const auto size = static_cast<int>(version.entries().size());
-  message->mutable_replicas()->Reserve(size);
-  message->mutable_numbers()->Reserve(size);
+  if (size == 0) return;
+  message->mutable_replicas()->Reserve(message->replicas_size() + size);
+  message->mutable_numbers()->Reserve(message->numbers_size() + size);
+  uint64_t* replicas = message->mutable_replicas()->AddNAlreadyReserved(size);
+  uint64_t* numbers = message->mutable_numbers()->AddNAlreadyReserved(size);
   for (const auto& [replica, number] : version.entries()) {
-    message->add_replicas(clocks::number(replica));
-    message->add_numbers(number);
+    *replicas++ = clocks::number(replica);
+    *numbers++ = number;
   }
 }
 
 VersionVector version_from(const wire::Version& message) {
   VersionVector::Entries entries;
-  const int size = std::min(message.replicas_size(), message.numbers_size());
-  entries.reserve(size);
-  for (int i = 0; i < size; ++i) {
-    entries.emplace_back(ReplicaId{message.replicas(i)}, message.numbers(i));
-  }
+  entries.reserve(message.replicas_size());
+  for_each_dot(message, [&](const Dot& dot) { entries.emplace_back(dot.replica, dot.number); });
   return VersionVector(std::move(entries));
+}
+
+bool merge(const wire::Version& message, VersionVector* version) {
+  bool news = false;
+  for_each_dot(message, [&](const Dot& dot) {
+    if (version->contains(dot)) return;
+    version->add(dot);
+    news = true;
+  });
+  return news;
 }
 
 void store(const Update& update, wire::Update* message) {

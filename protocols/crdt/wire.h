@@ -14,6 +14,8 @@ Dot dot_from(const wire::Name& name);
 
 void store(const VersionVector& version, wire::Version* message);
 VersionVector version_from(const wire::Version& message);
+// As version->merge(version_from(message)). True if that is something new.
+bool merge(const wire::Version& message, VersionVector* version);
 
 void store(const Update& update, wire::Update* message);
 Update update_from(const wire::Update& message);

@@ -67,11 +67,15 @@ Operation operation_of(const wire::Change::Request& request) {
           .amount = request.amount()};
 }
 
+std::string in_words(const Operation& change) {
+  if (type_of(change.key) != "text") return to_string(change);
+  const std::string what =
+      change.function == kInsert ? crdt::quoted(change.argument) : change.argument + " characters";
+  return fmt::format("{}({},{} at {})", change.function, change.key, what, change.amount);
+}
+
 std::string in_words(const wire::Change::Request& request) {
-  if (type_of(request.key()) != "text") return to_string(operation_of(request));
-  const std::string what = request.function() == kInsert ? crdt::quoted(request.argument())
-                                                         : request.argument() + " characters";
-  return fmt::format("{}({},{} at {})", request.function(), request.key(), what, request.amount());
+  return in_words(operation_of(request));
 }
 
 std::string caption(const TraceEvent& event) {

@@ -15,5 +15,6 @@ std::string content(const TraceEvent& event);  // of a message: "add(set:k1,"red
 Operation operation_of(const wire::Change::Request& request);
 // insert(text:k1,"sea " at 4)
 std::string in_words(const wire::Change::Request& request);
+std::string in_words(const Operation& change);
 
 }  // namespace seedbed::crdt

@@ -103,5 +103,19 @@ TEST(StoreLaws, AStateIsTheSameIfOnlyTheDifferencesAreTold) {
   }
 }
 
+TEST(StoreLaws, AnObjectByItselfHasTheHashOfTheSummary) {
+  for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    Store store = Crowd(seed).stores[0];
+    // Its path lies between "map:a" and the fields of that map.
+    const Wish wish{.key = "map:a-/set:a", .function = "add", .argument = "x"};
+    const ReplicaId replica = clocks::replica_of(NodeId{9}, 1);
+    store.make(replica, *change_for(wish, store, replica));
+    for (const auto& [key, hash] : summary_of(store)) {
+      ASSERT_EQ(hash_of(store, key), hash) << "seed " << seed;
+    }
+    ASSERT_FALSE(hash_of(store, "set:")) << "seed " << seed;
+  }
+}
+
 }  // namespace
 }  // namespace seedbed::crdt

@@ -69,9 +69,9 @@ void CartsAsLeft::judge(const ShownState& state, const std::string& article, con
     return other != &last && !other->replaces(last) && !last.replaces(*other);
   });
   const std::string message =
-      fmt::format("{} was the last word on {} in the cart of {}, which is {}", last.in_words,
+      fmt::format("{} was the last word on {} in the cart of {}, which is {}", last.in_words(),
                   article, cart, left);
-  std::vector<Fact> facts{fact(last, "makes " + last.in_words)};
+  std::vector<Fact> facts{fact(last, "makes " + last.in_words())};
   Contrast contrast{.actual = left,
                     .expected = fmt::format("{} {}", puts_in ? "with" : "without", article),
                     .decided = facts.front()};
@@ -80,7 +80,7 @@ void CartsAsLeft::judge(const ShownState& state, const std::string& article, con
     return;
   }
   facts.push_back(
-      fact(**rival, fmt::format("makes {}, and has not heard of it", (*rival)->in_words)));
+      fact(**rival, fmt::format("makes {}, and has not heard of it", (*rival)->in_words())));
   excuse_by(puts_in ? "CRDT-W1" : "CRDT-W2", CheckStatus::kViolation, message, std::move(facts),
             last.event, std::move(contrast));
 }

@@ -1,6 +1,7 @@
 #include "protocols/crdt/checks/disks.h"
 
 #include <string>
+#include <string_view>
 
 #include "protocols/crdt/crdt.pb.h"
 #include "protocols/crdt/wire.h"
@@ -26,13 +27,14 @@ void Disks::read(Disk* disk) {
       disk->has = version_from(saved.state().seen());
     }
   }
+  wire::Logged logged;
   while (const auto record = disk->log.next()) {
-    wire::Logged logged;
-    if (!logged.ParseFromString(std::string(record->payload))) continue;
+    const std::string_view bytes = record->payload;
+    if (!logged.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) continue;
     if (logged.has_joined()) {
       disk->has.merge(version_from(logged.joined().seen()));
     } else {
-      disk->has.add(update_from(logged.update()).dot);
+      disk->has.add(dot_from(logged.update().name()));
     }
   }
 }

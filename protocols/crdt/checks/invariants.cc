@@ -19,7 +19,7 @@ std::string name_of(NodeId node) { return fmt::format("n{}", number(node)); }
 
 // With what decides its effect: whom it had not seen, and when it was by its clock.
 std::string making_of(const Deed& deed, const std::vector<const Deed*>& updates) {
-  std::string text = fmt::format("made {}, {}", to_string(deed.dot), deed.in_words);
+  std::string text = fmt::format("made {}, {}", to_string(deed.dot), deed.in_words());
   if (deed.function != deed.asked.function && deed.function == "write")
     text += ", as " + in_quotes(deed.argument);
   if (type_of(deed.key) == "register")
@@ -80,7 +80,7 @@ void UpdatesDurable::on_event(const TraceEvent& event) {
     const clocks::Dot dot{.replica = replica, .number = number};
     if (clocks::node_of(replica) != event.node || disks_->of(event.node).contains(dot)) continue;
     const Deed* deed = history_->find(dot);
-    const std::string what = deed == nullptr ? to_string(dot) : deed->in_words;
+    const std::string what = deed == nullptr ? to_string(dot) : deed->in_words();
     violate(
         event,
         fmt::format("{} shows its update {}, which is not on its disk", name_of(event.node), what),
@@ -98,11 +98,10 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
     const auto* gossip = payload_as<wire::Gossip>(event);
     if (gossip == nullptr || !gossip->has_durable()) return;
     Word& word = words_[event.node];
-    const clocks::VersionVector version = version_from(gossip->durable());
-    if (word.name == gossip->self() && word.version.contains(version)) return;
-    if (word.name != gossip->self()) word = {};
+    const bool renamed = word.name != gossip->self();
+    if (renamed) word = {};
     word.name = gossip->self();
-    word.version.merge(version);
+    if (!merge(gossip->durable(), &word.version) && !renamed) return;
     word.moment = fact(event, {});
     word.to = event.peer;
     return;
@@ -120,7 +119,7 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
   for (const auto& [replica, count] : word->second.version.entries()) {
     if (count <= seen.of(replica)) continue;
     const Deed* deed = history_->find({.replica = replica, .number = count});
-    lost = deed == nullptr ? to_string(clocks::Dot{replica, count}) : deed->in_words;
+    lost = deed == nullptr ? to_string(clocks::Dot{replica, count}) : deed->in_words();
   }
   violate(
       event,
@@ -151,7 +150,7 @@ void RequestsOnce::on_event(const TraceEvent& event) {
   const Deed* first = history_->find(place->second);
   const Deed* second = history_->find(dot);
   violate(event,
-          fmt::format("{} carried out {} of c{} twice", name_of(event.node), second->in_words,
+          fmt::format("{} carried out {} of c{} twice", name_of(event.node), second->in_words(),
                       made->client()),
           {fact(*first, fmt::format("made it as {}", to_string(first->dot))),
            fact(event, fmt::format("made it again, as {}", to_string(dot)))},
@@ -207,8 +206,8 @@ void Causal::on_event(const TraceEvent& event) {
     if (deed == nullptr || seen.contains(deed->seen)) continue;
     violate(event,
             fmt::format("{} has {} of {}, and not all that {} had seen", name_of(event.node),
-                        deed->in_words, name_of(deed->node), name_of(deed->node)),
-            {fact(*deed, fmt::format("made {} when it had seen {}", deed->in_words,
+                        deed->in_words(), name_of(deed->node), name_of(deed->node)),
+            {fact(*deed, fmt::format("made {} when it had seen {}", deed->in_words(),
                                      to_string(deed->seen))),
              fact(event, fmt::format("has seen {}", to_string(seen)))},
             {.actual = "it has seen " + to_string(seen),
@@ -238,7 +237,7 @@ void NoUpdateLost::finish() {
     evaluated();
     if (known.contains(dot)) continue;
     const Deed* deed = history_->find(dot);
-    const std::string what = deed == nullptr ? to_string(dot) : deed->in_words;
+    const std::string what = deed == nullptr ? to_string(dot) : deed->in_words();
     std::vector<Fact> facts;
     if (deed != nullptr) facts.push_back(fact(*deed, fmt::format("made {}", what)));
     conclude(CheckStatus::kViolation,
@@ -256,6 +255,7 @@ void views_of(ShownStates* shown, const TraceEvent& event, ReplicaViews* to) {
   if (shown->latest() == nullptr) return;
   const ShownState& state = shown->of(event.node);
   ReplicaView view;
+  view.version.reserve(state.seen.size());
   for (const auto& [replica, number] : state.seen.entries()) {
     view.version.push_back({.source = clocks::number(replica), .count = number});
   }
@@ -268,7 +268,8 @@ std::optional<std::string> digest_of(ShownStates* shown, const TraceEvent& event
   if (shown->latest() == nullptr) return std::nullopt;
   const ShownState& state = shown->of(event.node);
   std::string digest = to_string(state.seen);
-  for (const auto& [key, value] : state.values) digest += fmt::format(" {}={}", key, value);
+  for (const auto& [key, value] : state.values)
+    digest.append(" ").append(key).append("=").append(value);
   return digest;
 }
 

@@ -23,14 +23,15 @@ void LatestWriteWins::on_event(const TraceEvent& event) {
 
 void LatestWriteWins::lost(const TraceEvent& event, const Deed& winner, const Deed& later) {
   const auto made = [](const Deed& write) {
-    return fact(write, fmt::format("makes {}, stamped {} ms", write.in_words, write.stamp / 1000));
+    return fact(write,
+                fmt::format("makes {}, stamped {} ms", write.in_words(), write.stamp / 1000));
   };
   excuse_by(
       "CRDT-W5", CheckStatus::kViolation,
       fmt::format(
           "{} on n{} loses to a write that n{} made {} ms earlier, with a time stamp {} ms later",
-          later.in_words, number(later.node), number(winner.node), (later.time - winner.time) / 1ms,
-          (winner.stamp - later.stamp) / 1000),
+          later.in_words(), number(later.node), number(winner.node),
+          (later.time - winner.time) / 1ms, (winner.stamp - later.stamp) / 1000),
       {made(winner), made(later), fact(event, "has both, and shows the first")}, event.index,
       {.actual = in_quotes(winner.argument),
        .expected = in_quotes(later.argument) + ", which was written last",

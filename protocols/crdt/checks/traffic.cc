@@ -22,8 +22,9 @@ void ToldOnlyNews::on_event(const TraceEvent& event) {
     if (gossip == nullptr || !gossip->has_durable()) return;
     Heard& heard = heard_[{event.node, event.peer}];
     if (heard.name != gossip->self()) heard = {gossip->self(), {}};
-    heard.version.merge(version_from(gossip->durable()));
+    merge(gossip->durable(), &heard.version);
   } else if (const auto* gossip = payload_as<wire::Gossip>(event)) {
+    if (gossip->updates().empty()) return;
     const auto heard = heard_.find({event.node, event.peer});
     for (const wire::Update& update : gossip->updates()) {
       evaluated();

@@ -57,17 +57,23 @@ std::vector<std::string> sorted(std::vector<std::string> values) {
   return values;
 }
 
-std::vector<std::string> elements_of(const Deeds& deeds, bool removals_win) {
+// What the two functions of a set are called.
+struct Verbs {
+  std::string_view add = "add";
+  std::string_view remove = "remove";
+};
+
+std::vector<std::string> elements_of(const Deeds& deeds, bool removals_win, Verbs verbs = {}) {
   std::vector<std::string> elements;
   for (const Deed* deed : deeds) {
-    if (deed->function != "add") continue;
+    if (deed->function != verbs.add) continue;
     const bool gone = removals_win ? std::any_of(deeds.begin(), deeds.end(),
                                                  [&](const Deed* other) {
-                                                   return other->function == "remove" &&
+                                                   return other->function == verbs.remove &&
                                                           other->argument == deed->argument &&
-                                                          !seen_by_any(*other, deeds, "add");
+                                                          !seen_by_any(*other, deeds, verbs.add);
                                                  })
-                                   : seen_by_any(*deed, deeds, "remove");
+                                   : seen_by_any(*deed, deeds, verbs.remove);
     if (!gone) elements.push_back(deed->argument);
   }
   return sorted(std::move(elements));
@@ -84,14 +90,7 @@ std::vector<std::string> never_removed(const Deeds& deeds) {
 
 // A flag is a set that can hold one element.
 bool is_on(const Deeds& deeds, bool removals_win) {
-  std::vector<Deed> changes;
-  for (const Deed* deed : deeds) {
-    changes.push_back(*deed);
-    changes.back().function = deed->function == "enable" ? "add" : "remove";
-  }
-  Deeds as_set;
-  for (const Deed& change : changes) as_set.push_back(&change);
-  return !elements_of(as_set, removals_win).empty();
+  return !elements_of(deeds, removals_win, {.add = "enable", .remove = "disable"}).empty();
 }
 
 // Writes that no other write sees.
@@ -130,6 +129,8 @@ std::vector<Deed> one_of_each(const Deed& deed) {
 
 }  // namespace
 
+std::string Deed::in_words() const { return crdt::in_words(asked); }
+
 Fact fact(const Deed& deed, std::string text) {
   return {.event = deed.event, .time = deed.time, .node = deed.node, .text = std::move(text)};
 }
@@ -164,15 +165,15 @@ void TrueHistory::follow(const TraceEvent& event) {
   deed.amount = request.amount();
   deed.stamp = deed.clock = made->now();
   deed.asked = operation_of(request.has_meant() ? request.meant() : request);
-  deed.in_words = in_words(request.has_meant() ? request.meant() : request);
   deed.event = event.index;
   deed.time = event.time;
   deed.node = event.node;
   deed.client = NodeId{made->client()};
   if (request.has_read()) deed.read = version_from(request.read());
-  std::vector<Deed> deeds{deed};
-  if (type_named_by(deed.key) == "cart" && deed.function == "add") deeds = one_of_each(deed);
-  if (deed.function == "checkout") deeds = order(deed);
+  if (deed.function == "checkout") return add(order(deed));
+  if (deed.function == "add" && type_named_by(deed.key) == "cart") return add(one_of_each(deed));
+  std::vector<Deed> deeds;
+  deeds.push_back(std::move(deed));
   add(std::move(deeds));
 }
 
@@ -196,20 +197,22 @@ void TrueHistory::add(std::vector<Deed> deeds) {
       deed.stamp = std::max(deed.stamp, before->stamp + 1);
     }
   }
-  const auto known = deeds_.find(dot);
-  if (known != deeds_.end()) {
+  std::vector<Deed>& kept = deeds_[dot];
+  if (!kept.empty()) {
     // A crash took that update before anybody knew of it, and its name is given again.
-    for (auto& [object, dots] : of_object_) std::erase(dots, dot);
+    for (const Deed& lost : kept) {
+      std::erase_if(of_object_[object_of(lost.key)],
+                    [&](const Made& made) { return made.dot == dot; });
+    }
     known_.clear();
   }
-  for (const Deed& deed : deeds) {
+  kept = std::move(deeds);
+  for (const Deed& deed : kept) {
     if (type_named_by(deed.key) == "text") {
       texts_[deed.key].add(deed, updates_of(deed.key, deed.seen));
     }
-    std::vector<clocks::Dot>& dots = of_object_[std::string(object_of(deed.key))];
-    if (dots.empty() || dots.back() != dot) dots.push_back(dot);
+    of_object_[object_of(deed.key)].push_back({dot, &deed});
   }
-  deeds_.insert_or_assign(dot, std::move(deeds));
 }
 
 const Deed* TrueHistory::find(const clocks::Dot& dot) const {
@@ -222,11 +225,8 @@ Deeds TrueHistory::updates_of(std::string_view key, const clocks::VersionVector&
   const auto object = of_object_.find(object_of(key));
   if (object == of_object_.end()) return updates;
   updates.reserve(object->second.size());
-  for (const clocks::Dot& dot : object->second) {
-    if (!seen.contains(dot)) continue;
-    for (const Deed& deed : deeds_.find(dot)->second) {
-      if (object_of(deed.key) == object->first) updates.push_back(&deed);
-    }
+  for (const Made& made : object->second) {
+    if (seen.contains(made.dot)) updates.push_back(made.deed);
   }
   return updates;
 }

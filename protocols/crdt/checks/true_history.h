@@ -47,13 +47,13 @@ struct Deed : clocks::DottedVersion {
   // What the client had read, which a write replaces; nothing: all that its replica had seen.
   std::optional<clocks::VersionVector> read = std::nullopt;
   Operation asked;  // by the client's user, who may have meant something else
-  std::string in_words;
   EventIndex event{};
   Time time{};
   NodeId node{};
   NodeId client{};    // who had asked
   int64_t clock = 0;  // what its replica took for the time of day, in microseconds
 
+  std::string in_words() const;  // what was asked
   bool replaces(const Deed& other) const { return read ? read->contains(other.dot) : sees(other); }
 };
 Fact fact(const Deed& deed, std::string text);
@@ -62,6 +62,10 @@ const Deed* last_by_stamp(const std::vector<const Deed*>& writes);
 
 class TrueHistory {
  public:
+  TrueHistory() = default;
+  TrueHistory(const TrueHistory&) = delete;
+  TrueHistory& operator=(const TrueHistory&) = delete;
+
   // Looks at Made alone; the same event again changes nothing.
   void follow(const TraceEvent& event);
   // What one update does.
@@ -81,14 +85,18 @@ class TrueHistory {
 
  private:
   using Deeds = std::vector<const Deed*>;
+  struct Made {
+    clocks::Dot dot;
+    const Deed* deed = nullptr;  // in deeds_
+  };
 
   std::vector<Deed> order(const Deed& deed);
 
   std::string value_of(std::string_view key, const Deeds& visible) const;
   std::string value_of_map(std::string_view key, const Deeds& visible) const;
 
-  std::map<clocks::Dot, std::vector<Deed>> deeds_;  // an update may do several things
-  std::map<std::string, std::vector<clocks::Dot>, std::less<>> of_object_;
+  std::map<clocks::Dot, std::vector<Deed>> deeds_;     // an update may do several things
+  HashMap<std::string, std::vector<Made>> of_object_;  // in the order of their making
   HashMap<std::pair<std::string, std::vector<clocks::Dot>>, std::string> known_;
   std::map<std::string, TrueText, std::less<>> texts_;
   EventIndex last_ = kNoEvent;

@@ -184,8 +184,9 @@ Change order(const std::string& key, const Store& store) {
 }
 
 const Type* find_type(std::string_view key) {
+  const std::string_view name = type_of(key);
   for (const Type& type : kTypes) {
-    if (type.name == type_of(key)) return &type;
+    if (type.name == name) return &type;
   }
   return nullptr;
 }

@@ -7,25 +7,45 @@
 #include "sim/core/hash.h"
 
 namespace seedbed::crdt {
+namespace {
+
+uint64_t with_path(uint64_t hash, const Store::Paths::value_type& place, const Rules& rules) {
+  hash = mix(hash, hash_bytes(place.first));
+  for (const bool first : {true, false}) {
+    for (const Entry& entry : place.second) {
+      if (rules.hashed_first(entry.dot) != first) continue;
+      hash = mix(hash, clocks::number(entry.dot.replica));
+      hash = mix(hash, entry.dot.number);
+      hash = mix(hash, hash_bytes(entry.value));
+    }
+  }
+  return hash;
+}
+
+uint64_t hash_of(const text::Text& text) { return hash_bytes(text.state().SerializeAsString()); }
+
+}  // namespace
 
 Summary summary_of(const Store& store) {
   Summary summary;
-  for (const auto& [path, entries] : store.paths()) {
-    uint64_t& hash = summary.try_emplace(summary.end(), std::string(outermost(path)))->second;
-    hash = mix(hash, hash_bytes(path));
-    for (const bool first : {true, false}) {
-      for (const Entry& entry : entries) {
-        if (store.rules().hashed_first(entry.dot) != first) continue;
-        hash = mix(hash, clocks::number(entry.dot.replica));
-        hash = mix(hash, entry.dot.number);
-        hash = mix(hash, hash_bytes(entry.value));
-      }
-    }
+  for (const auto& place : store.paths()) {
+    uint64_t& hash =
+        summary.try_emplace(summary.end(), std::string(outermost(place.first)))->second;
+    hash = with_path(hash, place, store.rules());
   }
-  for (const auto& [path, text] : store.texts()) {
-    summary[path] = hash_bytes(text.state().SerializeAsString());
-  }
+  for (const auto& [path, text] : store.texts()) summary[path] = hash_of(text);
   return summary;
+}
+
+std::optional<uint64_t> hash_of(const Store& store, std::string_view key) {
+  const auto text = store.texts().find(key);
+  if (text != store.texts().end()) return hash_of(text->second);
+  std::optional<uint64_t> hash;
+  for (auto place = store.paths().lower_bound(key);
+       place != store.paths().end() && place->first.starts_with(key); ++place) {
+    if (outermost(place->first) == key) hash = with_path(hash.value_or(0), *place, store.rules());
+  }
+  return hash;
 }
 
 std::vector<std::string> differing(const Summary& mine, const Summary& theirs) {

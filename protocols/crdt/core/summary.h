@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocols/crdt/core/store.h"
@@ -21,6 +22,8 @@ namespace seedbed::crdt {
 using Summary = std::map<std::string, uint64_t, std::less<>>;
 
 Summary summary_of(const Store& store);
+// What that says of one object; nothing if there is none.
+std::optional<uint64_t> hash_of(const Store& store, std::string_view key);
 // The objects that only one of them has, or that are not the same.
 std::vector<std::string> differing(const Summary& mine, const Summary& theirs);
 

@@ -1,16 +1,23 @@
 #include "protocols/crdt/core/value_text.h"
 
-#include <fmt/format.h>
-
 namespace seedbed::crdt {
+namespace {
+
+void append_quoted(std::string_view text, std::string* to) {
+  *to += '"';
+  for (const char c : text) {
+    if (c == '"' || c == '\\') *to += '\\';
+    *to += c;
+  }
+  *to += '"';
+}
+
+}  // namespace
 
 std::string quoted(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + "\"";
+  std::string quoted;
+  append_quoted(text, &quoted);
+  return quoted;
 }
 
 std::string unquoted(std::string_view text) {
@@ -24,9 +31,13 @@ std::string unquoted(std::string_view text) {
 }
 
 std::string text_of_set(const std::vector<std::string>& elements) {
-  std::string text;
-  for (const std::string& element : elements) text += (text.empty() ? "" : ", ") + quoted(element);
-  return "{" + text + "}";
+  std::string text = "{";
+  for (const std::string& element : elements) {
+    if (text.size() > 1) text += ", ";
+    append_quoted(element, &text);
+  }
+  text += '}';
+  return text;
 }
 
 std::string text_of_register(const std::optional<std::string>& value) {
@@ -35,14 +46,16 @@ std::string text_of_register(const std::optional<std::string>& value) {
 
 std::string text_of_flag(bool is_on) { return is_on ? "on" : "off"; }
 
-std::string text_of_counter(int64_t value) { return fmt::format("{}", value); }
+std::string text_of_counter(int64_t value) { return std::to_string(value); }
 
 std::string text_of_map(const std::vector<std::pair<std::string, std::string>>& fields) {
-  std::string text;
+  std::string text = "{";
   for (const auto& [name, value] : fields) {
-    text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", name, value);
+    if (text.size() > 1) text += ", ";
+    text.append(name).append(": ").append(value);
   }
-  return "{" + text + "}";
+  text += '}';
+  return text;
 }
 
 bool is_untouched(std::string_view value) {
