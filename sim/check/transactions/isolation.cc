@@ -286,10 +286,16 @@ void Judge::explain_part(const LevelInfo& level, const std::vector<uint32_t>& gu
 // Looks for the weakest level that contradicts itself, so that it is told by its own circle.
 void Judge::explain(const LevelInfo& level) {
   show_known_circles();
+  // A level that has an order does not contradict itself, nor does one that it implies. To find the
+  // order of strong snapshots takes less than to draw all conclusions for each of those.
+  const bool has_snapshots = level.strength == Strength::kSerializable &&
+                             WriteOrder(versions_, known_, Strength::kSnapshot, Along::kTime)
+                                     .find(options_.max_steps / 20) == WriteOrder::Outcome::kFound;
   for (const LevelInfo& weaker : isolation_levels()) {
     if (weaker.strength < Strength::kPrefix || !implies(level.level, weaker.level)) continue;
     if (verdict_.against(weaker.level) != nullptr) return;
     if (of(weaker.level) == LevelStatus::kKept) continue;
+    if (has_snapshots && weaker.strength <= Strength::kSnapshot) continue;
     WriteOrder writes(versions_, known_, weaker.strength, weaker.along);
     if (writes.find(0) != WriteOrder::Outcome::kContradiction) continue;
     set(weaker.level, LevelStatus::kBroken);
