@@ -217,12 +217,11 @@ bool CoherenceChecker::same_value(const ReplicaView& view, State* state) {
                      .node = event_->node,
                      .version = {},
                      .value = view.value};
-    if (state->order.size() < kMostValues) {
-      state->order.push_back(&known->first);
-    } else {
-      state->values.erase(*std::exchange(state->order[state->oldest], &known->first));
-      state->oldest = (state->oldest + 1) % kMostValues;
+    if (state->order.size() == kMostValues) {
+      state->values.erase(state->order.front());
+      state->order.pop_front();
     }
+    state->order.push_back(view.version);
     return true;
   }
   if (known->second.value == view.value) return true;

@@ -31,6 +31,7 @@
 #include <vector>
 
 #include "sim/check/checker.h"
+#include "sim/core/fifo.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed {
@@ -107,13 +108,8 @@ class CoherenceChecker final : public Checker {
     NodeId from{};  // of what was merged: who told it
   };
   struct State {
-    State() = default;
-    State(const State&) = delete;  // `order` would point into the original
-
     HashMap<StateVersion, Seen> values;  // the latest versions that anybody held, as keys only
-    // Those keys, in a ring: each new one takes the place of the oldest.
-    std::vector<const StateVersion*> order;
-    size_t oldest = 0;
+    Fifo<StateVersion> order;            // the same, in the order in which they were first seen
     HashMap<NodeId, Seen> held;
     HashMap<NodeId, Seen> merged;  // and not yet in a view
     // What each source had seen when it made its update of that number.
