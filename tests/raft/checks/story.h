@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "sim/check/checker.h"
+#include "sim/history/history.pb.h"
+#include "sim/history/operation.h"
 #include "sim/world/message.h"
 
 namespace seedbed::raft {
@@ -39,15 +41,33 @@ class Story {
     add(received);
   }
 
+  void invokes(NodeId client, uint64_t id, const Operation& operation) {
+    carry<history::Operation>({.kind = EventKind::kInvoke, .node = client, .id = id},
+                              [&](history::Operation& payload) { store(operation, &payload); });
+    events_.back().name = operation.function;  // which must outlive the story
+  }
+  void returns(NodeId client, uint64_t id, const Response& response) {
+    carry<history::Operation>({.kind = EventKind::kReturn, .node = client, .id = id},
+                              [&](history::Operation& payload) { store(response, &payload); });
+    events_.back().value = static_cast<uint64_t>(response.outcome);
+  }
+
+  // As in a run, the checker is shown no more than it asks for.
   CheckResult judge(std::unique_ptr<Checker> checker) const {
     for (const TraceEvent& event : events_) {
-      if (checker->interests().contains(event.kind)) checker->on_event(event);
+      if (asks_for(*checker, event)) checker->on_event(event);
     }
     checker->finish();
     return checker->result();
   }
 
  private:
+  static bool asks_for(const Checker& checker, const TraceEvent& event) {
+    constexpr EventKinds kWithTopic(EventKind::kSend, EventKind::kReceive, EventKind::kProbe);
+    if (!checker.interests().contains(event.kind)) return false;
+    return !kWithTopic.contains(event.kind) ||
+           checker.needs({event.kind, type_described_by(*event.payload->GetDescriptor()).hash});
+  }
   template <class M, class Fill>
   void carry(TraceEvent event, Fill fill) {
     auto payload = std::make_unique<M>();
