@@ -11,19 +11,26 @@
 // What is missing here, and what the rows of the world therefore measure, is everything else:
 // nodes, processes, clocks and links, protobuf messages and who owns them, handlers and tables of
 // calls, task groups, the order of wake-ups, causes of events, bounds, fault choices, watchers.
+//
+// BareLoop<true> also makes, seals and takes the protobuf messages, as a process and its Env must.
+// No kernel with this interface, queue and switch is faster than that.
 #pragma once
 
 #include <deque>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "sim/core/choice.h"
 #include "sim/core/event_queue.h"
 #include "sim/core/event_stream.h"
 #include "sim/core/fiber.h"
+#include "sim/world/message.h"
+#include "tests/bench/echo.pb.h"
 
 namespace seedbed::bench {
 
+template <bool kWithMessages>
 class BareLoop {
  public:
   BareLoop(uint32_t nodes, uint32_t peers, uint32_t clients, StackPool& stacks)
@@ -69,10 +76,23 @@ class BareLoop {
       const uint64_t step = 1 + below(bits, loop.peers_);
       peer = NodeId{static_cast<uint32_t>((number(self) - 1 + step) % loop.nodes_ + 1)};
       answering = false;
+      if constexpr (kWithMessages) {
+        echo::Echo::Request request;
+        request.set_number(calls);
+        message = seal(std::move(request));
+      }
       loop.send(*this, self, peer);
       loop.queue_.push(timeout, loop.now_ + 100ms);
       Fiber::suspend();
       loop.queue_.cancel(timeout);
+      if constexpr (kWithMessages) {
+        (void)std::exchange(message, {}).template take<echo::Echo::Response>();
+      }
+    }
+    echo::Echo::Response respond() const {
+      echo::Echo::Response response;
+      response.set_number(message.template as<echo::Echo::Request>()->number());
+      return response;
     }
     void fire() override {  // the message arrives
       const NodeId at = answering ? self : peer;
@@ -94,6 +114,7 @@ class BareLoop {
     bool answering = false;
     Timeout timeout;
     Fiber fiber;
+    SealedMessage message;
   };
 
   // Fibers that serve requests. None of them blocks, so the pool has one.
@@ -112,6 +133,9 @@ class BareLoop {
       for (;;) {
         Client& client = *servers.request_;
         client.answering = true;
+        if constexpr (kWithMessages) {
+          client.message = seal_returned([&] { return client.respond(); });
+        }
         client.loop.send(client, client.peer, client.self);
         Fiber::suspend();
       }

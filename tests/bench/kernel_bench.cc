@@ -42,20 +42,24 @@ EchoShape mostly_idle(const benchmark::State& state) {
   return {nodes, kNeighbours, 5};
 }
 
+template <bool kWithMessages>
 void measure_bare_loop(benchmark::State& state) {
+  using Loop = bench::BareLoop<kWithMessages>;
   StackPool stacks(many_stacks());
   const EchoShape shape = neighbours(state);
+  Loop(shape.nodes, shape.peers, kClients, stacks).run(kStart + 10ms);  // rehearsal
   uint64_t messages = 0;
   for (auto _ : state) {
     state.PauseTiming();
-    auto loop = std::make_unique<bench::BareLoop>(shape.nodes, shape.peers, kClients, stacks);
+    stacks.release_all();
+    RunArena::reset();
+    const RunArena::Inside inside;
+    auto* loop = new Loop(shape.nodes, shape.peers, kClients, stacks);  // the arena drops it
     state.ResumeTiming();
     messages += loop->run(shape.end());
     benchmark::DoNotOptimize(loop->hash());
-    state.PauseTiming();
-    loop.reset();
-    state.ResumeTiming();
   }
+  stacks.release_all();
   state.SetItemsProcessed(static_cast<int64_t>(messages));
 }
 
@@ -130,7 +134,11 @@ void measure_world_with_faults_and_trace(benchmark::State& state) {
   run_worlds(state, neighbours(state), kEchoFaults, /*traced=*/true);
 }
 
-BENCHMARK(measure_bare_loop)
+BENCHMARK(measure_bare_loop<true>)
+    ->Name("BM_BareLoopWithMessages")
+    ->Arg(5)
+    ->Unit(benchmark::kMillisecond);
+BENCHMARK(measure_bare_loop<false>)
     ->Name("BM_BareLoop")
     ->Arg(5)
     ->Arg(50)
