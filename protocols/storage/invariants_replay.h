@@ -9,11 +9,12 @@
 // A State has take(type, payload), as the process that recovers from the log.
 #pragma once
 
-#include <algorithm>
-#include <deque>
+#include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
-#include <utility>
+#include <string_view>
+#include <vector>
 
 #include "protocols/storage/format.h"
 
@@ -26,15 +27,23 @@ class Replay {
   void add(const RecordView& record) {
     if (record.lsn <= last_) return;
     last_ = record.lsn;
-    records_.push_back({record.lsn, record.type, std::string(record.payload)});
+    records_.push_back({record.lsn, record.type, record.payload.size()});
+    payloads_ += record.payload;
   }
 
   // The state behind that record; ask for later ones only. Valid until the next call.
   const State& behind(Lsn lsn) {
-    for (; !records_.empty() && records_.front().lsn <= lsn; records_.pop_front()) {
-      (void)state_.take(records_.front().type, records_.front().payload);
+    const std::string_view payloads = payloads_;
+    size_t offset = 0;
+    auto kept = records_.begin();
+    for (; kept != records_.end() && kept->lsn <= lsn; ++kept) {
+      payload_ = payloads.substr(offset, kept->size);
+      (void)state_.take(kept->type, payload_);
+      offset += kept->size;
       ++taken_;
     }
+    records_.erase(records_.begin(), kept);
+    payloads_.erase(0, offset);
     return state_;
   }
 
@@ -45,22 +54,28 @@ class Replay {
   // Whether `records` begin with exactly those that are not in the state yet.
   bool goes_on_as(std::span<const RecordView> records) const {
     if (records_.empty()) return records.empty() || records.front().lsn > last_;
-    const auto same = [](const Kept& kept, const RecordView& record) {
-      return kept.lsn == record.lsn && kept.type == record.type && kept.payload == record.payload;
-    };
-    return records.size() >= records_.size() &&
-           std::equal(records_.begin(), records_.end(), records.begin(), same);
+    if (records.size() < records_.size()) return false;
+    std::string_view payloads = payloads_;
+    for (size_t i = 0; i < records_.size(); ++i) {
+      const Kept& kept = records_[i];
+      if (kept.lsn != records[i].lsn || kept.type != records[i].type) return false;
+      if (payloads.substr(0, kept.size) != records[i].payload) return false;
+      payloads.remove_prefix(kept.size);
+    }
+    return true;
   }
 
  private:
   struct Kept {
     Lsn lsn = 0;
     uint8_t type = 0;
-    std::string payload;
+    size_t size = 0;  // of its payload
   };
 
   State state_;
-  std::deque<Kept> records_;  // that are not in the state
+  std::vector<Kept> records_;  // that are not in the state
+  std::string payloads_;       // of these, one after the other
+  std::string payload_;        // the one at hand: a State may ask for a string
   Lsn last_ = 0;
   uint64_t taken_ = 0;
 };
