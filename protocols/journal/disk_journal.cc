@@ -20,9 +20,8 @@ Result<JournalContents> DiskJournal::recover() {
 }
 
 Place DiskJournal::append(std::vector<JournalRecord> records) {
-  storage::Batch batch;
-  for (const JournalRecord& record : records) batch.add(record.type, record.bytes);
-  return wal_.commit(batch);
+  for (const JournalRecord& record : records) batch_.add(record.type, record.bytes);
+  return wal_.commit(batch_);
 }
 
 }  // namespace seedbed::journal

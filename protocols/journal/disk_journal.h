@@ -43,6 +43,7 @@ class DiskJournal final : public Journal {
   Env& env_;
   JournalProbes probes_;
   storage::DirectWal wal_;
+  storage::Batch batch_;  // empty between appends
 };
 
 }  // namespace seedbed::journal

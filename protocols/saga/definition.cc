@@ -11,7 +11,6 @@ namespace {
 
 // Of a step that was not declared before.
 constexpr uint32_t kNowhere = UINT32_MAX;
-constexpr size_t kMostSteps = 64;
 
 }  // namespace
 

@@ -16,6 +16,7 @@
 // definition by which it began, whatever the code says by then.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -43,6 +44,8 @@ struct How {
 
 class Definition {
  public:
+  static constexpr size_t kMostSteps = 64;
+
   Definition() = default;
   explicit Definition(std::string name) : name_(std::move(name)) {}
 

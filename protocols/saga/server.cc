@@ -114,6 +114,7 @@ void Server::watch_deadline(const SagaId& id) {
 
 void Server::carry_out(const Effects& effects) {
   std::vector<journal::JournalRecord> records;
+  records.reserve(effects.records.size());
   for (const Record& record : effects.records) {
     records.push_back({.type = static_cast<uint8_t>(record.kind), .bytes = encode(record)});
   }

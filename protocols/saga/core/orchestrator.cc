@@ -10,6 +10,12 @@
 #include "sim/core/check.h"
 
 namespace seedbed::saga {
+namespace {
+
+// As a rule no more follow from one thing that happens.
+constexpr size_t kFewRecords = 3;
+
+}  // namespace
 
 bool Orchestrator::recover(std::string_view checkpoint, const std::vector<Record>& records) {
   if (!checkpoint.empty()) {
@@ -18,7 +24,7 @@ bool Orchestrator::recover(std::string_view checkpoint, const std::vector<Record
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
       SagaId id{.client = in.u32()};
       id.number = in.u64();
-      open_[id] = Saga::read(in);
+      open_.insert_or_assign(id, Saga::read(in));
     }
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
       Client& client = clients_[in.u32()];
@@ -63,10 +69,12 @@ bool Orchestrator::take(const Record& record) {
   const auto place = open_.find(record.saga);
   Client& client = clients_[record.saga.client];
   if (record.kind == Kind::kStart) {
-    const auto definition = Definition::from(record.plan);
-    if (!definition || record.saga.number <= client.begun) return false;
+    const PlanPtr logged = plans_.read(record.plan);
+    if (logged == nullptr || record.saga.number <= client.begun) return false;
     client.begun = record.saga.number;
-    open_[record.saga] = Saga(rules_.definition(*definition, definition_), record.text);
+    const Definition& definition = rules_.definition(logged->definition, today_->definition);
+    const PlanPtr& plan = &definition == &logged->definition ? logged : today_;
+    open_.insert_or_assign(record.saga, Saga::by(plan, record.text));
     return true;
   }
   if (place == open_.end()) return false;
@@ -87,14 +95,15 @@ void Orchestrator::write(Effects& effects, Record record) {
     effects.asks.push_back(
         {.saga = record.saga, .step = record.step, .undo = record.kind == Kind::kCompStart});
   }
+  effects.records.reserve(kFewRecords);
   effects.records.push_back(std::move(record));
 }
 
 void Orchestrator::go_on(Effects& effects, const SagaId& id) {
   for (auto place = open_.find(id); place != open_.end(); place = open_.find(id)) {
-    const std::vector<Record> records = next(id, place->second, rules_);
+    std::vector<Record> records = next(id, place->second, rules_);
     if (records.empty()) return;
-    for (const Record& record : records) write(effects, record);
+    for (Record& record : records) write(effects, std::move(record));
   }
 }
 
@@ -120,7 +129,7 @@ Effects Orchestrator::start(const SagaId& id, const std::string& input) {
   Effects effects;
   const auto client = clients_.find(id.client);
   if (client != clients_.end() && id.number <= client->second.begun) return effects;
-  write(effects, {.kind = Kind::kStart, .saga = id, .text = input, .plan = definition_.bytes()});
+  write(effects, {.kind = Kind::kStart, .saga = id, .text = input, .plan = today_->bytes});
   go_on(effects, id);
   return effects;
 }

@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/saga/core/plan.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/core/saga.h"
 #include "protocols/saga/definition.h"
@@ -58,12 +59,14 @@ class Orchestrator {
  public:
   // `definition`: of the sagas that begin from now on.
   explicit Orchestrator(Definition definition, Rules rules = Rules())
-      : definition_(std::move(definition)), rules_(rules) {}
+      : today_(plan_of(std::move(definition))), rules_(rules) {}
 
   // --- The log, as it was left ---
 
   // False, and it must not serve, if no orchestrator has written that.
   bool recover(std::string_view checkpoint, const std::vector<Record>& records);
+  // The same for one more record.
+  bool take(const Record& record);
   // First of all: from now on it leads, under a token that nobody had before. Whatever had begun
   // goes on: services are asked again.
   Effects take_over(uint64_t token);
@@ -99,12 +102,12 @@ class Orchestrator {
     std::string why;
   };
 
-  bool take(const Record& record);
   void write(Effects& effects, Record record);
   // Whatever the log says comes next.
   void go_on(Effects& effects, const SagaId& id);
 
-  Definition definition_;
+  PlanPtr today_;
+  PlanReader plans_;
   Rules rules_;
   uint64_t token_ = 0;
   std::map<SagaId, Saga> open_;

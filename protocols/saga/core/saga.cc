@@ -16,31 +16,22 @@ bool all_done(const Saga& saga, const std::vector<uint32_t>& steps) {
                      [&](uint32_t step) { return saga.state(step) == StepState::kDone; });
 }
 
-std::vector<uint32_t> may_begin(const Saga& saga) {
-  std::vector<uint32_t> steps;
-  for (uint32_t step = 0; step < saga.definition().steps().size(); ++step) {
-    const bool ready = all_done(saga, saga.definition().steps()[step].after);
-    if (ready && saga.state(step) == StepState::kIdle) steps.push_back(step);
-  }
-  return steps;
+bool may_begin(const Saga& saga, uint32_t step) {
+  return saga.state(step) == StepState::kIdle &&
+         all_done(saga, saga.definition().steps()[step].after);
 }
 
-std::vector<uint32_t> may_be_taken_back(const Saga& saga, const Rules& rules) {
-  std::vector<uint32_t> steps;
-  const auto count = static_cast<uint32_t>(saga.definition().steps().size());
-  for (uint32_t step = 0; step < count; ++step) {
-    const StepState state = saga.state(step);
-    if (state != StepState::kBegun && state != StepState::kDone) continue;
-    if (!rules.takes_back(state == StepState::kDone)) continue;
-    bool waits = false;
-    for (uint32_t other = 0; other < count; ++other) {
-      const bool rests = rules.reverses_order() ? saga.definition().waits_for(other, step)
-                                                : saga.definition().waits_for(step, other);
-      waits = waits || (rests && may_stand(saga.state(other)));
-    }
-    if (!waits) steps.push_back(step);
+bool may_be_taken_back(const Saga& saga, uint32_t step, const Rules& rules) {
+  const StepState state = saga.state(step);
+  if (state != StepState::kBegun && state != StepState::kDone) return false;
+  if (!rules.takes_back(state == StepState::kDone)) return false;
+  for (uint32_t other = 0; other < saga.definition().steps().size(); ++other) {
+    if (!may_stand(saga.state(other))) continue;
+    const bool rests = rules.reverses_order() ? saga.definition().waits_for(other, step)
+                                              : saga.definition().waits_for(step, other);
+    if (rests) return false;
   }
-  return steps;
+  return true;
 }
 
 }  // namespace
@@ -48,8 +39,9 @@ std::vector<uint32_t> may_be_taken_back(const Saga& saga, const Rules& rules) {
 std::vector<Record> next(const SagaId& id, const Saga& saga, const Rules& rules) {
   std::vector<Record> records;
   const Kind kind = saga.back() ? Kind::kCompStart : Kind::kStepStart;
-  for (const uint32_t step : saga.back() ? may_be_taken_back(saga, rules) : may_begin(saga)) {
-    records.push_back({.kind = kind, .saga = id, .step = step});
+  for (uint32_t step = 0; step < saga.definition().steps().size(); ++step) {
+    const bool due = saga.back() ? may_be_taken_back(saga, step, rules) : may_begin(saga, step);
+    if (due) records.push_back({.kind = kind, .saga = id, .step = step});
   }
   if (!records.empty()) return records;
   bool waits = false;
@@ -67,11 +59,11 @@ std::vector<Record> next(const SagaId& id, const Saga& saga, const Rules& rules)
 
 bool Saga::past_pivot() const {
   for (uint32_t step = 0; step < steps_.size(); ++step) {
-    const StepKind kind = definition_.steps()[step].kind;
+    const StepKind kind = definition().steps()[step].kind;
     if (kind == StepKind::kPivot) return steps_[step] == StepState::kDone;
   }
   for (uint32_t step = 0; step < steps_.size(); ++step) {
-    const bool undoable = definition_.steps()[step].kind == StepKind::kCompensatable;
+    const bool undoable = definition().steps()[step].kind == StepKind::kCompensatable;
     if (undoable && steps_[step] != StepState::kDone) return false;
   }
   return true;
@@ -79,7 +71,7 @@ bool Saga::past_pivot() const {
 
 bool Saga::at_pivot() const {
   for (uint32_t step = 0; step < steps_.size(); ++step) {
-    if (definition_.steps()[step].kind != StepKind::kPivot) continue;
+    if (definition().steps()[step].kind != StepKind::kPivot) continue;
     return steps_[step] == StepState::kBegun;
   }
   return false;
@@ -149,7 +141,7 @@ bool Saga::is_open(uint32_t step) const {
 }
 
 void Saga::write(ByteWriter& out) const {
-  out.string(definition_.bytes());
+  out.string(plan_->bytes);
   out.string(input_);
   for (const StepState state : steps_) out.u8(static_cast<uint8_t>(state));
   out.u8(back_ ? 1 : 0);

@@ -7,8 +7,10 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "protocols/saga/core/plan.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
@@ -27,16 +29,18 @@ enum class StepState : uint8_t {
 
 class Saga {
  public:
-  Saga() = default;
+  Saga() : Saga(Definition(), {}) {}
   Saga(Definition definition, std::string input)
-      : definition_(std::move(definition)),
-        input_(std::move(input)),
-        steps_(definition_.steps().size()) {}
+      : Saga(std::move(input), plan_of(std::move(definition)), ByPlan()) {}
+  // With a definition that others have too.
+  static Saga by(PlanPtr plan, std::string input) {
+    return {std::move(input), std::move(plan), ByPlan()};
+  }
 
   // Any record but START and END. False, and nothing changes, if it cannot follow here.
   bool take(const Record& record);
 
-  const Definition& definition() const { return definition_; }
+  const Definition& definition() const { return plan_->definition; }
   const std::string& input() const { return input_; }
   StepState state(uint32_t step) const { return steps_[step]; }
   // Whether it has turned back, and why.
@@ -58,10 +62,14 @@ class Saga {
   static Saga read(ByteReader& in);
 
  private:
+  struct ByPlan {};  // or Saga({}, input) could mean either constructor
+  Saga(std::string input, PlanPtr plan, ByPlan /*tag*/)
+      : plan_(std::move(plan)), input_(std::move(input)), steps_(definition().steps().size()) {}
+
   bool take_answer(const Record& record, StepState& state);
   bool is_open(uint32_t step) const;
 
-  Definition definition_;
+  PlanPtr plan_;
   std::string input_;
   std::vector<StepState> steps_;
   bool back_ = false;
