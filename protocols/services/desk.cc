@@ -6,12 +6,13 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace seedbed::services {
 namespace {
 
 // What somebody outside has not answered yet about that key.
-std::vector<uint64_t> posts_about(const Store& store, const std::string& key) {
+std::vector<uint64_t> posts_about(const PackedStore& store, const std::string& key) {
   std::vector<uint64_t> about;
   for (const auto& [number, post] : store.posts()) {
     if (post.key == key) about.push_back(number);
@@ -21,11 +22,11 @@ std::vector<uint64_t> posts_about(const Store& store, const std::string& key) {
 
 // A request at the desk, and the transaction that it comes to.
 struct Case {
-  const Store& store;
+  const PackedStore& store;
   const Action& action;
   const Request& request;
   const Rules& rules;
-  Draft rows{store.rows()};
+  Draft rows{store};
   Transaction transaction = {};
 
   void enter(Status status, std::string reason = {}) {
@@ -46,12 +47,12 @@ struct Case {
     return answer;
   }
 
-  Answer on_perform(const Entry& entry) {
+  Answer on_perform(const EntryView& entry) {
     switch (entry.status) {
       case Status::kNone: return perform();
       case Status::kWaits: return Answer::later();
       case Status::kDone: return rules.performs_again() ? perform() : Answer::done();
-      case Status::kRefused: return Answer::refuse(entry.reason);
+      case Status::kRefused: return Answer::refuse(std::string(entry.reason));
       case Status::kUndoing:
       case Status::kUndone: break;
     }
@@ -67,7 +68,7 @@ struct Case {
     return Answer::later();
   }
 
-  Answer on_undo(const Entry& entry) {
+  Answer on_undo(const EntryView& entry) {
     switch (entry.status) {
       case Status::kNone:
         if (rules.undoes_nothing()) return undo(true);
@@ -85,41 +86,55 @@ struct Case {
 
 }  // namespace
 
-int64_t Draft::at(const std::string& row) const {
-  if (const auto changed = changed_.find(row); changed != changed_.end()) return changed->second;
-  const auto kept = rows_.find(row);
-  return kept == rows_.end() ? 0 : kept->second;
+int64_t Draft::kept(const std::string& row) const {
+  if (const auto* table = std::get_if<const RowTable*>(&rows_))
+    return (*table)->find(row).value_or(0);
+  const Rows& rows = *std::get<const Rows*>(rows_);
+  const auto place = rows.find(row);
+  return place == rows.end() ? 0 : place->second;
 }
 
-void Draft::add(const std::string& row, int64_t amount) { changed_[row] = at(row) + amount; }
+int64_t Draft::at(const std::string& row) const {
+  const auto changed = changed_.find(row);
+  return changed == changed_.end() ? kept(row) : changed->second;
+}
+
+void Draft::add(const std::string& row, int64_t amount) {
+  const auto [changed, is_new] = changed_.try_emplace(row, 0);
+  changed->second += is_new ? kept(row) + amount : amount;
+}
 
 int64_t Draft::sum(std::string_view prefix) const {
   int64_t sum = 0;
-  for (auto row = rows_.lower_bound(prefix); row != rows_.end(); ++row) {
-    if (!row->first.starts_with(prefix)) break;
-    if (!changed_.contains(row->first)) sum += row->second;
-  }
+  const auto add_unchanged = [&](const auto* rows) {
+    for (auto row = rows->lower_bound(prefix); row != rows->end(); ++row) {
+      const auto& [name, value] = *row;
+      if (!name.starts_with(prefix)) break;
+      if (!changed_.contains(name)) sum += value;
+    }
+  };
+  std::visit(add_unchanged, rows_);
   for (const auto& [name, value] : changed_) sum += name.starts_with(prefix) ? value : 0;
   return sum;
 }
 
-Verdict decide(const Store& store, const Actions& actions, const Request& request,
+Verdict decide(const PackedStore& store, const Actions& actions, const Request& request,
                const Rules& rules) {
   if (!rules.listens(request.token, store.token()))
     return {{.reply = Reply::kStale, .reason = {}}, {}};
   const auto action = actions.find(request.action);
   if (action == actions.end()) return {Answer::refuse("nobody here does that"), {}};
   Case one{.store = store, .action = action->second, .request = request, .rules = rules};
-  const Entry entry = store.entry(request.key);
+  const EntryView entry = store.entry(request.key);
   Verdict verdict{request.undo ? one.on_undo(entry) : one.on_perform(entry), std::nullopt};
-  one.transaction.rows = one.rows.changed();
+  one.transaction.rows = one.rows.take_changed();
   one.transaction.token = request.token;
   const bool changes = !one.transaction.key.empty() || request.token > store.token();
   if (changes) verdict.transaction = std::move(one.transaction);
   return verdict;
 }
 
-std::optional<Transaction> settle(const Store& store, const Actions& actions, uint64_t post,
+std::optional<Transaction> settle(const PackedStore& store, const Actions& actions, uint64_t post,
                                   const Answer& answer) {
   const auto place = store.posts().find(post);
   if (place == store.posts().end()) return std::nullopt;
@@ -127,7 +142,7 @@ std::optional<Transaction> settle(const Store& store, const Actions& actions, ui
   Transaction transaction;
   transaction.key = request.key;
   transaction.settled = {post};
-  Draft rows(store.rows());
+  Draft rows(store);
   if (request.undo) {
     transaction.entry.status = Status::kUndone;
   } else if (answer.reply == Reply::kDone) {
@@ -136,8 +151,18 @@ std::optional<Transaction> settle(const Store& store, const Actions& actions, ui
   } else {
     transaction.entry = {.status = Status::kRefused, .reason = answer.reason};
   }
-  transaction.rows = rows.changed();
+  transaction.rows = rows.take_changed();
   return transaction;
+}
+
+Verdict decide(const Store& store, const Actions& actions, const Request& request,
+               const Rules& rules) {
+  return decide(store.packed(), actions, request, rules);
+}
+
+std::optional<Transaction> settle(const Store& store, const Actions& actions, uint64_t post,
+                                  const Answer& answer) {
+  return settle(store.packed(), actions, post, answer);
 }
 
 }  // namespace seedbed::services

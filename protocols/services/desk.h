@@ -15,7 +15,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <variant>
 
+#include "protocols/services/packed_store.h"
 #include "protocols/services/rules.h"
 #include "protocols/services/store.h"
 
@@ -24,7 +27,8 @@ namespace seedbed::services {
 // The rows of a store, and what a transaction will change of them.
 class Draft {
  public:
-  explicit Draft(const Rows& rows) : rows_(rows) {}
+  explicit Draft(const Rows& rows) : rows_(&rows) {}
+  explicit Draft(const PackedStore& store) : rows_(&store.rows()) {}
 
   int64_t at(const std::string& row) const;
   void add(const std::string& row, int64_t amount);
@@ -36,10 +40,15 @@ class Draft {
   // Of all rows whose names begin so.
   int64_t sum(std::string_view prefix) const;
   const Rows& changed() const { return changed_; }
+  // The same, for a transaction; the draft begins anew.
+  Rows take_changed() { return std::exchange(changed_, {}); }
   void take_back() { changed_.clear(); }
 
  private:
-  const Rows& rows_;
+  // What the row holds without the changes.
+  int64_t kept(const std::string& row) const;
+
+  std::variant<const Rows*, const RowTable*> rows_;
   Rows changed_;
 };
 
@@ -76,9 +85,13 @@ struct Verdict {
 };
 Verdict decide(const Store& store, const Actions& actions, const Request& request,
                const Rules& rules);
+Verdict decide(const PackedStore& store, const Actions& actions, const Request& request,
+               const Rules& rules);
 
 // Somebody outside has answered a post, kDone or kRefused. Nothing if the post is gone.
 std::optional<Transaction> settle(const Store& store, const Actions& actions, uint64_t post,
+                                  const Answer& answer);
+std::optional<Transaction> settle(const PackedStore& store, const Actions& actions, uint64_t post,
                                   const Answer& answer);
 
 }  // namespace seedbed::services

@@ -12,7 +12,7 @@ constexpr Site kPostsTwice("services.posts_twice", ChoiceClass::kFault);
 
 }  // namespace
 
-std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Store& store,
+std::optional<Answer> ask_outside(Env& env, const Outside& outside, const PackedStore& store,
                                   uint64_t post) {
   Pauses pauses(env, kJitter);
   for (uint64_t attempt = 1;; ++attempt) {
@@ -30,6 +30,11 @@ std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Store&
     if (!outside.rules.asks_again()) return std::nullopt;
     pauses.wait();
   }
+}
+
+std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Store& store,
+                                  uint64_t post) {
+  return ask_outside(env, outside, store.packed(), post);
 }
 
 }  // namespace seedbed::services

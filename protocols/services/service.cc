@@ -76,7 +76,7 @@ Result<wire::Perform::Response> Service::on_perform(const wire::Perform::Request
 // Whoever reads must not see what a crash takes back.
 wire::Read::Response Service::on_read(const wire::Read::Request& request) {
   wire::Read::Response response;
-  const Draft rows(keeper_.state().rows());
+  const Draft rows(keeper_.state());
   for (const std::string& name : request.rows()) {
     wire::Row& row = *response.add_rows();
     row.set_name(name);

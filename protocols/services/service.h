@@ -10,6 +10,7 @@
 
 #include "protocols/services/desk.h"
 #include "protocols/services/keeper.h"
+#include "protocols/services/packed_store.h"
 #include "protocols/services/rules.h"
 #include "protocols/services/services.pb.h"
 #include "protocols/services/store.h"
@@ -45,7 +46,7 @@ class Service final : public Process {
 
   Env& env_;
   ServiceOptions options_;
-  Keeper<Store> keeper_;
+  Keeper<PackedStore> keeper_;
 };
 
 // To and from messages.
