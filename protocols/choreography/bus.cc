@@ -1,5 +1,6 @@
 #include "protocols/choreography/bus.h"
 
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -52,29 +53,31 @@ void Bus::operate(std::string_view order, NodeId /*about*/) {
 }
 
 void Bus::take(const wire::Publish::Request& request) {
-  std::vector<Letter> letters;
+  std::vector<services::Event> events;  // what the letters refer to: it must not move
+  events.reserve(static_cast<size_t>(request.events_size()));
+  std::vector<LetterView> letters;
+  letters.reserve(events.capacity() * options_.listeners.size());
   for (const wire::Event& event : request.events()) {
-    const News news = from_wire(event);
-    const services::Event told = to_event(news);
-    std::vector<std::string> listeners = choreography::listeners(options_.definition, news);
-    listeners.push_back(options_.all);
-    for (std::string& listener : listeners) {
+    const NewsView news = view_of(event);
+    const services::Event& told = events.emplace_back(news.event());
+    std::vector<std::string_view> listeners = listeners_of(options_.definition, news);
+    listeners.emplace_back(options_.all);
+    for (const std::string_view listener : listeners) {
       // One slow answer, and all would be full of copies.
       if (keeper_.state().has(listener, told.key)) continue;
-      letters.push_back({.to = std::move(listener), .event = told});
+      letters.push_back({.to = listener, .event = {.key = told.key, .body = told.body}});
     }
   }
   if (letters.empty()) return;
   const uint64_t before = keeper_.state().last();
-  (void)keeper_.change(kTaken, encode(letters));
+  (void)keeper_.change(kTaken, encode_views(letters));
   send_behind(before);
 }
 
 void Bus::send_behind(uint64_t before) {
-  const auto& letters = keeper_.state().all();
-  for (auto letter = letters.upper_bound(before); letter != letters.end(); ++letter) {
-    if (letter->second.state == LetterState::kDead) continue;
-    env_.spawn("letter", [this, number = letter->first] { deliver(number); });
+  for (const auto& [number, letter] : keeper_.state().all().from(before + 1)) {
+    if (letter.state == LetterState::kDead) continue;
+    env_.spawn("letter", [this, number = number] { deliver(number); });
   }
 }
 
@@ -84,9 +87,9 @@ void Bus::deliver(uint64_t number) {
   env_.sleep(std::chrono::microseconds(env_.random(kDelay, longest)));
   services::Pauses pauses(env_, kJitter);
   for (uint64_t failures = 0;;) {
-    const auto place = keeper_.state().all().find(number);
-    if (place == keeper_.state().all().end()) return;
-    const auto answer = hand_over(place->second);
+    const std::optional<LetterView> letter = keeper_.state().all().find(number);
+    if (!letter) return;
+    const auto answer = hand_over(*letter);
     if (answer && !answer->failed() && !env_.buggify(kTwice)) {
       (void)keeper_.change(kDelivered, encode_number(number));
       return;
@@ -101,12 +104,12 @@ void Bus::deliver(uint64_t number) {
   }
 }
 
-Result<wire::Deliver::Response> Bus::hand_over(const Letter& letter) {
+Result<wire::Deliver::Response> Bus::hand_over(const LetterView& letter) {
   wire::Deliver::Request request;
-  const std::optional<News> news = news_from(letter.event.body);
+  const std::optional<NewsView> news = news_in(letter.event.body);
   if (news) to_wire(*news, request.mutable_event());
   request.set_by_hand(letter.state == LetterState::kByHand);
-  return env_.call<wire::Deliver>(options_.listeners.at(letter.to), std::move(request),
+  return env_.call<wire::Deliver>(options_.listeners.at(std::string(letter.to)), std::move(request),
                                   services::kAnswerTime);
 }
 

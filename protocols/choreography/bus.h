@@ -48,11 +48,11 @@ class Bus final : public Process {
   void send_behind(uint64_t number);
   // Blocks until the letter is delivered, or dead.
   void deliver(uint64_t number);
-  Result<wire::Deliver::Response> hand_over(const Letter& letter);
+  Result<wire::Deliver::Response> hand_over(const LetterView& letter);
 
   Env& env_;
   BusOptions options_;
-  services::Keeper<Letters> keeper_;
+  services::Keeper<PackedLetters> keeper_;
 };
 
 }  // namespace seedbed::choreography

@@ -26,7 +26,7 @@ void Monitor::start() {
   env_.spawn("watch", [this] { keep_watching(); });
   env_.serve<wire::Deliver>(
       [this](NodeId, const wire::Deliver::Request& request) -> Result<wire::Deliver::Response> {
-        hear(from_wire(request.event()));
+        hear(view_of(request.event()));
         keeper_.await();
         return wire::Deliver::Response();
       });
@@ -36,8 +36,8 @@ void Monitor::start() {
       });
 }
 
-void Monitor::hear(const News& news) {
-  services::Event event = to_event(news);
+void Monitor::hear(const NewsView& news) {
+  services::Event event = news.event();
   if (keeper_.state().heard().contains(event.key)) return;
   services::Transaction transaction;
   transaction.heard.push_back(std::move(event));
@@ -46,13 +46,13 @@ void Monitor::hear(const News& news) {
   heard_.notify_all();
 }
 
-void Monitor::watch(const std::string& order) {
-  const Known known(keeper_.state().heard(), order);
+void Monitor::watch(std::string_view order) {
+  const Known known(keeper_.state(), order);
   const bool over = is_over(options_.definition, known);
   if (over || !options_.rules.watches(is_certain(options_.definition, known))) {
-    open_.erase(order);
+    open_.erase(known.order());
   } else {
-    open_[order] = {.last = env_.now()};
+    open_[known.order()] = {.last = env_.now()};
   }
 }
 
@@ -72,15 +72,16 @@ void Monitor::keep_watching() {
 
 wire::Ask::Response Monitor::answer(const std::string& order) {
   const NodeTime until = env_.now() + kHold;
-  while (fate_of(order).fate() == wire::FATE_OPEN && env_.now() < until) {
+  for (;;) {
+    wire::Ask::Response response = fate_of(order);
+    if (response.fate() != wire::FATE_OPEN || env_.now() >= until) return response;
     // What is left may be too short for a clock that drifts.
-    if (!heard_.wait_for(until - env_.now())) break;
+    if (!heard_.wait_for(until - env_.now())) return fate_of(order);
   }
-  return fate_of(order);
 }
 
 wire::Ask::Response Monitor::fate_of(const std::string& order) const {
-  const Known known(keeper_.state().heard(), order);
+  const Known known(keeper_.state(), order);
   const std::optional<std::string> refusal = known.refusal();
   const auto watched = open_.find(order);
   wire::Ask::Response response;

@@ -6,13 +6,15 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/rules.h"
 #include "protocols/saga/definition.h"
 #include "protocols/services/keeper.h"
-#include "protocols/services/store.h"
+#include "protocols/services/packed_store.h"
+#include "protocols/services/transaction.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 
@@ -38,16 +40,16 @@ class Monitor final : public Process {
     bool stuck = false;
   };
 
-  void hear(const News& news);
+  void hear(const NewsView& news);
   // Blocks for a moment, if nothing is certain yet.
   wire::Ask::Response answer(const std::string& order);
   wire::Ask::Response fate_of(const std::string& order) const;
-  void watch(const std::string& order);
+  void watch(std::string_view order);
   void keep_watching();
 
   Env& env_;
   MonitorOptions options_;
-  services::Keeper<services::Store> keeper_;
+  services::Keeper<services::PackedStore> keeper_;
   Signal heard_;
   std::map<std::string, Watched> open_;
 };

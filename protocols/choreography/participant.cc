@@ -38,7 +38,7 @@ Participant::Participant(Env& env, ParticipantOptions options)
 
 void Participant::start() {
   if (!keeper_.recover()) return;
-  const services::Store& store = keeper_.state();
+  const services::PackedStore& store = keeper_.state();
   sequence_ = services::Sequence(std::max(store.last_told(), store.published()));
   env_.spawn("tell", [this] { keep_telling(); });
   for (const auto& [number, post] : store.posts()) {
@@ -56,8 +56,8 @@ void Participant::start() {
 
 wire::Deliver::Response Participant::on_event(const wire::Deliver::Request& request) {
   wire::Deliver::Response response;
-  const News news = from_wire(request.event());
-  services::Event event = to_event(news);
+  const NewsView news = view_of(request.event());
+  services::Event event = news.event();
   if (!request.by_hand() && fails_with(event.key)) {
     response.set_failed(true);
     return response;
@@ -81,25 +81,25 @@ bool Participant::fails_with(const std::string& event) {
   return place->second;
 }
 
-void Participant::follow(const News& news) {
-  const Known known(keeper_.state().heard(), news.order);
-  for (const Deed& deed : react(options_.definition, options_.name, known, news)) {
-    env_.spawn("deed", [this, news, deed] { perform(news, deed); });
+void Participant::follow(const NewsView& news) {
+  const Known known(keeper_.state(), news.order);
+  for (const Deed& deed : deeds_for(options_.definition, options_.name, known, news)) {
+    env_.spawn("deed", [this, news = copy_of(news), deed] { perform(news, deed); });
   }
 }
 
 void Participant::resume() {
   for (const auto& [key, body] : keeper_.state().heard()) {
-    const std::optional<News> news = news_from(body);
+    const std::optional<NewsView> news = news_in(body);
     if (!news) continue;
-    const Known known(keeper_.state().heard(), news->order);
-    for (const Deed& deed : react(options_.definition, options_.name, known, *news)) {
-      const Status now = status(request_for(*news, deed).key);
+    const Known known(keeper_.state(), news->order);
+    for (const Deed& deed : deeds_for(options_.definition, options_.name, known, *news)) {
+      const Status now = status(request_for(copy_of(*news), deed).key);
       const bool stands = now == Status::kDone || now == Status::kWaits;
       const bool open = now == Status::kNone || (deed.undo && stands);
       if (!open) continue;
       env_.reached("choreography.resumed");
-      env_.spawn("deed", [this, news = *news, deed] { perform(news, deed); });
+      env_.spawn("deed", [this, news = copy_of(*news), deed] { perform(news, deed); });
     }
   }
 }
@@ -108,7 +108,7 @@ void Participant::resume_timers() {
   if (options_.expires.empty()) return;
   for (const auto& [key, entry] : keeper_.state().inbox()) {
     if (entry.status != Status::kDone || !key.ends_with("/" + options_.expires)) continue;
-    const Known known(keeper_.state().heard(), key.substr(0, key.find('/')));
+    const Known known(keeper_.state(), key.substr(0, key.find('/')));
     expire_later({.order = known.order(), .input = known.input()});
   }
 }
@@ -193,8 +193,7 @@ void Participant::expire_later(const News& cause) {
 // It may stand, or still wait for what others have reserved.
 void Participant::watch_expiry(const News& reservation) {
   env_.sleep(options_.expires_after);
-  const services::Events& heard = keeper_.state().heard();
-  const Known known(heard, reservation.order);
+  const Known known(keeper_.state(), reservation.order);
   const Status now = status(reservation.order + "/" + reservation.step);
   const bool open = now == Status::kNone || now == Status::kDone;
   if (!open || is_certain(options_.definition, known) || known.refusal()) return;
@@ -228,14 +227,14 @@ void Participant::end_transaction(uint64_t number) {
 
 void Participant::keep_telling() {
   for (;;) {
-    const auto& told = keeper_.state().told();
+    const services::PackedStore& store = keeper_.state();
     uint64_t to = service_rules_.reads_to(sequence_);
     wire::Publish::Request request;
-    for (auto event = told.upper_bound(keeper_.state().published());
-         event != told.end() && event->first <= to; ++event) {
-      const std::optional<News> news = news_from(event->second.body);
+    for (const auto& [number, event] : store.told().from(store.published() + 1)) {
+      if (number > to) break;
+      const std::optional<NewsView> news = news_in(event.body);
       if (news) to_wire(*news, request.add_events());
-      if (request.events_size() == kMostEvents) to = event->first;
+      if (request.events_size() == kMostEvents) to = number;
     }
     if (request.events_size() == 0) {
       committed_.wait();

@@ -18,8 +18,9 @@
 #include "protocols/saga/definition.h"
 #include "protocols/services/desk.h"
 #include "protocols/services/keeper.h"
+#include "protocols/services/packed_store.h"
 #include "protocols/services/sequence.h"
-#include "protocols/services/store.h"
+#include "protocols/services/transaction.h"
 #include "sim/core/hash_map.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
@@ -50,7 +51,7 @@ class Participant final : public Process {
   wire::Deliver::Response on_event(const wire::Deliver::Request& request);
   bool fails_with(const std::string& event);
   // Begins to do what follows from the news.
-  void follow(const News& news);
+  void follow(const NewsView& news);
   // Whoever has reserved something, or waits for it, does not do so for ever.
   void expire_later(const News& cause);
   // Goes on with whatever a crash has interrupted.
@@ -81,7 +82,7 @@ class Participant final : public Process {
   Env& env_;
   ParticipantOptions options_;
   services::Rules service_rules_;
-  services::Keeper<services::Store> keeper_;
+  services::Keeper<services::PackedStore> keeper_;
   services::Sequence sequence_;
   Signal committed_;                    // or a number has come to nothing
   Signal freed_;                        // rows have changed: who had to wait may try again

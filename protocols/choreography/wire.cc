@@ -2,7 +2,7 @@
 
 namespace seedbed::choreography {
 
-News from_wire(const wire::Event& message) {
+NewsView view_of(const wire::Event& message) {
   return {.order = message.order(),
           .what = static_cast<What>(message.what()),
           .step = message.step(),
@@ -10,15 +10,15 @@ News from_wire(const wire::Event& message) {
           .input = message.input()};
 }
 
-void to_wire(const News& news, wire::Event* message) {
-  message->set_order(news.order);
+void to_wire(const NewsView& news, wire::Event* message) {
+  message->set_order(news.order.data(), news.order.size());
   message->set_what(static_cast<wire::What>(news.what));
-  message->set_step(news.step);
-  message->set_why(news.why);
-  message->set_input(news.input);
+  message->set_step(news.step.data(), news.step.size());
+  message->set_why(news.why.data(), news.why.size());
+  message->set_input(news.input.data(), news.input.size());
 }
 
-wire::Publish::Request publish(const News& news) {
+wire::Publish::Request publish(const NewsView& news) {
   wire::Publish::Request request;
   to_wire(news, request.add_events());
   return request;

@@ -8,8 +8,9 @@
 
 namespace seedbed::choreography {
 
-News from_wire(const wire::Event& message);
-void to_wire(const News& news, wire::Event* message);
-wire::Publish::Request publish(const News& news);
+// Valid as long as the message.
+NewsView view_of(const wire::Event& message);
+void to_wire(const NewsView& news, wire::Event* message);
+wire::Publish::Request publish(const NewsView& news);
 
 }  // namespace seedbed::choreography

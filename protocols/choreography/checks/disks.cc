@@ -1,7 +1,10 @@
 #include "protocols/choreography/checks/disks.h"
 
 #include <algorithm>
+#include <bitset>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/core/reactions.h"
@@ -16,35 +19,43 @@ using saga::SagaId;
 using services::Status;
 
 Disks::Disks(const saga::Places& places, saga::Definition definition)
-    : saga::Disks(places), definition_(std::move(definition)), letters_("bus") {}
+    : saga::Disks(places),
+      definition_(std::move(definition)),
+      plan_(definition_.bytes()),
+      letters_("bus") {}
 
 // --- The bus ---
 
 void Disks::follow_log(const TraceEvent& event) {
+  gone_.forget();
   if (event.kind == EventKind::kProbe) return;
   letters_.follow(
       event, [&](bool same, storage::Lsn lsn) { compare(same, event.node, lsn); },
       [&](const storage::RecordView& record) {
         if (record.type != kDelivered) return;
         const auto letter = letters().all().find(ByteReader(record.payload).u64());
-        if (letter == letters().all().end()) return;
-        gone_.push_back({.letter = letter->second, .moment = saga::moment_of(event)});
+        if (!letter) return;
+        gone_.add({.to = std::string(letter->to),
+                   .event = std::string(letter->event.key),
+                   .moment = saga::moment_of(event)});
       });
 }
 
 bool Disks::waits_for_operator(const SagaId& id) const {
   const std::string prefix = to_string(id) + "/";
-  return std::any_of(letters().all().begin(), letters().all().end(), [&](const auto& one) {
-    return one.second.state == LetterState::kDead && one.second.event.key.starts_with(prefix);
-  });
+  for (const auto& [number, letter] : letters().all()) {
+    if (letter.state == LetterState::kDead && letter.event.key.starts_with(prefix)) return true;
+  }
+  return false;
 }
 
 // --- The services ---
 
 void Disks::look(const saga::Committed& committed) {
   if (committed.service == saga::kProvider || committed.service == kMonitor) return;
-  for (const services::Event& event : committed.transaction.heard) begin(event, committed.moment);
-  const std::string& key = committed.transaction.key;
+  for (const services::EventView& event : committed.transaction.heard)
+    begin(event, committed.moment);
+  const std::string_view key = committed.transaction.key;
   const std::optional<SagaId> id = saga::saga_from(key.substr(0, key.find('/')));
   if (!id || courses().find(*id) == nullptr) return;
   const uint32_t step = find_step(definition_, key.substr(key.find('/') + 1));
@@ -54,17 +65,17 @@ void Disks::look(const saga::Committed& committed) {
 }
 
 // Whoever hears of an order first, begins with it.
-void Disks::begin(const services::Event& event, const Moment& moment) {
-  const std::optional<News> news = news_from(event.body);
+void Disks::begin(const services::EventView& event, const Moment& moment) {
+  const std::optional<NewsView> news = news_in(event.body);
   const std::optional<SagaId> id = news ? saga::saga_from(news->order) : std::nullopt;
   if (!id || courses().find(*id) != nullptr) return;
-  const saga::Record start{
-      .kind = Kind::kStart, .saga = *id, .text = news->input, .plan = definition_.bytes()};
-  log(start, moment);
+  saga::Record start{
+      .kind = Kind::kStart, .saga = *id, .text = std::string(news->input), .plan = plan_};
+  log(std::move(start), moment);
 }
 
 void Disks::take_answer(const SagaId& id, uint32_t step, const saga::Committed& committed) {
-  const Status before = committed.before.status;
+  const Status before = committed.before;
   const Status now = committed.transaction.entry.status;
   const bool pivot = definition_.steps()[step].kind == saga::StepKind::kPivot;
   switch (now) {
@@ -78,7 +89,7 @@ void Disks::take_answer(const SagaId& id, uint32_t step, const saga::Committed& 
     case Status::kUndone: break;
   }
   if (before == Status::kNone) {
-    never_[id].insert(step);
+    never_[id] |= uint64_t{1} << step;
     const bool decides = pivot && !courses().find(id)->ended;
     if (decides) write(id, Kind::kStepFail, step, committed);
     return;
@@ -88,9 +99,9 @@ void Disks::take_answer(const SagaId& id, uint32_t step, const saga::Committed& 
 }
 
 void Disks::write(const SagaId& id, Kind kind, uint32_t step, const saga::Committed& why) {
-  const saga::Record record{
-      .kind = kind, .saga = id, .step = step, .text = why.transaction.entry.reason};
-  log(record, why.moment);
+  saga::Record record{
+      .kind = kind, .saga = id, .step = step, .text = std::string(why.transaction.entry.reason)};
+  log(std::move(record), why.moment);
 }
 
 void Disks::conclude() {
@@ -106,18 +117,18 @@ void Disks::conclude() {
 bool Disks::is_over(const SagaId& id) const {
   const saga::Course& course = *courses().find(id);
   const auto never = never_.find(id);
-  std::vector<bool> open;  // whether it stands, or may yet come
+  std::bitset<saga::Definition::kMostSteps> open;  // whether it stands, or may yet come
   bool done = true;
   for (uint32_t step = 0; step < definition_.steps().size(); ++step) {
     const std::vector<uint32_t>& after = definition_.steps()[step].after;
     done = done && course.is_done(step);
     const bool comes =
         std::all_of(after.begin(), after.end(), [&](uint32_t earlier) { return open[earlier]; });
-    const bool withdrawn = never != never_.end() && never->second.contains(step);
-    open.push_back(comes && !withdrawn && !course.is(step, Kind::kStepFail) &&
-                   !course.is(step, Kind::kCompDone));
+    const bool withdrawn = never != never_.end() && (never->second >> step & 1) != 0;
+    open[step] = comes && !withdrawn && !course.is(step, Kind::kStepFail) &&
+                 !course.is(step, Kind::kCompDone);
   }
-  return done || std::none_of(open.begin(), open.end(), [](bool one) { return one; });
+  return done || open.none();
 }
 
 }  // namespace seedbed::choreography

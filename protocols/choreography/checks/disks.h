@@ -3,11 +3,10 @@
 // It also follows the disk of the bus.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
-#include <vector>
 
 #include "protocols/choreography/core/letters.h"
 #include "protocols/saga/checks/course.h"
@@ -23,7 +22,8 @@ namespace seedbed::choreography {
 
 // A letter has left the bus.
 struct Gone {
-  Letter letter;
+  std::string to;
+  std::string event;  // its key
   saga::Moment moment;
 };
 
@@ -33,25 +33,26 @@ class Disks final : public saga::Disks {
 
   bool waits_for_operator(const saga::SagaId& id) const override;
   // What the bus would find if it lost power now.
-  const Letters& letters() const { return letters_.state(); }
+  const PackedLetters& letters() const { return letters_.state(); }
   // In the order in which it happened.
-  const std::vector<Gone>& gone() const { return gone_; }
+  const saga::Latest<Gone>& gone() const { return gone_; }
 
  private:
   void follow_log(const TraceEvent& event) override;
   void look(const saga::Committed& committed) override;
   void conclude() override;
 
-  void begin(const services::Event& event, const saga::Moment& moment);
+  void begin(const services::EventView& event, const saga::Moment& moment);
   void write(const saga::SagaId& id, saga::Kind kind, uint32_t step, const saga::Committed& why);
   void take_answer(const saga::SagaId& id, uint32_t step, const saga::Committed& committed);
   bool is_over(const saga::SagaId& id) const;
 
   saga::Definition definition_;
-  storage::DurableState<Letters> letters_;  // of the bus
-  std::vector<Gone> gone_;
-  HashMap<saga::SagaId, std::set<uint32_t>> never_;  // steps that were taken back before they came
-  std::map<saga::SagaId, saga::Moment> changed_;     // by the last event
+  std::string plan_;                              // its bytes
+  storage::DurableState<PackedLetters> letters_;  // of the bus
+  saga::Latest<Gone> gone_;
+  HashMap<saga::SagaId, uint64_t> never_;         // a bit for each step taken back before it came
+  std::map<saga::SagaId, saga::Moment> changed_;  // by the last event
 };
 
 }  // namespace seedbed::choreography

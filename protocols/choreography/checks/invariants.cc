@@ -6,7 +6,9 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/news.h"
@@ -15,6 +17,7 @@
 #include "protocols/choreography/wire.h"
 #include "protocols/saga/checks/course.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::choreography {
 namespace {
@@ -30,8 +33,7 @@ class CommitChecker : public Checker {
   EventKinds interests() const final { return kinds_; }
   void on_event(const TraceEvent& event) final {
     disks_->follow(event);
-    for (; next_ < disks_->commits().size(); ++next_) {
-      const Committed& committed = disks_->commits()[next_];
+    for (const Committed& committed : disks_->commits().since(next_)) {
       if (committed.service != saga::kProvider) look(event, committed);
     }
     look(event);
@@ -55,23 +57,22 @@ class Outbox final : public CommitChecker {
 
  private:
   void look(const TraceEvent& event, const Committed& committed) override {
-    const services::Transaction& transaction = committed.transaction;
+    const services::TransactionView& transaction = committed.transaction;
     const Status now = transaction.entry.status;
     const bool decided = now == Status::kDone || now == Status::kRefused || now == Status::kUndone;
     if (transaction.key.empty() || !decided) return;
     evaluated();
     const bool done = now == Status::kDone;
-    const auto tells = [&](const auto& one) {
-      const std::optional<News> news = news_from(one.second.body);
-      return news && one.second.key.starts_with(transaction.key) &&
-             done == (news->what == What::kDone);
-    };
-    if (std::any_of(transaction.told.begin(), transaction.told.end(), tells)) return;
+    for (const auto& [number, told] : transaction.told) {
+      const std::optional<NewsView> news = news_in(told.body);
+      if (news && told.key.starts_with(transaction.key) && done == (news->what == What::kDone))
+        return;
+    }
     violate(event,
             fmt::format("{} decides on {} and tells nobody: a crash now would leave all others "
                         "waiting",
                         committed.service, transaction.key),
-            {fact(committed.moment, "commits " + transaction.key)},
+            {fact(committed.moment, fmt::format("commits {}", transaction.key))},
             {.actual = "a decision without an event",
              .expected = "the event in the same transaction, so that a crash cannot part them"});
   }
@@ -94,21 +95,24 @@ class NothingLost final : public CommitChecker {
   // It has left the outbox, or was committed where nobody reads any more: then the bus has it, for
   // everybody who listens.
   void look(const TraceEvent& event, const Committed& committed) override {
-    std::map<uint64_t, Told>& told = told_[committed.service];
-    uint64_t& greatest = greatest_[committed.service];
+    if (committed.transaction.told.empty() && committed.transaction.published == 0) return;
+    auto& [told, greatest] = outboxes_[committed.service];
     for (const auto& [number, one] : committed.transaction.told) {
-      told.insert({number, {one, committed.moment, greatest > number ? greatest : 0}});
+      told.try_emplace(number,
+                       Told{.event = {.key = std::string(one.key), .body = std::string(one.body)},
+                            .moment = committed.moment,
+                            .behind = greatest > number ? greatest : 0});
     }
     for (const auto& one : committed.transaction.told) greatest = std::max(greatest, one.first);
     while (!told.empty() && told.begin()->first <= committed.transaction.published) {
       const services::Event& one = told.begin()->second.event;
-      const std::optional<News> news = news_from(one.body);
-      std::vector<std::string> listeners = choreography::listeners(definition_, news.value());
+      const std::optional<NewsView> news = news_in(one.body);
+      std::vector<std::string_view> listeners = listeners_of(definition_, news.value());
       listeners.emplace_back(kMonitor);
-      for (const std::string& listener : listeners) {
+      for (const std::string_view listener : listeners) {
         evaluated();
         if (has(listener, one.key) || disks().letters().has(listener, one.key)) continue;
-        pass_over(event, committed, *told.begin(), listener);
+        pass_over(event, committed, *told.begin(), std::string(listener));
       }
       told.erase(told.begin());
     }
@@ -117,24 +121,23 @@ class NothingLost final : public CommitChecker {
   // It has left the bus: then whoever listens has it.
   void look(const TraceEvent& event) override {
     if (event.kind == EventKind::kSend) listen(event);
-    for (; next_ < disks().gone().size(); ++next_) {
-      const Gone& gone = disks().gone()[next_];
+    for (const Gone& gone : disks().gone().since(next_)) {
       evaluated();
-      if (has(gone.letter.to, gone.letter.event.key)) continue;
-      lose(event, gone.moment, gone.letter.event.key, gone.letter.to);
+      if (has(gone.to, gone.event)) continue;
+      lose(event, gone.moment, gone.event, gone.to);
     }
   }
 
   // What a service was given last, and when it said that it has it.
   void listen(const TraceEvent& event) {
     if (const auto* given = payload_as<wire::Deliver::Request>(event)) {
-      answers_[event.peer] = {from_wire(given->event()).key(), std::nullopt};
+      answers_[event.peer] = {view_of(given->event()).key(), std::nullopt};
     } else if (const auto* answer = payload_as<wire::Deliver::Response>(event)) {
       if (!answer->failed()) answers_[event.node].fact = seedbed::fact(event, "");
     }
   }
 
-  bool has(const std::string& listener, const std::string& event) const {
+  bool has(std::string_view listener, std::string_view event) const {
     return disks().store(listener).heard().contains(event);
   }
 
@@ -187,13 +190,16 @@ class NothingLost final : public CommitChecker {
   }
 
   saga::Definition definition_;
-  std::map<std::string, std::map<uint64_t, Told>> told_;  // by service, and by number
-  std::map<std::string, uint64_t> greatest_;              // number that a service has committed
+  struct Outgoing {
+    std::map<uint64_t, Told> told;  // by number
+    uint64_t greatest = 0;          // number that was committed
+  };
+  HashMap<std::string, Outgoing> outboxes_;  // by service
   struct Answer {
     std::string event;
     std::optional<Fact> fact;
   };
-  std::map<NodeId, Answer> answers_;
+  HashMap<NodeId, Answer> answers_;
   size_t next_ = 0;
 };
 
@@ -213,9 +219,10 @@ class StuckSeen final : public Checker {
   }
   void finish() override {
     const saga::Courses& courses = disks_->courses();
-    evaluated(courses.all().size());
+    evaluated(courses.size());
     if (!healed_ || !disks_->places().complete) return;
-    for (const auto& [id, course] : courses.all()) {
+    for (const auto* one : courses.all()) {
+      const auto& [id, course] = *one;
       // The monitor hears of it a moment later, and makes its rounds.
       constexpr Duration kSlack = 1s;
       const Time due = std::max(course.last.time, *healed_) + stuck_after_ + kSlack;

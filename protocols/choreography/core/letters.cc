@@ -1,32 +1,25 @@
 #include "protocols/choreography/core/letters.h"
 
-#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sim/core/bytes.h"
 
 namespace seedbed::choreography {
-namespace {
-
-void write(ByteWriter& out, const Letter& letter) {
-  out.string(letter.to);
-  out.string(letter.event.key);
-  out.string(letter.event.body);
-  out.u8(static_cast<uint8_t>(letter.state));
-}
-
-Letter read(ByteReader& in) {
-  return {.to = in.string(),
-          .event = {.key = in.string(), .body = in.string()},
-          .state = static_cast<LetterState>(in.u8())};
-}
-
-}  // namespace
 
 std::string encode(const std::vector<Letter>& letters) {
+  std::vector<LetterView> views;
+  views.reserve(letters.size());
+  for (const auto& [to, event, state] : letters) {
+    views.push_back({.to = to, .event = {.key = event.key, .body = event.body}, .state = state});
+  }
+  return encode_views(views);
+}
+
+std::string encode_views(const std::vector<LetterView>& letters) {
   ByteWriter out;
   out.u64(letters.size());
-  for (const Letter& letter : letters) write(out, letter);
+  for (const LetterView& letter : letters) letter.write(out);
   return out.take();
 }
 
@@ -36,57 +29,79 @@ std::string encode_number(uint64_t number) {
   return out.take();
 }
 
-bool Letters::take(uint8_t type, std::string_view payload) {
+bool PackedLetters::take(uint8_t type, std::string_view payload) {
   ByteReader in(payload);
   switch (type) {
     case kTaken:
       for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-        letters_.insert_or_assign(letters_.end(), ++last_, read(in));
+        letters_.put(++last_, LetterView::read(in));
       }
       break;
     case kDelivered: letters_.erase(in.u64()); break;
-    case kDied: {
-      const auto letter = letters_.find(in.u64());
-      if (letter != letters_.end()) letter->second.state = LetterState::kDead;
+    case kDied: set_state(in.u64(), LetterState::kDead); break;
+    case kRevived: {
+      std::vector<uint64_t> dead;
+      for (const auto& [number, letter] : letters_) {
+        if (letter.state == LetterState::kDead) dead.push_back(number);
+      }
+      for (const uint64_t number : dead) set_state(number, LetterState::kByHand);
       break;
     }
-    case kRevived:
-      for (auto& [number, letter] : letters_) {
-        if (letter.state == LetterState::kDead) letter.state = LetterState::kByHand;
-      }
-      break;
     default: return false;
   }
   return in.finished();
 }
 
-bool Letters::has(const std::string& to, const std::string& key) const {
-  return std::any_of(letters_.begin(), letters_.end(), [&](const auto& one) {
-    return one.second.event.key == key && one.second.to == to;
-  });
+void PackedLetters::set_state(uint64_t number, LetterState state) {
+  const std::optional<LetterView> letter = letters_.find(number);
+  if (!letter) return;
+  const Letter kept = letter->copy();  // a table takes no views of itself
+  letters_.put(
+      number,
+      {.to = kept.to, .event = {.key = kept.event.key, .body = kept.event.body}, .state = state});
 }
 
-std::string Letters::bytes() const {
-  ByteWriter out;
-  out.u64(last_);
-  out.u64(letters_.size());
+bool PackedLetters::has(std::string_view to, std::string_view key) const {
   for (const auto& [number, letter] : letters_) {
-    out.u64(number);
-    write(out, letter);
+    if (letter.to.size() == to.size() && letter.event.key == key && letter.to == to) return true;
   }
+  return false;
+}
+
+std::string PackedLetters::bytes() const {
+  ByteWriter out;
+  out.reserve(sizeof last_ + letters_.size_in_bytes());
+  out.u64(last_);
+  letters_.write(out);
   return out.take();
 }
 
-bool Letters::restore(std::string_view bytes) {
+bool PackedLetters::restore(std::string_view bytes) {
   ByteReader in(bytes);
-  Letters found;
+  PackedLetters found;
   found.last_ = in.u64();
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    const uint64_t number = in.u64();
-    found.letters_[number] = read(in);
-  }
+  found.letters_ = decltype(letters_)::read(in);
   if (!in.finished()) return false;
   *this = std::move(found);
+  return true;
+}
+
+bool Letters::take(uint8_t type, std::string_view payload) {
+  const uint64_t before = last();
+  const bool whole = packed_.take(type, payload);
+  for (const auto& [number, letter] : packed_.all().from(before + 1))
+    letters_[number] = letter.copy();
+  if (type == kDelivered) letters_.erase(ByteReader(payload).u64());
+  if (type == kDied || type == kRevived) {
+    for (const auto& [number, letter] : packed_.all()) letters_[number].state = letter.state;
+  }
+  return whole;
+}
+
+bool Letters::restore(std::string_view bytes) {
+  if (!packed_.restore(bytes)) return false;
+  letters_.clear();
+  for (const auto& [number, letter] : packed_.all()) letters_[number] = letter.copy();
   return true;
 }
 

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "protocols/services/store.h"
+#include "protocols/services/table.h"
+#include "sim/core/bytes.h"
 
 namespace seedbed::choreography {
 
@@ -28,11 +30,53 @@ struct Letter {
 
   bool operator==(const Letter&) const = default;
 };
+// Its strings are kept by somebody else.
+struct LetterView {
+  std::string_view to;
+  services::EventView event;
+  LetterState state = LetterState::kWaits;
+
+  Letter copy() const { return {.to = std::string(to), .event = event.copy(), .state = state}; }
+  static LetterView read(ByteReader& in) {
+    return {.to = in.string_view(),
+            .event = services::EventView::read(in),
+            .state = static_cast<LetterState>(in.u8())};
+  }
+  void write(ByteWriter& out) const {
+    out.string(to);
+    event.write(out);
+    out.u8(static_cast<uint8_t>(state));
+  }
+};
 
 enum LetterRecord : uint8_t { kTaken = 1, kDelivered, kDied, kRevived };
-std::string encode(const std::vector<Letter>& letters);  // of kTaken
-std::string encode_number(uint64_t number);              // of kDelivered and kDied
+std::string encode(const std::vector<Letter>& letters);            // of kTaken
+std::string encode_views(const std::vector<LetterView>& letters);  // the same
+std::string encode_number(uint64_t number);                        // of kDelivered and kDied
 
+// As the bus and the checks keep them: as the bytes of their checkpoint. What is found in all()
+// lasts until they are changed.
+class PackedLetters {
+ public:
+  // False if no bus has written the record.
+  bool take(uint8_t type, std::string_view payload);
+
+  const services::Table<uint64_t, LetterView>& all() const { return letters_; }
+  // Whether there is one for him with that event.
+  bool has(std::string_view to, std::string_view key) const;
+  uint64_t last() const { return last_; }
+
+  std::string bytes() const;
+  bool restore(std::string_view bytes);
+
+ private:
+  void set_state(uint64_t number, LetterState state);
+
+  services::Table<uint64_t, LetterView> letters_;
+  uint64_t last_ = 0;  // number that was given
+};
+
+// The same, shown in a map.
 class Letters {
  public:
   // False if no bus has written the record.
@@ -40,15 +84,15 @@ class Letters {
 
   const std::map<uint64_t, Letter>& all() const { return letters_; }
   // Whether there is one for him with that event.
-  bool has(const std::string& to, const std::string& key) const;
-  uint64_t last() const { return last_; }
+  bool has(const std::string& to, const std::string& key) const { return packed_.has(to, key); }
+  uint64_t last() const { return packed_.last(); }
 
-  std::string bytes() const;
+  std::string bytes() const { return packed_.bytes(); }
   bool restore(std::string_view bytes);
 
  private:
-  std::map<uint64_t, Letter> letters_;
-  uint64_t last_ = 0;  // number that was given
+  PackedLetters packed_;
+  std::map<uint64_t, Letter> letters_;  // a copy of its table
 };
 
 }  // namespace seedbed::choreography

@@ -22,26 +22,42 @@ std::string key_of(std::string_view order, std::string_view step, What what) {
   return key;
 }
 
-services::Event to_event(const News& news) {
-  ByteWriter out;
-  out.string(news.order);
-  out.u8(static_cast<uint8_t>(news.what));
-  out.string(news.step);
-  out.string(news.why);
-  out.string(news.input);
-  return {.key = news.key(), .body = out.take()};
+News copy_of(const NewsView& news) {
+  return {.order = std::string(news.order),
+          .what = news.what,
+          .step = std::string(news.step),
+          .why = std::string(news.why),
+          .input = std::string(news.input)};
 }
 
-std::optional<News> news_from(std::string_view body) {
+services::Event NewsView::event() const {
+  ByteWriter out;
+  out.string(order);
+  out.u8(static_cast<uint8_t>(what));
+  out.string(step);
+  out.string(why);
+  out.string(input);
+  return {.key = key(), .body = out.take()};
+}
+
+services::Event to_event(const News& news) { return NewsView(news).event(); }
+
+std::optional<NewsView> news_in(std::string_view body) {
   ByteReader in(body);
-  News news{.order = in.string(),
-            .what = static_cast<What>(in.u8()),
-            .step = in.string(),
-            .why = in.string(),
-            .input = in.string()};
+  const NewsView news{.order = in.string_view(),
+                      .what = static_cast<What>(in.u8()),
+                      .step = in.string_view(),
+                      .why = in.string_view(),
+                      .input = in.string_view()};
   if (news.what < What::kPlaced || news.what > What::kUnwanted || !in.finished())
     return std::nullopt;
   return news;
+}
+
+std::optional<News> news_from(std::string_view body) {
+  const std::optional<NewsView> news = news_in(body);
+  if (!news) return std::nullopt;
+  return copy_of(*news);
 }
 
 }  // namespace seedbed::choreography

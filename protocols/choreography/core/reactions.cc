@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace seedbed::choreography {
 namespace {
@@ -33,7 +34,7 @@ bool is_free(const Definition& definition, const Known& known, uint32_t step) {
 
 // Whether a step can be taken back because of that. What is taken back matters to earlier steps
 // only, so that no circle of services tells each other the same for ever.
-bool may_free(const Definition& definition, const News& news, uint32_t step) {
+bool may_free(const Definition& definition, const NewsView& news, uint32_t step) {
   if (definition.steps()[step].kind != StepKind::kCompensatable) return false;
   const uint32_t told = find_step(definition, news.step);
   return news.what == What::kRefused ||
@@ -41,7 +42,8 @@ bool may_free(const Definition& definition, const News& news, uint32_t step) {
 }
 
 // What becomes of a service's own step is known to its desk, whatever has come back to it.
-bool is_due(const Definition& definition, const Known& known, const News& news, uint32_t number) {
+bool is_due(const Definition& definition, const Known& known, const NewsView& news,
+            uint32_t number) {
   const Step& step = definition.steps()[number];
   switch (news.what) {
     case What::kPlaced: return step.after.empty();
@@ -62,47 +64,72 @@ bool is_due(const Definition& definition, const Known& known, const News& news, 
 }  // namespace
 
 bool Known::has(const std::string& step, What what) const {
-  return heard_.contains(key_of(order_, step, what));
+  if (const auto* all = std::get_if<const services::Events*>(&heard_)) {
+    return (*all)->contains(key_of(order_, step, what));
+  }
+  const std::string_view verb = to_string(what);
+  for (const auto& [key, body] : std::get<OfOrder>(heard_)) {
+    const std::string_view rest = key.substr(order_.size() + 1);
+    if (rest.size() != step.size() + 1 + verb.size() || rest[step.size()] != '/') continue;
+    if (rest.starts_with(step) && rest.ends_with(verb)) return true;
+  }
+  return false;
 }
 
-std::optional<News> Known::find(bool (*says_so)(const News& news)) const {
+std::optional<NewsView> Known::find(bool (*says_so)(const NewsView& news)) const {
   const std::string prefix = order_ + "/";
-  for (auto event = heard_.lower_bound(prefix); event != heard_.end(); ++event) {
-    if (!event->first.starts_with(prefix)) break;
-    std::optional<News> news = news_from(event->second);
-    if (news && says_so(*news)) return news;
-  }
-  return std::nullopt;
+  const auto search = [&](auto event, const auto& end) -> std::optional<NewsView> {
+    for (; event != end && (*event).first.starts_with(prefix); ++event) {
+      const std::optional<NewsView> news = news_in((*event).second);
+      if (news && says_so(*news)) return news;
+    }
+    return std::nullopt;
+  };
+  if (const auto* events = std::get_if<OfOrder>(&heard_))
+    return search(events->begin(), events->end());
+  const services::Events& all = *std::get<const services::Events*>(heard_);
+  return search(all.lower_bound(prefix), all.end());
 }
 
 std::optional<std::string> Known::refusal() const {
-  std::optional<News> news = find([](const News& one) { return one.what == What::kRefused; });
+  const auto news = find([](const NewsView& one) { return one.what == What::kRefused; });
   if (!news) return std::nullopt;
-  return std::move(news->why);
+  return std::string(news->why);
 }
 
 std::string Known::input() const {
-  const std::optional<News> news = find([](const News& one) { return !one.input.empty(); });
-  return news ? news->input : std::string();
+  const auto news = find([](const NewsView& one) { return !one.input.empty(); });
+  return news ? std::string(news->input) : std::string();
 }
 
 std::vector<Deed> react(const Definition& definition, std::string_view service, const Known& known,
                         const News& news) {
+  return deeds_for(definition, service, known, news);
+}
+
+std::vector<Deed> deeds_for(const Definition& definition, std::string_view service,
+                            const Known& known, const NewsView& news) {
   const bool undo = news.what != What::kPlaced && news.what != What::kDone;
   std::vector<Deed> deeds;
   for (uint32_t step = 0; step < definition.steps().size(); ++step) {
     if (definition.steps()[step].service != service) continue;
     if (!is_due(definition, known, news, step)) continue;
-    deeds.push_back({.step = step, .undo = undo, .why = undo ? news.why : std::string()});
+    deeds.push_back({.step = step, .undo = undo, .why = std::string(undo ? news.why : "")});
   }
   return deeds;
 }
 
 std::vector<std::string> listeners(const Definition& definition, const News& news) {
+  const std::vector<std::string_view> names = listeners_of(definition, news);
+  return {names.begin(), names.end()};
+}
+
+std::vector<std::string_view> listeners_of(const Definition& definition, const NewsView& news) {
   const uint32_t told = find_step(definition, news.step);
   const bool decides =
       told < definition.steps().size() && definition.steps()[told].kind == StepKind::kPivot;
-  std::vector<std::string> services;
+  std::vector<std::string_view> services;
+  services.reserve(definition.steps().size());
   for (uint32_t number = 0; number < definition.steps().size(); ++number) {
     const Step& step = definition.steps()[number];
     bool listens = false;
@@ -116,8 +143,8 @@ std::vector<std::string> listeners(const Definition& definition, const News& new
       case What::kUndone: listens = may_free(definition, news, number); break;
       case What::kUnwanted: listens = step.kind == StepKind::kPivot; break;
     }
-    const bool is_new = std::count(services.begin(), services.end(), step.service) == 0;
-    if (listens && is_new) services.push_back(step.service);
+    if (!listens || std::count(services.begin(), services.end(), step.service) > 0) continue;
+    services.push_back(step.service);
   }
   return services;
 }

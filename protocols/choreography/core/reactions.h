@@ -14,10 +14,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "protocols/choreography/core/news.h"
 #include "protocols/saga/definition.h"
+#include "protocols/services/packed_store.h"
 #include "protocols/services/store.h"
 
 namespace seedbed::choreography {
@@ -26,7 +29,10 @@ namespace seedbed::choreography {
 class Known {
  public:
   Known(const services::Events& heard, std::string order)
-      : heard_(heard), order_(std::move(order)) {}
+      : order_(std::move(order)), heard_(&heard) {}
+  // Valid until the store is changed.
+  Known(const services::PackedStore& store, std::string_view order)
+      : order_(order), heard_(store.heard().starting_with(order_ + "/")) {}
 
   bool has(const std::string& step, What what) const;
   const std::string& order() const { return order_; }
@@ -37,10 +43,12 @@ class Known {
 
  private:
   // The first event that says so.
-  std::optional<News> find(bool (*says_so)(const News& news)) const;
+  std::optional<NewsView> find(bool (*says_so)(const NewsView& news)) const;
 
-  const services::Events& heard_;
+  using OfOrder = services::EventTable::Range;  // a handful
+
   std::string order_;
+  std::variant<const services::Events*, OfOrder> heard_;
 };
 
 struct Deed {
@@ -54,9 +62,15 @@ struct Deed {
 // What `service` does for its steps, now that it has heard that.
 std::vector<Deed> react(const saga::Definition& definition, std::string_view service,
                         const Known& known, const News& news);
+// The same, of news that somebody else keeps.
+std::vector<Deed> deeds_for(const saga::Definition& definition, std::string_view service,
+                            const Known& known, const NewsView& news);
 
 // The services for which that matters.
 std::vector<std::string> listeners(const saga::Definition& definition, const News& news);
+// The same, as views of their names in the definition.
+std::vector<std::string_view> listeners_of(const saga::Definition& definition,
+                                           const NewsView& news);
 
 // Whether the step has happened, or may yet, and will not be taken back, as far as is known.
 bool may_stand(const saga::Definition& definition, const Known& known, uint32_t step);

@@ -19,17 +19,15 @@ class InTransit final : public Checker {
   void on_event(const TraceEvent& event) override {
     transfers_->follow(event);
     const Disks& disks = transfers_->disks();
-    if (disks.commits().size() == seen_) return;
-    evaluated(disks.commits().size() - seen_);
-    seen_ = disks.commits().size();
+    const auto commits = disks.commits().since(seen_);
+    if (commits.empty()) return;
+    evaluated(commits.size());
     int64_t clearing = 0;
     for (const auto& [branch, node] : disks.places().services) {
-      const services::Rows& rows = disks.store(branch).rows();
-      const auto row = rows.find(kClearing);
-      clearing += row == rows.end() ? 0 : row->second;
+      clearing += disks.store(branch).rows().find(kClearing).value_or(0);
     }
     if (clearing == transfers_->on_its_way()) return;
-    const Committed& last = disks.commits().back();
+    const Committed& last = commits.back();
     violate(event,
             fmt::format("by the books {} are on their way, and by the transfers {}", clearing,
                         transfers_->on_its_way()),

@@ -13,11 +13,6 @@ Fact fact(const Moment& moment, std::string text) {
   return {.event = moment.event, .time = moment.time, .node = moment.node, .text = std::move(text)};
 }
 
-bool Course::is(uint32_t step, Kind kind) const {
-  const auto last = steps.find(step);
-  return last != steps.end() && last->second == kind;
-}
-
 bool Course::is_done(uint32_t step) const { return is(step, Kind::kStepDone); }
 
 bool Course::may_stand(uint32_t step) const {
@@ -26,9 +21,9 @@ bool Course::may_stand(uint32_t step) const {
 
 bool Course::past_pivot() const {
   bool all = true;
-  for (uint32_t step = 0; step < plan.steps().size(); ++step) {
-    if (plan.steps()[step].kind == StepKind::kPivot) return is_done(step);
-    all = all && (plan.steps()[step].kind == StepKind::kRetriable || is_done(step));
+  for (uint32_t step = 0; step < steps().size(); ++step) {
+    if (steps()[step].kind == StepKind::kPivot) return is_done(step);
+    all = all && (steps()[step].kind == StepKind::kRetriable || is_done(step));
   }
   return all;
 }
@@ -39,7 +34,8 @@ void Courses::take(const Logged& logged) {
   if (record.kind == Kind::kStart) {
     const auto [place, is_new] = courses_.try_emplace(record.saga);
     if (!is_new) return;
-    place->second.plan = Definition::from(record.plan).value_or(Definition());
+    const PlanPtr plan = plans_.read(record.plan);
+    place->second.plan = plan != nullptr ? plan : plan_of(Definition());
     place->second.input = record.text;
     place->second.begun = logged.moment;
   }
@@ -47,6 +43,9 @@ void Courses::take(const Logged& logged) {
   if (place == courses_.end()) return;
   Course& course = place->second;
   course.last = logged.moment;
+  const auto note = [&](Kind kind) {
+    if (record.step < course.kinds.size()) course.kinds[record.step] = kind;  // no plan has more
+  };
   switch (record.kind) {
     case Kind::kStart:
     case Kind::kTakeOver:
@@ -55,10 +54,10 @@ void Courses::take(const Logged& logged) {
     case Kind::kTurn: course.turned = true; break;
     case Kind::kWriteOff:
       course.by_hand = true;
-      course.steps[record.step] = course.turned ? Kind::kCompDone : Kind::kStepDone;
+      note(course.turned ? Kind::kCompDone : Kind::kStepDone);
       break;
     case Kind::kStepFail: course.turned = true; [[fallthrough]];
-    default: course.steps[record.step] = record.kind;
+    default: note(record.kind);
   }
 }
 

@@ -2,14 +2,19 @@
 // writes them: a mistake there must not be made here as well.
 #pragma once
 
-#include <map>
+#include <array>
+#include <cstddef>
+#include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "protocols/saga/core/plan.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/definition.h"
 #include "sim/check/checker.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::saga {
 
@@ -29,16 +34,19 @@ struct Logged {
 };
 
 struct Course {
-  Definition plan;
+  PlanPtr plan;  // without steps, if the log has none that can be read
   std::string input;
-  std::map<uint32_t, Kind> steps;  // the last record of each that has one
-  bool turned = false;             // by a failed step, or by TURN
+  std::array<Kind, Definition::kMostSteps> kinds{};  // of the last record of each step
+  bool turned = false;                               // by a failed step, or by TURN
   bool ended = false;
   bool by_hand = false;  // an operator has settled a step
   Moment begun;
   Moment last;
 
-  bool is(uint32_t step, Kind kind) const;
+  const std::vector<Step>& steps() const { return plan->definition.steps(); }
+  // Whether there is a record of it.
+  bool has(uint32_t step) const { return step < kinds.size() && kinds[step] != Kind{}; }
+  bool is(uint32_t step, Kind kind) const { return step < kinds.size() && kinds[step] == kind; }
   bool is_done(uint32_t step) const;
   // It may have happened, and is not taken back.
   bool may_stand(uint32_t step) const;
@@ -50,10 +58,13 @@ class Courses {
   void take(const Logged& logged);
   // Null if there is no such saga.
   const Course* find(const SagaId& id) const;
-  const std::map<SagaId, Course>& all() const { return courses_; }
+  size_t size() const { return courses_.size(); }
+  // Sorted at each call.
+  std::vector<const std::pair<const SagaId, Course>*> all() const { return courses_.in_order(); }
 
  private:
-  std::map<SagaId, Course> courses_;
+  HashMap<SagaId, Course> courses_;
+  PlanReader plans_;
 };
 
 }  // namespace seedbed::saga

@@ -15,15 +15,16 @@ constexpr std::string_view kServiceLog = "service";
 
 bool Disks::Replayed::take(uint8_t type, std::string_view bytes) {
   const std::optional<Record> record = decode_record(type, bytes);
-  return record && orchestrator.recover({}, {*record});
+  return record && orchestrator.take(*record);
 }
 
 Disks::Disks(const Places& places) : places_(places), journal_(places.orchestrators) {
   const auto add = [&](NodeId node, std::string_view name) {
-    if (places.is_orchestrator(node)) return;
-    services_.try_emplace(
-        node, Service{.name = std::string(name),
-                      .store = storage::DurableState<services::Store>(std::string(kServiceLog))});
+    if (places.is_orchestrator(node) || !service_at(node).empty()) return;
+    services_.push_back(
+        {.node = node,
+         .name = std::string(name),
+         .store = storage::DurableState<services::PackedStore>(std::string(kServiceLog))});
   };
   for (const auto& [name, node] : places.services) add(node, name);
   if (places.provider != kWorld) add(places.provider, kProvider);
@@ -33,9 +34,11 @@ void Disks::take_in(const TraceEvent& event) {
   conclude();
   if (!interests().contains(event.kind)) return;
   seen_ = event.index;
+  commits_.forget();
   if (places_.is_orchestrator(event.node)) follow_log(event);
-  const auto service = services_.find(event.node);
-  if (service != services_.end()) follow_service(event, service->second);
+  for (Service& service : services_) {
+    if (service.node == event.node) follow_service(event, service);
+  }
 }
 
 void Disks::follow_log(const TraceEvent& event) {
@@ -49,10 +52,10 @@ void Disks::follow_log(const TraceEvent& event) {
         replay_.add(view);
         if (view.lsn <= last_) return;
         last_ = view.lsn;
-        const std::optional<Record> record = decode_record(view.type, view.payload);
+        std::optional<Record> record = decode_record(view.type, view.payload);
         if (!record) return;
         if (record->kind == Kind::kTakeOver) token_ = record->token;
-        log(*record, moment_of(event));
+        log(*std::move(record), moment_of(event));
       });
 }
 
@@ -65,16 +68,17 @@ void Disks::follow_service(const TraceEvent& event, Service& service) {
 
 void Disks::commit(const TraceEvent& event, const Service& service, std::string_view record) {
   Committed committed{.service = service.name, .moment = moment_of(event)};
+  const services::TransactionView& transaction = committed.transaction;
   if (!services::decode(record, committed.transaction)) return;
-  const services::Store& store = service.store.state();
-  committed.before = store.entry(committed.transaction.key);
-  for (const auto& [row, value] : committed.transaction.rows) {
-    const auto held = store.rows().find(row);
-    committed.rows.emplace_hint(committed.rows.end(), row,
-                                held == store.rows().end() ? 0 : held->second);
+  const services::PackedStore& store = service.store.state();
+  committed.before = store.entry(transaction.key).status;
+  committed.changes.reserve(transaction.rows.size());
+  for (const auto& [row, value] : transaction.rows) {
+    committed.changes.push_back(
+        {.row = row, .before = store.rows().find(row).value_or(0), .value = value});
   }
   look(committed);
-  commits_.push_back(std::move(committed));
+  commits_.add(std::move(committed));
 }
 
 void Disks::log(Record record, const Moment& moment) {
@@ -96,17 +100,19 @@ void Disks::compare(bool same, NodeId node, uint64_t place) {
       number(node), place);
 }
 
-const services::Store& Disks::store(std::string_view service) const {
-  static const services::Store kEmpty;
-  for (const auto& [node, one] : services_) {
+const services::PackedStore& Disks::store(std::string_view service) const {
+  static const services::PackedStore kEmpty;
+  for (const Service& one : services_) {
     if (one.name == service) return one.store.state();
   }
   return kEmpty;
 }
 
-std::string Disks::service_at(NodeId node) const {
-  const auto service = services_.find(node);
-  return service == services_.end() ? std::string() : service->second.name;
+std::string_view Disks::service_at(NodeId node) const {
+  for (const Service& one : services_) {
+    if (one.node == node) return one.name;
+  }
+  return {};
 }
 
 }  // namespace seedbed::saga

@@ -6,9 +6,13 @@
 //   for (; next < disks->log().size(); ++next) judge(disks->log()[next]);
 #pragma once
 
-#include <map>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "protocols/journal/invariants_journal.h"
@@ -16,21 +20,53 @@
 #include "protocols/saga/core/orchestrator.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/places.h"
-#include "protocols/services/store.h"
+#include "protocols/services/packed_store.h"
+#include "protocols/services/transaction.h"
 #include "protocols/storage/invariants_durable_state.h"
 #include "protocols/storage/invariants_replay.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
+#include "sim/core/check.h"
 #include "sim/core/event.h"
 
 namespace seedbed::saga {
 
-// A service, or the provider, has committed something.
+// What the last `durable`, `start` or `probe` event has brought; earlier things are not kept.
+template <class Thing>
+class Latest {
+ public:
+  // What has come since the last call with that counter, which begins at 0. Whoever calls must do
+  // so after each such event.
+  std::span<const Thing> since(size_t& seen) const {
+    SEEDBED_CHECK(seen >= forgotten_);
+    const size_t known = seen - forgotten_;
+    seen = forgotten_ + things_.size();
+    return std::span(things_).subspan(known);
+  }
+  void add(Thing thing) { things_.push_back(std::move(thing)); }
+  void forget() {
+    forgotten_ += things_.size();
+    things_.clear();
+  }
+
+ private:
+  std::vector<Thing> things_;
+  size_t forgotten_ = 0;
+};
+
+struct RowChange {
+  std::string_view row;
+  int64_t before = 0;
+  int64_t value = 0;
+};
+
+// A service, or the provider, has committed something. Views of its disk: valid until the next
+// event. What a check needs later, it must copy.
 struct Committed {
-  std::string service;
-  services::Transaction transaction;
-  services::Entry before;  // of the same key
-  services::Rows rows;     // what those that change held before
+  std::string_view service;
+  services::TransactionView transaction = {};
+  services::Status before{};            // of the same key
+  std::vector<RowChange> changes = {};  // the rows of the transaction
   Moment moment;
 };
 
@@ -64,11 +100,11 @@ class Disks {
   // log for itself. Call before the first event.
   void ask(Complaint complaint) { complaints_.push_back(complaint); }
   const std::vector<Objection>& objections() const { return objections_; }
-  const std::vector<Committed>& commits() const { return commits_; }
+  const Latest<Committed>& commits() const { return commits_; }
   // What the service, or the provider, would recover if it lost power now.
-  const services::Store& store(std::string_view service) const;
+  const services::PackedStore& store(std::string_view service) const;
   // Empty if nobody serves on that machine.
-  std::string service_at(NodeId node) const;
+  std::string_view service_at(NodeId node) const;
   // Of whoever leads, by the log.
   uint64_t token() const { return token_; }
 
@@ -95,8 +131,9 @@ class Disks {
     bool take(uint8_t type, std::string_view bytes);
   };
   struct Service {
+    NodeId node{};
     std::string name;
-    storage::DurableState<services::Store> store;
+    storage::DurableState<services::PackedStore> store;
   };
 
   void take_in(const TraceEvent& event);
@@ -107,12 +144,12 @@ class Disks {
   journal::DurableJournal journal_;
   storage::Replay<Replayed> replay_;
   storage::Lsn last_ = 0;
-  std::map<NodeId, Service> services_;
+  std::vector<Service> services_;
   std::vector<Logged> log_;
   Courses courses_;
   std::vector<Complaint> complaints_;
   std::vector<Objection> objections_;
-  std::vector<Committed> commits_;
+  Latest<Committed> commits_;
   uint64_t token_ = 0;
   uint64_t checkpoints_ = 0;
   std::string contradiction_;

@@ -4,32 +4,34 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/checks/store_checker.h"
+#include "protocols/services/packed_store.h"
 
 namespace seedbed::saga {
 namespace {
 
-using services::Rows;
+using services::RowTable;
 using services::Status;
 
-Rows change_by(const Committed& committed) {
-  Rows change;
-  for (const auto& [row, value] : committed.transaction.rows) {
-    const int64_t by = value - committed.rows.at(row);
-    if (by != 0) change[row] = by;
+RowTable change_by(const Committed& committed) {
+  RowTable change;
+  for (const auto& [row, before, value] : committed.changes) {
+    if (value != before) change.put(row, value - before);
   }
   return change;
 }
 
-Rows reversed(Rows change) {
-  for (auto& [row, by] : change) by = -by;
-  return change;
+RowTable reversed(const RowTable& change) {
+  RowTable back;
+  for (const auto& [row, by] : change) back.put(row, -by);
+  return back;
 }
 
-std::string text_of(const Rows& change) {
+std::string text_of(const RowTable& change) {
   std::string text;
   for (const auto& [row, by] : change) {
     text += fmt::format("{}{} {:+}", text.empty() ? "" : ", ", row, by);
@@ -46,7 +48,7 @@ class EachStepTakenOnce final : public StoreChecker {
   struct Deed {
     bool stands = false;
     bool taken_back = false;
-    Rows change;  // while it stands
+    RowTable change;  // while it stands
     Moment moment;
   };
   using Deeds = std::map<std::pair<std::string, std::string>, Deed>;  // by service and step
@@ -56,11 +58,11 @@ class EachStepTakenOnce final : public StoreChecker {
   }
 
   void look(const TraceEvent& event, const Committed& committed) override {
-    const std::string& key = committed.transaction.key;
+    const std::string_view key = committed.transaction.key;
     const size_t slash = key.find('/');
     const auto id = saga_from(key.substr(0, slash));
     if (!id || slash == std::string::npos) return;
-    Deed& deed = deeds_[*id][{committed.service, key.substr(slash + 1)}];
+    Deed& deed = deeds_[*id][{std::string(committed.service), std::string(key.substr(slash + 1))}];
     const Status now = committed.transaction.entry.status;
     if (now == Status::kDone) do_it(event, committed, deed);
     if (now == Status::kUndoing || now == Status::kUndone) undo_it(event, committed, deed);
@@ -78,8 +80,8 @@ class EachStepTakenOnce final : public StoreChecker {
   }
 
   void undo_it(const TraceEvent& event, const Committed& committed, Deed& deed) {
-    const Rows change = change_by(committed);
-    const Rows due = deed.stands ? reversed(deed.change) : Rows();
+    const RowTable change = change_by(committed);
+    const RowTable due = deed.stands ? reversed(deed.change) : RowTable();
     if (change != due) {
       complain(
           event, committed, deed,
@@ -91,8 +93,8 @@ class EachStepTakenOnce final : public StoreChecker {
 
   void complain(const TraceEvent& event, const Committed& committed, const Deed& deed,
                 const std::string& what, const std::string& expected) {
-    const std::string& key = committed.transaction.key;
-    std::vector<Fact> facts{fact(committed.moment, "commits " + key)};
+    const std::string_view key = committed.transaction.key;
+    std::vector<Fact> facts{fact(committed.moment, fmt::format("commits {}", key))};
     if (deed.stands || deed.taken_back) {
       facts.insert(facts.begin(), fact(deed.moment, "what it had done about it before"));
     }
@@ -109,7 +111,7 @@ class EachStepTakenOnce final : public StoreChecker {
     for (const auto& [place, deed] : deeds_[id]) {
       if (deed.stands) standing[place.second] = deed.moment;
     }
-    for (const Step& step : course->plan.steps()) {
+    for (const Step& step : course->steps()) {
       const bool stands = standing.erase(step.name) > 0;
       if (stands != course->turned) continue;
       return tell_end(event, id, *course, step.name, stands);

@@ -2,7 +2,7 @@
 // against the rows that stand there.
 #pragma once
 
-#include <map>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -10,21 +10,22 @@
 
 namespace seedbed::saga {
 
-// Of the rows that belong to that saga ("k1/held/c7.12"), at the services and at the provider.
-inline std::map<std::string, int64_t> effect_of(std::string_view step, const Order& order,
-                                                const std::string& saga) {
-  const std::string held = order.item + "/held/" + saga;
-  if (step == "reserve") return {{held, order.pieces}};
+// Calls `add(row, amount)` for the rows that belong to that saga ("k1/held/c7.12"), at the services
+// and at the provider.
+template <class Add>
+void effect_of(std::string_view step, const Order& order, const std::string& saga, Add add) {
+  if (step == "reserve") add(order.item + "/held/" + saga, order.pieces);
   if (step == "hand_over") {
-    return {{held, -order.pieces}, {order.item + "/sold/" + saga, order.pieces}};
+    add(order.item + "/held/" + saga, -order.pieces);
+    add(order.item + "/sold/" + saga, order.pieces);
   }
-  if (step == "book") return {{"slots/" + saga, 1}};
-  if (step == "dispatch") return {{"parcels/" + saga, 1}};
-  if (step == "notify") return {{"mails/" + saga, 1}};
+  if (step == "book") add("slots/" + saga, 1);
+  if (step == "dispatch") add("parcels/" + saga, 1);
+  if (step == "notify") add("mails/" + saga, 1);
   if (step == "charge") {
-    return {{"money/charged/" + saga, order.price()}, {"money/shop/" + saga, order.price()}};
+    add("money/charged/" + saga, order.price());
+    add("money/shop/" + saga, order.price());
   }
-  return {};
 }
 
 }  // namespace seedbed::saga

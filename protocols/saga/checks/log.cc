@@ -40,7 +40,7 @@ std::vector<Fact> story_of(const Disks& disks, const Course& course, const SagaI
   for (size_t i = 0; i < until; ++i) {
     const auto& [record, moment] = disks.log()[i];
     if (record.saga != saga || record.kind == Kind::kTakeOver) continue;
-    const auto& steps = course.plan.steps();
+    const auto& steps = course.steps();
     const bool known = of_a_step(record.kind) && record.step < steps.size();
     story.push_back(fact(moment, in_words(record, known ? steps[record.step].name : "")));
   }
@@ -57,7 +57,7 @@ class LogChecker final : public Checker {
   EventKinds interests() const override { return Disks::interests(); }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
-    for (; records_ < disks_->log().size(); ++records_) evaluated();
+    evaluated(disks_->log().size() - std::exchange(records_, disks_->log().size()));
     for (; objections_ < disks_->objections().size(); ++objections_) {
       const Objection& objection = disks_->objections()[objections_];
       if (objection.by == complaint_) report(event, objection);
@@ -69,7 +69,7 @@ class LogChecker final : public Checker {
     const Logged& logged = disks_->log()[objection.record];
     const Record& record = logged.record;
     const Course& course = *disks_->courses().find(record.saga);
-    const auto& steps = course.plan.steps();
+    const auto& steps = course.steps();
     const bool known = of_a_step(record.kind) && record.step < steps.size();
     const std::string deed = in_words(record, known ? steps[record.step].name : "");
     std::vector<Fact> facts = story_of(*disks_, course, record.saga, objection.record);
@@ -88,8 +88,8 @@ class LogChecker final : public Checker {
 };
 
 std::string why_not_end(const Course& course) {
-  for (uint32_t step = 0; step < course.plan.steps().size(); ++step) {
-    const std::string& name = course.plan.steps()[step].name;
+  for (uint32_t step = 0; step < course.steps().size(); ++step) {
+    const std::string& name = course.steps()[step].name;
     if (!course.turned && !course.is_done(step)) return name + " is not done";
     if (course.turned && course.may_stand(step)) return name + " was started and never compensated";
   }
@@ -97,13 +97,12 @@ std::string why_not_end(const Course& course) {
 }
 
 std::string what_is_open(const Course& course) {
-  for (uint32_t step = 0; step < course.plan.steps().size(); ++step) {
-    const std::string& name = course.plan.steps()[step].name;
+  for (uint32_t step = 0; step < course.steps().size(); ++step) {
+    const std::string& name = course.steps()[step].name;
     if (course.is(step, Kind::kCompStart))
       return "the compensation of " + name + " began, and never ended";
     if (course.turned || course.is_done(step)) continue;
-    return name +
-           (course.steps.contains(step) ? " began, and never ended" : " is next, and never began");
+    return name + (course.has(step) ? " began, and never ended" : " is next, and never began");
   }
   const std::string left = why_not_end(course);
   return left.empty() ? "nothing is left to do, but no end was logged"
@@ -111,9 +110,9 @@ std::string what_is_open(const Course& course) {
 }
 
 std::string why_not_begin(const Course& course, uint32_t step) {
-  if (course.steps.contains(step)) return "it had begun before";
-  for (const uint32_t earlier : course.plan.steps()[step].after) {
-    if (!course.is_done(earlier)) return course.plan.steps()[earlier].name + " is not done";
+  if (course.has(step)) return "it had begun before";
+  for (const uint32_t earlier : course.steps()[step].after) {
+    if (!course.is_done(earlier)) return course.steps()[earlier].name + " is not done";
   }
   return {};
 }
@@ -128,7 +127,7 @@ std::string turns_first(const Course& course, const Record& record) {
 
 std::string same_next_step(const Course& course, const Record& record) {
   const uint32_t step = record.step;
-  if (of_a_step(record.kind) && step >= course.plan.steps().size()) return "there is no such step";
+  if (of_a_step(record.kind) && step >= course.steps().size()) return "there is no such step";
   switch (record.kind) {
     case Kind::kStart: return "it had begun before";
     case Kind::kTurn: return course.turned ? "it was aborted before" : "";
@@ -147,8 +146,8 @@ std::string same_next_step(const Course& course, const Record& record) {
 }
 
 bool at_pivot(const Course& course) {
-  for (uint32_t step = 0; step < course.plan.steps().size(); ++step) {
-    const bool pivot = course.plan.steps()[step].kind == StepKind::kPivot;
+  for (uint32_t step = 0; step < course.steps().size(); ++step) {
+    const bool pivot = course.steps()[step].kind == StepKind::kPivot;
     if (pivot && course.is(step, Kind::kStepStart)) return true;
   }
   return false;
@@ -167,9 +166,10 @@ std::string no_way_forward(const Course& course, const Record& record) {
 
 std::string reverse_order(const Course& course, const Record& record) {
   if (record.kind != Kind::kCompStart) return {};
-  for (uint32_t later = record.step + 1; later < course.plan.steps().size(); ++later) {
-    if (!course.plan.waits_for(later, record.step) || !course.may_stand(later)) continue;
-    return course.plan.steps()[later].name + " came after it, and is not compensated yet";
+  for (uint32_t later = record.step + 1; later < course.steps().size(); ++later) {
+    if (!course.plan->definition.waits_for(later, record.step) || !course.may_stand(later))
+      continue;
+    return course.steps()[later].name + " came after it, and is not compensated yet";
   }
   return {};
 }
@@ -191,9 +191,10 @@ class AllEnd final : public Checker {
   }
   void finish() override {
     const Courses& courses = disks_->courses();
-    evaluated(courses.all().size());
+    evaluated(courses.size());
     if (!healed_ || !disks_->places().complete) return;
-    for (const auto& [id, course] : courses.all()) {
+    for (const auto* one : courses.all()) {
+      const auto& [id, course] = *one;
       if (course.ended || disks_->waits_for_operator(id)) continue;
       conclude(CheckStatus::kLiveness,
                fmt::format("{} has not ended, long after all faults", to_string(id)),

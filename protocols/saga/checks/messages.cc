@@ -1,9 +1,14 @@
 // What is said, by what stands on the disks.
 #include <fmt/format.h>
 
+#include <cstdint>
+#include <deque>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/invariants.h"
@@ -34,7 +39,7 @@ class LogBeforeAct final : public Checker {
     const auto* request = payload_as<Perform::Request>(event);
     if (request == nullptr) return;
     evaluated();
-    const std::string complaint = why_not(*request);
+    const std::string_view complaint = why_not(*request);
     if (complaint.empty()) return;
     const std::string what = fmt::format("{}{} of {}", request->undo() ? "to take back " : "",
                                          request->action(), request->work());
@@ -45,17 +50,16 @@ class LogBeforeAct final : public Checker {
   }
 
  private:
-  std::string why_not(const Perform::Request& request) const {
+  std::string_view why_not(const Perform::Request& request) const {
     const std::optional<SagaId> id = saga_from(request.work());
     const Course* course = id ? disks_->courses().find(*id) : nullptr;
     if (course == nullptr) return "the log has no such saga";
     if (request.token() > disks_->token()) return "the log has no such token";
-    const auto& steps = course->plan.steps();
+    const auto& steps = course->steps();
     for (uint32_t step = 0; step < steps.size(); ++step) {
       if (steps[step].name != request.action()) continue;
-      const auto last = course->steps.find(step);
-      if (last == course->steps.end()) return "the log does not have it";
-      const bool undoing = last->second == Kind::kCompStart || last->second == Kind::kCompDone;
+      if (!course->has(step)) return "the log does not have it";
+      const bool undoing = course->is(step, Kind::kCompStart) || course->is(step, Kind::kCompDone);
       if (request.undo() && !undoing) return "the log does not have it";
       // Whoever was replaced does not know that it has turned.
       const bool leads = request.token() == disks_->token();
@@ -74,7 +78,7 @@ class AnswerDurable final : public Checker {
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (event.kind != EventKind::kSend) return;
-    const std::string service = disks_->service_at(event.node);
+    const std::string_view service = disks_->service_at(event.node);
     const auto* answer = service.empty() ? nullptr : payload_as<Perform::Response>(event);
     if (answer == nullptr) return;
     evaluated();
@@ -104,11 +108,13 @@ class OneToken final : public Checker {
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (event.kind == EventKind::kReceive) {
-      const auto request = on_their_way_.find(event.id);
-      if (request != on_their_way_.end()) take_in(event, request->second);
+      const size_t sent = event.id < places_.size() ? places_[event.id] : kNoQuestion;
+      if (sent != kNoQuestion) take_in(event, sent);
     } else if (event.kind == EventKind::kSend) {
       if (const auto* request = payload_as<Perform::Request>(event)) {
-        on_their_way_[event.id] = {event.peer, event.node, request->key(), request->token()};
+        if (event.id >= places_.size()) places_.resize(event.id + 1, kNoQuestion);
+        places_[event.id] = sent_.size();
+        sent_.emplace_back(event.peer, event.node, request->key(), request->token());
       } else if (const auto* answer = payload_as<Perform::Response>(event)) {
         judge(event, *answer);
       }
@@ -118,34 +124,43 @@ class OneToken final : public Checker {
  private:
   // A service, and who asks it for what, under which token.
   using Question = std::tuple<NodeId, NodeId, std::string, uint64_t>;
+  static constexpr size_t kNoQuestion = SIZE_MAX;
 
   // What comes in time may be answered when somebody has taken over: copies do not count.
-  void take_in(const TraceEvent& event, const Question& question) {
+  void take_in(const TraceEvent& event, size_t sent) {
+    const Question& question = sent_[sent];
     const uint64_t token = std::get<uint64_t>(question);
     if (token == 0) return;  // the provider
     evaluated();
     const uint64_t heard = disks_->store(disks_->service_at(event.node)).token();
-    const auto [asked, is_new] = questions_.try_emplace(question);
-    if (!is_new || token >= heard) return;
-    asked->second = seedbed::fact(
+    if (token >= heard) return in_time_.push_back(sent);
+    for (const size_t earlier : std::exchange(in_time_, {})) asked_.insert(sent_[earlier]);
+    if (!asked_.insert(question)) return;
+    late_[question] = seedbed::fact(
         event, fmt::format("is asked under token {}, and has heard of {}", token, heard));
   }
 
   void judge(const TraceEvent& event, const Perform::Response& answer) {
-    const auto question = questions_.find({event.node, event.peer, answer.key(), answer.token()});
-    if (question == questions_.end() || !question->second) return;
+    if (late_.empty()) return;
+    const auto question = late_.find({event.node, event.peer, answer.key(), answer.token()});
+    if (question == late_.end()) return;
     if (answer.reply() == services::wire::REPLY_STALE) return;
     violate(event,
             fmt::format("{} serves n{} under token {}, though it has heard of a later one",
                         disks_->service_at(event.node), number(event.peer), answer.token()),
-            {*question->second, seedbed::fact(event, "answers " + answer.key())},
+            {question->second, seedbed::fact(event, "answers " + answer.key())},
             {.actual = fmt::format("it does what is asked under token {}", answer.token()),
              .expected = "a refusal: another orchestrator has taken over since"});
   }
 
   DisksPtr disks_;
-  HashMap<uint64_t, Question> on_their_way_;          // by message
-  HashMap<Question, std::optional<Fact>> questions_;  // how it came too late, if it did
+  std::deque<Question> sent_;
+  std::vector<size_t> places_;  // in sent_, by message: the network counts them from 1
+  // What has been received matters only when a question comes too late, which is rare: until then
+  // it is merely listed.
+  HashSet<Question> asked_;
+  std::vector<size_t> in_time_;   // places in sent_ of what is not in asked_ yet
+  HashMap<Question, Fact> late_;  // how it came too late
 };
 
 class ToldTrue final : public Checker {

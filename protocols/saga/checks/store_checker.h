@@ -26,9 +26,9 @@ class StoreChecker : public Checker {
     for (; next_record_ < disks_->log().size(); ++next_record_) {
       look(event, disks_->log()[next_record_]);
     }
-    for (; next_ < disks_->commits().size(); ++next_) {
+    for (const Committed& committed : disks_->commits().since(next_)) {
       evaluated();
-      look(event, disks_->commits()[next_]);
+      look(event, committed);
     }
   }
 

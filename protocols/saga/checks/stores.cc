@@ -3,31 +3,35 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/effects.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/checks/store_checker.h"
 #include "protocols/saga/shop/business.h"
+#include "protocols/services/packed_store.h"
 #include "protocols/services/words.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed::saga {
 namespace {
 
-using services::Rows;
+using services::RowTable;
 using services::Status;
 
 constexpr std::string_view kShelf = "/shelf";
 constexpr std::string_view kHeld = "/held/";
 
-std::string unit_of(const std::string& row) { return row.substr(0, row.find('/')); }
+std::string_view unit_of(std::string_view row) { return row.substr(0, row.find('/')); }
 
 // The saga to which a row belongs; nothing if it belongs to all.
-std::optional<SagaId> owner_of(const std::string& row) {
-  return saga_from(std::string_view(row).substr(row.rfind('/') + 1));
+std::optional<SagaId> owner_of(std::string_view row) {
+  return saga_from(row.substr(row.rfind('/') + 1));
 }
 
 class AddsUp final : public StoreChecker {
@@ -37,11 +41,8 @@ class AddsUp final : public StoreChecker {
 
  private:
   void look(const TraceEvent& event, const Committed& committed) override {
-    std::set<std::string> units;
-    for (const auto& [row, value] : committed.transaction.rows) {
-      units.insert(unit_of(row));
-      sums_[{committed.service, unit_of(row)}] += value - committed.rows.at(row);
-      if (value >= (owner_of(row) ? 0 : floor_(row))) continue;
+    for (const auto& [row, before, value] : committed.changes) {
+      if (value >= (owner_of(row) ? 0 : floor_(std::string(row)))) continue;
       violate(
           event,
           fmt::format("{} gives what is not there: {} comes to {}", committed.service, row, value),
@@ -51,8 +52,16 @@ class AddsUp final : public StoreChecker {
                value < 0 ? "more was undone than had been done" : "the step took effect twice"),
            .expected = "what is there, or a refusal"});
     }
-    for (const std::string& unit : units) {
-      const int64_t sum = sums_[{committed.service, unit}];
+    // The books added up before, or that has been reported: so the changes must.
+    sums_.clear();
+    for (const auto& [row, before, value] : committed.changes) {
+      const std::string_view unit = unit_of(row);
+      auto sum = std::find_if(sums_.begin(), sums_.end(),
+                              [&](const Sum& one) { return one.first >= unit; });
+      if (sum == sums_.end() || sum->first != unit) sum = sums_.emplace(sum, unit, 0);
+      sum->second += value - before;
+    }
+    for (const auto& [unit, sum] : sums_) {
       if (sum == 0) continue;
       violate(event,
               fmt::format("the books of {} do not add up: {} {} of {}", committed.service,
@@ -64,7 +73,8 @@ class AddsUp final : public StoreChecker {
   }
 
   Floor floor_;
-  HashMap<std::pair<std::string, std::string>, int64_t> sums_;  // by service and unit
+  using Sum = std::pair<std::string_view, int64_t>;
+  std::vector<Sum> sums_;  // of the transaction at hand, sorted by unit
 };
 
 class EachStepOnce final : public StoreChecker {
@@ -72,17 +82,28 @@ class EachStepOnce final : public StoreChecker {
   explicit EachStepOnce(DisksPtr disks) : StoreChecker("EachStepOnce", std::move(disks)) {}
 
  private:
-  // What the steps of a saga give a row.
-  struct Due {
+  // A row of a saga, in anybody's books.
+  struct Row {
+    std::string name;
+    int64_t value = 0;
+    bool due = false;  // its steps give it something:
     int64_t most = 0;  // any one of them
     int64_t sum = 0;
   };
-  using Dues = std::map<std::string, Due>;  // by row
-  // What a saga has in anybody's books.
   struct Owned {
-    Rows rows;
-    Dues dues;
+    std::vector<Row> rows;  // a handful
+    bool knows_dues = false;
     Moment last;
+
+    // Valid until the next call.
+    Row& row(std::string_view name) {
+      constexpr size_t kUsualRows = 8;
+      for (Row& one : rows) {
+        if (one.name == name) return one;
+      }
+      rows.reserve(kUsualRows);
+      return rows.emplace_back(Row{.name = std::string(name)});
+    }
   };
 
   void look(const TraceEvent& event, const Logged& logged) override {
@@ -90,42 +111,46 @@ class EachStepOnce final : public StoreChecker {
   }
 
   void look(const TraceEvent& event, const Committed& committed) override {
-    std::set<SagaId> changed;
-    for (const auto& [row, value] : committed.transaction.rows) {
+    changed_.clear();
+    for (const auto& [row, before, value] : committed.changes) {
       const std::optional<SagaId> owner = owner_of(row);
       if (!owner) continue;
       Owned& owned = owned_[*owner];
-      owned.rows[row] = value;
       owned.last = committed.moment;
-      changed.insert(*owner);
-      const Dues& dues = dues_of(*owner, owned);
-      const auto due = dues.find(row);
-      const int64_t most = due == dues.end() ? 0 : due->second.most;
+      changed_.push_back(*owner);
+      learn_dues(*owner, owned);
+      Row& held = owned.row(row);
+      held.value = value;
+      const int64_t most = held.most;
       if (value >= 0 && value <= most) continue;
-      violate(event,
-              fmt::format("{} has {} for {}, where it may have 0 to {}", committed.service, value,
-                          row, most),
-              {fact(committed.moment, "commits " + services::in_words(committed.transaction))},
-              {.actual = fmt::format("{} is {}", row, value),
-               .expected = fmt::format("0 to {}: a step is done once, and taken back once", most)});
+      violate(
+          event,
+          fmt::format("{} has {} for {}, where it may have 0 to {}", committed.service, value, row,
+                      most),
+          {fact(committed.moment, "commits " + services::in_words(committed.transaction.copy()))},
+          {.actual = fmt::format("{} is {}", row, value),
+           .expected = fmt::format("0 to {}: a step is done once, and taken back once", most)});
     }
-    for (const SagaId& id : changed) judge_end(event, id);
+    std::sort(changed_.begin(), changed_.end());
+    for (const SagaId& id : changed_) judge_end(event, id);
   }
 
-  // Empty as long as the log does not have its order.
-  const Dues& dues_of(const SagaId& id, Owned& owned) const {
-    if (!owned.dues.empty()) return owned.dues;
+  // Nothing is due as long as the log does not have its order.
+  void learn_dues(const SagaId& id, Owned& owned) const {
+    if (owned.knows_dues) return;
     const Course* course = courses().find(id);
     const std::optional<Order> order = course ? order_from(course->input) : std::nullopt;
-    if (!order) return owned.dues;
+    if (!order) return;
+    owned.knows_dues = true;
     const std::string saga = to_string(id);
-    for (const Step& step : course->plan.steps()) {
-      for (const auto& [row, amount] : effect_of(step.name, *order, saga)) {
-        Due& due = owned.dues[row];
-        due = {.most = std::max(due.most, amount), .sum = due.sum + amount};
-      }
+    for (const Step& step : course->steps()) {
+      effect_of(step.name, *order, saga, [&](std::string_view name, int64_t amount) {
+        Row& row = owned.row(name);
+        row.due = true;
+        row.most = std::max(row.most, amount);
+        row.sum += amount;
+      });
     }
-    return owned.dues;
   }
 
   // If it has ended.
@@ -133,23 +158,27 @@ class EachStepOnce final : public StoreChecker {
     const Course* course = courses().find(id);
     if (course == nullptr || !course->ended || course->by_hand) return;
     Owned& owned = owned_[id];
-    for (const auto& [row, due] : dues_of(id, owned)) {
-      const int64_t amount = course->turned ? 0 : due.sum;
-      const auto held = owned.rows.find(row);
-      const int64_t value = held == owned.rows.end() ? 0 : held->second;
-      if (value == amount) continue;
-      violate(event,
-              fmt::format("{} is {}, and {} comes to {} instead of {}", to_string(id),
-                          course->turned ? "taken back" : "completed", row, value, amount),
-              {fact(owned.last, "the last that a service did for it"),
-               fact(course->last, fmt::format("{} has ended", to_string(id)))},
-              {.actual = fmt::format("{} is {}", row, value),
-               .expected = fmt::format("{}, as it was {}", amount,
-                                       course->turned ? "taken back" : "completed")});
+    learn_dues(id, owned);
+    const Row* wrong = nullptr;  // the first by name
+    for (const Row& row : owned.rows) {
+      if (!row.due || row.value == (course->turned ? 0 : row.sum)) continue;
+      if (wrong == nullptr || row.name < wrong->name) wrong = &row;
     }
+    if (wrong == nullptr) return;
+    const int64_t amount = course->turned ? 0 : wrong->sum;
+    violate(
+        event,
+        fmt::format("{} is {}, and {} comes to {} instead of {}", to_string(id),
+                    course->turned ? "taken back" : "completed", wrong->name, wrong->value, amount),
+        {fact(owned.last, "the last that a service did for it"),
+         fact(course->last, fmt::format("{} has ended", to_string(id)))},
+        {.actual = fmt::format("{} is {}", wrong->name, wrong->value),
+         .expected =
+             fmt::format("{}, as it was {}", amount, course->turned ? "taken back" : "completed")});
   }
 
   HashMap<SagaId, Owned> owned_;
+  std::vector<SagaId> changed_;  // by the transaction at hand
 };
 
 class MoneyTraced final : public StoreChecker {
@@ -159,8 +188,9 @@ class MoneyTraced final : public StoreChecker {
  private:
   void look(const TraceEvent& event, const Committed& committed) override {
     const bool of_money = committed.service == kProvider || committed.service == kPayment;
-    const std::string& key = committed.transaction.key;
-    if (of_money && !key.empty()) judge(event, key.substr(0, key.find('/')), committed);
+    const std::string_view key = committed.transaction.key;
+    if (of_money && !key.empty())
+      judge(event, std::string(key.substr(0, key.find('/'))), committed);
   }
 
   void judge(const TraceEvent& event, const std::string& saga, const Committed& committed) {
@@ -180,9 +210,7 @@ class MoneyTraced final : public StoreChecker {
   }
 
   int64_t at(std::string_view service, const std::string& row) const {
-    const Rows& rows = disks().store(service).rows();
-    const auto place = rows.find(row);
-    return place == rows.end() ? 0 : place->second;
+    return disks().store(service).rows().find(row).value_or(0);
   }
 };
 
@@ -219,24 +247,27 @@ class Isolated final : public StoreChecker {
     const Course* course = id ? courses().find(*id) : nullptr;
     const std::optional<Order> order = course ? order_from(course->input) : std::nullopt;
     if (order) {
-      const auto shelf = rows_.find(order->item + std::string(kShelf));
-      const int64_t left = pieces_ + (shelf == rows_.end() ? 0 : shelf->second);
-      refusals_.push_back({.key = committed.transaction.key,
+      const int64_t left = pieces_ + rows_.find(order->item + std::string(kShelf)).value_or(0);
+      refusals_.push_back({.key = std::string(key),
                            .item = order->item,
                            .missing = order->pieces - left,
                            .held = held(order->item),
                            .moment = committed.moment});
     }
-    for (const auto& [row, value] : committed.transaction.rows) rows_[row] = value;
+    for (const auto& [row, before, value] : committed.changes) {
+      if (value == 0) {
+        rows_.erase(row);
+      } else {
+        rows_.put(row, value);
+      }
+    }
   }
 
   std::map<SagaId, int64_t> held(const std::string& item) const {
     std::map<SagaId, int64_t> held;
-    const std::string prefix = item + std::string(kHeld);
-    for (auto row = rows_.lower_bound(prefix); row != rows_.end(); ++row) {
-      if (!row->first.starts_with(prefix)) break;
-      const std::optional<SagaId> owner = owner_of(row->first);
-      if (owner && row->second > 0) held[*owner] = row->second;
+    for (const auto& [row, value] : rows_.starting_with(item + std::string(kHeld))) {
+      const std::optional<SagaId> owner = owner_of(row);
+      if (owner && value > 0) held[*owner] = value;
     }
     return held;
   }
@@ -259,7 +290,7 @@ class Isolated final : public StoreChecker {
 
   int64_t pieces_;
   bool locks_;
-  Rows rows_;  // of the inventory
+  RowTable rows_;  // of the inventory
   std::vector<Refusal> refusals_;
 };
 

@@ -22,9 +22,7 @@ void Transfers::follow(const TraceEvent& event) {
   if (event.index <= seen_ && event.index != kNoEvent) return;
   seen_ = event.index;
   disks_->follow(event);
-  for (; next_commit_ < disks_->commits().size(); ++next_commit_) {
-    take(disks_->commits()[next_commit_]);
-  }
+  for (const Committed& committed : disks_->commits().since(next_commit_)) take(committed);
   if (event.name != kReadAll) return;
   if (event.kind == EventKind::kInvoke) asked_[event.id] = moment_of(event);
   if (event.kind == EventKind::kReturn) take_read(event);
@@ -32,7 +30,7 @@ void Transfers::follow(const TraceEvent& event) {
 
 // Whatever a branch does twice is wrong, and is not counted.
 void Transfers::take(const Committed& committed) {
-  const std::string& key = committed.transaction.key;
+  const std::string_view key = committed.transaction.key;
   const std::optional<SagaId> id = saga_from(key.substr(0, key.find('/')));
   if (!id) return;
   const auto place = places_.find(*id);
