@@ -25,8 +25,10 @@ const std::string& CheckpointWriter::path() const {
 
 void CheckpointWriter::write_piece() {
   if (!busy()) return;
-  if (written_ == file_.size()) return sync();
-  std::string piece = file_.substr(written_, piece_bytes_);
+  if (written_ >= file_.size()) return sync();
+  // Most checkpoints are one piece, which needs no copy.
+  const bool whole = file_.size() <= piece_bytes_;
+  std::string piece = whole ? std::exchange(file_, {}) : file_.substr(written_, piece_bytes_);
   const uint64_t offset = std::exchange(written_, written_ + piece.size());
   disk_.write(path(), offset, std::move(piece), {.first = "checkpoint", .first_value = offset})
       .then([this](const Result<Nothing>& result) {

@@ -34,14 +34,53 @@ uint32_t little_endian(const unsigned char* p) {
 }
 
 #if defined(__x86_64__)
+// The instruction takes three cycles, but another one can begin in each. So three lanes of so many
+// bytes are summed side by side, and then joined.
+constexpr size_t kLane = 256;
+
+// What each byte of a sum comes to after kLane zeros. A CRC is linear: that of two lanes is the
+// first one's, moved on so, xor that of the second one alone.
+using Skips = std::array<std::array<uint32_t, 256>, 4>;
+
+constexpr Skips make_skips() {
+  Skips skips{};
+  for (size_t bit = 0; bit < 32; ++bit) {
+    uint32_t crc = uint32_t{1} << bit;
+    for (size_t zero = 0; zero < kLane; ++zero) crc = (crc >> 8) ^ kTables[0][crc & 0xff];
+    for (size_t byte = 0; byte < 256; ++byte) {
+      if ((byte >> (bit % 8) & 1) != 0) skips[bit / 8][byte] ^= crc;
+    }
+  }
+  return skips;
+}
+
+constexpr Skips kSkips = make_skips();
+
+uint64_t skip_lane(uint64_t crc) {
+  return kSkips[0][crc & 0xff] ^ kSkips[1][(crc >> 8) & 0xff] ^ kSkips[2][(crc >> 16) & 0xff] ^
+         kSkips[3][crc >> 24];
+}
+
+uint64_t word_at(const unsigned char* p) {
+  uint64_t word = 0;
+  std::memcpy(&word, p, 8);
+  return word;
+}
+
 __attribute__((target("sse4.2"))) uint32_t by_instruction(const unsigned char* p, size_t left,
                                                           uint32_t crc) {
   uint64_t state = crc;
-  for (; left >= 8; left -= 8, p += 8) {
-    uint64_t word = 0;
-    std::memcpy(&word, p, 8);
-    state = __builtin_ia32_crc32di(state, word);
+  for (; left >= 3 * kLane; left -= 3 * kLane, p += 3 * kLane) {
+    uint64_t second = 0;
+    uint64_t third = 0;
+    for (size_t i = 0; i < kLane; i += 8) {
+      state = __builtin_ia32_crc32di(state, word_at(p + i));
+      second = __builtin_ia32_crc32di(second, word_at(p + kLane + i));
+      third = __builtin_ia32_crc32di(third, word_at(p + 2 * kLane + i));
+    }
+    state = skip_lane(skip_lane(state) ^ second) ^ third;
   }
+  for (; left >= 8; left -= 8, p += 8) state = __builtin_ia32_crc32di(state, word_at(p));
   crc = static_cast<uint32_t>(state);
   for (; left > 0; --left, ++p) crc = __builtin_ia32_crc32qi(crc, *p);
   return crc;

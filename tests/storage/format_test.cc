@@ -42,6 +42,15 @@ TEST(Format, ComputesTheChecksumOfTheStandard) {
   }
 }
 
+TEST(Format, ComputesTheSameChecksumOfLongInputsInLanes) {
+  std::string bytes;
+  for (uint32_t crc = 1; bytes.size() < 2500; bytes += static_cast<char>(crc >> 9)) {
+    const uint32_t due = crc32c_by_table(bytes, crc);
+    ASSERT_EQ(crc32c(bytes, crc), due) << bytes.size();
+    crc = due;
+  }
+}
+
 TEST(Format, ReturnsTheRecordsOfABatch) {
   const BatchHeader header{.previous = 3, .first_lsn = 9, .durable = 8, .salt = 77};
   const Batch batch = two_records();
