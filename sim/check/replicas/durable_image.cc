@@ -1,10 +1,26 @@
 #include "sim/check/replicas/durable_image.h"
 
 #include <algorithm>
+#include <cstddef>
 
 #include "sim/core/check.h"
 
 namespace seedbed {
+namespace {
+
+// The first file with that id or a greater one. Ids ascend, so it stands no further from the last
+// file than their ids are apart; and exactly so far, unless some between them are missing.
+template <class Files>
+auto position_in(Files& files, uint64_t id) {
+  if (files.empty() || files.back().id() < id) return files.end();
+  const uint64_t apart = std::min<uint64_t>(files.back().id() - id, files.size() - 1);
+  const auto earliest = files.end() - 1 - static_cast<std::ptrdiff_t>(apart);
+  if (earliest->id() >= id) return earliest;
+  return std::lower_bound(earliest, files.end(), id,
+                          [](const DurableFile& f, uint64_t i) { return f.id() < i; });
+}
+
+}  // namespace
 
 void DurableFile::write(size_t offset, std::string_view bytes) {
   if (offset == bytes_.size()) {
@@ -46,9 +62,7 @@ const DurableFile* DurableImage::find(std::string_view name) const {
 }
 
 const DurableFile& DurableImage::file(uint64_t id) const {
-  if (!files_.empty() && files_.back().id() == id) return files_.back();
-  const auto found = std::lower_bound(files_.begin(), files_.end(), id,
-                                      [](const DurableFile& f, uint64_t i) { return f.id() < i; });
+  const auto found = position_in(files_, id);
   CHECK(found != files_.end() && found->id() == id);
   return *found;
 }
@@ -58,15 +72,8 @@ DurableFile& DurableImage::touch(uint64_t id) {
   return open(id);
 }
 
-std::vector<DurableFile>::iterator DurableImage::position(uint64_t id) {
-  return std::lower_bound(files_.begin(), files_.end(), id,
-                          [](const DurableFile& f, uint64_t i) { return f.id() < i; });
-}
-
 DurableFile& DurableImage::open(uint64_t id) {
-  // Nearly always the youngest file, or a new one.
-  if (!files_.empty() && files_.back().id_ == id) return files_.back();
-  auto found = position(id);
+  auto found = position_in(files_, id);
   if (found == files_.end() || found->id_ != id) {
     found = files_.insert(found, DurableFile{});
     found->id_ = id;
@@ -104,7 +111,7 @@ void DurableImage::drop_deleted() {
 
 void DurableImage::settle() {
   for (const uint64_t id : touched_) {
-    const auto file = position(id);
+    const auto file = position_in(files_, id);
     if (file != files_.end() && file->id() == id) file->settle();
   }
   touched_.clear();

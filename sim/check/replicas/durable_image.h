@@ -75,7 +75,6 @@ class DurableImage {
   void settle();
 
  private:
-  std::vector<DurableFile>::iterator position(uint64_t id);
   DurableFile& open(uint64_t id);
   DurableFile& touch(uint64_t id);
   void link(std::string_view name, uint64_t id);

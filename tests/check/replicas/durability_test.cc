@@ -75,6 +75,20 @@ TEST(DurableImage, KeepsFilesThatHaveNoNameYet) {
   EXPECT_EQ(image.find("log")->bytes(), "synced");
 }
 
+TEST(DurableImage, FindsFilesWhoseIdsComeInAnyOrderAndWithGaps) {
+  DurableImage image;
+  std::array<std::string, 60> copies;
+  for (uint64_t step = 0; step < 200; ++step) {
+    const uint64_t file = mix(step, 1) % copies.size();
+    image.apply(wrote(file, copies[file].size(), std::to_string(step)));
+    copies[file] += std::to_string(step);
+    for (uint64_t id = 0; id < copies.size(); ++id) {
+      if (copies[id].empty()) continue;
+      ASSERT_EQ(image.file(id).bytes(), copies[id]);
+    }
+  }
+}
+
 TEST(DurableImage, SaysHowFarAFileIsUnchanged) {
   DurableImage image;
   image.apply(linked(1, "log"));
