@@ -13,6 +13,8 @@ SettledLog::SettledLog(const std::vector<NodeId>& members) {
   for (const NodeId node : members) members_.emplace_back().node = node;
 }
 
+bool SettledLog::needs(Topic topic) { return is_about<wire::CommitAdvanced>(topic); }
+
 void SettledLog::follow(const TraceEvent& event) {
   if (event.kind == EventKind::kProbe) {
     const auto* advance = payload_as<wire::CommitAdvanced>(event);
@@ -33,13 +35,14 @@ void SettledLog::follow(const TraceEvent& event) {
 
 // Whoever has it under a snapshot, has it.
 void SettledLog::commit(EntryId through) {
+  if (through.index <= settled_.index) return;
   const auto holds = [&](const Member& member) {
     const Record* record = member.find(through.index);
     return record != nullptr ? record->term == through.term : through.index <= member.base.index;
   };
   const auto holders = std::count_if(members_.begin(), members_.end(), holds);
   const bool quorum = static_cast<size_t>(holders) >= members_.size() / 2 + 1;
-  if (quorum && through.index > settled_.index) settled_ = through;
+  if (quorum) settled_ = through;
 }
 
 void SettledLog::begin(Member& member) {
@@ -69,7 +72,7 @@ const SettledLog::Record* SettledLog::Member::find(LogIndex index) const {
 }
 
 // All logs that hold the last settled entry are the same up to it (Log Matching, section 3.5).
-std::optional<std::string> SettledLog::next() {
+std::optional<std::string_view> SettledLog::next_view() {
   while (told_ < settled_.index) {
     const Record* record = nullptr;
     for (const Member& member : members_) {

@@ -29,12 +29,16 @@ class SettledLog {
  public:
   explicit SettledLog(const std::vector<NodeId>& members);
 
+  // As EventSink::needs(), of what follow() takes in.
+  static bool needs(Topic topic);
   // Takes in a `durable` event, or a `probe`; ignores other nodes.
   void follow(const TraceEvent& event);
   // The term of the last entry that is settled: no earlier leader can settle anything.
   Term term() const { return settled_.term; }
   // The next command that is settled; nothing if there is none yet.
-  std::optional<std::string> next();
+  std::optional<std::string> next() { return std::optional<std::string>(next_view()); }
+  // The same without a copy; valid until follow().
+  std::optional<std::string_view> next_view();
 
  private:
   struct Record {
