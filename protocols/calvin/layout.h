@@ -21,6 +21,8 @@ class Layout {
       const bool next = members_.empty() || row_of(members_.back().front()) != row_of(server);
       if (next) members_.emplace_back();
       members_.back().push_back(server);
+      partitions_.resize(std::max<size_t>(partitions_.size(), seedbed::number(server) + 1));
+      partitions_[seedbed::number(server)] = Partition{partitions() - 1};
     }
     if (members_.empty()) members_.emplace_back();
   }
@@ -31,19 +33,15 @@ class Layout {
     return members_[number(partition)];
   }
   Partition partition_of(NodeId server) const {
-    const auto has = [&](const std::vector<NodeId>& members) {
-      return std::find(members.begin(), members.end(), server) != members.end();
-    };
-    const auto place = std::find_if(members_.begin(), members_.end(), has);
-    return Partition{place == members_.end() ? 0 : static_cast<uint32_t>(place - members_.begin())};
+    const size_t place = seedbed::number(server);
+    return place < partitions_.size() ? partitions_[place] : Partition{0};
   }
   // Who has that partition: first the one of the same replica as `server`, then the others in turn.
   NodeId nearest(Partition partition, NodeId server, size_t turn) const {
     const std::vector<NodeId>& members = members_[number(partition)];
     const uint32_t replica = replica_of(server);
-    const auto own = std::find_if(members.begin(), members.end(),
-                                  [&](NodeId member) { return replica_of(member) == replica; });
-    const size_t first = own == members.end() ? 0 : static_cast<size_t>(own - members.begin());
+    size_t first = 0;  // if that replica has none, it goes round to the first
+    while (first < members.size() && replica_of(members[first]) != replica) ++first;
     return members[(first + turn) % members.size()];
   }
 
@@ -53,6 +51,7 @@ class Layout {
 
   uint32_t replicas_;
   std::vector<std::vector<NodeId>> members_;
+  std::vector<Partition> partitions_;  // by server
 };
 
 }  // namespace seedbed::calvin

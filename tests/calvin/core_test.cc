@@ -130,17 +130,28 @@ TEST(Retention, KeepsWhatAMajorityOfTheOthersHasNoCheckpointOf) {
 }
 
 TEST(BatchLog, HasEveryEpochOnceAndIsFoundAgain) {
-  BatchLog log(Partition{0});
-  EXPECT_FALSE(log.append({.epoch = 2, .requests = {}}));
-  EXPECT_TRUE(log.append({.epoch = 1, .requests = {request_of(7, "x@1")}}));
-  EXPECT_TRUE(log.append({.epoch = 2, .requests = {}}));
-  EXPECT_TRUE(log.part(1, Partition{0}, 2).transactions.empty());
-  EXPECT_EQ(log.part(1, Partition{1}, 2).transactions.size(), 1u);
-  BatchLog found(Partition{0});
+  const Batch requests = {request_of(7, "x@1"), request_of(8, "x@0"), request_of(9, "y@1")};
+  LoggedBatch decoded;
+  const auto batch =
+      EncodedBatch::of(encode(LoggedBatch{.epoch = 1, .requests = requests}), 2, &decoded);
+  ASSERT_TRUE(batch.has_value());
+  EXPECT_EQ(decoded.requests, requests);
+  BatchLog log(2);
+  EXPECT_FALSE(log.append(2, {}));
+  EXPECT_TRUE(log.append(1, *batch));
+  EXPECT_TRUE(log.append(2, {}));
+  BatchLog found(2);
   EXPECT_FALSE(found.restore("nothing"));
   EXPECT_TRUE(found.restore(log.encode()));
   EXPECT_EQ(found.last(), 2u);
-  EXPECT_EQ(found.part(1, Partition{1}, 2), log.part(1, Partition{1}, 2));
+  std::vector<uint32_t> indexes;
+  found.at(1).for_each(Partition{1}, [&](uint32_t index, std::string_view bytes) {
+    indexes.push_back(index);
+    EXPECT_EQ(bytes, encode(requests[index]));
+  });
+  EXPECT_EQ(indexes, (std::vector<uint32_t>{0, 2}));
+  EXPECT_EQ(found.at(1).own_part(decoded, Partition{0}).transactions.size(), 1u);
+  EXPECT_EQ(found.at(2).digest(), 0u);
 }
 
 TEST(Scheduler, KnowsWhenItHasTakenWhatAnotherBatchHasReplaced) {

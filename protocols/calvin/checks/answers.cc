@@ -21,6 +21,9 @@ class AnswerChecker : public Checker {
   AnswerChecker(std::string name, OrderPtr order)
       : Checker(std::move(name)), order_(std::move(order)) {}
   EventKinds interests() const override { return Order::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return Order::needs(topic) || is_about<wire::Submit::Response>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
     order_->follow(event);
@@ -86,7 +89,7 @@ class TrueAnswers final : public AnswerChecker {
   std::string words_of(const wire::Submit::Response& answer, const std::string& bytes) const {
     const auto place = order().done_at(answer.client(), answer.number());
     if (!place) return "has an end";
-    const Operation what = decode_operation(order().find(*place)->procedure);
+    const Operation what = decode_operation(order().find(*place)->request.procedure);
     return describe(what, decode_answer(bytes));
   }
 };
@@ -95,22 +98,21 @@ class RestartsOnce final : public Checker {
  public:
   explicit RestartsOnce(OrderPtr order) : Checker("RestartsOnce"), order_(std::move(order)) {}
   EventKinds interests() const override { return Order::interests(); }
+  bool needs(Topic topic) const override { return Order::needs(topic); }
 
   void on_event(const TraceEvent& event) override {
     order_->follow(event);
     if (std::exchange(through_, order_->through()) == order_->through()) return;
     const auto& all = order_->transactions();
-    for (auto next = all.upper_bound(seen_); next != all.end(); ++next) {
-      seen_ = next->first;
-      judge(event, next->first, next->second.name);
+    for (; seen_ < all.size(); ++seen_) {
+      evaluated();
+      if (all[seen_].undue) accuse(event, all[seen_].id, all[seen_].request);
     }
   }
 
  private:
-  void judge(const TraceEvent& event, const TxnId& id, const RequestName& name) {
-    evaluated();
-    if (!order_->is_undue(id)) return;
-    const Request& request = order_->transactions().at(id);
+  void accuse(const TraceEvent& event, const TxnId& id, const Request& request) {
+    const RequestName& name = request.name;
     std::vector<Fact> facts;
     if (const Fact* leader = order_->leader(id.partition, id.epoch)) facts.push_back(*leader);
     facts.push_back(fact(event, fmt::format("has {} in its log", in_words(id, request))));
@@ -125,9 +127,10 @@ class RestartsOnce final : public Checker {
 
   std::string place_before(const TxnId& id, const RequestName& name) const {
     std::vector<std::string> places;
-    for (const auto& [other, request] : order_->transactions()) {
-      const bool same = request.name.client == name.client && request.name.number == name.number;
-      if (same && other < id) places.push_back(to_string(other));
+    for (const Placed& other : order_->transactions()) {
+      const RequestName& its = other.request.name;
+      const bool same = its.client == name.client && its.number == name.number;
+      if (same && other.id < id) places.push_back(to_string(other.id));
     }
     return fmt::format(
         "a restart only if it had found other keys than it had declared; it stands "
@@ -137,7 +140,7 @@ class RestartsOnce final : public Checker {
 
   OrderPtr order_;
   Epoch through_ = 0;
-  TxnId seen_;
+  size_t seen_ = 0;  // transactions
 };
 
 }  // namespace

@@ -56,7 +56,7 @@ class Finishes final : public ReportChecker {
         if (up_.contains(server) && !outside_.contains(server)) look(server, due);
       }
     }
-    for (const auto& [id, request] : order().transactions()) look(id, request.name);
+    for (const Placed& placed : order().transactions()) look(placed.id, placed.request.name);
   }
 
  private:

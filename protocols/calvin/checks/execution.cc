@@ -2,13 +2,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <optional>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include "protocols/calvin/checks/explanation.h"
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/checks/reports.h"
-#include "protocols/calvin/core/partitioning.h"
+#include "protocols/calvin/core/flat_map.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
@@ -16,7 +18,7 @@ namespace {
 
 using Kind = Report::Kind;
 
-std::string names_of(const std::vector<TxnId>& transactions) {
+std::string names_of(std::span<const TxnId> transactions) {
   std::string names;
   for (const TxnId& id : transactions) names += (names.empty() ? "" : ", ") + to_string(id);
   return names.empty() ? "none" : names;
@@ -40,13 +42,22 @@ class OneOrder final : public ReportChecker {
 
  private:
   void judge(const Report& report) override {
-    Epoch& last = last_[report.event.node];
-    if (report.kind == Kind::kBegan) last = report.epoch;
+    if (report.kind == Kind::kBegan) last_[report.event.node] = report.epoch;
     if (report.kind != Kind::kEntered) return;
     evaluated();
     const Partition partition = partition_of(report.event.node);
-    const auto due = order().next_for(partition, last);
-    const std::vector<TxnId>& expected = order().of(report.epoch, partition);
+    const auto due =
+        order().next_for(partition, std::exchange(last_[report.event.node], report.epoch));
+    const std::span<const TxnId> expected = order().of(report.epoch, partition);
+    if ((due && *due < report.epoch) || !std::ranges::equal(report.transactions, expected) ||
+        report.order != order().digest(report.epoch)) {
+      accuse(report, due, expected);
+    }
+  }
+
+  [[gnu::cold]] void accuse(const Report& report, std::optional<Epoch> due,
+                            std::span<const TxnId> expected) {
+    const Partition partition = partition_of(report.event.node);
     if (due && *due < report.epoch) {
       violate(report.event,
               fmt::format("n{} leaves out {} of epoch {}", number(report.event.node),
@@ -54,8 +65,7 @@ class OneOrder final : public ReportChecker {
               {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
               {.actual = fmt::format("it goes on with epoch {}", report.epoch),
                .expected = fmt::format("epoch {} first, with all batches of it", *due)});
-    } else if (const auto complete =
-                   is_wrong(report, expected) ? order().complete_at(report.epoch) : std::nullopt;
+    } else if (const auto complete = order().complete_at(report.epoch);
                complete && *complete > report.event.time) {
       violate(
           report.event,
@@ -68,14 +78,14 @@ class OneOrder final : public ReportChecker {
           {.actual = fmt::format("it goes on without what is missing of epoch {}", report.epoch),
            .expected = "an epoch is executed once the logs have a batch of it from every "
                        "partition"});
-    } else if (report.transactions != expected) {
+    } else if (!std::ranges::equal(report.transactions, expected)) {
       violate(
           report.event,
           fmt::format("of epoch {}, n{} executes {}; the order of the logs is {}", report.epoch,
                       number(report.event.node), names_of(report.transactions), names_of(expected)),
           {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
           {.actual = names_of(report.transactions), .expected = names_of(expected)});
-    } else if (report.order != order().digest(report.epoch)) {
+    } else {
       violate(report.event,
               fmt::format("n{} takes epoch {} with other transactions than the logs have, in it or "
                           "before it",
@@ -84,11 +94,6 @@ class OneOrder final : public ReportChecker {
               {.actual = "other transactions at the same places",
                .expected = fmt::format("the order of the logs up to {}", names_of(expected))});
     }
-    last = report.epoch;
-  }
-
-  bool is_wrong(const Report& report, const std::vector<TxnId>& expected) const {
-    return report.transactions != expected || report.order != order().digest(report.epoch);
   }
 
   HashMap<NodeId, Epoch> last_;  // that had something for the server
@@ -100,58 +105,48 @@ class GrantOrder final : public ReportChecker {
 
  private:
   // Of one key on one server.
-  struct Key {
-    std::map<TxnId, bool> held;  // by whom; true: to write it
+  struct Lock {
+    FlatMap<TxnId, bool> held;  // by whom; true: to write it
     TxnId last_reader;
     TxnId last_writer;
   };
 
   void judge(const Report& report) override {
-    HashMap<std::string, Key>& keys = keys_[report.event.node];
-    if (report.kind == Kind::kBegan) keys.clear();
-    if (report.kind == Kind::kLocked) grant(report, keys);
-    if (report.kind != Kind::kExecuted) return;
-    const Request* request = order().find(report.id);
-    if (request == nullptr) return;
-    for (const KeySet* names : {&request->footprint.reads, &request->footprint.writes}) {
-      for (const std::string& name : *names) {
-        if (auto* key = keys.find(name)) key->second.held.erase(report.id);
+    if (report.kind == Kind::kBegan) locks_.erase(report.event.node);
+    if (report.placed == nullptr) return;  // else it is locked, or executed
+    if (report.kind == Kind::kLocked) evaluated();
+    std::vector<Lock>& locks = locks_[report.event.node];
+    const Partition self = partition_of(report.event.node);
+    const bool stays = report.placed->participants.active.contains(self);
+    for (const Placed::Use& use : report.placed->uses) {
+      if (use.partition != self) continue;
+      if (use.number >= locks.size()) locks.resize(use.number + 1);
+      Lock& lock = locks[use.number];
+      if (report.kind == Kind::kLocked) {
+        grant(report, use, stays, lock);
+      } else if (auto* held = lock.held.find(report.id); held != lock.held.end()) {
+        lock.held.erase(held);
       }
     }
   }
 
-  void grant(const Report& report, HashMap<std::string, Key>& keys) {
-    const Request* request = order().find(report.id);
-    if (request == nullptr) return;
-    evaluated();
-    const uint32_t count = order().layout().partitions();
-    const Partition self = partition_of(report.event.node);
-    const Footprint& all = request->footprint;
-    const bool stays = is_active(*request, self, count);
-    for (const std::string& name : all.writes) {
-      if (calvin::partition_of(name, count) == self) grant(report, name, true, stays, keys[name]);
-    }
-    for (const std::string& name : all.reads) {
-      const bool own = calvin::partition_of(name, count) == self;
-      if (own && !all.writes.contains(name)) grant(report, name, false, stays, keys[name]);
-    }
-  }
-
   // Who is not active reads at once, and gives its locks back.
-  void grant(const Report& report, const std::string& name, bool writes, bool stays, Key& key) {
+  void grant(const Report& report, const Placed::Use& use, bool stays, Lock& lock) {
     const TxnId& id = report.id;
-    for (const auto& [other, other_writes] : key.held) {
-      if (writes || other_writes) accuse(report, name, other, "has not finished with it");
+    for (const auto& [other, other_writes] : lock.held) {
+      if (use.writes || other_writes) accuse(report, use.key, other, "has not finished with it");
     }
-    if (id < key.last_writer) accuse(report, name, key.last_writer, "had it before");
-    if (writes && id < key.last_reader) accuse(report, name, key.last_reader, "had it before");
-    TxnId& last = writes ? key.last_writer : key.last_reader;
+    if (id < lock.last_writer) accuse(report, use.key, lock.last_writer, "had it before");
+    if (use.writes && id < lock.last_reader) {
+      accuse(report, use.key, lock.last_reader, "had it before");
+    }
+    TxnId& last = use.writes ? lock.last_writer : lock.last_reader;
     last = std::max(last, id);
-    if (stays) key.held.emplace(id, writes);
+    if (stays) lock.held[id] = use.writes;
   }
 
-  void accuse(const Report& report, const std::string& name, const TxnId& other,
-              std::string_view why) {
+  [[gnu::cold]] void accuse(const Report& report, const std::string& name, const TxnId& other,
+                            std::string_view why) {
     violate(
         report.event,
         fmt::format("on n{}, {} has its locks, {} among them, and {} {}", number(report.event.node),
@@ -166,19 +161,20 @@ class GrantOrder final : public ReportChecker {
   }
 
   std::string use_of(const TxnId& id, const std::string& key) const {
-    const Request* request = order().find(id);
-    if (request == nullptr) return "uses " + key;
-    if (!request->footprint.writes.contains(key)) return "only reads " + key;
-    return request->footprint.reads.contains(key) ? "reads and writes " + key
-                                                  : "writes " + key + " without reading it";
+    const Placed* placed = order().find(id);
+    if (placed == nullptr) return "uses " + key;
+    const Footprint& footprint = placed->request.footprint;
+    if (!footprint.writes.contains(key)) return "only reads " + key;
+    return footprint.reads.contains(key) ? "reads and writes " + key
+                                         : "writes " + key + " without reading it";
   }
 
   std::string words_of(const TxnId& id) const {
-    const Request* request = order().find(id);
-    return request == nullptr ? to_string(id) : in_words(id, *request);
+    const Placed* placed = order().find(id);
+    return placed == nullptr ? to_string(id) : in_words(id, placed->request);
   }
 
-  HashMap<NodeId, HashMap<std::string, Key>> keys_;
+  HashMap<NodeId, std::vector<Lock>> locks_;  // by the numbers of the keys
 };
 
 class Footprints final : public ReportChecker {
@@ -187,25 +183,24 @@ class Footprints final : public ReportChecker {
 
  private:
   void judge(const Report& report) override {
-    if (report.kind != Kind::kExecuted || report.restarts) return;
-    const Request* request = order().find(report.id);
-    if (request == nullptr) return;
+    if (report.kind != Kind::kExecuted || report.restarts || report.placed == nullptr) return;
     evaluated();
-    compare(report, report.touched.reads, request->footprint.reads, "reads");
-    compare(report, report.touched.writes, request->footprint.writes, "writes");
+    const Footprint& declared = report.placed->request.footprint;
+    compare(report, report.touched.reads, declared.reads, "reads");
+    compare(report, report.touched.writes, declared.writes, "writes");
   }
 
   void compare(const Report& report, const KeySet& touched, const KeySet& declared,
                std::string_view does) {
     for (const std::string& key : touched) {
       if (declared.contains(key)) continue;
-      violate(report.event,
-              fmt::format("{} {} {} on n{}, which it has not declared, and so not locked",
-                          to_string(report.id), does, key, number(report.event.node)),
-              {fact(report.event,
-                    fmt::format("runs {}", in_words(report.id, *order().find(report.id))))},
-              {.actual = fmt::format("it {} {}", does, key),
-               .expected = "only keys that it has declared, and so locked"});
+      violate(
+          report.event,
+          fmt::format("{} {} {} on n{}, which it has not declared, and so not locked",
+                      to_string(report.id), does, key, number(report.event.node)),
+          {fact(report.event, fmt::format("runs {}", in_words(report.id, report.placed->request)))},
+          {.actual = fmt::format("it {} {}", does, key),
+           .expected = "only keys that it has declared, and so locked"});
     }
   }
 };

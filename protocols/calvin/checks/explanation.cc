@@ -109,14 +109,16 @@ void Explanations::look(const Report& report) {
   TxnId& latest = latest_[report.event.node];
   latest = std::max(latest, report.id);
   const Order& order = reports_->order();
-  const Values* due = order.changes(report.id);
-  if (due == nullptr) return;
+  if (report.placed == nullptr) return;
+  const Values* due = &report.placed->changes;
   const uint32_t count = order.layout().partitions();
   const Partition partition = order.layout().partition_of(report.event.node);
   const Place place{
       .event = report.event.index, .time = report.event.time, .server = report.event.node};
   if (is_same(report.changes, *due, partition, count)) {
-    right_.try_emplace({partition, report.id}, place);
+    auto& right = right_[number(partition)];
+    right.resize(std::max(right.size(), report.placed->number + 1));
+    if (!right[report.placed->number]) right[report.placed->number] = place;
     return;
   }
   first_.try_emplace(partition,
@@ -131,7 +133,7 @@ std::optional<Explanation> Explanations::why(Partition partition) const {
   if (place == first_.end()) return std::nullopt;
   const Difference difference = of_clients(place->second);
   const TxnId& id = difference.id;
-  const std::string transaction = in_words(id, *reports_->order().find(id));
+  const std::string transaction = in_words(id, reports_->order().find(id)->request);
   const std::string server = fmt::format("n{}", number(difference.place.server));
   const std::string wrote = in_words(difference.actual);
   const std::string due = in_words(difference.expected);
@@ -166,18 +168,19 @@ std::optional<Explanation> Explanations::why(Partition partition) const {
 // Who was the first to make of that transaction what is due.
 void Explanations::note_right(Partition partition, const TxnId& id, std::string_view text,
                               Explanation* why) const {
-  const auto right = right_.find({partition, id});
-  if (right == right_.end()) return;
   const Order& order = reports_->order();
-  Values changes = beyond(*order.changes(id), {}, partition, order.layout().partitions());
+  const Placed& placed = *order.find(id);
+  const auto& right = right_[number(partition)];
+  if (placed.number >= right.size() || !right[placed.number]) return;
+  Values changes = beyond(placed.changes, {}, partition, order.layout().partitions());
   changes = of_clients({.actual = std::move(changes)}).actual;
-  why->facts.push_back(
-      fact_at(right->second, fmt::format(fmt::runtime(text), to_string(id), in_words(changes))));
+  why->facts.push_back(fact_at(*right[placed.number],
+                               fmt::format(fmt::runtime(text), to_string(id), in_words(changes))));
 }
 
 std::optional<TxnId> Explanations::original_of(const TxnId& id) const {
   const Order& order = reports_->order();
-  const RequestName& name = order.find(id)->name;
+  const RequestName& name = order.find(id)->request.name;
   const auto done = order.done_at(name.client, name.number);
   return done && *done < id ? done : std::nullopt;
 }
@@ -216,21 +219,22 @@ std::string Explanations::what_state_holds(const Report& report, Partition parti
 std::optional<TxnId> Explanations::last_change(Partition partition, Epoch epoch) const {
   const Order& order = reports_->order();
   const auto& all = order.transactions();
-  for (auto place = all.lower_bound({.epoch = epoch + 1}); place != all.begin();) {
-    --place;
-    const Values* changes = order.changes(place->first);
-    if (!beyond(*changes, {}, partition, order.layout().partitions()).empty()) return place->first;
+  for (size_t left = all.size(); left > 0; --left) {
+    const Placed& placed = all[left - 1];
+    if (placed.id.epoch > epoch) continue;
+    if (!beyond(placed.changes, {}, partition, order.layout().partitions()).empty())
+      return placed.id;
   }
   return std::nullopt;
 }
 
 std::string Explanations::words_of(const TxnId& id, Partition partition) const {
   const Order& order = reports_->order();
-  const Request* request = order.find(id);
-  if (request == nullptr) return to_string(id);
-  Values changes = beyond(*order.changes(id), {}, partition, order.layout().partitions());
+  const Placed* placed = order.find(id);
+  if (placed == nullptr) return to_string(id);
+  Values changes = beyond(placed->changes, {}, partition, order.layout().partitions());
   leave_out_own_records(&changes);
-  return fmt::format("{}, which writes {}", in_words(id, *request), in_words(changes));
+  return fmt::format("{}, which writes {}", in_words(id, placed->request), in_words(changes));
 }
 
 }  // namespace seedbed::calvin

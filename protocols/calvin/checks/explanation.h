@@ -49,7 +49,8 @@ class Explanations {
     Values expected;  // the same
   };
 
-  explicit Explanations(ReportsPtr reports) : reports_(std::move(reports)) {}
+  explicit Explanations(ReportsPtr reports)
+      : reports_(std::move(reports)), right_(reports_->order().layout().partitions()) {}
 
   // Takes in an event, unless it has seen it.
   void follow(const TraceEvent& event);
@@ -70,7 +71,8 @@ class Explanations {
   std::optional<TxnId> original_of(const TxnId& id) const;
 
   ReportsPtr reports_;
-  HashMap<std::pair<Partition, TxnId>, Place> right_;  // who was the first to do what is due
+  // Who was the first to do what is due: by partition, and the number of the transaction.
+  std::vector<std::vector<std::optional<Place>>> right_;
   std::map<Partition, Difference> first_;
   HashMap<NodeId, TxnId> latest_;  // that was run there
   EventIndex seen_ = kNoEvent;

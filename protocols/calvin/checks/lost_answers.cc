@@ -10,6 +10,10 @@
 
 namespace seedbed::calvin {
 
+bool LostAnswers::needs(Topic topic) {
+  return Order::needs(topic) || is_about<wire::Entered, wire::Submit::Response>(topic);
+}
+
 void LostAnswers::follow(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) executed_.erase(event.node);
   if (event.kind == EventKind::kProbe) {
@@ -46,6 +50,7 @@ class DurableLater final : public Checker {
  public:
   explicit DurableLater(OrderPtr order) : Checker("Durable"), order_(std::move(order)) {}
   EventKinds interests() const override { return LostAnswers::interests(); }
+  bool needs(Topic topic) const override { return LostAnswers::needs(topic); }
   void on_event(const TraceEvent& event) override {
     order_->follow(event);
     answers_.follow(event);
@@ -81,6 +86,9 @@ class ExcusedByLoss final : public ExcusedChecker {
       : ExcusedChecker(std::move(inner)), order_(std::move(order)) {}
   EventKinds interests() const override {
     return LostAnswers::interests().with(EventKind::kInvoke).with(EventKind::kReturn);
+  }
+  bool needs(Topic topic) const override {
+    return LostAnswers::needs(topic) || ExcusedChecker::interests().contains(topic.kind);
   }
   void on_event(const TraceEvent& event) override {
     order_->follow(event);

@@ -18,6 +18,8 @@ class LostAnswers {
   static EventKinds interests() {
     return Order::interests().with(EventKind::kSend).with(EventKind::kStart);
   }
+  // With those of the order.
+  static bool needs(Topic topic);
   // Takes in answers to clients, and what servers execute; ignores other events.
   void follow(const TraceEvent& event);
 

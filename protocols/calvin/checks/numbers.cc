@@ -12,6 +12,7 @@ class OneBatch final : public Checker {
  public:
   explicit OneBatch(OrderPtr order) : Checker("OneBatch"), order_(std::move(order)) {}
   EventKinds interests() const override { return Order::interests(); }
+  bool needs(Topic topic) const override { return Order::needs(topic); }
 
   void on_event(const TraceEvent& event) override {
     order_->follow(event);

@@ -14,38 +14,43 @@
 
 namespace seedbed::calvin {
 
-Order::Order(const Layout& layout)
-    : layout_(layout),
-      concerning_(layout.partitions()),
-      interpreter_(layout.partitions()),
-      hashes_(layout.partitions()) {
+Order::Order(const Layout& layout) : layout_(layout), interpreter_(layout.partitions()) {
   for (uint32_t partition = 0; partition < layout.partitions(); ++partition) {
     logs_.push_back({.settled = raft::SettledLog(layout.members(Partition{partition})),
                      .last = 0,
-                     .ahead = {}});
+                     .ahead = {},
+                     .concerning = {},
+                     .ends = {PartEnd()}});
   }
 }
 
-void Order::follow(const TraceEvent& event) {
-  if (!interests().contains(event.kind)) return;
-  if (event.index <= seen_ && event.index != kNoEvent) return;
-  seen_ = event.index;
-  const Partition partition = layout_.partition_of(event.node);
-  note_leader(event);
-  raft::SettledLog& log = logs_[number(partition)].settled;
-  log.follow(event);
-  while (const auto command = log.next()) take(partition, *command, event);
-  merge(event.time);
+bool Order::needs(Topic topic) {
+  return raft::SettledLog::needs(topic) || is_about<raft::wire::RoleChanged>(topic);
 }
 
-void Order::note_leader(const TraceEvent& event) {
+void Order::take_in(const TraceEvent& event) {
   constexpr uint32_t kLeader = 3;  // raft::Role
-  const auto* change = payload_as<raft::wire::RoleChanged>(event);
-  if (event.kind != EventKind::kProbe || change == nullptr || change->role() != kLeader) return;
+  seen_ = event.index;
+  if (event.kind == EventKind::kProbe) {
+    const auto* change = payload_as<raft::wire::RoleChanged>(event);
+    if (change != nullptr && change->role() == kLeader) note_leader(event, change->term());
+    // No other probe settles anything.
+    if (payload_as<raft::wire::CommitAdvanced>(event) == nullptr) return;
+  }
+  const Partition partition = layout_.partition_of(event.node);
+  raft::SettledLog& log = logs_[number(partition)].settled;
+  log.follow(event);
+  while (const auto command = log.next_view()) {
+    take(partition, *command, event);
+    merge(event.time);
+  }
+}
+
+void Order::note_leader(const TraceEvent& event, uint64_t term) {
   const Partition partition = layout_.partition_of(event.node);
   const Epoch next = logs_[number(partition)].last + 1;
   leaders_.insert_or_assign({partition, next},
-                            fact(event, fmt::format("becomes leader of term {}", change->term())));
+                            fact(event, fmt::format("becomes leader of term {}", term)));
 }
 
 const Fact* Order::leader(Partition partition, Epoch epoch) const {
@@ -59,8 +64,10 @@ void Order::take(Partition partition, std::string_view command, const TraceEvent
   if (!batch) return;
   Log& log = logs_[number(partition)];
   ++batches_;
-  if (!batch->requests.empty())
-    logged_.try_emplace(std::pair(partition, batch->epoch), fact(event, ""));
+  if (!batch->requests.empty()) {
+    logged_.push_back(
+        {.partition = partition, .epoch = batch->epoch, .event = event.index, .time = event.time});
+  }
   const Epoch expected = std::exchange(log.last, batch->epoch) + 1;
   if (batch->epoch != expected && !misnumbered_) {
     misnumbered_ = {.partition = partition, .epoch = batch->epoch, .expected = expected};
@@ -87,89 +94,107 @@ void Order::merge(Time now) {
       }
       logs_[partition].ahead.pop_front();
     }
-    digests_.push_back(digest_of_order(digests_.back(), sum));
-    merged_[now] = through_;
+    ends_.push_back({.digest = digest_of_order(ends_.back().digest, sum),
+                     .transactions = transactions_.size(),
+                     .time = now});
     for (uint32_t partition = 0; partition < logs_.size(); ++partition) {
-      const uint64_t hash = interpreter_.hash(Partition{partition});
-      if (hash != this->hash(through_, Partition{partition})) hashes_[partition][through_] = hash;
+      Log& log = logs_[partition];
+      log.ends.push_back(
+          {.hash = interpreter_.hash(Partition{partition}), .concerning = log.concerning.size()});
     }
   }
 }
 
 void Order::execute(const TxnId& id, Request request) {
-  const bool restarts = request.name.restarts > 0;
-  if (restarts && due_again_.erase(request.name) == 0) undue_.insert(id);
+  Placed& placed = transactions_.emplace_back();
+  placed.id = id;
+  placed.number = transactions_.size() - 1;
+  placed.participants = participants_of(request, layout_.partitions());
+  placed.undue = request.name.restarts > 0 && due_again_.erase(request.name) == 0;
   Interpreter::End end = interpreter_.run(request);
   if (end.again) due_again_.insert(*end.again);
-  const std::pair operation(request.name.client, request.name.number);
-  if (end.answer) {
-    done_.try_emplace(operation, id);
-    answers_.at(operation).insert(*std::move(end.answer));
-  }
-  changes_.try_emplace(id, std::move(end.changes));
+  placed.answered = end.answer.has_value();
+  if (end.answer)
+    answers_.at({request.name.client, request.name.number}).insert(*std::move(end.answer));
+  placed.changes = std::move(end.changes);
+  placed.request = std::move(request);
+  note_uses(placed);
   for (uint32_t partition = 0; partition < layout_.partitions(); ++partition) {
-    if (!takes_part(request, Partition{partition}, layout_.partitions())) continue;
-    concerning_[partition][id.epoch].push_back(id);
+    if (placed.participants.has(Partition{partition})) logs_[partition].concerning.push_back(id);
   }
-  transactions_.emplace(id, std::move(request));
 }
 
-const Request* Order::find(const TxnId& id) const {
-  const auto place = transactions_.find(id);
-  return place == transactions_.end() ? nullptr : &place->second;
+void Order::note_uses(Placed& placed) {
+  const Footprint& all = placed.request.footprint;
+  const auto note = [&](const std::string& key, bool writes) {
+    placed.uses.push_back(
+        {.key = key,
+         .number = keys_.try_emplace(key, static_cast<uint32_t>(keys_.size())).first->second,
+         .partition = partition_of(key, layout_.partitions()),
+         .writes = writes});
+  };
+  placed.uses.reserve(std::max(all.reads.size(), all.writes.size()));
+  for (const std::string& key : all.writes) note(key, true);
+  for (const std::string& key : all.reads) {
+    if (!all.writes.contains(key)) note(key, false);
+  }
 }
 
-const Values* Order::changes(const TxnId& id) const {
-  const auto place = changes_.find(id);
-  return place == changes_.end() ? nullptr : &place->second;
+const Placed* Order::find(const TxnId& id) const {
+  if (id.epoch == 0 || id.epoch > through_) return nullptr;
+  const size_t end = ends_[id.epoch].transactions;
+  // Those of earlier partitions stand before it as well.
+  for (size_t next = ends_[id.epoch - 1].transactions + id.index; next < end; ++next) {
+    const Placed& placed = transactions_[next];
+    if (placed.id == id) return &placed;
+  }
+  return nullptr;
 }
 
 std::optional<TxnId> Order::done_at(uint32_t client, uint64_t operation) const {
-  const auto place = done_.find({client, operation});
-  return place == done_.end() ? std::nullopt : std::optional(place->second);
-}
-
-const std::vector<TxnId>& Order::of(Epoch epoch, Partition partition) const {
-  static const std::vector<TxnId> none;
-  const auto& epochs = concerning_[number(partition)];
-  const auto place = epochs.find(epoch);
-  return place == epochs.end() ? none : place->second;
-}
-
-std::optional<Epoch> Order::next_for(Partition partition, Epoch behind) const {
-  const auto& epochs = concerning_[number(partition)];
-  const auto next = epochs.upper_bound(behind);
-  return next == epochs.end() ? std::nullopt : std::optional(next->first);
-}
-
-uint64_t Order::hash(Epoch epoch, Partition partition) const {
-  const std::map<Epoch, uint64_t>& hashes = hashes_[number(partition)];
-  const auto later = hashes.upper_bound(epoch);
-  return later == hashes.begin() ? 0 : std::prev(later)->second;
-}
-
-std::optional<Time> Order::complete_at(Epoch epoch) const {
-  for (const auto& [time, through] : merged_) {
-    if (through >= epoch) return time;
+  for (const Placed& placed : transactions_) {
+    const RequestName& name = placed.request.name;
+    if (placed.answered && name.client == client && name.number == operation) return placed.id;
   }
   return std::nullopt;
 }
 
+std::span<const TxnId> Order::of(Epoch epoch, Partition partition) const {
+  if (epoch == 0 || epoch > through_) return {};
+  const Log& log = logs_[number(partition)];
+  const size_t first = log.ends[epoch - 1].concerning;
+  return std::span(log.concerning).subspan(first, log.ends[epoch].concerning - first);
+}
+
+std::optional<Epoch> Order::next_for(Partition partition, Epoch behind) const {
+  const Log& log = logs_[number(partition)];
+  const size_t next = log.ends[std::min(behind, through_)].concerning;
+  return next < log.concerning.size() ? std::optional(log.concerning[next].epoch) : std::nullopt;
+}
+
+uint64_t Order::hash(Epoch epoch, Partition partition) const {
+  return logs_[number(partition)].ends[std::min(epoch, through_)].hash;
+}
+
+std::optional<Time> Order::complete_at(Epoch epoch) const {
+  return epoch <= through_ ? std::optional(ends_[epoch].time) : std::nullopt;
+}
+
 std::optional<Fact> Order::logged(const TxnId& id) const {
-  const auto batch = logged_.find({id.partition, id.epoch});
+  const auto batch = std::find_if(logged_.begin(), logged_.end(), [&](const Logged& one) {
+    return one.partition == id.partition && one.epoch == id.epoch;
+  });
   const Fact* by = leader(id.partition, id.epoch);
   if (batch == logged_.end() || by == nullptr) return std::nullopt;
-  Fact fact = batch->second;
-  fact.node = by->node;
-  return fact;
+  return Fact{.event = batch->event, .time = batch->time, .node = by->node, .text = ""};
 }
 
 Epoch Order::last_change(Partition partition, Time by) const {
-  const auto later = merged_.upper_bound(by);
-  if (later == merged_.begin()) return 0;
-  const std::map<Epoch, uint64_t>& hashes = hashes_[number(partition)];
-  const auto last = hashes.upper_bound(std::prev(later)->second);
-  return last == hashes.begin() ? 0 : std::prev(last)->first;
+  for (Epoch epoch = through_; epoch > 0; --epoch) {
+    if (ends_[epoch].time <= by && hash(epoch, partition) != hash(epoch - 1, partition))
+      return epoch;
+  }
+  return 0;
 }
 
 }  // namespace seedbed::calvin

@@ -10,81 +10,91 @@ namespace {
 
 using Kind = Report::Kind;
 
-Report make_report(const TraceEvent& event, Kind kind, Epoch epoch) {
-  Report report{.kind = kind,
-                .epoch = epoch,
-                .id = {},
-                .transactions = {},
-                .touched = {},
-                .changes = {},
-                .event = event};
-  report.event.name = report.event.bytes = {};
-  report.event.payload = nullptr;
-  return report;
+// With nothing of what it was before.
+void begin(Report* report, const TraceEvent& event, Kind kind, Epoch epoch) {
+  report->kind = kind;
+  report->epoch = epoch;
+  report->hash = report->order = 0;
+  report->id = {};
+  report->placed = nullptr;
+  report->transactions.clear();
+  report->touched.reads.clear();
+  report->touched.writes.clear();
+  report->changes.clear();
+  report->restarts = false;
+  report->event = event;
+  report->event.name = report->event.bytes = {};
+  report->event.payload = nullptr;
+}
+
+// False if the event is none.
+bool read_report(const TraceEvent& event, Report* report) {
+  if (event.kind == EventKind::kStart) {
+    begin(report, event, Kind::kBegan, 0);
+    return true;
+  }
+  if (event.kind != EventKind::kProbe) return false;
+  if (const auto* began = payload_as<wire::Began>(event)) {
+    begin(report, event, Kind::kBegan, began->epoch());
+    report->hash = began->hash();
+  } else if (const auto* entered = payload_as<wire::Entered>(event)) {
+    begin(report, event, Kind::kEntered, entered->epoch());
+    for (const wire::TxnId& id : entered->transactions()) {
+      report->transactions.push_back(from_wire(id));
+    }
+    report->order = entered->order();
+  } else if (const auto* locked = payload_as<wire::Locked>(event)) {
+    begin(report, event, Kind::kLocked, locked->id().epoch());
+    report->id = from_wire(locked->id());
+  } else if (const auto* executed = payload_as<wire::Executed>(event)) {
+    begin(report, event, Kind::kExecuted, executed->id().epoch());
+    report->id = from_wire(executed->id());
+    report->touched.reads.insert(executed->read().begin(), executed->read().end());
+    report->touched.writes.insert(executed->written().begin(), executed->written().end());
+    report->restarts = executed->restarts();
+    report->changes = values_in(executed->changes());
+  } else if (const auto* checkpointed = payload_as<wire::Checkpointed>(event)) {
+    begin(report, event, Kind::kCheckpointed, checkpointed->epoch());
+    report->hash = checkpointed->hash();
+  } else if (const auto* completed = payload_as<wire::Completed>(event)) {
+    begin(report, event, Kind::kCompleted, completed->epoch());
+    report->hash = completed->hash();
+  } else {
+    return false;
+  }
+  return true;
 }
 
 }  // namespace
 
-std::optional<Report> report_of(const TraceEvent& event) {
-  if (event.kind == EventKind::kStart) return make_report(event, Kind::kBegan, 0);
-  if (event.kind != EventKind::kProbe) return std::nullopt;
-  if (const auto* began = payload_as<wire::Began>(event)) {
-    Report report = make_report(event, Kind::kBegan, began->epoch());
-    report.hash = began->hash();
-    return report;
-  }
-  if (const auto* entered = payload_as<wire::Entered>(event)) {
-    Report report = make_report(event, Kind::kEntered, entered->epoch());
-    for (const wire::TxnId& id : entered->transactions()) {
-      report.transactions.push_back(from_wire(id));
-    }
-    report.order = entered->order();
-    return report;
-  }
-  if (const auto* locked = payload_as<wire::Locked>(event)) {
-    Report report = make_report(event, Kind::kLocked, locked->id().epoch());
-    report.id = from_wire(locked->id());
-    return report;
-  }
-  if (const auto* executed = payload_as<wire::Executed>(event)) {
-    Report report = make_report(event, Kind::kExecuted, executed->id().epoch());
-    report.id = from_wire(executed->id());
-    report.touched.reads.insert(executed->read().begin(), executed->read().end());
-    report.touched.writes.insert(executed->written().begin(), executed->written().end());
-    report.restarts = executed->restarts();
-    report.changes = values_in(executed->changes());
-    return report;
-  }
-  if (const auto* checkpointed = payload_as<wire::Checkpointed>(event)) {
-    Report report = make_report(event, Kind::kCheckpointed, checkpointed->epoch());
-    report.hash = checkpointed->hash();
-    return report;
-  }
-  if (const auto* completed = payload_as<wire::Completed>(event)) {
-    Report report = make_report(event, Kind::kCompleted, completed->epoch());
-    report.hash = completed->hash();
-    return report;
-  }
-  return std::nullopt;
+bool Reports::needs(Topic topic) {
+  return Order::needs(topic) || is_about<wire::Began, wire::Entered, wire::Locked, wire::Executed,
+                                         wire::Checkpointed, wire::Completed>(topic);
 }
 
-const std::vector<Report>& Reports::due(const TraceEvent& event) {
-  if (event.index <= seen_ && event.index != kNoEvent) return due_;
+void Reports::take_in(const TraceEvent& event) {
   seen_ = event.index;
   order_->follow(event);
-  due_.clear();
-  if (auto report = report_of(event)) {
-    if (!waiting_.empty() || report->epoch > order_->through()) {
-      waiting_.push_back(*std::move(report));
-    } else if (!is_void(*report)) {
-      due_.push_back(*std::move(report));
+  due_ = {};
+  if (read_report(event, &last_)) {
+    if (!waiting_.empty() || last_.epoch > order_->through()) {
+      waiting_.push_back(last_);
+    } else if (make_due(&last_)) {
+      due_ = {&last_, 1};
     }
   }
+  if (waiting_.empty()) return;
+  waited_.clear();
   while (!waiting_.empty() && waiting_.front().epoch <= order_->through()) {
-    if (!is_void(waiting_.front())) due_.push_back(std::move(waiting_.front()));
+    if (make_due(&waiting_.front())) waited_.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   }
-  return due_;
+  due_ = waited_;
+}
+
+bool Reports::make_due(Report* report) {
+  report->placed = order_->find(report->id);
+  return !is_void(*report);
 }
 
 bool Reports::is_void(const Report& report) {

@@ -3,14 +3,14 @@
 // (sim/check/shared_views.h).
 //
 //   class Mine : public ReportChecker {
-//     void judge(const Report& report) override { ... order().find(report.id) ... }
+//     void judge(const Report& report) override { ... order().hash(report.epoch, ...) ... }
 //   };
 #pragma once
 
 #include <deque>
 #include <memory>
-#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +27,7 @@ struct Report {
   Epoch epoch = 0;
   uint64_t hash = 0;                // kBegan, kCompleted, kCheckpointed
   TxnId id;                         // kLocked, kExecuted
+  const Placed* placed = nullptr;   // the same, once it is due; null: the order has nothing there
   std::vector<TxnId> transactions;  // kEntered
   uint64_t order = 0;               // kEntered: the digest of the order up to the end of the epoch
   Footprint touched;                // kExecuted
@@ -34,8 +35,6 @@ struct Report {
   bool restarts = false;
   TraceEvent event;  // without its texts
 };
-// Nothing if the event is none.
-std::optional<Report> report_of(const TraceEvent& event);
 
 // Where replication is asynchronous, servers execute batches that may never come into the logs. Who
 // has done so ends its process; until then, what it does is void, and left out here.
@@ -43,17 +42,27 @@ class Reports {
  public:
   Reports(OrderPtr order, bool asynchronous)
       : order_(std::move(order)), asynchronous_(asynchronous) {}
+  Reports(const Reports&) = delete;
+  Reports& operator=(const Reports&) = delete;
 
   static EventKinds interests() { return Order::interests().with(EventKind::kStart); }
+  // All reports, whichever a check judges: one that waits holds up those behind it.
+  static bool needs(Topic topic);
   // Takes in an event, unless it has seen it. Those reports whose epochs the logs have reached by
   // now, and had not before; valid until the next event.
-  const std::vector<Report>& due(const TraceEvent& event);
+  std::span<const Report> due(const TraceEvent& event) {
+    if (event.index > seen_ || event.index == kNoEvent) take_in(event);
+    return due_;
+  }
   // What was said, and the logs must have come to at the end, and have not.
   const std::deque<Report>& unsettled() const { return asynchronous_ ? none_ : waiting_; }
 
   const Order& order() const { return *order_; }
 
  private:
+  void take_in(const TraceEvent& event);
+  // False if it is void.
+  bool make_due(Report* report);
   bool is_void(const Report& report);
 
   OrderPtr order_;
@@ -61,7 +70,9 @@ class Reports {
   std::set<NodeId> astray_;  // have executed what is in no log
   std::deque<Report> waiting_;
   std::deque<Report> none_;
-  std::vector<Report> due_;
+  Report last_;                  // that was read; the next has its memory
+  std::vector<Report> waited_;   // and are due now
+  std::span<const Report> due_;  // the one or the others
   EventIndex seen_ = kNoEvent;
 };
 using ReportsPtr = std::shared_ptr<Reports>;
@@ -72,6 +83,7 @@ class ReportChecker : public Checker {
       : Checker(std::move(name)), reports_(std::move(reports)) {}
 
   EventKinds interests() const override { return Reports::interests(); }
+  bool needs(Topic topic) const override { return Reports::needs(topic); }
   void on_event(const TraceEvent& event) override;
 
  protected:

@@ -1,7 +1,9 @@
 // EqualStates and SerialOracle: what servers hold.
 #include <fmt/format.h>
 
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "protocols/calvin/checks/explanation.h"
 #include "protocols/calvin/checks/invariants.h"
@@ -38,10 +40,10 @@ class EqualStates final : public ReportChecker {
     if (!starts && !tells_a_state(report)) return;
     if (!starts) {
       evaluated();
-      view_ = {.state = fmt::format("partition {}", number(partition_of(report.event.node))),
-               .version = {{.source = 0, .count = report.epoch}},
-               .value = report.hash,
-               .past = report.kind == Kind::kCheckpointed};
+      view_.state = name_of(partition_of(report.event.node));
+      view_.version.assign(1, {.source = 0, .count = report.epoch});
+      view_.value = report.hash;
+      view_.past = report.kind == Kind::kCheckpointed;
     }
     coherence_.on_event(report.event);
     if (!coherence_.violated()) return;
@@ -59,7 +61,14 @@ class EqualStates final : public ReportChecker {
              std::move(found.contrast));
   }
 
+  const std::string& name_of(Partition partition) {
+    while (names_.size() <= number(partition))
+      names_.push_back(fmt::format("partition {}", names_.size()));
+    return names_[number(partition)];
+  }
+
   ExplanationsPtr explanations_;
+  std::vector<std::string> names_;  // of the partitions
   ReplicaView view_;
   CoherenceChecker coherence_;
 };

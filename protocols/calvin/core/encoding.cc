@@ -5,6 +5,10 @@
 namespace seedbed::calvin {
 namespace {
 
+// In bytes.
+constexpr size_t kUsualRequest = 190;
+constexpr size_t kEmptyBatch = 28;
+
 void put(const KeySet& keys, ByteWriter& out) {
   out.u32(static_cast<uint32_t>(keys.size()));
   for (const std::string& key : keys) out.string(key);
@@ -56,6 +60,7 @@ Values take_values(ByteReader& in) {
 
 std::string encode(const Request& request) {
   ByteWriter out;
+  out.reserve(kUsualRequest);
   put(request, out);
   return out.take();
 }
@@ -69,6 +74,7 @@ std::optional<Request> decode_request(std::string_view bytes) {
 
 std::string encode(const LoggedBatch& batch) {
   ByteWriter out;
+  out.reserve(kEmptyBatch + batch.requests.size() * kUsualRequest);
   out.u64(batch.epoch);
   out.u32(static_cast<uint32_t>(batch.requests.size()));
   for (const Request& request : batch.requests) put(request, out);
@@ -78,10 +84,17 @@ std::string encode(const LoggedBatch& batch) {
 }
 
 std::optional<LoggedBatch> decode_batch(std::string_view bytes) {
+  return decode_batch(bytes, nullptr);
+}
+
+std::optional<LoggedBatch> decode_batch(std::string_view bytes, std::vector<Extent>* extents) {
   ByteReader in(bytes);
+  const auto position = [&](ByteReader at) { return bytes.size() - at.rest().size(); };
   LoggedBatch batch{.epoch = in.u64(), .requests = {}};
   for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
+    const size_t begin = position(in);
     batch.requests.push_back(take_request(in));
+    if (extents != nullptr) extents->push_back({.begin = begin, .size = position(in) - begin});
   }
   batch.state = {.epoch = in.u64(), .hash = in.u64()};
   if (!in.finished()) return std::nullopt;

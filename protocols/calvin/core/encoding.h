@@ -2,9 +2,11 @@
 // have equal bytes.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocols/calvin/core/types.h"
 #include "sim/core/bytes.h"
@@ -28,5 +30,12 @@ struct LoggedBatch {
 };
 std::string encode(const LoggedBatch& batch);
 std::optional<LoggedBatch> decode_batch(std::string_view bytes);
+// Where in the bytes of a batch those of a request stand.
+struct Extent {
+  size_t begin = 0;
+  size_t size = 0;
+};
+// The same, and adds the extent of each request to `extents`, unless that is null.
+std::optional<LoggedBatch> decode_batch(std::string_view bytes, std::vector<Extent>* extents);
 
 }  // namespace seedbed::calvin

@@ -6,19 +6,57 @@
 #include "protocols/calvin/core/executor.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
+#include "protocols/calvin/core/encoding.h"
 #include "protocols/calvin/core/fingerprint.h"
 
 namespace seedbed::calvin {
+namespace {
 
+// A checkpoint begins with this; the count of what was shared follows, and then each of it.
+void put_state(Epoch epoch, uint64_t order, const Data& data, ByteWriter& out) {
+  out.u64(epoch);
+  out.u64(order);
+  out.u32(static_cast<uint32_t>(data.size()));
+  for (const auto& [key, value] : data) {
+    out.string(key);
+    out.string(value);
+  }
+}
+
+std::string encode_shared(const TxnId& id, const Reads& reads) {
+  ByteWriter out;
+  out.u64(id.epoch);
+  out.u32(number(id.partition));
+  out.u32(id.index);
+  out.u64(reads.order);
+  calvin::put(reads.values, out);
+  return out.take();
+}
+
+std::pair<TxnId, Reads> take_shared(ByteReader& in) {
+  const TxnId id{.epoch = in.u64(), .partition = Partition{in.u32()}, .index = in.u32()};
+  return {id, Reads{.order = in.u64(), .values = take_values(in)}};
+}
+
+Reads reads_in(std::string_view shared) {
+  ByteReader in(shared);
+  return take_shared(in).second;
+}
+
+}  // namespace
+
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is released
 Executor::Executor(ExecutorOptions options, Checkpoint checkpoint)
     : options_(options),
       locks_(options.rules),
       store_(checkpoint.epoch, checkpoint.data),
       order_(checkpoint.order),
-      entered_(checkpoint.epoch),
-      shared_(std::move(checkpoint.shared)) {}
+      entered_(checkpoint.epoch) {
+  for (const auto& [id, reads] : checkpoint.shared) shared_[id] = encode_shared(id, reads);
+}
 
 // --- Phase 1 ---
 
@@ -26,26 +64,24 @@ void Executor::enter(EpochPart epoch) {
   for (Sequenced& one : epoch.transactions) begin(std::move(one), epoch.digest);
   orders_[epoch.epoch] = epoch.digest;
   entered_ = epoch.epoch;
-  early_.erase(early_.begin(), early_.lower_bound({.epoch = entered_ + 1}));
+  early_.erase_before(early_.lower_bound({{.epoch = entered_ + 1}, Partition{0}}));
 }
 
 void Executor::begin(Sequenced&& one, uint64_t order) {
   Participants participants = participants_of(one.request, options_.partitions);
   if (!participants.has(options_.self)) return;
-  Running running{.request = std::move(one.request),
-                  .order = order,
-                  .participants = std::move(participants),
-                  .reads = {},
-                  .missing = {}};
-  running.missing = running.participants.readers;
-  running.missing.erase(options_.self);
-  const Footprint& all = running.request.footprint;
-  locks_.request(one.id, {.reads = keys_in(all.reads, options_.self, options_.partitions),
-                          .writes = keys_in(all.writes, options_.self, options_.partitions)});
-  running_.emplace_hint(running_.end(), one.id, std::move(running));
-  const auto early = early_.find(one.id);
-  if (early == early_.end()) return;
-  for (auto& [from, reads] : early->second) receive(one.id, from, std::move(reads));
+  Running& running = running_.try_emplace(running_.end(), one.id)->second;
+  running.request = std::move(one.request);
+  running.order = order;
+  running.participants = std::move(participants);
+  for (const Partition reader : running.participants.readers) {
+    if (reader != options_.self) running.missing.insert(reader);
+  }
+  locks_.request(one.id, running.request.footprint, options_.self, options_.partitions);
+  for (const auto* early = early_.lower_bound({one.id, Partition{0}});
+       early != early_.end() && early->first.first == one.id; ++early) {
+    receive(one.id, early->first.second, early->second);
+  }
 }
 
 // --- Phases 2 and 3 ---
@@ -55,12 +91,13 @@ void Executor::read(const TxnId& id) {
   running.locked = true;
   effects_.locked.push_back(id);
   Values own = read_own(running.request.footprint.reads);
-  std::set<Partition> others = running.participants.active;
-  const bool active = others.erase(options_.self) > 0;
-  if (!own.empty() && !others.empty()) {
+  const bool active = running.participants.active.contains(options_.self);
+  if (!own.empty() && running.participants.active.size() > (active ? 1 : 0)) {
     if (active) running.reads.insert(own.begin(), own.end());
+    std::set<Partition> others = running.participants.active;
+    others.erase(options_.self);
     Reads reads{.order = running.order, .values = std::move(own)};
-    shared_.insert_or_assign(shared_.end(), id, reads);
+    shared_[id] = encode_shared(id, reads);
     effects_.shares.push_back({.id = id, .to = std::move(others), .reads = std::move(reads)});
   } else {
     running.reads.merge(own);
@@ -87,7 +124,7 @@ Values Executor::read_own(const KeySet& keys) const {
 void Executor::receive(const TxnId& id, Partition from, Reads reads) {
   const auto place = running_.find(id);
   if (place == running_.end()) {
-    if (id.epoch > entered_) early_[id].insert_or_assign(from, std::move(reads));
+    if (id.epoch > entered_) early_[{id, from}] = std::move(reads);
     return;
   }
   Running& running = place->second;
@@ -107,12 +144,12 @@ std::vector<Executor::Missing> Executor::missing() const {
 }
 
 std::optional<Reads> Executor::shared(const TxnId& id) const {
-  const auto place = shared_.find(id);
+  const auto* place = shared_.find(id);
   if (place == shared_.end()) return std::nullopt;
-  if (options_.rules.tells_what_was_read()) return place->second;
-  Reads now{.order = place->second.order, .values = {}};
-  for (const auto& [key, value] : place->second.values) now.values.emplace(key, store_.read(key));
-  return now;
+  Reads reads = reads_in(place->second);
+  if (options_.rules.tells_what_was_read()) return reads;
+  for (auto& [key, value] : reads.values) value = store_.read(key);
+  return reads;
 }
 
 // --- Phase 5 ---
@@ -138,13 +175,22 @@ void Executor::overwrite(const Values& writes) { write(store_.completed() + 1, w
 // --- Effects and epochs ---
 
 Effects Executor::take_effects() {
-  for (;;) {
-    const std::vector<TxnId> granted = locks_.take_granted();
-    if (granted.empty()) break;
-    for (const TxnId& id : granted) read(id);
-  }
+  Effects effects;
+  take_effects(&effects);
+  return effects;
+}
+
+bool Executor::take_effects(Effects* effects) {
+  while (const auto granted = locks_.take_next_granted()) read(*granted);
   complete_epochs();
-  return std::exchange(effects_, {});
+  effects->locked.clear();
+  effects->shares.clear();
+  effects->ready.clear();
+  effects->epochs.clear();
+  // Nothing is shared but by who has just got its locks.
+  if (effects_.locked.empty() && effects_.ready.empty() && effects_.epochs.empty()) return false;
+  std::swap(*effects, effects_);
+  return true;
 }
 
 void Executor::complete_epochs() {
@@ -152,22 +198,31 @@ void Executor::complete_epochs() {
     const Epoch epoch = store_.completed() + 1;
     if (!running_.empty() && running_.begin()->first.epoch <= epoch) return;
     store_.complete(epoch);
-    order_ = orders_.extract(epoch).mapped();
+    order_ = orders_.at(epoch);
+    orders_.erase_before(orders_.lower_bound(epoch + 1));
     effects_.epochs.push_back({.epoch = epoch, .hash = store_.hash()});
   }
 }
 
 void Executor::forget_through(Epoch epoch) {
-  shared_.erase(shared_.begin(), shared_.lower_bound({.epoch = epoch + 1}));
+  shared_.erase_before(shared_.lower_bound({.epoch = epoch + 1}));
 }
 
-Checkpoint Executor::checkpoint() const {
+Checkpoint Executor::checkpoint() const { return *decode_checkpoint(encoded_checkpoint().bytes); }
+
+EncodedCheckpoint Executor::encoded_checkpoint() const {
+  const Epoch epoch = store_.completed();
+  const Data data = store_.state(options_.rules.epoch_of_checkpoint(epoch));
+  ByteWriter out;
+  put_state(epoch, order_, data, out);
   // What is shared of later epochs, is shared anew.
-  const auto later = shared_.lower_bound({.epoch = store_.completed() + 1});
-  return {.epoch = store_.completed(),
-          .order = order_,
-          .data = store_.state(options_.rules.epoch_of_checkpoint(store_.completed())),
-          .shared = std::map<TxnId, Reads>(shared_.begin(), later)};
+  const std::span kept(shared_.begin(), shared_.lower_bound({.epoch = epoch + 1}));
+  out.u32(static_cast<uint32_t>(kept.size()));
+  size_t size = 0;
+  for (const auto& [id, bytes] : kept) size += bytes.size();
+  out.reserve(size);
+  for (const auto& [id, bytes] : kept) out.raw(bytes);
+  return {.state = {.epoch = epoch, .hash = hash_of(data)}, .bytes = out.take()};
 }
 
 uint64_t Executor::fingerprint() const {
@@ -181,30 +236,18 @@ uint64_t Executor::fingerprint() const {
     print.add(running.reads);
     for (const Partition from : running.missing) print.add(number(from));
   }
-  for (const auto& [id, reads] : shared_) {
+  for (const auto& [id, bytes] : shared_) {
     print.add(id);
-    print.add(reads.values);
+    print.add(reads_in(bytes).values);
   }
   return print.value();
 }
 
 std::string encode(const Checkpoint& checkpoint) {
   ByteWriter out;
-  out.u64(checkpoint.epoch);
-  out.u64(checkpoint.order);
-  out.u32(static_cast<uint32_t>(checkpoint.data.size()));
-  for (const auto& [key, value] : checkpoint.data) {
-    out.string(key);
-    out.string(value);
-  }
+  put_state(checkpoint.epoch, checkpoint.order, checkpoint.data, out);
   out.u32(static_cast<uint32_t>(checkpoint.shared.size()));
-  for (const auto& [id, reads] : checkpoint.shared) {
-    out.u64(id.epoch);
-    out.u32(number(id.partition));
-    out.u32(id.index);
-    out.u64(reads.order);
-    put(reads.values, out);
-  }
+  for (const auto& [id, reads] : checkpoint.shared) out.raw(encode_shared(id, reads));
   return out.take();
 }
 
@@ -216,11 +259,8 @@ std::optional<Checkpoint> decode_checkpoint(std::string_view bytes) {
     checkpoint.data.insert_or_assign(std::move(key), in.string());
   }
   for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    TxnId id{.epoch = in.u64()};
-    id.partition = Partition{in.u32()};
-    id.index = in.u32();
-    const uint64_t order = in.u64();
-    checkpoint.shared.insert_or_assign(id, Reads{.order = order, .values = take_values(in)});
+    auto [id, reads] = take_shared(in);
+    checkpoint.shared.insert_or_assign(id, std::move(reads));
   }
   if (!in.finished()) return std::nullopt;
   return checkpoint;

@@ -21,8 +21,10 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "protocols/calvin/core/flat_map.h"
 #include "protocols/calvin/core/lock_manager.h"
 #include "protocols/calvin/core/partitioning.h"
 #include "protocols/calvin/core/rules.h"
@@ -70,6 +72,11 @@ struct Checkpoint {
 std::string encode(const Checkpoint& checkpoint);
 std::optional<Checkpoint> decode_checkpoint(std::string_view bytes);
 
+struct EncodedCheckpoint {
+  State state;        // its epoch, and hash_of() its data
+  std::string bytes;  // as encode() has it
+};
+
 struct ExecutorOptions {
   Partition self{};
   uint32_t partitions = 1;
@@ -100,6 +107,8 @@ class Executor {
   // --- Effects ---
 
   Effects take_effects();
+  // The same in place of what `effects` has, whose memory is used again. False if there are none.
+  bool take_effects(Effects* effects);
 
   // --- State ---
 
@@ -132,6 +141,8 @@ class Executor {
   const Store& store() const { return store_; }
   // The state behind the last complete epoch. Nobody stops for it.
   Checkpoint checkpoint() const;
+  // The same, and quicker than to encode that.
+  EncodedCheckpoint encoded_checkpoint() const;
 
   uint64_t fingerprint() const;
   bool operator==(const Executor&) const = default;
@@ -146,13 +157,14 @@ class Executor {
   ExecutorOptions options_;
   LockManager locks_;
   Store store_;
-  std::map<Epoch, uint64_t> orders_;  // the digests of epochs that are not complete
-  uint64_t order_ = 0;                // up to the last complete one
+  FlatMap<Epoch, uint64_t> orders_;  // the digests of epochs that are not complete
+  uint64_t order_ = 0;               // up to the last complete one
   Epoch entered_ = 0;
   Epoch settled_ = 0;
   std::map<TxnId, Running> running_;
-  std::map<TxnId, std::map<Partition, Reads>> early_;  // of transactions that have not begun here
-  std::map<TxnId, Reads> shared_;
+  FlatMap<std::pair<TxnId, Partition>, Reads> early_;  // of transactions that have not begun here
+  // Encoded: each goes into many checkpoints, and few are asked for.
+  FlatMap<TxnId, std::string> shared_;
   Effects effects_;
 };
 

@@ -34,6 +34,8 @@ class KeySet {
   void insert(Iterator begin, Iterator end) {
     for (; begin != end; ++begin) insert(*begin);
   }
+  // Keeps its memory.
+  void clear() { keys_.clear(); }
 
   bool contains(const std::string& key) const {
     // Most keys are told apart by their length or their last character.

@@ -1,37 +1,52 @@
 // Invariants:
 //   1. A queue is in the order of the log.
-//   2. What is granted in a queue is its beginning: one who writes, or some who read.
+//   2. What is granted in a queue is its beginning: one who writes, or all who read before the
+//      first who writes.
 #include "protocols/calvin/core/lock_manager.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "protocols/calvin/core/fingerprint.h"
+#include "protocols/calvin/core/partitioning.h"
 
 namespace seedbed::calvin {
+namespace {
 
-void LockManager::request(const TxnId& id, const Footprint& footprint) {
+constexpr size_t kMostIdleQueues = 1024;
+
+}  // namespace
+
+void LockManager::request(const TxnId& id, const Footprint& footprint, Partition self,
+                          uint32_t partitions) {
+  if (asked_.empty() && queues_.size() > kMostIdleQueues) {
+    queues_.clear();
+    numbers_.clear();
+  }
   Asked& asked = asked_[id];
   asked.queues.reserve(footprint.reads.size() + footprint.writes.size());
   for (const std::string& key : footprint.reads) {
-    if (!footprint.writes.contains(key)) stand_in_queue(id, asked, key, false);
+    if (footprint.writes.contains(key)) continue;
+    if (partition_of(key, partitions) == self) stand_in_queue(id, asked, key, false);
   }
   for (const std::string& key : footprint.writes) {
+    if (partition_of(key, partitions) != self) continue;
     if (rules_.locks_to_write(footprint.reads.contains(key))) stand_in_queue(id, asked, key, true);
   }
-  if (asked.queues.empty()) granted_.push_back(id);
-  for (const std::string& name : asked.queues) grant(queues_.at(name));
+  if (asked.missing == 0) granted_.push_back(id);
 }
 
 // Once is enough.
 void LockManager::stand_in_queue(const TxnId& id, Asked& asked, const std::string& key,
                                  bool writes) {
-  std::string name = rules_.queue_of(key);
-  Queue& queue = queues_[name];
+  const auto [named, is_new] = numbers_.try_emplace(rules_.queue_of(key), queues_.size());
+  if (is_new) queues_.emplace_back();
+  Queue& queue = queues_[named->second];
   if (!queue.empty() && queue.back().id == id) return;
-  queue.push_back({.id = id, .writes = writes});
-  asked.queues.push_back(std::move(name));
-  ++asked.missing;
+  const bool granted = queue.empty() || (!writes && !queue.back().writes && queue.back().granted);
+  queue.push_back({.id = id, .writes = writes, .granted = granted});
+  asked.queues.push_back(named->second);
+  if (!granted) ++asked.missing;
 }
 
 void LockManager::grant(Queue& queue) {
@@ -44,24 +59,40 @@ void LockManager::grant(Queue& queue) {
 }
 
 void LockManager::release(const TxnId& id) {
-  const auto place = asked_.find(id);
+  auto* const place = asked_.find(id);
   if (place == asked_.end()) return;
-  const Asked asked = std::move(place->second);
-  asked_.erase(id);
-  for (const std::string& name : asked.queues) {
-    Queue& queue = queues_.at(name);
+  for (const size_t number : place->second.queues) {
+    Queue& queue = queues_[number];
     std::erase_if(queue, [&](const Request& request) { return request.id == id; });
     grant(queue);
-    if (queue.empty()) queues_.erase(name);
   }
+  asked_.erase(place);
 }
 
-std::vector<TxnId> LockManager::take_granted() { return std::exchange(granted_, {}); }
+std::vector<TxnId> LockManager::take_granted() {
+  std::vector<TxnId> granted;
+  while (const auto id = take_next_granted()) granted.push_back(*id);
+  return granted;
+}
+
+std::optional<TxnId> LockManager::take_next_granted() {
+  if (granted_.empty()) return std::nullopt;
+  const TxnId id = granted_.front();
+  granted_.pop_front();
+  return id;
+}
+
+std::vector<std::pair<std::string, LockManager::Queue>> LockManager::queues_in_use() const {
+  std::vector<std::pair<std::string, Queue>> queues;
+  for (const auto* named : numbers_.in_order()) {
+    if (!queues_[named->second].empty()) queues.emplace_back(named->first, queues_[named->second]);
+  }
+  return queues;
+}
 
 uint64_t LockManager::fingerprint() const {
   Fingerprint print;
-  for (const auto* named : queues_.in_order()) {
-    const auto& [name, queue] = *named;
+  for (const auto& [name, queue] : queues_in_use()) {
     print.add(std::string_view(name));
     for (const Request& request : queue) {
       print.add(request.id);
@@ -70,6 +101,13 @@ uint64_t LockManager::fingerprint() const {
   }
   for (const TxnId& id : granted_) print.add(id);
   return print.value();
+}
+
+bool LockManager::operator==(const LockManager& other) const {
+  const auto same = [](const auto& a, const auto& b) { return a.first == b.first; };
+  return rules_ == other.rules_ &&
+         std::equal(asked_.begin(), asked_.end(), other.asked_.begin(), other.asked_.end(), same) &&
+         granted_ == other.granted_ && queues_in_use() == other.queues_in_use();
 }
 
 }  // namespace seedbed::calvin

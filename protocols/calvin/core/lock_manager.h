@@ -10,12 +10,15 @@
 //   locks.take_granted();                                       // second
 #pragma once
 
-#include <map>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "protocols/calvin/core/flat_map.h"
 #include "protocols/calvin/core/rules.h"
 #include "protocols/calvin/core/types.h"
+#include "sim/core/fifo.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
@@ -26,16 +29,22 @@ class LockManager {
 
   // Asks for everything that the transaction touches here: exclusively, if it writes it. Requests
   // must come in the order of the log.
-  void request(const TxnId& id, const Footprint& footprint);
+  void request(const TxnId& id, const Footprint& footprint) {
+    request(id, footprint, Partition{0}, 1);
+  }
+  // The same for those of its keys that live in `self`, which is one of so many partitions.
+  void request(const TxnId& id, const Footprint& footprint, Partition self, uint32_t partitions);
   // Gives back all that it has.
   void release(const TxnId& id);
   // Those who have all of their locks since the last call.
   std::vector<TxnId> take_granted();
+  // The first of those; the others stay.
+  std::optional<TxnId> take_next_granted();
 
   // How many transactions hold or want locks.
   size_t transactions() const { return asked_.size(); }
   uint64_t fingerprint() const;
-  bool operator==(const LockManager&) const = default;
+  bool operator==(const LockManager& other) const;
 
  private:
   struct Request {
@@ -46,18 +55,20 @@ class LockManager {
   };
   using Queue = std::vector<Request>;
   struct Asked {
-    std::vector<std::string> queues;  // in which it stands
-    size_t missing = 0;               // locks that it has not got yet
-    bool operator==(const Asked&) const = default;
+    std::vector<size_t> queues;  // in which it stands
+    size_t missing = 0;          // locks that it has not got yet
   };
 
   void stand_in_queue(const TxnId& id, Asked& asked, const std::string& key, bool writes);
   void grant(Queue& queue);
+  std::vector<std::pair<std::string, Queue>> queues_in_use() const;
 
   Rules rules_;
-  HashMap<std::string, Queue> queues_;
-  HashMap<TxnId, Asked> asked_;
-  std::vector<TxnId> granted_;
+  // Queues that are empty stay for a while: the same keys are locked again and again.
+  std::vector<Queue> queues_;
+  HashMap<std::string, size_t> numbers_;  // of the queues, by their names
+  FlatMap<TxnId, Asked> asked_;
+  Fifo<TxnId> granted_;
 };
 
 }  // namespace seedbed::calvin

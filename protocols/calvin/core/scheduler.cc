@@ -28,7 +28,11 @@ void Scheduler::add(Partition from, EpochPart batch, bool settled) {
   const auto before = std::find_if(arrived.begin(), arrived.end(),
                                    [&](const Arrived& other) { return other.from == from; });
   if (before == arrived.end()) {
-    arrived.push_back({.from = from, .batch = std::move(batch), .settled = settled});
+    const auto is_later = [&](const Arrived& other) { return from < other.from; };
+    const auto place = rules_.merges_in_one_order()
+                           ? std::find_if(arrived.begin(), arrived.end(), is_later)
+                           : arrived.end();
+    arrived.insert(place, {.from = from, .batch = std::move(batch), .settled = settled});
   } else if (settled && !before->settled) {
     *before = {.from = from, .batch = std::move(batch), .settled = true};
   }
@@ -46,20 +50,17 @@ void Scheduler::settle(Partition from, const EpochPart& batch) {
 }
 
 std::optional<EpochPart> Scheduler::next(bool late) {
-  const auto place = waiting_.find(taken_ + 1);
-  const size_t there = place == waiting_.end() ? 0 : place->second.size();
+  auto* const place = waiting_.begin();
+  const size_t there = waiting_.empty() || place->first != taken_ + 1 ? 0 : place->second.size();
   if (!rules_.may_take(there, partitions_, late)) return std::nullopt;
   EpochPart epoch{.epoch = ++taken_, .transactions = {}};
   uint64_t sum = 0;
-  if (rules_.merges_in_one_order()) {
-    std::sort(place->second.begin(), place->second.end(),
-              [](const Arrived& a, const Arrived& b) { return a.from < b.from; });
-  }
   for (Arrived& arrived : place->second) {
     sum += digest_added(arrived.from, arrived.batch.digest);
     if (!arrived.settled) unsettled_[taken_].emplace(arrived.from, arrived.batch.digest);
-    std::move(arrived.batch.transactions.begin(), arrived.batch.transactions.end(),
-              std::back_inserter(epoch.transactions));
+    std::vector<Sequenced>& more = arrived.batch.transactions;
+    if (epoch.transactions.empty()) epoch.transactions.swap(more);
+    std::move(more.begin(), more.end(), std::back_inserter(epoch.transactions));
   }
   epoch.digest = order_ = digest_of_order(order_, sum);
   waiting_.erase(place);

@@ -16,6 +16,7 @@
 #include <optional>
 #include <vector>
 
+#include "protocols/calvin/core/flat_map.h"
 #include "protocols/calvin/core/rules.h"
 #include "protocols/calvin/core/types.h"
 
@@ -53,7 +54,7 @@ class Scheduler {
   // The last epoch that was taken.
   Epoch taken() const { return taken_; }
   // The last epoch of which any batch has come.
-  Epoch latest() const { return waiting_.empty() ? taken_ : waiting_.rbegin()->first; }
+  Epoch latest() const { return waiting_.empty() ? taken_ : waiting_.back().first; }
   // All that was taken up to this epoch is settled.
   Epoch settled() const { return unsettled_.empty() ? taken_ : unsettled_.begin()->first - 1; }
   // Whether something was taken that is not what was settled then.
@@ -65,7 +66,6 @@ class Scheduler {
   bool operator==(const Scheduler&) const = default;
 
  private:
-  // In the order in which they came.
   struct Arrived {
     Partition from{};
     EpochPart batch;
@@ -82,7 +82,7 @@ class Scheduler {
   // Of what was taken, the digests of batches that are not settled.
   std::map<Epoch, std::map<Partition, uint64_t>> unsettled_;
   bool void_ = false;
-  std::map<Epoch, std::vector<Arrived>> waiting_;
+  FlatMap<Epoch, std::vector<Arrived>> waiting_;  // of each, in the order of the merge
 };
 
 }  // namespace seedbed::calvin

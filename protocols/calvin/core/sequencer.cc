@@ -48,7 +48,7 @@ void Sequencer::in_order(Epoch epoch, const Batch& batch) {
 }
 
 void Sequencer::done_through(Epoch epoch) {
-  std::erase_if(under_way_, [&](const auto& one) { return one.second <= epoch; });
+  under_way_.erase_if([&](const auto& one) { return one.second <= epoch; });
 }
 
 }  // namespace seedbed::calvin

@@ -8,10 +8,10 @@
 //   sequencer.in_order(batch);                                        // it has come by the log
 #pragma once
 
-#include <map>
 #include <optional>
 #include <vector>
 
+#include "protocols/calvin/core/flat_map.h"
 #include "protocols/calvin/core/rules.h"
 #include "protocols/calvin/core/types.h"
 #include "sim/core/time.h"
@@ -64,8 +64,8 @@ class Sequencer {
   Batch take(NodeTime now, NodeTime sent_before);
 
   SequencerOptions options_;
-  std::vector<Waiting> waiting_;            // in the order in which they came
-  std::map<RequestName, Epoch> under_way_;  // in order, and not done
+  std::vector<Waiting> waiting_;           // in the order in which they came
+  FlatMap<RequestName, Epoch> under_way_;  // in order, and not done
 };
 
 }  // namespace seedbed::calvin

@@ -4,18 +4,18 @@ namespace seedbed::calvin {
 
 void StateComparison::told(const State& state) {
   compare(state, own_);
-  if (own_.empty() || own_.rbegin()->first < state.epoch) told_[state.epoch] = state.hash;
-  own_.erase(own_.begin(), own_.lower_bound(state.epoch));
+  if (own_.empty() || own_.back().first < state.epoch) told_[state.epoch] = state.hash;
+  own_.erase_before(own_.lower_bound(state.epoch));
 }
 
 void StateComparison::holds(const State& state) {
   compare(state, told_);
   own_[state.epoch] = state.hash;
-  told_.erase(told_.begin(), told_.upper_bound(state.epoch));
+  told_.erase_before(told_.lower_bound(state.epoch + 1));
 }
 
-void StateComparison::compare(const State& state, std::map<Epoch, uint64_t>& others) {
-  const auto other = others.find(state.epoch);
+void StateComparison::compare(const State& state, const FlatMap<Epoch, uint64_t>& others) {
+  const auto* other = others.find(state.epoch);
   if (other != others.end() && other->second != state.hash) differs_ = true;
 }
 

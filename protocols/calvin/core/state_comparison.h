@@ -10,8 +10,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 
+#include "protocols/calvin/core/flat_map.h"
 #include "protocols/calvin/core/types.h"
 
 namespace seedbed::calvin {
@@ -25,10 +25,10 @@ class StateComparison {
   bool differs() const { return differs_; }
 
  private:
-  void compare(const State& state, std::map<Epoch, uint64_t>& others);
+  void compare(const State& state, const FlatMap<Epoch, uint64_t>& others);
 
-  std::map<Epoch, uint64_t> own_;   // behind the last epoch that was told
-  std::map<Epoch, uint64_t> told_;  // to which this server has not come
+  FlatMap<Epoch, uint64_t> own_;   // behind the last epoch that was told
+  FlatMap<Epoch, uint64_t> told_;  // to which this server has not come
   bool differs_ = false;
 };
 

@@ -16,7 +16,9 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/calvin/core/flat_map.h"
 #include "protocols/calvin/core/types.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::calvin {
 
@@ -60,8 +62,9 @@ class Store {
 
   static const Value& as_of(const Versions& versions, Epoch epoch);
 
-  std::map<std::string, Versions> keys_;
-  std::map<Epoch, KeySet> written_;  // in epochs that are not complete
+  HashMap<std::string, Versions> keys_;
+  std::set<std::string> names_;     // the same keys, in their order
+  FlatMap<Epoch, KeySet> written_;  // in epochs that are not complete
   Epoch completed_ = 0;
   uint64_t hash_ = 0;
 };

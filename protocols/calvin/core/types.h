@@ -34,7 +34,7 @@ struct TxnId {
   uint32_t index = 0;
 
   auto fields() const { return std::tuple(epoch, partition, index); }
-  auto operator<=>(const TxnId&) const = default;
+  [[gnu::always_inline]] auto operator<=>(const TxnId&) const = default;
 };
 std::string to_string(const TxnId& id);  // "7.1.0"
 

@@ -25,7 +25,8 @@ class Alone final : public Transaction {
     found.reserve(keys.size());
     for (const std::string& key : keys) {
       if (!allowed_.reads.contains(key)) surprised = true;
-      found.push_back(written.contains(key) ? written.at(key) : value_in(data_, key));
+      const auto own = written.find(key);
+      found.push_back(own != written.end() ? own->second : value_in(data_, key));
     }
     if (surprised) return Error::kUnavailable;
     return found;
@@ -48,10 +49,11 @@ class Alone final : public Transaction {
 
 Interpreter::End Interpreter::run(const Request& request) {
   const RequestName& name = request.name;
-  const std::string again = again_key(name.client, request.home);
+  const std::string client = name_at(name.client, request.home);
+  const std::string again = again_key(client);
   Alone transaction(data_, request.footprint);
-  const auto answer = carry_out_once(decode_operation(request.procedure), name.number,
-                                     name_at(name.client, request.home), transaction);
+  const auto answer =
+      carry_out_once(decode_operation(request.procedure), name.number, client, transaction);
   const Value waiting = value_in(data_, again);
   End end;
   if (transaction.surprised) {

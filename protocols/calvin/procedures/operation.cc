@@ -59,8 +59,8 @@ std::string name_at(uint32_t client, Partition home) {
   return pinned(fmt::format(FMT_COMPILE("c{}"), client), home);
 }
 
-std::string again_key(uint32_t client, Partition home) {
-  return std::string(kAgain) + name_at(client, home);
-}
+std::string again_key(uint32_t client, Partition home) { return again_key(name_at(client, home)); }
+
+std::string again_key(std::string_view name) { return std::string(kAgain).append(name); }
 
 }  // namespace seedbed::calvin

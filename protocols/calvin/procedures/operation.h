@@ -22,5 +22,7 @@ const std::string& home_key(const Operation& operation);
 std::string name_at(uint32_t client, Partition home);
 // Where it stands that a transaction must be put in order again.
 std::string again_key(uint32_t client, Partition home);
+// The same by name_at() the client.
+std::string again_key(std::string_view name);
 
 }  // namespace seedbed::calvin

@@ -36,7 +36,7 @@ class Reconnaissance final : public Transaction {
   }
   Commit commit() override { return Commit::kAborted; }
 
-  const Footprint& footprint() const { return footprint_; }
+  Footprint take_footprint() { return std::move(footprint_); }
 
  private:
   const Peek& peek_;
@@ -77,7 +77,7 @@ class LockedTransaction final : public Transaction {
   Value value_of(const std::string& key) const {
     const auto own = written_.find(key);
     if (own != written_.end()) return own->second;
-    const bool hidden = key.starts_with(kLast) && !participant_.rules.recognises_copies();
+    const bool hidden = !participant_.rules.recognises_copies() && key.starts_with(kLast);
     const auto place = reads_.find(key);
     return hidden || place == reads_.end() ? std::nullopt : place->second;
   }
@@ -95,30 +95,20 @@ class LockedTransaction final : public Transaction {
 };
 
 // What the client has to be put in order again, if there is anything.
-std::optional<Request> waiting_again(const Request& request, const Values& reads) {
-  const auto place = reads.find(again_key(request.name.client, request.home));
+std::optional<Request> waiting_again(const std::string& again, const Values& reads) {
+  const auto place = reads.find(again);
   if (place == reads.end() || !place->second) return std::nullopt;
   return decode_request(*place->second);
 }
 
 // This very request, once more; unless that was said of a copy of it, or of a later operation.
-Values to_be_run_again(const Request& request, const Values& reads) {
-  const auto waiting = waiting_again(request, reads);
+Values to_be_run_again(const Request& request, const std::string& again, const Values& reads) {
+  const auto waiting = waiting_again(again, reads);
   if (waiting && waiting->name > request.name) return {};
-  Request again = request;
-  ++again.name.restarts;
-  again.footprint = {};
-  return {{again_key(request.name.client, request.home), encode(again)}};
-}
-
-Result<Response> carry_out_as(const Operation& operation, const Request& request,
-                              Transaction& transaction) {
-  return carry_out_once(operation, request.name.number, name_at(request.name.client, request.home),
-                        transaction);
-}
-
-bool depends_on_data(const Operation& operation) {
-  return concerns_customers(operation) || shop::concerns(operation);
+  Request next = request;
+  ++next.name.restarts;
+  next.footprint = {};
+  return {{again, encode(next)}};
 }
 
 }  // namespace
@@ -127,16 +117,27 @@ bool depends_on_data(std::string_view procedure) {
   return depends_on_data(decode_operation(procedure));
 }
 
-bool writes(std::string_view procedure) { return changes_something(decode_operation(procedure)); }
+bool depends_on_data(const Operation& operation) {
+  return concerns_customers(operation) || shop::concerns(operation);
+}
+
+bool writes(std::string_view procedure) { return writes(decode_operation(procedure)); }
+
+bool writes(const Operation& operation) { return changes_something(operation); }
 
 std::optional<Request> declare(Request request, const Peek& peek) {
-  Reconnaissance reconnaissance(peek);
   const Operation operation = decode_operation(request.procedure);
-  const auto answer = carry_out_as(operation, request, reconnaissance);
+  return declare(std::move(request), operation, peek);
+}
+
+std::optional<Request> declare(Request request, const Operation& operation, const Peek& peek) {
+  Reconnaissance reconnaissance(peek);
+  const std::string client = name_at(request.name.client, request.home);
+  const auto answer = carry_out_once(operation, request.name.number, client, reconnaissance);
   if (!answer && answer.error() != Error::kClosed) return std::nullopt;
-  request.footprint = reconnaissance.footprint();
+  request.footprint = reconnaissance.take_footprint();
   if (changes_something(operation) || depends_on_data(operation)) {
-    const std::string again = again_key(request.name.client, request.home);
+    const std::string again = again_key(client);
     request.footprint.reads.insert(again);
     request.footprint.writes.insert(again);
   }
@@ -145,14 +146,17 @@ std::optional<Request> declare(Request request, const Peek& peek) {
 
 Outcome run(const Request& request, const Values& reads, const Participant& participant) {
   LockedTransaction transaction(request, reads, participant);
-  const auto answer = carry_out_as(decode_operation(request.procedure), request, transaction);
+  const std::string client = name_at(request.name.client, request.home);
+  const std::string again = again_key(client);
+  const auto answer =
+      carry_out_once(decode_operation(request.procedure), request.name.number, client, transaction);
   Outcome outcome;
   outcome.restarts = transaction.strayed();
   outcome.too_late = !outcome.restarts && !answer;
   outcome.touched = transaction.take_touched();
   if (outcome.restarts) {
     if (participant.rules.notes_restart(participant.leads)) {
-      outcome.writes = to_be_run_again(request, reads);
+      outcome.writes = to_be_run_again(request, again, reads);
     }
     return outcome;
   }
@@ -160,9 +164,9 @@ Outcome run(const Request& request, const Values& reads, const Participant& part
     outcome.answer = encode(*answer);
     outcome.writes = transaction.take_written();
   }
-  const auto waiting = waiting_again(request, reads);
+  const auto waiting = waiting_again(again, reads);
   if (waiting && waiting->name.number <= request.name.number) {
-    outcome.writes.emplace(again_key(request.name.client, request.home), std::nullopt);
+    outcome.writes.emplace(again, std::nullopt);
   }
   return outcome;
 }

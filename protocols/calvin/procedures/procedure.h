@@ -21,6 +21,7 @@
 #include "protocols/calvin/core/rules.h"
 #include "protocols/calvin/core/types.h"
 #include "sim/core/result.h"
+#include "sim/history/operation.h"
 
 namespace seedbed::calvin {
 
@@ -29,12 +30,16 @@ using Peek = std::function<Result<std::vector<Value>>(const std::vector<std::str
 
 // Whether the keys that it touches depend on what is there.
 bool depends_on_data(std::string_view procedure);
+bool depends_on_data(const Operation& operation);
 // Whether it may change anything.
 bool writes(std::string_view procedure);
+bool writes(const Operation& operation);
 
 // Blocks as `peek` does. The request with its footprint, found by a run that changes nothing.
 // Nothing if peek failed.
 std::optional<Request> declare(Request request, const Peek& peek);
+// The same for who has decoded its procedure already.
+std::optional<Request> declare(Request request, const Operation& operation, const Peek& peek);
 
 struct Outcome {
   // It touched what it had not declared: it is in `writes` that it must be run again.

@@ -2,78 +2,85 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "protocols/calvin/core/partitioning.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::calvin {
+namespace {
 
-uint64_t digest_of(const LoggedBatch& batch) {
-  return batch.requests.empty() ? 0 : hash_bytes(encode(batch));
+const EncodedBatch kWithoutRequests;
+
+}  // namespace
+
+std::optional<EncodedBatch> EncodedBatch::of(std::string_view bytes, uint32_t partitions,
+                                             LoggedBatch* decoded) {
+  EncodedBatch encoded;
+  auto batch = decode_batch(bytes, &encoded.extents_);
+  if (!batch) return std::nullopt;
+  *decoded = *std::move(batch);
+  if (decoded->requests.empty()) return encoded;
+  encoded.bytes_ = bytes;
+  encoded.digest_ = hash_bytes(bytes);
+  for (uint32_t partition = 0; partition < partitions; ++partition) {
+    for (const Request& request : decoded->requests) {
+      encoded.takes_part_.push_back(takes_part(request, Partition{partition}, partitions));
+    }
+  }
+  return encoded;
 }
 
-EpochPart part_of(const LoggedBatch& batch, uint64_t digest, Partition from,
-                  std::optional<Partition> reader, uint32_t partitions) {
-  EpochPart part{.epoch = batch.epoch, .transactions = {}, .digest = digest};
-  uint32_t index = 0;
-  for (const Request& request : batch.requests) {
-    const TxnId id{.epoch = batch.epoch, .partition = from, .index = index++};
-    if (reader && !takes_part(request, *reader, partitions)) continue;
-    part.transactions.push_back({.id = id, .request = request});
-  }
+EpochPart EncodedBatch::own_part(LoggedBatch decoded, Partition self) const {
+  EpochPart part{.epoch = decoded.epoch, .transactions = {}, .digest = digest_};
+  part.transactions.reserve(decoded.requests.size());
+  for_each(self, [&](uint32_t index, std::string_view) {
+    part.transactions.push_back({.id = {.epoch = part.epoch, .partition = self, .index = index},
+                                 .request = std::move(decoded.requests[index])});
+  });
   return part;
 }
 
-bool BatchLog::append(LoggedBatch batch) {
-  const std::string bytes = calvin::encode(batch);
-  return append(std::move(batch), bytes);
-}
-
-bool BatchLog::append(LoggedBatch batch, std::string_view bytes) {
-  if (batch.epoch != last_ + 1) return false;
-  last_ = batch.epoch;
-  if (!batch.requests.empty()) keep(std::move(batch), bytes);
+bool BatchLog::append(Epoch epoch, EncodedBatch batch) {
+  if (epoch != last_ + 1) return false;
+  last_ = epoch;
+  if (!batch.bytes().empty()) batches_[epoch] = std::move(batch);
   return true;
 }
 
-void BatchLog::keep(LoggedBatch batch, std::string_view bytes) {
-  const Epoch epoch = batch.epoch;
-  batches_.emplace(
-      epoch,
-      Kept{.batch = std::move(batch), .bytes = std::string(bytes), .digest = hash_bytes(bytes)});
-}
-
 void BatchLog::drop_through(Epoch epoch) {
-  dropped_ = std::max(dropped_, std::min(epoch, last_));
-  batches_.erase(batches_.begin(), batches_.upper_bound(dropped_));
+  if (std::min(epoch, last_) <= dropped_) return;
+  dropped_ = std::min(epoch, last_);
+  batches_.erase_before(batches_.lower_bound(dropped_ + 1));
 }
 
-EpochPart BatchLog::part(Epoch epoch, std::optional<Partition> reader, uint32_t partitions) const {
-  const auto place = batches_.find(epoch);
-  if (place == batches_.end()) return {.epoch = epoch, .transactions = {}};
-  return part_of(place->second.batch, place->second.digest, partition_, reader, partitions);
+const EncodedBatch& BatchLog::at(Epoch epoch) const {
+  if (!batches_.empty() && batches_.back().first == epoch) return batches_.back().second;
+  const auto* place = batches_.find(epoch);
+  return place == batches_.end() ? kWithoutRequests : place->second;
 }
 
 std::string BatchLog::encode() const {
   ByteWriter out;
+  size_t size = 2 * sizeof(Epoch) + sizeof(uint32_t);
+  for (const auto& [epoch, batch] : batches_) size += sizeof(uint32_t) + batch.bytes().size();
+  out.reserve(size);
   out.u64(dropped_);
   out.u64(last_);
   out.u32(static_cast<uint32_t>(batches_.size()));
-  for (const auto& [epoch, kept] : batches_) out.string(kept.bytes);
+  for (const auto& [epoch, batch] : batches_) out.string(batch.bytes());
   return out.take();
 }
 
 bool BatchLog::restore(std::string_view bytes) {
   ByteReader in(bytes);
-  BatchLog found(partition_);
+  BatchLog found(partitions_);
   found.dropped_ = in.u64();
   found.last_ = in.u64();
   for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    const std::string one = in.string();
-    auto batch = decode_batch(one);
+    LoggedBatch decoded;
+    auto batch = EncodedBatch::of(in.string_view(), partitions_, &decoded);
     if (!batch) return false;
-    found.keep(*std::move(batch), one);
+    found.batches_[decoded.epoch] = *std::move(batch);
   }
   if (!in.finished()) return false;
   if (found.last_ > last_) *this = std::move(found);

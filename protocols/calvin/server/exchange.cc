@@ -15,13 +15,13 @@ constexpr Duration kAskAfter = 25ms;
 // Who has been asked so often in vain, is asked only at each so manieth look: it may be cut off.
 constexpr size_t kAtEachLook = 4;
 
-void to_wire(const EpochPart& part, wire::Batches::Batch* batch) {
-  batch->set_digest(part.digest);
-  for (const Sequenced& one : part.transactions) {
-    wire::Batches::Transaction* transaction = batch->add_transactions();
-    transaction->set_index(one.id.index);
-    transaction->set_request(encode(one.request));
-  }
+void to_wire(const EncodedBatch& batch, Partition reader, wire::Batches::Batch* message) {
+  message->set_digest(batch.digest());
+  batch.for_each(reader, [&](uint32_t index, std::string_view request) {
+    wire::Batches::Transaction* transaction = message->add_transactions();
+    transaction->set_index(index);
+    transaction->set_request(request.data(), request.size());
+  });
 }
 
 }  // namespace
@@ -40,7 +40,7 @@ void Server::listen() {
                                         -> Result<wire::FetchCheckpoint::Response> {
     if (executor_.store().completed() <= request.epoch()) return Error::kUnavailable;
     wire::FetchCheckpoint::Response response;
-    response.set_checkpoint(encode(executor_.checkpoint()));
+    response.set_checkpoint(executor_.encoded_checkpoint().bytes);
     return response;
   });
   env_.on<wire::HandIn>([this](NodeId, const wire::HandIn& message) {
@@ -75,26 +75,26 @@ void Server::send_batches(NodeId to, Epoch first, Epoch last) {
   message.set_first(first);
   const Partition reader = layout_.partition_of(to);
   for (Epoch epoch = first; epoch <= last; ++epoch) {
-    to_wire(log_.part(epoch, reader, layout_.partitions()), message.add_batches());
+    to_wire(log_.at(epoch), reader, message.add_batches());
   }
   env_.send(to, std::move(message));
 }
 
 // Section 3.1, asynchronous replication: in this replica nobody waits for the others.
-void Server::take_at_once(const LoggedBatch& batch) {
-  const uint64_t digest = digest_of(batch);
+void Server::take_at_once(std::string_view bytes) {
+  LoggedBatch batch;
+  const EncodedBatch encoded = *EncodedBatch::of(bytes, layout_.partitions(), &batch);
   for (uint32_t other = 0; other < layout_.partitions(); ++other) {
     const Partition reader{other};
-    const EpochPart part = part_of(batch, digest, self_, reader, layout_.partitions());
     if (reader == self_) {
-      scheduler_.add(self_, part, false);
+      scheduler_.add(self_, encoded.own_part(batch, self_), false);
       continue;
     }
     wire::Batches message;
     message.set_partition(number(self_));
     message.set_first(batch.epoch);
     message.set_unsettled(true);
-    to_wire(part, message.add_batches());
+    to_wire(encoded, reader, message.add_batches());
     env_.send(layout_.nearest(reader, env_.self(), 0), std::move(message));
   }
   advance();
@@ -105,6 +105,7 @@ void Server::on_batches(const wire::Batches& message) {
   Epoch epoch = message.first();
   for (const wire::Batches::Batch& batch : message.batches()) {
     EpochPart part{.epoch = epoch++, .transactions = {}, .digest = batch.digest()};
+    part.transactions.reserve(static_cast<size_t>(batch.transactions_size()));
     for (const wire::Batches::Transaction& transaction : batch.transactions()) {
       auto request = decode_request(transaction.request());
       if (!request) return;
@@ -171,21 +172,19 @@ void Server::keep_asking() {
 void Server::ask(Partition partition) {
   const Epoch first = scheduler_.first_missing(partition);
   const bool misses_batch = first <= scheduler_.latest();
-  if (const auto turn =
-          turn_to_ask(batches_asked_[partition], misses_batch ? TxnId{.epoch = first} : TxnId())) {
+  if (const auto turn = turn_to_ask(batches_asked_[number(partition)],
+                                    misses_batch ? TxnId{.epoch = first} : TxnId())) {
     late_ = true;
     wire::Ask message;
     message.set_first(first);
     env_.send(layout_.nearest(partition, env_.self(), *turn), std::move(message));
   }
-  wire::Ask message;
-  TxnId oldest;
-  for (const Executor::Missing& missing : executor_.missing()) {
-    if (missing.from != partition) continue;
-    if (message.reads_size() == 0) oldest = missing.id;
-    to_wire(missing.id, message.add_reads());
-  }
-  if (const auto turn = turn_to_ask(reads_asked_[partition], oldest)) {
+  std::vector<Executor::Missing> missing = executor_.missing();
+  std::erase_if(missing, [&](const Executor::Missing& one) { return one.from != partition; });
+  const TxnId oldest = missing.empty() ? TxnId() : missing.front().id;
+  if (const auto turn = turn_to_ask(reads_asked_[number(partition)], oldest)) {
+    wire::Ask message;
+    for (const Executor::Missing& one : missing) to_wire(one.id, message.add_reads());
     env_.send(layout_.nearest(partition, env_.self(), *turn), std::move(message));
   }
 }

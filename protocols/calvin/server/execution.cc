@@ -23,11 +23,7 @@ void Server::advance() {
     late_ = false;
   }
   executor_.settle(scheduler_.settled());
-  for (;;) {
-    const Effects effects = executor_.take_effects();
-    if (effects == Effects()) break;
-    carry_out(effects);
-  }
+  while (executor_.take_effects(&effects_)) carry_out(effects_);
   if (waits_for_others()) missed_.notify_all();
 }
 
@@ -40,9 +36,8 @@ void Server::give_up(ProbeName probe, std::string_view why) {
 
 void Server::carry_out(const Effects& effects) {
   for (const TxnId& id : effects.locked) {
-    wire::Locked locked;
-    to_wire(id, locked.mutable_id());
-    env_.probe(locked);
+    to_wire(id, locked_.mutable_id());
+    env_.probe(locked_);
   }
   for (const Share& share : effects.shares) {
     for (const Partition to : share.to) {

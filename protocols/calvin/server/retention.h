@@ -28,9 +28,12 @@ class Retention {
   Epoch dispensable(Epoch completed) const;
 
  private:
+  Epoch needless() const;
+
   std::vector<std::vector<NodeId>> others_;  // the groups of the other partitions
   Epoch keep_;
   std::map<NodeId, Epoch> checkpoints_;
+  Epoch needless_;  // through there, by these checkpoints
 };
 
 }  // namespace seedbed::calvin

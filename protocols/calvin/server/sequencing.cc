@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocols/calvin/core/encoding.h"
+#include "protocols/calvin/procedures/operation.h"
 #include "protocols/calvin/server/server.h"
 #include "sim/core/check.h"
 
@@ -24,11 +25,12 @@ Request Server::request_of(const wire::Submit::Request& asked) const {
 }
 
 Result<wire::Submit::Response> Server::on_submit(const wire::Submit::Request& request) {
-  if (!options_.rules.orders(writes(request.procedure()))) return run_beside(request);
-  const Operation operation{request.client(), request.number()};
+  const Operation what = decode_operation(request.procedure());
+  if (!options_.rules.orders(writes(what))) return run_beside(request, what);
+  const OperationName operation{request.client(), request.number()};
   const NodeTime deadline = env_.now() + options_.patience;
   ++waiting_[operation].requests;
-  const auto declared = declare_footprint(request_of(request));
+  const auto declared = declare_footprint(request_of(request), what);
   if (declared) {
     sequencer_.add(env_.now(), *declared);
     requested_.notify_all();
@@ -45,8 +47,9 @@ Result<wire::Submit::Response> Server::on_submit(const wire::Submit::Request& re
 }
 
 // Without a place in the order, with whatever is there at the moment.
-Result<wire::Submit::Response> Server::run_beside(const wire::Submit::Request& asked) {
-  const auto request = declare_footprint(request_of(asked));
+Result<wire::Submit::Response> Server::run_beside(const wire::Submit::Request& asked,
+                                                  const Operation& operation) {
+  const auto request = declare_footprint(request_of(asked), operation);
   if (!request) return Error::kTimeout;
   const KeySet& wanted = request->footprint.reads;
   const std::vector<std::string> keys(wanted.begin(), wanted.end());
@@ -61,11 +64,11 @@ Result<wire::Submit::Response> Server::run_beside(const wire::Submit::Request& a
 }
 
 // A first guess needs nobody else, unless the keys depend on what is there.
-std::optional<Request> Server::declare_footprint(Request request) {
-  const bool ask_others = request.name.restarts > 0 || depends_on_data(request.procedure);
-  return declare(std::move(request), [this, ask_others](const std::vector<std::string>& keys) {
-    return peek(keys, ask_others);
-  });
+std::optional<Request> Server::declare_footprint(Request request, const Operation& operation) {
+  const bool ask_others = request.name.restarts > 0 || depends_on_data(operation);
+  return declare(
+      std::move(request), operation,
+      [this, ask_others](const std::vector<std::string>& keys) { return peek(keys, ask_others); });
 }
 
 Result<std::vector<Value>> Server::peek(const std::vector<std::string>& keys, bool ask_others) {
@@ -143,7 +146,7 @@ bool Server::open_epoch() {
   }
   opened_ = batch.epoch;
   opened_at_ = now;
-  if (options_.asynchronous) take_at_once(batch);
+  if (options_.asynchronous) take_at_once(encode(batch));
   return true;
 }
 
@@ -172,7 +175,8 @@ void Server::find_restarts() {
 
 void Server::put_in_order_again(Request request) {
   const RequestName name = request.name;
-  const auto declared = declare_footprint(std::move(request));
+  const Operation operation = decode_operation(request.procedure);
+  const auto declared = declare_footprint(std::move(request), operation);
   declaring_.erase(name);
   if (!declared || !leads_) return;
   // Meanwhile somebody else may have done it.

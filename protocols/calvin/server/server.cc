@@ -28,13 +28,15 @@ Server::Server(Env& env, Layout layout, ServerOptions options)
       options_(std::move(options)),
       self_(layout_.partition_of(env.self())),
       sequencer_({.patience = options_.patience, .rules = options_.rules}),
-      log_(self_),
+      log_(layout_.partitions()),
       scheduler_(layout_.partitions(), options_.rules),
       executor_(executor_options(env, layout_, options_)),
       retention_(layout_, self_, options_.keep),
       member_(env, group_of(env, layout_, options_.group), *this),
       requested_(env.scheduler()),
       answered_(env.scheduler()),
+      batches_asked_(layout_.partitions()),
+      reads_asked_(layout_.partitions()),
       missed_(env.scheduler()) {}
 
 void Server::start() {
@@ -47,16 +49,17 @@ void Server::start() {
 // --- The partition's log ---
 
 void Server::apply(const raft::Entry& command) {
-  const std::string_view bytes(command.data);
-  auto batch = decode_batch(bytes);
-  INVARIANT(batch.has_value(), "entry {} is no batch", command.index);
-  const Epoch epoch = batch->epoch;
-  sequencer_.in_order(epoch, batch->requests);
-  comparison_.told(batch->state);
-  INVARIANT(log_.append(*std::move(batch), bytes),
+  LoggedBatch batch;
+  auto encoded = EncodedBatch::of(std::string_view(command.data), layout_.partitions(), &batch);
+  INVARIANT(encoded.has_value(), "entry {} is no batch", command.index);
+  const Epoch epoch = batch.epoch;
+  sequencer_.in_order(epoch, batch.requests);
+  comparison_.told(batch.state);
+  EpochPart own = encoded->own_part(std::move(batch), self_);
+  INVARIANT(log_.append(epoch, *std::move(encoded)),
             "entry {} has the batch of epoch {}, behind that of {}", command.index, epoch,
             log_.last());
-  scheduler_.add(self_, log_.part(epoch, self_, layout_.partitions()));
+  scheduler_.add(self_, std::move(own));
   for (uint32_t other = 0; other < layout_.partitions(); ++other) {
     if (Partition{other} == self_) continue;
     send_batches(layout_.nearest(Partition{other}, env_.self(), 0), epoch, epoch);
@@ -66,23 +69,25 @@ void Server::apply(const raft::Entry& command) {
 
 // The state behind a point of the order, and the log from there on: both go on meanwhile.
 std::string Server::snapshot() const {
-  const Checkpoint checkpoint = executor_.checkpoint();
+  const EncodedCheckpoint checkpoint = executor_.encoded_checkpoint();
   wire::Checkpointed checkpointed;
-  checkpointed.set_epoch(checkpoint.epoch);
-  checkpointed.set_hash(hash_of(checkpoint.data));
+  checkpointed.set_epoch(checkpoint.state.epoch);
+  checkpointed.set_hash(checkpoint.state.hash);
   env_.probe(checkpointed);
+  const std::string log = log_.encode();
   ByteWriter out;
-  out.u64(checkpoint.epoch);
-  out.string(encode(checkpoint));
-  out.string(log_.encode());
+  out.reserve(sizeof(Epoch) + 2 * sizeof(uint32_t) + checkpoint.bytes.size() + log.size());
+  out.u64(checkpoint.state.epoch);
+  out.string(checkpoint.bytes);
+  out.string(log);
   return out.take();
 }
 
 bool Server::restore(std::string_view state) {
   ByteReader in(state);
   const Epoch epoch = in.u64();
-  auto checkpoint = decode_checkpoint(in.string());
-  const std::string log = in.string();
+  auto checkpoint = decode_checkpoint(in.string_view());
+  const std::string_view log = in.string_view();
   if (!checkpoint || checkpoint->epoch != epoch || !in.finished()) return false;
   if (!log_.restore(log)) return false;
   env_.reached("calvin.recovered_from_checkpoint");
@@ -114,11 +119,11 @@ void Server::install(Checkpoint checkpoint) {
     env_.probe(began);
   }
   for (Epoch epoch = scheduler_.settled() + 1; epoch <= log_.last(); ++epoch) {
-    const EpochPart all = log_.part(epoch, std::nullopt, layout_.partitions());
-    Batch batch;
-    for (const Sequenced& one : all.transactions) batch.push_back(one.request);
-    sequencer_.in_order(epoch, batch);
-    scheduler_.add(self_, log_.part(epoch, self_, layout_.partitions()));
+    const EncodedBatch& encoded = log_.at(epoch);
+    LoggedBatch batch =
+        decode_batch(encoded.bytes()).value_or(LoggedBatch{.epoch = epoch, .requests = {}});
+    sequencer_.in_order(epoch, batch.requests);
+    scheduler_.add(self_, encoded.own_part(std::move(batch), self_));
   }
   advance();
 }

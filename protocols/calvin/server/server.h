@@ -68,8 +68,9 @@ class Server final : public Process, private raft::GroupService {
   Request request_of(const wire::Submit::Request& asked) const;
   // These block.
   Result<wire::Submit::Response> on_submit(const wire::Submit::Request& request);
-  Result<wire::Submit::Response> run_beside(const wire::Submit::Request& asked);
-  std::optional<Request> declare_footprint(Request request);
+  Result<wire::Submit::Response> run_beside(const wire::Submit::Request& asked,
+                                            const Operation& operation);
+  std::optional<Request> declare_footprint(Request request, const Operation& operation);
   Result<std::vector<Value>> peek(const std::vector<std::string>& keys, bool ask_others);
   Result<std::vector<Value>> ask_for_values(Partition partition,
                                             const std::vector<std::string>& keys);
@@ -84,7 +85,7 @@ class Server final : public Process, private raft::GroupService {
   // --- exchange.cc ---
   void listen();
   void send_batches(NodeId to, Epoch first, Epoch last);
-  void take_at_once(const LoggedBatch& batch);
+  void take_at_once(std::string_view bytes);
   void on_batches(const wire::Batches& message);
   void on_ask(NodeId from, const wire::Ask& message);
   void send_reads(NodeId to, const TxnId& id, const Reads& reads);
@@ -121,7 +122,7 @@ class Server final : public Process, private raft::GroupService {
     size_t requests = 0;  // copies of it
     std::optional<wire::Submit::Response> answer;
   };
-  using Operation = std::pair<uint32_t, uint64_t>;  // the client, its number
+  using OperationName = std::pair<uint32_t, uint64_t>;  // the client, its number
 
   Env& env_;
   Layout layout_;
@@ -142,13 +143,15 @@ class Server final : public Process, private raft::GroupService {
   std::set<RequestName> declaring_;  // restarts whose footprint is being looked for
   Signal requested_;                 // there may be something to put in order
 
-  std::map<Operation, Waiting> waiting_;
+  std::map<OperationName, Waiting> waiting_;
   Signal answered_;
 
-  std::map<Partition, Asked> batches_asked_;
-  std::map<Partition, Asked> reads_asked_;
-  Signal missed_;  // it may wait for others now
-  // The last probes, kept for their memory.
+  std::vector<Asked> batches_asked_;  // by partition
+  std::vector<Asked> reads_asked_;    // the same
+  Signal missed_;                     // it may wait for others now
+  // The last effects and probes, kept for their memory.
+  Effects effects_;
+  wire::Locked locked_;
   wire::Entered entered_;
   wire::Executed executed_;
   bool late_ = false;  // batches were asked for, and have not come
