@@ -12,6 +12,9 @@
 namespace seedbed::locks {
 namespace {
 
+// While there are no more, an entry that nobody uses stays: its key will be locked again.
+constexpr size_t kFewEntries = 256;
+
 bool compatible(LockMode one, LockMode other) {
   return one == LockMode::kShared && other == LockMode::kShared;
 }
@@ -53,8 +56,12 @@ LockTable::Asked LockTable::acquire(const Age& age, std::string_view key, LockMo
   if (holds(age.id, key, mode)) return {.granted = true, .wounded = {}};
   Owner& owner = owners_[age.id];
   INVARIANT(!owner.waits_for && !owner.pinned, "a transaction that waits, or has voted, asks");
-  const std::string name(key);
-  Entry& entry = entries_[name];
+  auto& [name, entry] = *entries_.try_emplace(key).first;
+  if (entry.holders.empty() && entry.waiters.empty()) {
+    entry.holders.push_back({age, mode});
+    owner.keys.push_back(name);
+    return {.granted = true, .wounded = {}};
+  }
   Asked asked;
   for (const Claim& holder : entry.holders) {
     if (holder.age.id == age.id || compatible(holder.mode, mode)) continue;
@@ -148,7 +155,8 @@ void LockTable::leave(const std::string& key, const TxnId& id, std::vector<TxnId
   std::erase_if(place->second.holders, is_its);
   std::erase_if(place->second.waiters, is_its);
   grant_waiters(place, granted);
-  if (place->second.holders.empty() && place->second.waiters.empty()) entries_.erase(key);
+  const bool unused = place->second.holders.empty() && place->second.waiters.empty();
+  if (unused && entries_.size() > kFewEntries) entries_.erase(key);
 }
 
 void LockTable::pin(const TxnId& id) {
