@@ -216,8 +216,8 @@ wire::Vote Participant::vote(const TxnId& id, const wire::Prepare::Request& requ
   if (stands && !state_.working.contains(id)) return vote_read(id);
   if (stands) branch->second.stage = request.one_phase() ? Stage::kCommitting : Stage::kVoting;
   locks_.pin(id);
-  const Prepared record = prepared(id, request);
-  return request.one_phase() ? commit_in_one_phase(record) : vote_yes(record);
+  return request.one_phase() ? commit_in_one_phase(prepared(id, request))
+                             : vote_yes(prepared(id, request));
 }
 
 // What it has read stood here until now, if this still was the place to read it.
@@ -246,9 +246,9 @@ Prepared Participant::prepared(const TxnId& id, const wire::Prepare::Request& re
   return record;
 }
 
-wire::Vote Participant::vote_yes(const Prepared& prepared) {
+wire::Vote Participant::vote_yes(Prepared prepared) {
   const TxnId id = prepared.age.id;
-  record({prepared});
+  record({std::move(prepared)});
   if (options_.rules.forces_vote()) journal_->await(journal_->end());
   // The coordinator may have had enough of waiting.
   if (!state_.in_doubt.contains(id)) {
@@ -265,11 +265,12 @@ wire::Vote Participant::vote_yes(const Prepared& prepared) {
 }
 
 // Nobody else has a say: the vote is the decision.
-wire::Vote Participant::commit_in_one_phase(const Prepared& prepared) {
+wire::Vote Participant::commit_in_one_phase(Prepared prepared) {
   env_.reached("two_phase_commit.one_phase");
-  record({prepared, Decided{.id = prepared.age.id, .committed = true}});
+  const TxnId id = prepared.age.id;
+  record({std::move(prepared), Decided{.id = id, .committed = true}});
   journal_->await(journal_->end());
-  release(prepared.age.id);
+  release(id);
   return wire::VOTE_COMMITTED;
 }
 
@@ -331,7 +332,7 @@ void Participant::release(const TxnId& id) {
   changed_.notify_all();
 }
 
-void Participant::record(const std::vector<ParticipantRecord>& records) {
+void Participant::record(std::initializer_list<ParticipantRecord> records) {
   std::vector<JournalRecord> encoded;
   for (const ParticipantRecord& record : records) {
     state_.take(record);

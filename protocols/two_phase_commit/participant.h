@@ -12,6 +12,7 @@
 // looks again at whatever it goes by: the transaction may have been aborted meanwhile, or decided.
 #pragma once
 
+#include <initializer_list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -80,8 +81,8 @@ class Participant final : public Process {
   wire::Vote vote(const TxnId& id, const wire::Prepare::Request& request);
   wire::Vote vote_read(const TxnId& id);
   Prepared prepared(const TxnId& id, const wire::Prepare::Request& request) const;
-  wire::Vote vote_yes(const Prepared& prepared);
-  wire::Vote commit_in_one_phase(const Prepared& prepared);
+  wire::Vote vote_yes(Prepared prepared);
+  wire::Vote commit_in_one_phase(Prepared prepared);
 
   // Deciding.
   Result<wire::Decide::Response> on_decide(const wire::Decide::Request& request);
@@ -90,7 +91,7 @@ class Participant final : public Process {
   void commit(const TxnId& id);
   void abort(const TxnId& id);
   void release(const TxnId& id);
-  void record(const std::vector<ParticipantRecord>& records);
+  void record(std::initializer_list<ParticipantRecord> records);
   void forget_through(NodeId coordinator, const wire::Ended& ended);
 
   // Waiting. All but the first on a fiber of each branch; they block.

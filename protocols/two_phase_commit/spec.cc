@@ -177,7 +177,8 @@ std::vector<CheckSpec> checks_of_the_protocol() {
       {"LockHold", "the writes of an in-doubt transaction stay locked", Evidence::kWorld,
        [](const Setup& setup) { return make_lock_hold(ledger_of(setup), ends_of(setup)); }},
       {"LocksKept", "two-phase locking: a transaction keeps its locks until the participant votes",
-       Evidence::kWorld, [](const Setup& setup) { return make_locks_kept(roles_for(setup)); }},
+       Evidence::kWorld,
+       [](const Setup& setup) { return make_locks_kept_beside(*ledger_of(setup)); }},
   };
 }
 

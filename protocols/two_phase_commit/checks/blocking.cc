@@ -25,6 +25,7 @@ std::string counted(size_t count, std::string_view what) {
 class Ac5 final : public Checker {
  public:
   explicit Ac5(LedgerPtr ledger) : Checker("AC5"), ledger_(ledger), blocking_(std::move(ledger)) {}
+  // Of every topic: what it concludes is dated by the last event.
   EventKinds interests() const override { return Blocking::interests(); }
   void on_event(const TraceEvent& event) override {
     blocking_.follow(event);
@@ -78,6 +79,7 @@ class Progress final : public Checker {
         .with(EventKind::kCrash)
         .with(EventKind::kEnd);
   }
+  bool needs(Topic topic) const override { return Ledger::needs(topic); }
   void on_event(const TraceEvent& event) override {
     if (Blocking::interests().contains(event.kind)) blocking_.follow(event);
     if (clients_.interests().contains(event.kind)) clients_.on_event(event);

@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
@@ -21,42 +24,64 @@ using OperationKey = std::pair<NodeId, uint64_t>;  // the client, its number
 
 constexpr uint64_t kNumbersPerClient = 1'000'000;  // as ClientPlan::first_id counts
 
+// What clients have asked coordinators to run. The checks here share one.
+struct Requests {
+  struct Run {
+    std::optional<OperationKey> operation;  // nothing: nobody has asked for it
+    bool writes = false;
+  };
+
+  // Takes in the `send` event of that request, unless it has seen it.
+  void follow(const TraceEvent& event, const wire::Run::Request& request) {
+    if (event.index <= seen && event.index != kNoEvent) return;
+    seen = event.index;
+    const TxnId id = from_wire(request.id());
+    Run& run = runs[id];
+    if (!run.operation) {
+      run.operation = {event.node, request.operation()};
+      transactions[*run.operation].push_back(id);
+    }
+    const auto changes = [](const wire::Step& step) { return writes(act_of(step)); };
+    run.writes = run.writes || std::any_of(request.steps().begin(), request.steps().end(), changes);
+  }
+
+  ByTxn<Run> runs;
+  HashMap<OperationKey, std::vector<TxnId>> transactions;
+  EventIndex seen = kNoEvent;
+};
+
 // Which transactions were run for which operations, and which of them are committed.
 class Runs {
  public:
-  explicit Runs(LedgerPtr ledger) : ledger_(std::move(ledger)) {}
+  explicit Runs(LedgerPtr ledger)
+      : ledger_(std::move(ledger)), requests_(ledger_->views().get<Requests>()) {}
 
+  static bool needs(Topic topic) {
+    return Ledger::needs(topic) || is_about<wire::Run::Request>(topic);
+  }
   void follow(const TraceEvent& event) {
     ledger_->follow(event);
     if (event.kind != EventKind::kSend) return;
-    const auto* run = payload_as<wire::Run::Request>(event);
-    if (run == nullptr) return;
-    const OperationKey operation{event.node, run->operation()};
-    const TxnId id = from_wire(run->id());
-    if (operations_.try_emplace(id, operation).second) transactions_[operation].push_back(id);
-    const auto changes = [](const wire::Step& step) {
-      return two_phase_commit::writes(act_of(step));
-    };
-    if (std::any_of(run->steps().begin(), run->steps().end(), changes)) writing_.insert(id);
+    if (const auto* run = payload_as<wire::Run::Request>(event)) requests_->follow(event, *run);
   }
 
   // Whether the last transaction that was run for the operation writes.
   bool writes(const OperationKey& operation) const {
-    const auto place = transactions_.find(operation);
-    return place != transactions_.end() && writing_.contains(place->second.back());
+    const auto place = requests_->transactions.find(operation);
+    return place != requests_->transactions.end() &&
+           requests_->runs.get(place->second.back()).writes;
   }
   // The name of that transaction.
   std::string last_of(const OperationKey& operation) const {
-    return to_string(transactions_.at(operation).back());
+    return to_string(requests_->transactions.at(operation).back());
   }
-  const OperationKey* operation_of(const TxnId& id) const {
-    const auto place = operations_.find(id);
-    return place == operations_.end() ? nullptr : &place->second;
+  std::optional<OperationKey> operation_of(const TxnId& id) const {
+    return requests_->runs.get(id).operation;
   }
   std::vector<TxnId> committed(const OperationKey& operation) const {
     std::vector<TxnId> committed;
-    const auto place = transactions_.find(operation);
-    if (place == transactions_.end()) return committed;
+    const auto place = requests_->transactions.find(operation);
+    if (place == requests_->transactions.end()) return committed;
     for (const TxnId& id : place->second) {
       if (is_committed(id)) committed.push_back(id);
     }
@@ -74,9 +99,7 @@ class Runs {
 
  private:
   LedgerPtr ledger_;
-  HashMap<TxnId, OperationKey> operations_;
-  HashMap<OperationKey, std::vector<TxnId>> transactions_;
-  HashSet<TxnId> writing_;
+  std::shared_ptr<Requests> requests_;
 };
 
 class AckedCommit final : public Checker {
@@ -85,12 +108,14 @@ class AckedCommit final : public Checker {
   EventKinds interests() const override {
     return Ledger::interests().with(EventKind::kSend).with(EventKind::kReturn);
   }
+  bool needs(Topic topic) const override { return Runs::needs(topic); }
   void on_event(const TraceEvent& event) override {
     runs_.follow(event);
     if (event.kind != EventKind::kReturn) return;
-    const Response response = response_from(event);
     const OperationKey operation{event.node, event.id % kNumbersPerClient};
-    if (!response.ok() || response.is_insufficient() || !runs_.writes(operation)) return;
+    if (!runs_.writes(operation)) return;
+    const Response response = response_from(event);
+    if (!response.ok() || response.is_insufficient()) return;
     evaluated();
     if (!runs_.committed(operation).empty()) return;
     violate(
@@ -111,6 +136,9 @@ class AbortStands final : public Checker {
  public:
   explicit AbortStands(LedgerPtr ledger) : Checker("AbortStands"), runs_(std::move(ledger)) {}
   EventKinds interests() const override { return Ledger::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return Runs::needs(topic) || is_about<wire::Run::Response>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     runs_.follow(event);
     const std::vector<Deed>& deeds = runs_.ledger().deeds();
@@ -126,22 +154,34 @@ class AbortStands final : public Checker {
         answer->outcome() == wire::OUTCOME_ABORTED || answer->outcome() == wire::OUTCOME_REFUSED;
     if (!aborted) return;
     const TxnId id = from_wire(answer->id());
-    told_.try_emplace(id, fact(event, fmt::format("says that {} is aborted", to_string(id))));
+    std::optional<Told>& told = told_[id];
+    if (!told) told = {.event = event.index, .time = event.time, .by = event.node};
     judge(event, id);
   }
 
  private:
+  // That it is aborted, for the first time.
+  struct Told {
+    EventIndex event{};
+    Time time{};
+    NodeId by{};
+  };
+
   void judge(const TraceEvent& event, const TxnId& id) {
     evaluated();
-    const auto told = told_.find(id);
-    if (told == told_.end() || !runs_.is_committed(id)) return;
+    const std::optional<Told>& told = told_.get(id);
+    if (!told || !runs_.is_committed(id)) return;
+    const Fact said{.event = told->event,
+                    .time = told->time,
+                    .node = told->by,
+                    .text = fmt::format("says that {} is aborted", to_string(id))};
     violate(event, fmt::format("{} is committed, and its client was told otherwise", to_string(id)),
-            {told->second, fact(event, fmt::format("has {} as committed", to_string(id)))},
+            {said, fact(event, fmt::format("has {} as committed", to_string(id)))},
             {.actual = "committed", .expected = "aborted, as the client was told"});
   }
 
   Runs runs_;
-  HashMap<TxnId, Fact> told_;
+  ByTxn<std::optional<Told>> told_;
   size_t next_ = 0;
 };
 
@@ -149,6 +189,7 @@ class ExactlyOnce final : public Checker {
  public:
   explicit ExactlyOnce(LedgerPtr ledger) : Checker("ExactlyOnce"), runs_(std::move(ledger)) {}
   EventKinds interests() const override { return Ledger::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override { return Runs::needs(topic); }
   void on_event(const TraceEvent& event) override {
     runs_.follow(event);
     const std::vector<Deed>& deeds = runs_.ledger().deeds();
@@ -159,8 +200,8 @@ class ExactlyOnce final : public Checker {
   void judge(const TraceEvent& event, const Deed& deed) {
     const bool commits = deed.kind == Kind::kDecision || deed.kind == Kind::kCommitted;
     if (!commits || !runs_.is_committed(deed.id)) return;
-    const OperationKey* operation = runs_.operation_of(deed.id);
-    if (operation == nullptr) return;
+    const std::optional<OperationKey> operation = runs_.operation_of(deed.id);
+    if (!operation) return;
     evaluated();
     const std::vector<TxnId> committed = runs_.committed(*operation);
     if (committed.size() < 2) return;

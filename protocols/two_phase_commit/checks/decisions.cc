@@ -35,6 +35,7 @@ class DeedChecker : public Checker {
   DeedChecker(std::string name, LedgerPtr ledger)
       : Checker(std::move(name)), ledger_(std::move(ledger)) {}
   EventKinds interests() const override { return Ledger::interests(); }
+  bool needs(Topic topic) const override { return Ledger::needs(topic); }
   void on_event(const TraceEvent& event) override {
     ledger_->follow(event);
     for (; next_ < ledger_->deeds().size(); ++next_) judge(event, ledger_->deeds()[next_]);
@@ -193,6 +194,7 @@ class CheckpointOk final : public Checker {
  public:
   explicit CheckpointOk(LedgerPtr ledger) : Checker("CheckpointOK"), ledger_(std::move(ledger)) {}
   EventKinds interests() const override { return Ledger::interests(); }
+  bool needs(Topic topic) const override { return Ledger::needs(topic); }
   void on_event(const TraceEvent& event) override {
     ledger_->follow(event);
     if (ledger_->contradiction().empty()) return;

@@ -7,6 +7,10 @@
 
 namespace seedbed::two_phase_commit {
 
+bool EndsHeard::needs(Topic topic) {
+  return is_about<wire::Work::Request, wire::Decide::Request>(topic);
+}
+
 void EndsHeard::follow(const TraceEvent& event) {
   if (event.index <= seen_ && event.index != kNoEvent) return;
   seen_ = event.index;
@@ -17,8 +21,7 @@ void EndsHeard::follow(const TraceEvent& event) {
       carries(event.id, decision->id(), decision->ended());
     }
   } else if (event.kind == EventKind::kReceive) {
-    const auto message = on_their_way_.find(event.id);
-    if (message != on_their_way_.end()) receive(event.node, message->second);
+    if (const TxnId* last = on_their_way_.find(event.id)) receive(event.node, *last);
   } else if (event.kind == EventKind::kStart) {
     last_heard_.erase_if([&](const auto& heard) { return heard.first.first == event.node; });
   }

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/two_phase_commit.pb.h"
 #include "protocols/two_phase_commit/types.h"
 #include "sim/core/event.h"
@@ -19,6 +20,8 @@ namespace seedbed::two_phase_commit {
 
 class EndsHeard {
  public:
+  // As EventSink::needs(), of what follow() takes in.
+  static bool needs(Topic topic);
   // Takes in a `send`, `receive` or `start` event; ignores others, and events that it has seen.
   void follow(const TraceEvent& event);
   // Whether that machine has been told that the transaction has ended: committed everywhere, or
@@ -29,7 +32,7 @@ class EndsHeard {
   void carries(uint64_t message, const wire::TxnId& about, const wire::Ended& ended);
   void receive(NodeId machine, const TxnId& last);
 
-  HashMap<uint64_t, TxnId> on_their_way_;                 // the last that has ended, by message
+  ByMessage<TxnId> on_their_way_;                         // the last that has ended
   HashMap<std::pair<NodeId, NodeId>, TxnId> last_heard_;  // by machine and coordinator
   EventIndex seen_ = kNoEvent;
 };

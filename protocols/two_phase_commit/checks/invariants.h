@@ -54,6 +54,8 @@ std::unique_ptr<Checker> make_lock_hold(LedgerPtr ledger, EndsPtr ends);
 // the participant has voted; and a participant that has forgotten its locks does not vote.
 // Evaluates votes.
 std::unique_ptr<Checker> make_locks_kept(const Roles& roles);
+// The same, but what it has in common with a LockHold of that ledger is found out once.
+std::unique_ptr<Checker> make_locks_kept_beside(Ledger& ledger);
 
 // --- By what clients were told, and by the disks: invariants_clients.cc ---
 

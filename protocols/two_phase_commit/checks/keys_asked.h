@@ -1,43 +1,76 @@
-// KeysAsked: the keys that each round of work uses, by the requests that were sent for it.
+// KeysAsked: the keys that each round of work uses, by the requests that were sent for it. The
+// checks of locks share one (sim/check/shared_views.h).
 //
-//   asked.add(event.peer, *request);
-//   for (const auto& [key, excludes] : asked.of({{machine, id}, round})) ...
+//   asked->follow(event, *request);
+//   asked->for_each({.machine = machine, .id = id, .number = round}, [&](KeysAsked::Key key) ...);
 #pragma once
 
-#include <algorithm>
+#include <cstdint>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
+#include "sim/core/event.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 
 class KeysAsked {
  public:
-  using Part = std::pair<NodeId, TxnId>;  // of a transaction, on a machine
-  using Round = std::pair<Part, uint32_t>;
+  struct Round {
+    NodeId machine{};
+    TxnId id;
+    uint32_t number = 0;
+  };
   struct Key {
-    std::string name;
+    uint32_t number = 0;    // keys are numbered from 0, as they come
     bool excludes = false;  // it may be changed
   };
 
-  void add(NodeId machine, const wire::Work::Request& work) {
-    std::vector<Key>& keys = keys_[{{machine, from_wire(work.id())}, work.round()}];
-    keys.reserve(static_cast<size_t>(work.steps_size()));
+  // Takes in the `send` event of that request, unless it has seen it.
+  void follow(const TraceEvent& event, const wire::Work::Request& work) {
+    if (event.index <= seen_ && event.index != kNoEvent) return;
+    seen_ = event.index;
+    const Round round{.machine = event.peer, .id = from_wire(work.id()), .number = work.round()};
     for (const wire::Step& step : work.steps()) {
-      auto key = std::partition_point(keys.begin(), keys.end(),
-                                      [&](const Key& one) { return one.name < step.key(); });
-      if (key == keys.end() || key->name != step.key()) key = keys.insert(key, {step.key()});
-      key->excludes |= excludes(act_of(step));
+      const auto [named, is_new] = numbers_.try_emplace(step.key(), names_.size());
+      if (is_new) names_.push_back(step.key());
+      add(round, {.number = named->second, .excludes = excludes(act_of(step))});
     }
   }
-  // Sorted by name, each once.
-  const std::vector<Key>& of(const Round& round) { return keys_[round]; }
+  // Calls `visit(key)`, for each key once.
+  template <class Visit>
+  void for_each(const Round& round, Visit visit) const {
+    asked_.for_each(round.id, [&](const Asked& asked) {
+      if (asked.is_of(round)) visit(asked.key);
+    });
+  }
+  const std::string& name_of(uint32_t number) const { return names_[number]; }
 
  private:
-  HashMap<Round, std::vector<Key>> keys_;
+  struct Asked {
+    NodeId machine{};
+    uint32_t round = 0;
+    Key key;
+
+    bool is_of(const Round& other) const {
+      return machine == other.machine && round == other.number;
+    }
+  };
+
+  void add(const Round& round, Key key) {
+    Asked* const known = asked_.find(round.id, [&](const Asked& asked) {
+      return asked.key.number == key.number && asked.is_of(round);
+    });
+    if (known == nullptr) return asked_.add(round.id, {round.machine, round.number, key});
+    known->key.excludes |= key.excludes;
+  }
+
+  TxnLog<Asked> asked_;
+  HashMap<std::string, uint32_t> numbers_;
+  std::vector<std::string> names_;
+  EventIndex seen_ = kNoEvent;
 };
 
 }  // namespace seedbed::two_phase_commit

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <optional>
+
 #include "sim/check/first_difference.h"
 #include "sim/check/stored_text.h"
 #include "sim/core/check.h"
@@ -19,9 +21,7 @@ Ledger::Ledger(const Roles& roles) : roles_(roles) {
   for (const NodeId name : roles.participants) servers_.try_emplace(name, roles, name);
 }
 
-void Ledger::follow(const TraceEvent& event) {
-  if (!interests().contains(event.kind)) return;
-  if (event.index <= seen_ && event.index != kNoEvent) return;
+void Ledger::take_in(const TraceEvent& event) {
   seen_ = event.index;
   const NodeId name = name_of(event.node);
   const auto place = servers_.find(name);
@@ -50,6 +50,7 @@ void Ledger::begin_anew(NodeId name, Server& server, std::string_view checkpoint
 bool Ledger::Images::take(uint8_t type, std::string_view bytes) {
   if (const auto of_participant = decode_participant_record(type, bytes)) {
     participant.take(*of_participant);
+    participant.outcomes.clear();  // they are not compared, and nothing else depends on them
     return true;
   }
   const auto of_coordinator = decode_coordinator_record(type, bytes);
@@ -61,11 +62,13 @@ bool Ledger::Images::take(uint8_t type, std::string_view bytes) {
 void Ledger::compare(NodeId name, Server& server, Place place) {
   ++checkpoints_;
   const Images& due = server.replay.behind(place);
-  ParticipantImage participant = server.participant;
-  participant.undo_losers();
+  std::optional<ParticipantImage> undone;
+  if (!server.participant.working.empty()) undone.emplace(server.participant).undo_losers();
+  const ParticipantImage& participant = undone ? *undone : server.participant;
   const bool as_due = participant.data == due.participant.data &&
                       participant.in_doubt == due.participant.in_doubt &&
-                      encode(server.coordinator) == encode(due.coordinator);
+                      server.coordinator.incarnation == due.coordinator.incarnation &&
+                      server.coordinator.committed == due.coordinator.committed;
   if (as_due || !contradiction_.empty()) return;
   contradiction_ = fmt::format(
       "the checkpoint of n{} at {} does not hold what the records had made "
@@ -111,7 +114,7 @@ void Ledger::take(const TraceEvent& event, NodeId name, Server& server,
                   const ParticipantRecord& record) {
   server.participant.take(record);
   if (const auto* prepared = std::get_if<Prepared>(&record)) {
-    writers_.try_emplace(prepared->age.id, prepared->writers);
+    if (writers_.get(prepared->age.id) == 0) note_writers(prepared->age.id, prepared->writers);
     note(event, {.kind = Deed::Kind::kPrepared, .node = name, .id = prepared->age.id});
     return;
   }
@@ -126,35 +129,40 @@ void Ledger::take(const TraceEvent& event, NodeId name, Server& server,
                   const CoordinatorRecord& record) {
   server.coordinator.take(record);
   if (const auto* decision = std::get_if<Decision>(&record)) {
-    writers_[decision->id] = decision->writers;
+    note_writers(decision->id, decision->writers);
     note(event, {.kind = Deed::Kind::kDecision, .node = name, .id = decision->id});
   } else if (const auto* end = std::get_if<End>(&record)) {
     note(event, {.kind = Deed::Kind::kEnd, .node = name, .id = end->id});
   }
 }
 
+void Ledger::note_writers(const TxnId& id, const std::vector<NodeId>& writers) {
+  size_t& place = writers_[id];
+  if (place > 0) {
+    lists_of_writers_[place] = writers;
+    return;
+  }
+  place = lists_of_writers_.size();
+  lists_of_writers_.push_back(writers);
+}
+
 // A disk that is read again from its beginning tells nothing new.
 void Ledger::note(const TraceEvent& event, Deed deed) {
   deed.event = event.index;
   deed.time = event.time;
-  if (known_.try_emplace({deed.kind, deed.node, deed.id}, deeds_.size()).second) {
-    deeds_.push_back(deed);
-  }
+  if (find(deed.kind, deed.node, deed.id) == nullptr) deeds_.add(deed.id, deed);
 }
 
 const Deed* Ledger::find(Deed::Kind kind, NodeId node, const TxnId& id) const {
-  const auto place = known_.find({kind, node, id});
-  return place == known_.end() ? nullptr : &deeds_[place->second];
+  return deeds_.find(id, [&](const Deed& deed) { return deed.kind == kind && deed.node == node; });
 }
 
 const std::vector<NodeId>& Ledger::writers(const TxnId& id) const {
-  static const std::vector<NodeId> kNobody;
-  const auto place = writers_.find(id);
-  return place == writers_.end() ? kNobody : place->second;
+  return lists_of_writers_[writers_.get(id)];
 }
 
 const Deed* Ledger::damage() const {
-  for (const Deed& deed : deeds_) {
+  for (const Deed& deed : deeds()) {
     if (!deed.by_operator) continue;
     const bool committed = find(Deed::Kind::kDecision, deed.id.coordinator, deed.id) != nullptr;
     if (committed != (deed.kind == Deed::Kind::kCommitted)) return &deed;

@@ -10,17 +10,20 @@
 //   for (; next < ledger->deeds().size(); ++next) judge(ledger->deeds()[next]);
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <set>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "protocols/journal/invariants_journal.h"
+#include "protocols/raft/checks/settled.h"
 #include "protocols/storage/invariants_replay.h"
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/records.h"
 #include "protocols/two_phase_commit/roles.h"
 #include "sim/check/checker.h"
+#include "sim/check/shared_views.h"
 #include "sim/core/event.h"
 #include "sim/core/hash_map.h"
 
@@ -48,14 +51,20 @@ class Ledger {
   explicit Ledger(const Roles& roles);
 
   static EventKinds interests() { return journal::DurableJournal::interests(); }
+  static bool needs(Topic topic) { return raft::SettledLog::needs(topic); }
   // Takes in such an event; ignores events that it has seen.
-  void follow(const TraceEvent& event);
+  void follow(const TraceEvent& event) {
+    if (!interests().contains(event.kind)) return;
+    if (event.index > seen_ || event.index == kNoEvent) take_in(event);
+  }
+  // What else the checks that share this ledger share.
+  SharedViews& views() { return views_; }
 
   const Roles& roles() const { return roles_; }
   // What that machine stands for.
   NodeId name_of(NodeId machine) const { return roles_.name_of(machine); }
   // In the order in which they happened.
-  const std::vector<Deed>& deeds() const { return deeds_; }
+  const std::vector<Deed>& deeds() const { return deeds_.all(); }
   // The last such deed of that server; null if there is none. Valid until the next follow().
   const Deed* find(Deed::Kind kind, NodeId node, const TxnId& id) const;
   // Who must decide the transaction, by any record of it; empty if there is none.
@@ -97,6 +106,7 @@ class Ledger {
     storage::Replay<Images> replay;
   };
 
+  void take_in(const TraceEvent& event);
   void begin_anew(NodeId name, Server& server, std::string_view checkpoint);
   // That checkpoint has taken the place of all records up to there.
   void compare(NodeId name, Server& server, Place place);
@@ -105,13 +115,15 @@ class Ledger {
             const storage::RecordView& record);
   void take(const TraceEvent& event, NodeId name, Server& server, const ParticipantRecord& record);
   void take(const TraceEvent& event, NodeId name, Server& server, const CoordinatorRecord& record);
+  void note_writers(const TxnId& id, const std::vector<NodeId>& writers);
   void note(const TraceEvent& event, Deed deed);
 
   Roles roles_;
   HashMap<NodeId, Server> servers_;
-  std::vector<Deed> deeds_;
-  HashMap<std::tuple<Deed::Kind, NodeId, TxnId>, size_t> known_;
-  HashMap<TxnId, std::vector<NodeId>> writers_;
+  TxnLog<Deed> deeds_;
+  ByTxn<size_t> writers_;  // places in the next; 0: there is no record
+  std::deque<std::vector<NodeId>> lists_of_writers_{1};
+  SharedViews views_;
   uint64_t checkpoints_ = 0;
   std::string contradiction_;
   Contrast contrast_;

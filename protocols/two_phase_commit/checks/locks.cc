@@ -5,30 +5,40 @@
 // meanwhile has not asked for the lock, or got it too early; unless both only read it.
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/checks/keys_asked.h"
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
-#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
 
-using Part = KeysAsked::Part;
 using Round = KeysAsked::Round;
 
 class LockHold final : public Checker {
  public:
   LockHold(LedgerPtr ledger, EndsPtr ends)
-      : Checker("LockHold"), ledger_(std::move(ledger)), ends_(std::move(ends)) {}
+      : Checker("LockHold"),
+        ledger_(std::move(ledger)),
+        ends_(std::move(ends)),
+        asked_(ledger_->views().get<KeysAsked>()) {}
   EventKinds interests() const override {
     return Ledger::interests()
         .with(EventKind::kSend)
         .with(EventKind::kReceive)
         .with(EventKind::kFaultBegin);
+  }
+  bool needs(Topic topic) const override {
+    return Ledger::needs(topic) || EndsHeard::needs(topic) ||
+           is_about<wire::Work::Request, wire::Work::Response, wire::Decide::Request,
+                    wire::Inquire::Response, wire::AskPeer::Response>(topic);
   }
   void on_event(const TraceEvent& event) override {
     ledger_->follow(event);
@@ -45,13 +55,14 @@ class LockHold final : public Checker {
  private:
   void send(const TraceEvent& event) {
     if (const auto* work = payload_as<wire::Work::Request>(event)) {
-      asked_.add(event.peer, *work);
+      asked_->follow(event, *work);
     } else if (const auto* done = payload_as<wire::Work::Response>(event)) {
       if (done->outcome() == wire::OUTCOME_UNKNOWN) {
         const NodeId participant = ledger_->name_of(event.node);
         // What a deposed leader does on its own comes to nothing: it cannot vote.
         if (ledger_->is_over(participant, done->incarnation())) return;
-        judge(event, participant, {{event.node, from_wire(done->id())}, done->round()});
+        judge(event, participant,
+              {.machine = event.node, .id = from_wire(done->id()), .number = done->round()});
       }
     } else if (const auto* decision = payload_as<wire::Decide::Request>(event)) {
       carries(event, decision->id(), decision->outcome());
@@ -67,14 +78,13 @@ class LockHold final : public Checker {
   }
 
   void receive(const TraceEvent& event) {
-    const auto decision = on_their_way_.find(event.id);
-    if (decision != on_their_way_.end()) told_.insert({event.node, decision->second});
+    if (const TxnId* decided = on_their_way_.find(event.id)) told_.insert(event.node, *decided);
   }
 
   // What is in the memory of a server goes with it.
   void forget(NodeId node) {
-    told_.erase_if([&](const Part& part) { return part.first == node; });
-    done_.erase_if([&](const Round& round) { return round.first.first == node; });
+    told_.forget(node);
+    done_.forget(node);
   }
 
   // An operator decides whatever is in doubt.
@@ -82,25 +92,20 @@ class LockHold final : public Checker {
     if (event.name != "heuristic_commit" && event.name != "heuristic_abort") return;
     for (const NodeId name : ledger_->roles().participants) {
       for (const auto& [id, prepared] : ledger_->participant(name).in_doubt) {
-        for (const NodeId machine : ledger_->roles().members(name)) told_.insert({machine, id});
+        for (const NodeId machine : ledger_->roles().members(name)) told_.insert(machine, id);
       }
     }
   }
 
   // Copies of the answer say nothing of what stands there now.
   void judge(const TraceEvent& event, NodeId participant, const Round& round) {
-    if (!done_.insert(round)) return;
+    if (!done_.insert(round.machine, round.id, round.number)) return;
     evaluated();
-    const TxnId& id = round.first.second;
-    const auto& keys = asked_.of(round);
+    const TxnId& id = round.id;
     for (const auto& [other, prepared] : ledger_->participant(participant).in_doubt) {
       if (other == id || knows(event.node, other)) continue;
       for (const Lock& lock : prepared.locks) {
-        const auto used = std::find_if(keys.begin(), keys.end(),
-                                       [&](const auto& key) { return key.name == lock.key; });
-        const bool both_read =
-            lock.mode == LockMode::kShared && used != keys.end() && !used->excludes;
-        if (used == keys.end() || both_read) continue;
+        if (!conflicts(round, lock)) continue;
         violate(event,
                 fmt::format("{} used {} on n{}, which {} has locked and is in doubt", to_string(id),
                             lock.key, number(event.node), to_string(other)),
@@ -114,6 +119,16 @@ class LockHold final : public Checker {
     }
   }
 
+  // Unless both only read.
+  bool conflicts(const Round& round, const Lock& lock) const {
+    bool found = false;
+    asked_->for_each(round, [&](KeysAsked::Key key) {
+      const bool both_read = lock.mode == LockMode::kShared && !key.excludes;
+      found = found || (!both_read && asked_->name_of(key.number) == lock.key);
+    });
+    return found;
+  }
+
   std::vector<Fact> facts_of(const TraceEvent& event, NodeId participant, const TxnId& in_doubt,
                              const TxnId& id, const std::string& key) const {
     std::vector<Fact> facts;
@@ -125,15 +140,15 @@ class LockHold final : public Checker {
 
   // What has ended is decided, whatever it was.
   bool knows(NodeId machine, const TxnId& id) const {
-    return told_.contains({machine, id}) || ends_->heard(machine, id);
+    return told_.contains(machine, id) || ends_->heard(machine, id);
   }
 
   LedgerPtr ledger_;
   EndsPtr ends_;
-  KeysAsked asked_;
-  HashMap<uint64_t, TxnId> on_their_way_;  // decisions, by message
-  HashSet<Part> told_;                     // in this life
-  HashSet<Round> done_;                    // likewise
+  std::shared_ptr<KeysAsked> asked_;
+  ByMessage<TxnId> on_their_way_;  // decisions
+  InThisLife<bool> told_;
+  InThisLife<uint32_t> done_;  // rounds
 };
 
 }  // namespace

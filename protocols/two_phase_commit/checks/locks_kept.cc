@@ -6,14 +6,17 @@
 // has restarted since a part of the work, or that another machine stands for, has no locks for it.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
-#include <set>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/checks/keys_asked.h"
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
@@ -21,17 +24,18 @@
 namespace seedbed::two_phase_commit {
 namespace {
 
-using Part = KeysAsked::Part;
-using Round = KeysAsked::Round;
-
 class LocksKept final : public Checker {
  public:
-  explicit LocksKept(Roles roles) : Checker("LocksKept"), roles_(std::move(roles)) {}
+  LocksKept(Roles roles, std::shared_ptr<KeysAsked> asked)
+      : Checker("LocksKept"), roles_(std::move(roles)), asked_(std::move(asked)) {}
   EventKinds interests() const override { return EventKinds(EventKind::kSend, EventKind::kStart); }
+  bool needs(Topic topic) const override {
+    return is_about<wire::Work::Request, wire::Work::Response, wire::Prepare::Response>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kStart) return forget(event.node);
     if (const auto* work = payload_as<wire::Work::Request>(event)) {
-      asked_.add(event.peer, *work);
+      asked_->follow(event, *work);
     } else if (const auto* done = payload_as<wire::Work::Response>(event)) {
       if (done->outcome() == wire::OUTCOME_UNKNOWN) use(event, *done);
     } else if (const auto* vote = payload_as<wire::Prepare::Response>(event)) {
@@ -53,40 +57,68 @@ class LocksKept final : public Checker {
                           to_string(id))};
     }
   };
-  using Uses = HashMap<std::string, std::vector<Use>>;  // of each key, in order
+  using Uses = std::vector<std::vector<Use>>;  // by the numbers of the keys; of each, in order
+  // Where in them a use stands.
+  struct Used {
+    uint32_t key = 0;
+    uint32_t place = 0;
+  };
+  // In which life of a participant a round was done last. It may be done again after a crash.
+  struct Done {
+    NodeId participant{};
+    uint32_t round = 0;
+    uint32_t life = 0;
+  };
 
   // Its transactions are aborted, or in doubt with locks of another kind (LockHold).
   void forget(NodeId machine) {
     uses_.erase(machine);
-    first_uses_.erase(machine);
-    done_.erase_if([&](const Round& round) { return round.first.first == machine; });
-    voted_.erase_if([&](const Part& part) { return part.first == machine; });
+    used_.forget(machine);
+    done_.forget(machine);
+    voted_.forget(machine);
   }
 
   void use(const TraceEvent& event, const wire::Work::Response& done) {
     const TxnId id = from_wire(done.id());
     const uint32_t round = done.round();
-    lives_[{roles_.name_of(event.node), id}][round] = done.incarnation();
-    const Round here{{event.node, id}, round};
-    if (!done_.insert(here)) return;
-    auto& first_uses = first_uses_[event.node][id];
-    for (const auto& [key, excludes] : asked_.of(here)) {
-      std::vector<Use>& uses = uses_[event.node][key];
-      first_uses.try_emplace(key, uses.size());
+    note_life(
+        id,
+        {.participant = roles_.name_of(event.node), .round = round, .life = done.incarnation()});
+    if (!done_.insert(event.node, id, round)) return;
+    Uses& all = uses_[event.node];
+    asked_->for_each({.machine = event.node, .id = id, .number = round}, [&](KeysAsked::Key key) {
+      if (key.number >= all.size()) all.resize(key.number + 1);
+      std::vector<Use>& uses = all[key.number];
+      used_.add(event.node, id, {.key = key.number, .place = static_cast<uint32_t>(uses.size())});
       uses.push_back({.id = id,
-                      .excludes = excludes,
+                      .excludes = key.excludes,
                       .node = event.node,
                       .event = event.index,
                       .time = event.time});
-    }
+    });
+  }
+
+  void note_life(const TxnId& id, const Done& done) {
+    Done* const before = lives_.find(id, [&](const Done& other) {
+      return other.participant == done.participant && other.round == done.round;
+    });
+    if (before == nullptr) return lives_.add(id, done);
+    before->life = done.life;
+  }
+
+  bool was_done_in_two_lives(NodeId participant, const TxnId& id) const {
+    const Done* last =
+        lives_.find(id, [&](const Done& done) { return done.participant == participant; });
+    const auto differs = [&](const Done& done) {
+      return done.participant == participant && done.life != last->life;
+    };
+    return last != nullptr && lives_.find(id, differs) != nullptr;
   }
 
   void judge(const TraceEvent& event, const TxnId& id) {
-    if (!voted_.insert({event.node, id})) return;
+    if (!voted_.insert(event.node, id)) return;
     evaluated();
-    std::set<uint32_t> lives;
-    for (const auto& [round, life] : lives_[{roles_.name_of(event.node), id}]) lives.insert(life);
-    if (lives.size() > 1) {
+    if (was_done_in_two_lives(roles_.name_of(event.node), id)) {
       violate(event,
               fmt::format("n{} votes for {}, and has forgotten a part of its locks since",
                           number(event.node), to_string(id)),
@@ -94,48 +126,64 @@ class LocksKept final : public Checker {
               {.actual = "a YES to work that was done in two lives of the participant",
                .expected = "NO: the locks of the life before went with the crash"});
     }
-    for (const auto& [key, first] : first_uses_[event.node][id]) {
-      const std::vector<Use>& uses = uses_[event.node][key];
-      compare(event, key, uses, uses.begin() + first);
-    }
-    first_uses_[event.node].erase(id);
+    const Uses& uses = uses_[event.node];
+    // The first use of the first key by name, of those behind which another has intruded.
+    std::optional<Used> first;
+    const auto rank = [&](const Used& used) {
+      return std::tie(asked_->name_of(used.key), used.place);
+    };
+    used_.for_each(event.node, id, [&](const Used& used) {
+      if (intruder(uses, used) != nullptr && (!first || rank(used) < rank(*first))) first = used;
+    });
+    if (first) accuse(event, uses, *first);
   }
 
-  void compare(const TraceEvent& event, const std::string& key, const std::vector<Use>& uses,
-               std::vector<Use>::const_iterator own) {
+  // The first use by another transaction, behind that one, that conflicts with it; or null.
+  static const Use* intruder(const Uses& all, const Used& used) {
+    const std::vector<Use>& uses = all[used.key];
+    const auto own = uses.begin() + used.place;
     bool excludes = false;
     for (auto other = own; other != uses.end(); ++other) {
       if (other->id == own->id) {
         excludes = excludes || other->excludes;
       } else if (excludes || other->excludes) {
-        violate(event,
-                fmt::format("n{} votes for {}, which had used {}, and has let {} use it since",
-                            number(event.node), to_string(own->id), key, to_string(other->id)),
-                {own->fact(key), other->fact(key), fact(event, "votes for " + to_string(own->id))},
-                {.actual = fmt::format("{} uses {} between work and vote of {}",
-                                       to_string(other->id), key, to_string(own->id)),
-                 .expected =
-                     fmt::format("{} locked for {} until it has voted", key, to_string(own->id))});
-        return;
+        return &*other;
       }
     }
+    return nullptr;
+  }
+
+  void accuse(const TraceEvent& event, const Uses& uses, const Used& used) {
+    const std::string& key = asked_->name_of(used.key);
+    const Use& own = uses[used.key][used.place];
+    const Use& other = *intruder(uses, used);
+    violate(
+        event,
+        fmt::format("n{} votes for {}, which had used {}, and has let {} use it since",
+                    number(event.node), to_string(own.id), key, to_string(other.id)),
+        {own.fact(key), other.fact(key), fact(event, "votes for " + to_string(own.id))},
+        {.actual = fmt::format("{} uses {} between work and vote of {}", to_string(other.id), key,
+                               to_string(own.id)),
+         .expected = fmt::format("{} locked for {} until it has voted", key, to_string(own.id))});
   }
 
   Roles roles_;
-  // Of participants: in which life each round was done last. It may be done again after a crash.
-  HashMap<Part, std::map<uint32_t, uint32_t>> lives_;
-  KeysAsked asked_;
+  std::shared_ptr<KeysAsked> asked_;
+  TxnLog<Done> lives_;
   HashMap<NodeId, Uses> uses_;  // by machines, in their present lives
-  // Until its vote: where in uses_ a transaction has first used each key.
-  HashMap<NodeId, HashMap<TxnId, std::map<std::string, ptrdiff_t>>> first_uses_;
-  HashSet<Round> done_;
-  HashSet<Part> voted_;
+  InThisLife<Used> used_;
+  InThisLife<uint32_t> done_;  // rounds
+  InThisLife<bool> voted_;
 };
 
 }  // namespace
 
 std::unique_ptr<Checker> make_locks_kept(const Roles& roles) {
-  return std::make_unique<LocksKept>(roles);
+  return std::make_unique<LocksKept>(roles, std::make_shared<KeysAsked>());
+}
+
+std::unique_ptr<Checker> make_locks_kept_beside(Ledger& ledger) {
+  return std::make_unique<LocksKept>(ledger.roles(), ledger.views().get<KeysAsked>());
 }
 
 }  // namespace seedbed::two_phase_commit

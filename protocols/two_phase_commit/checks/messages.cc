@@ -2,12 +2,13 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
-#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -20,6 +21,9 @@ class PrepDurable final : public Checker {
  public:
   explicit PrepDurable(LedgerPtr ledger) : Checker("PrepDurable"), ledger_(std::move(ledger)) {}
   EventKinds interests() const override { return with_sends(); }
+  bool needs(Topic topic) const override {
+    return Ledger::needs(topic) || is_about<wire::Prepare::Response>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     ledger_->follow(event);
     if (event.kind != EventKind::kSend) return;
@@ -49,6 +53,12 @@ class DecDurable final : public Checker {
   DecDurable(LedgerPtr ledger, EndsPtr ends)
       : Checker("DecDurable"), ledger_(std::move(ledger)), ends_(std::move(ends)) {}
   EventKinds interests() const override { return with_sends().with(EventKind::kReceive); }
+  bool needs(Topic topic) const override {
+    if (Ledger::needs(topic) || EndsHeard::needs(topic)) return true;
+    return topic.kind == EventKind::kSend &&
+           is_about<wire::Decide::Request, wire::Inquire::Response, wire::Decide::Response,
+                    wire::Prepare::Response, wire::AskPeer::Response>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     ledger_->follow(event);
     ends_->follow(event);
@@ -105,6 +115,7 @@ class NamesOnce final : public Checker {
  public:
   NamesOnce() : Checker("NamesOnce") {}
   EventKinds interests() const override { return EventKinds(EventKind::kStart, EventKind::kSend); }
+  bool needs(Topic topic) const override { return is_about<wire::Begin::Response>(topic); }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kStart) {
       ++lives_[event.node];
@@ -114,20 +125,24 @@ class NamesOnce final : public Checker {
     if (named == nullptr) return;
     evaluated();
     const TxnId id = from_wire(named->id());
-    const Named now{
-        .speaker = event.node, .client = event.peer, .life = lives_[event.node], .fact = {}};
-    const auto [place, fresh] = named_.try_emplace(id, now);
-    if (fresh) {
-      place->second.fact = fact(event, fmt::format("names {}, for c{}, in its {}. life",
-                                                   to_string(id), number(event.peer), now.life));
-      return;
-    }
-    const Named& before = place->second;
+    const Named now{.speaker = event.node,
+                    .client = event.peer,
+                    .life = lives_[event.node],
+                    .event = event.index,
+                    .time = event.time};
+    std::optional<Named>& first = named_[id];
+    if (!first) first = now;
+    const Named& before = *first;
     const bool same_life = before.speaker == now.speaker && before.life == now.life;
     if (same_life && before.client == now.client) return;
+    const Fact at_first{.event = before.event,
+                        .time = before.time,
+                        .node = before.speaker,
+                        .text = fmt::format("names {}, for c{}, in its {}. life", to_string(id),
+                                            number(before.client), before.life)};
     violate(event, fmt::format("n{} named {} twice", number(event.node), to_string(id)),
-            {before.fact, fact(event, fmt::format("names {} again, for c{}, in its {}. life",
-                                                  to_string(id), number(event.peer), now.life))},
+            {at_first, fact(event, fmt::format("names {} again, for c{}, in its {}. life",
+                                               to_string(id), number(event.peer), now.life))},
             {.actual = fmt::format("{} for c{} and for c{}", to_string(id), number(before.client),
                                    number(now.client)),
              .expected = "a name that it never gave before, also after a restart"});
@@ -138,10 +153,11 @@ class NamesOnce final : public Checker {
     NodeId speaker{};
     NodeId client{};
     uint64_t life = 0;  // of the speaker
-    Fact fact;
+    EventIndex event{};
+    Time time{};
   };
   std::map<NodeId, uint64_t> lives_;
-  HashMap<TxnId, Named> named_;
+  ByTxn<std::optional<Named>> named_;
 };
 
 }  // namespace

@@ -1,13 +1,15 @@
 // AC4: a coordinator that heard YES from everybody, and in time, commits.
 #include <fmt/format.h>
 
-#include <set>
+#include <algorithm>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "protocols/two_phase_commit/checks/invariants.h"
+#include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
-#include "sim/core/hash_map.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -18,13 +20,17 @@ class Ac4 final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kSend, EventKind::kReceive);
   }
+  bool needs(Topic topic) const override {
+    if (topic.kind == EventKind::kReceive) return is_about<wire::Prepare::Response>(topic);
+    return is_about<wire::Prepare::Request, wire::Prepare::Response, wire::Decide::Request>(topic);
+  }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kReceive) {
       hear(event);
     } else if (const auto* question = payload_as<wire::Prepare::Request>(event)) {
-      Poll& poll =
-          polls_.try_emplace(from_wire(question->id()), Poll{.asked_at = event.time}).first->second;
-      poll.asked.insert(roles_.name_of(event.peer));
+      Poll& poll = polls_[from_wire(question->id())];
+      if (poll.voters.empty()) poll.asked_at = event.time;
+      poll.voter(roles_.name_of(event.peer)).asked = true;
     } else if (const auto* vote = payload_as<wire::Prepare::Response>(event)) {
       const bool for_it = vote->vote() == wire::VOTE_YES || vote->vote() == wire::VOTE_READ;
       if (for_it) on_their_way_[event.id] = from_wire(vote->id());
@@ -34,26 +40,40 @@ class Ac4 final : public Checker {
   }
 
  private:
+  struct Voter {
+    NodeId name{};
+    bool asked = false;
+    bool said_yes = false;  // and was heard in time
+  };
   struct Poll {
     Time asked_at{};
-    std::set<NodeId> asked;
-    std::set<NodeId> said_yes;  // and were heard in time
+    std::vector<Voter> voters;  // none: nobody was asked
+
+    Voter& voter(NodeId name) {
+      const auto place = std::find_if(voters.begin(), voters.end(),
+                                      [&](const Voter& one) { return one.name == name; });
+      return place == voters.end() ? voters.emplace_back(Voter{.name = name}) : *place;
+    }
+    bool is_unanimous() const {
+      return !voters.empty() && std::all_of(voters.begin(), voters.end(), [](const Voter& one) {
+        return one.asked && one.said_yes;
+      });
+    }
   };
 
   void hear(const TraceEvent& event) {
-    const auto vote = on_their_way_.find(event.id);
-    if (vote == on_their_way_.end()) return;
-    const auto poll = polls_.find(vote->second);
-    if (poll != polls_.end() && event.time - poll->second.asked_at <= soon_) {
-      poll->second.said_yes.insert(roles_.name_of(event.peer));
-      if (poll->second.said_yes == poll->second.asked) evaluated();
+    std::optional<TxnId>* const vote = on_their_way_.find(event.id);
+    if (vote == nullptr || !*vote) return;
+    Poll& poll = polls_[**vote];
+    if (!poll.voters.empty() && event.time - poll.asked_at <= soon_) {
+      poll.voter(roles_.name_of(event.peer)).said_yes = true;
+      if (poll.is_unanimous()) evaluated();
     }
-    on_their_way_.erase(event.id);
+    vote->reset();
   }
 
   void abort(const TraceEvent& event, const TxnId& id) {
-    const auto poll = polls_.find(id);
-    if (poll == polls_.end() || poll->second.asked != poll->second.said_yes) return;
+    if (!polls_.get(id).is_unanimous()) return;
     violate(event,
             fmt::format("n{} aborts {}, to which everybody had said YES", number(event.node),
                         to_string(id)),
@@ -63,8 +83,8 @@ class Ac4 final : public Checker {
 
   Roles roles_;
   Duration soon_;
-  HashMap<TxnId, Poll> polls_;
-  HashMap<uint64_t, TxnId> on_their_way_;  // by message
+  ByTxn<Poll> polls_;
+  ByMessage<std::optional<TxnId>> on_their_way_;  // nothing: it has arrived
 };
 
 }  // namespace

@@ -1,0 +1,185 @@
+// Tables in which the checks keep something of every transaction, or message, of a run. These are
+// numbered as they come, and asked for while they are new; so they stand side by side in that
+// order, where a hash table would scatter them over ever more memory.
+//
+//   ByTxn<int> votes;                               ByMessage<TxnId> about;
+//   ++votes[id];                                    about[event.id] = id;
+//   votes.get(other);                   // 0        about.find(other);           // null
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "protocols/two_phase_commit/types.h"
+#include "sim/core/hash_map.h"
+
+namespace seedbed::two_phase_commit {
+
+// Every transaction has a T, at first a default one. References last until the next operator[].
+template <class T>
+class ByTxn {
+ public:
+  const T& get(const TxnId& id) const {
+    if (const auto* stray = strays_.empty() ? nullptr : strays_.find(id)) return stray->second;
+    const size_t life = life_of(id);
+    return life < lives_.size() && id.n < lives_[life].by_n.size() ? lives_[life].by_n[id.n]
+                                                                   : none_;
+  }
+  T& operator[](const TxnId& id) {
+    if (auto* stray = strays_.empty() ? nullptr : strays_.find(id)) return stray->second;
+    const size_t life = life_of(id);
+    return life < lives_.size() && id.n < lives_[life].by_n.size() ? lives_[life].by_n[id.n]
+                                                                   : add(id);
+  }
+
+ private:
+  // Of a coordinator.
+  struct Life {
+    NodeId coordinator{};
+    uint64_t incarnation = 0;
+    std::vector<T> by_n;
+  };
+  static constexpr uint64_t kLongestGap = 1024;
+  static constexpr size_t kAhead = 16;
+
+  // Behind the last if there is none.
+  size_t life_of(const TxnId& id) const {
+    for (size_t left = lives_.size(); left > 0; --left) {
+      const Life& life = lives_[left - 1];
+      if (life.coordinator == id.coordinator && life.incarnation == id.incarnation) return left - 1;
+    }
+    return lives_.size();
+  }
+  [[gnu::noinline]] T& add(const TxnId& id) {
+    const size_t life = life_of(id);
+    if (life == lives_.size()) lives_.push_back({id.coordinator, id.incarnation, {}});
+    std::vector<T>& by_n = lives_[life].by_n;
+    if (id.n - by_n.size() > kLongestGap) return strays_[id];
+    by_n.resize(id.n + kAhead);
+    return by_n[id.n];
+  }
+
+  std::vector<Life> lives_;
+  HashMap<TxnId, T> strays_;  // whose numbers were far beyond all others
+  T none_{};
+};
+
+// Entries in the order in which they came, each of one transaction, which has few.
+template <class T>
+class TxnLog {
+ public:
+  void add(const TxnId& id, T entry) {
+    entries_.push_back(std::move(entry));
+    before_.push_back(std::exchange(last_[id], static_cast<uint32_t>(entries_.size())));
+  }
+  // Asks `is(entry)` of the entries of that transaction, the last first, until one is; null if none
+  // is. Valid until the next add().
+  template <class Is>
+  const T* find(const TxnId& id, Is is) const {
+    for (uint32_t next = last_.get(id); next > 0; next = before_[next - 1]) {
+      if (is(entries_[next - 1])) return &entries_[next - 1];
+    }
+    return nullptr;
+  }
+  template <class Is>
+  T* find(const TxnId& id, Is is) {
+    return const_cast<T*>(std::as_const(*this).find(id, is));
+  }
+  // The last first.
+  template <class Visit>
+  void for_each(const TxnId& id, Visit visit) const {
+    for (uint32_t next = last_.get(id); next > 0; next = before_[next - 1])
+      visit(entries_[next - 1]);
+  }
+  const std::vector<T>& all() const { return entries_; }
+
+ private:
+  std::vector<T> entries_;
+  // Entries are counted from 1 here; 0: none.
+  std::vector<uint32_t> before_;  // by entry: the one before it of the same transaction
+  ByTxn<uint32_t> last_;
+};
+
+// What machines have done for transactions, as far as it was in their present lives.
+template <class T>
+class InThisLife {
+ public:
+  // The machine begins another life.
+  void forget(NodeId machine) { ++lives_[machine]; }
+  void add(NodeId machine, const TxnId& id, T what) {
+    log_.add(id, {.machine = machine, .life = life_of(machine), .what = what});
+  }
+  // False if it was there.
+  bool insert(NodeId machine, const TxnId& id, T what = {}) {
+    if (contains(machine, id, what)) return false;
+    add(machine, id, what);
+    return true;
+  }
+  bool contains(NodeId machine, const TxnId& id, T what = {}) const {
+    return log_.find(id, [&](const Entry& entry) {
+      return entry.what == what && stands(entry, machine);
+    }) != nullptr;
+  }
+  // The last first.
+  template <class Visit>
+  void for_each(NodeId machine, const TxnId& id, Visit visit) const {
+    log_.for_each(id, [&](const Entry& entry) {
+      if (stands(entry, machine)) visit(entry.what);
+    });
+  }
+
+ private:
+  struct Entry {
+    NodeId machine{};
+    uint32_t life = 0;
+    T what;
+  };
+
+  uint32_t life_of(NodeId machine) const {
+    const auto* life = lives_.find(machine);
+    return life == nullptr ? 0 : life->second;
+  }
+  bool stands(const Entry& entry, NodeId machine) const {
+    return entry.machine == machine && entry.life == life_of(machine);
+  }
+
+  TxnLog<Entry> log_;
+  HashMap<NodeId, uint32_t> lives_;
+};
+
+// By the ids of messages. References last until the next operator[].
+template <class T>
+class ByMessage {
+ public:
+  // Null if there is none.
+  T* find(uint64_t message) {
+    const auto place = lower_bound(message);
+    return place != entries_.end() && place->first == message ? &place->second : nullptr;
+  }
+  // Adds a default one if there is none.
+  T& operator[](uint64_t message) {
+    const auto place = lower_bound(message);
+    if (place != entries_.end() && place->first == message) return place->second;
+    return entries_.emplace(place, message, T())->second;
+  }
+
+ private:
+  using Entry = std::pair<uint64_t, T>;
+  static constexpr int kLately = 8;  // most messages arrive before so many more are sent
+
+  auto lower_bound(uint64_t message) {
+    auto place = entries_.end();
+    for (int looks = 0; looks < kLately; ++looks, --place) {
+      if (place == entries_.begin() || (place - 1)->first < message) return place;
+    }
+    return std::partition_point(entries_.begin(), place,
+                                [&](const Entry& entry) { return entry.first < message; });
+  }
+
+  std::vector<Entry> entries_;  // in the order of the ids
+};
+
+}  // namespace seedbed::two_phase_commit
