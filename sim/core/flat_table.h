@@ -53,6 +53,8 @@ class FlatTable {
     Value value{};
   };
 
+  static constexpr size_t kSmall = 1024;  // entries
+
   // Its own place, or where it would go.
   Entry& place_of(Key key) {
     size_t at =
@@ -65,7 +67,8 @@ class FlatTable {
 
   Value& add(Key key) {
     SEEDBED_CHECK(key.first != 0);
-    if (size_ >= entries_.size() / 2) grow();
+    // A second probe is a branch that nobody can predict: a small table can afford to be sparse.
+    if (size_ >= entries_.size() / (entries_.size() <= kSmall ? 8 : 2)) grow();
     ++size_;
     Entry& entry = place_of(key);
     entry.key = key;

@@ -13,6 +13,14 @@ namespace seedbed {
 
 // Folds the 128-bit product of two words.
 constexpr uint64_t fold_multiply(uint64_t a, uint64_t b) {
+#if defined(__x86_64__) && !defined(__clang__)
+  // In large functions GCC passes the product through the stack, and every hash waits for that.
+  if (!std::is_constant_evaluated()) {
+    uint64_t high = 0;
+    asm("mulq %2" : "+a"(a), "=d"(high) : "r"(b) : "cc");
+    return a ^ high;
+  }
+#endif
   const unsigned __int128 product = static_cast<unsigned __int128>(a) * b;
   return static_cast<uint64_t>(product) ^ static_cast<uint64_t>(product >> 64);
 }
