@@ -62,7 +62,7 @@ class DurableJournal {
   template <class Begin, class Take>
   void follow_group(const TraceEvent& event, Begin begin, Take take) {
     group_.follow(event);
-    while (const auto command = group_.next()) {
+    while (const auto command = group_.next_view()) {
       const Place first = machine_.begin();
       Place known = machine_.end();
       if (!machine_.apply(*command)) continue;
