@@ -90,8 +90,8 @@ TEST_F(DurableLogTest, BeginsBehindACheckpointWhenThatHasItsName) {
   EXPECT_EQ(log.end().lsn, 3u);
 }
 
-// One long segment, of which checkpoints cover more and more, while a byte here and there is damaged
-// and mended.
+// One long segment, of which checkpoints cover more and more, while a byte here and there is
+// damaged and mended.
 TEST_F(DurableLogTest, FindsWhatRecoveryFindsAlthoughItSkipsWhatACheckpointCovers) {
   constexpr Lsn kRecords = 60;
   Encoder encoder(log.end(), {.salt = 1, .segment_bytes = 1 << 20});

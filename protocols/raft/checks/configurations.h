@@ -28,8 +28,8 @@ class ConfigurationsSeen {
   explicit ConfigurationsSeen(const std::vector<NodeId>& founders)
       : founders_{.voters = founders} {}
 
-  // Takes in any event. Needs crashes and the probe ConfigurationChanged; to tell what is committed,
-  // the probe Applied as well.
+  // Takes in any event. Needs crashes and the probe ConfigurationChanged; to tell what is
+  // committed, the probe Applied as well.
   void follow(const TraceEvent& event);
 
   // Whether the server is up and has said what it goes by; the first thing that it says.
