@@ -63,8 +63,12 @@ TEST_F(SchedulerTest, ReceivingGivesUpAtItsDeadline) {
 }
 
 TEST_F(SchedulerTest, FuturesResolveThoseWhoWaitAndThoseWhoCallBack) {
-  auto [first, first_future] = Promise<int>::make(scheduler);
-  auto [second, second_future] = Promise<int>::make(scheduler);
+  auto first_pair = Promise<int>::make(scheduler);
+  Promise<int>& first = first_pair.first;
+  Future<int>& first_future = first_pair.second;
+  auto second_pair = Promise<int>::make(scheduler);
+  Promise<int>& second = second_pair.first;
+  Future<int>& second_future = second_pair.second;
   second_future.then(
       [&](const Result<int>& result) { say("callback " + std::to_string(*result)); });
   scheduler.spawn(group, "waiter", [&] { say("await " + std::to_string(*first_future.await())); });
@@ -78,7 +82,9 @@ TEST_F(SchedulerTest, FuturesResolveThoseWhoWaitAndThoseWhoCallBack) {
 }
 
 TEST_F(SchedulerTest, AwaitTimesOutAndTheFutureStaysGood) {
-  auto [promise, future] = Promise<int>::make(scheduler);
+  auto promise_pair = Promise<int>::make(scheduler);
+  Promise<int>& promise = promise_pair.first;
+  Future<int>& future = promise_pair.second;
   scheduler.spawn(group, "waiter", [&] {
     EXPECT_EQ(future.await(1ms).error(), Error::kTimeout);
     EXPECT_EQ(*future.await(), 7);
