@@ -42,9 +42,27 @@ EchoShape mostly_idle(const benchmark::State& state) {
   return {nodes, kNeighbours, 5};
 }
 
-template <bool kWithMessages>
 void measure_bare_loop(benchmark::State& state) {
-  using Loop = bench::BareLoop<kWithMessages>;
+  StackPool stacks(many_stacks());
+  const EchoShape shape = neighbours(state);
+  uint64_t messages = 0;
+  for (auto _ : state) {
+    state.PauseTiming();
+    auto loop =
+        std::make_unique<bench::BareLoop<false>>(shape.nodes, shape.peers, kClients, stacks);
+    state.ResumeTiming();
+    messages += loop->run(shape.end());
+    benchmark::DoNotOptimize(loop->hash());
+    state.PauseTiming();
+    loop.reset();
+    state.ResumeTiming();
+  }
+  state.SetItemsProcessed(static_cast<int64_t>(messages));
+}
+
+// Its messages come from the arena, as those of a world do.
+void measure_bare_loop_with_messages(benchmark::State& state) {
+  using Loop = bench::BareLoop<true>;
   StackPool stacks(many_stacks());
   const EchoShape shape = neighbours(state);
   Loop(shape.nodes, shape.peers, kClients, stacks).run(kStart + 10ms);  // rehearsal
@@ -134,11 +152,11 @@ void measure_world_with_faults_and_trace(benchmark::State& state) {
   run_worlds(state, neighbours(state), kEchoFaults, /*traced=*/true);
 }
 
-BENCHMARK(measure_bare_loop<true>)
+BENCHMARK(measure_bare_loop_with_messages)
     ->Name("BM_BareLoopWithMessages")
     ->Arg(5)
     ->Unit(benchmark::kMillisecond);
-BENCHMARK(measure_bare_loop<false>)
+BENCHMARK(measure_bare_loop)
     ->Name("BM_BareLoop")
     ->Arg(5)
     ->Arg(50)
