@@ -6,6 +6,7 @@
 namespace seedbed::storage {
 namespace {
 
+// A mark is a copy of the reader: one for each batch would cost more than reading a few again.
 constexpr uint64_t kBytesBetweenMarks = 512;
 
 LogFiles files_of(const DurableImage& image, const FileNames& names) {

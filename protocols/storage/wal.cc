@@ -50,8 +50,10 @@ void Wal::write_next() {
   if (!busy_) return;
   writing_ = std::move(waiting_.front());
   waiting_.pop_front();
-  if (std::exchange(named_, writing_.segment()) != writing_.segment())
+  if (named_ != writing_.segment()) {
+    named_ = writing_.segment();
     path_ = names_.segment(named_);
+  }
   disk_.write(path_, writing_.offset(), writing_.bytes.take(), writing_.label)
       .then([this](const Result<Nothing>& result) {
         if (poisoned_) return;

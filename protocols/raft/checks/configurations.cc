@@ -19,11 +19,9 @@ bool is_quorum_of(const Configuration& configuration, const std::function<bool(N
 }
 
 void ConfigurationsSeen::follow(const TraceEvent& event) {
-  if (event.kind == EventKind::kCrash) {
-    in_force_.erase(event.node);
-  } else if (event.kind != EventKind::kProbe) {
-    return;
-  } else if (const auto* applied = payload_as<wire::Applied>(event)) {
+  if (event.kind == EventKind::kCrash) in_force_.erase(event.node);
+  if (event.kind != EventKind::kProbe) return;
+  if (const auto* applied = payload_as<wire::Applied>(event)) {
     if (applied->entry().index() <= last_entry_) commit(from_wire(applied->entry()));
   } else if (const auto* change = payload_as<wire::ConfigurationChanged>(event)) {
     put_in_force(event, *change);

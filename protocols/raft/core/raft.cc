@@ -111,9 +111,7 @@ void Raft::take_ready(Ready& ready) {
     advance_membership(*leader);
   }
   if (auto* leader = std::get_if<Leader>(&state_)) {
-    for (Progress& follower : leader->followers) {
-      if (follower.next() <= log_.last_index() || follower.installing()) replicate(follower);
-    }
+    for (Progress& follower : leader->followers) replicate(follower);
     advance_transfer(*leader);
     ask_for_reads(*leader);
   }
@@ -216,7 +214,7 @@ void Raft::follow(Term term, std::optional<NodeId> leader) {
 // A leader has spoken: its follower gives it time (§3.4), and votes for nobody else meanwhile
 // (§4.2.3).
 void Raft::hear_leader(Term term, NodeId leader) {
-  if (term != hard_state_.term || this->leader() != leader) follow(term, leader);
+  follow(term, leader);
   std::get<Follower>(state_).election_due = draw_election_due();
   leader_heard_ = now_;
   refused_as_learner_ = false;

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <limits>
-#include <type_traits>
 
 #include "sim/core/bytes.h"
 
@@ -102,26 +101,13 @@ std::optional<KvOperation> take_transaction(ByteReader& in, bool& canonical) {
   return transaction;
 }
 
-// Converts to an operation of one or two strings in its place, so that they are never moved.
-template <class Operation>
-struct Read {
-  ByteReader& in;
-  explicit operator Operation() const {
-    if constexpr (std::is_same_v<Operation, Get>) {
-      return {in.string()};
-    } else {
-      return {in.string(), in.string()};
-    }
-  }
-};
-
 // These two fill their result in place: each move of a command visits two variants.
 bool take_operation(ByteReader& in, uint8_t kind, KvOperation& operation) {
   bool canonical = true;
   switch (kind) {
-    case 1: operation.emplace<Get>(Read<Get>{in}); break;
-    case 2: operation.emplace<Put>(Read<Put>{in}); break;
-    case 3: operation.emplace<Append>(Read<Append>{in}); break;
+    case 1: operation.emplace<Get>(Get{in.string()}); break;
+    case 2: operation.emplace<Put>(Put{in.string(), in.string()}); break;
+    case 3: operation.emplace<Append>(Append{in.string(), in.string()}); break;
     case 4:
       operation.emplace<Cas>(Cas{in.string(), take_optional(in, canonical), in.string()});
       break;

@@ -108,11 +108,9 @@ class OneToken final : public Checker {
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (event.kind == EventKind::kReceive) {
-      const size_t sent = event.id < places_.size() ? places_[event.id] : kNoQuestion;
-      if (sent != kNoQuestion) take_in(event, sent);
+      if (const auto* place = places_.find(event.id)) take_in(event, place->second);
     } else if (event.kind == EventKind::kSend) {
       if (const auto* request = payload_as<Perform::Request>(event)) {
-        if (event.id >= places_.size()) places_.resize(event.id + 1, kNoQuestion);
         places_[event.id] = sent_.size();
         sent_.emplace_back(event.peer, event.node, request->key(), request->token());
       } else if (const auto* answer = payload_as<Perform::Response>(event)) {
@@ -124,7 +122,6 @@ class OneToken final : public Checker {
  private:
   // A service, and who asks it for what, under which token.
   using Question = std::tuple<NodeId, NodeId, std::string, uint64_t>;
-  static constexpr size_t kNoQuestion = SIZE_MAX;
 
   // What comes in time may be answered when somebody has taken over: copies do not count.
   void take_in(const TraceEvent& event, size_t sent) {
@@ -155,7 +152,7 @@ class OneToken final : public Checker {
 
   DisksPtr disks_;
   std::deque<Question> sent_;
-  std::vector<size_t> places_;  // in sent_, by message: the network counts them from 1
+  HashMap<uint64_t, size_t> places_;  // in sent_, by message
   // What has been received matters only when a question comes too late, which is rare: until then
   // it is merely listed.
   HashSet<Question> asked_;
