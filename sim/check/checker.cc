@@ -3,6 +3,22 @@
 #include <utility>
 
 namespace seedbed {
+namespace {
+
+// The order in which a verdict considers the results of checks.
+int severity_of(CheckStatus status) {
+  switch (status) {
+    case CheckStatus::kPass: return 0;
+    case CheckStatus::kInconclusive: return 1;
+    case CheckStatus::kExpectedWeakness: return 2;
+    case CheckStatus::kAssumptionBroken: return 3;
+    case CheckStatus::kLiveness: return 4;
+    case CheckStatus::kViolation: return 5;
+  }
+  return 0;
+}
+
+}  // namespace
 
 std::string_view to_string(CheckStatus status) {
   switch (status) {
@@ -41,25 +57,36 @@ void Checker::violate(const TraceEvent& at, std::string message, std::vector<Fac
 
 void Checker::excuse_by(std::string weakness, CheckStatus excused, std::string message,
                         std::vector<Fact> facts, EventIndex at, Contrast contrast) {
-  if (concluded_) return;
-  result_.excused = excused;
-  conclude(CheckStatus::kExpectedWeakness, std::move(message), std::move(facts), at,
-           std::move(contrast));
-  result_.weakness = std::move(weakness);
+  record({.status = CheckStatus::kExpectedWeakness,
+          .message = std::move(message),
+          .facts = std::move(facts),
+          .contrast = std::move(contrast),
+          .event = at,
+          .weakness = std::move(weakness),
+          .excused = excused});
 }
 
 void Checker::conclude(CheckStatus status, std::string message, std::vector<Fact> facts,
                        EventIndex at, Contrast contrast) {
-  if (concluded_) return;
-  concluded_ = true;
-  result_.status = status;
-  result_.message = std::move(message);
-  result_.facts = std::move(facts);
-  result_.contrast = std::move(contrast);
-  if (!result_.contrast.decided && !result_.facts.empty()) {
-    result_.contrast.decided = result_.facts.back();
+  record({.status = status,
+          .message = std::move(message),
+          .facts = std::move(facts),
+          .contrast = std::move(contrast),
+          .event = at});
+}
+
+void Checker::record(CheckResult finding) {
+  finding.name = result_.name;
+  finding.evaluated = result_.evaluated;
+  if (!finding.contrast.decided && !finding.facts.empty()) {
+    finding.contrast.decided = finding.facts.back();
   }
-  result_.event = at;
+  if (lists_violations_ && finding.status == CheckStatus::kViolation) {
+    violations_.push_back(finding);
+  }
+  if (concluded_ && severity_of(finding.status) <= severity_of(result_.status)) return;
+  concluded_ = true;
+  result_ = std::move(finding);
 }
 
 }  // namespace seedbed

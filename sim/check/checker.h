@@ -56,6 +56,9 @@ struct Contrast {
   std::optional<Fact> decided;  // often long before it was noticed; without it the last fact
   // Words that mark the events worth a line in the diagram, beside the names in the texts above.
   std::vector<std::string> topics = {};
+  // The keys, accounts or objects that the finding is about. An excuse covers the finding only if
+  // its cause touched one of them.
+  std::vector<std::string> keys = {};
 };
 
 struct CheckResult {
@@ -88,8 +91,15 @@ class Checker : public EventSink {
   // Complete after finish(). A checker that evaluated nothing is inconclusive, never a pass.
   CheckResult result() const;
 
-  // True from the first violation on: the run may stop.
-  bool violated() const { return result_.status == CheckStatus::kViolation; }
+  // True from the first violation on: the run may stop, and the checker may stop looking. It stays
+  // false after list_violations().
+  bool violated() const { return result_.status == CheckStatus::kViolation && !lists_violations_; }
+
+  // Makes the checker keep every violation, for a caller that may excuse some of them. Call it
+  // before the first event.
+  void list_violations() { lists_violations_ = true; }
+  // The violations found since list_violations(), in the order in which they were found.
+  const std::vector<CheckResult>& violations() const { return violations_; }
 
  protected:
   void evaluated(uint64_t count = 1) { result_.evaluated += count; }
@@ -97,8 +107,10 @@ class Checker : public EventSink {
   // There is a violation, which conclude() will tell of in finish().
   void announce_violation() { result_.status = CheckStatus::kViolation; }
 
-  // The first finding stands; later ones are ignored. (Being cold, these keep the code that words a
-  // finding out of the way of the code that runs for each event.)
+  // The result is the first of the most severe findings: a violation, then a loss of liveness, then
+  // an excused finding, then an inconclusive one. So a checker must go on until violated() is true.
+  // (Being cold, these keep the code that words a finding out of the way of the code that runs for
+  // each event.)
   [[gnu::cold]] void violate(const TraceEvent& at, std::string message, std::vector<Fact> facts,
                              Contrast contrast = {});
   // The documented weakness of that id showed itself. Without it, this would be a finding of the
@@ -109,8 +121,12 @@ class Checker : public EventSink {
                 EventIndex at = kNoEvent, Contrast contrast = {});
 
  private:
+  void record(CheckResult finding);
+
   CheckResult result_;
   bool concluded_ = false;
+  bool lists_violations_ = false;
+  std::vector<CheckResult> violations_;
 };
 
 }  // namespace seedbed

@@ -29,10 +29,14 @@ class ExcusedChecker : public Checker {
   void finish() final;
 
  protected:
-  // Asked once, at the end, if the check is violated.
+  // Asked at the end for each violation of the inner check, until one has no excuse. The cause must
+  // have touched the data of the violation (Contrast::keys). An excuse is rejected if one of its
+  // facts is later than the violation.
   virtual std::optional<Excuse> excuse(const CheckResult& broken) = 0;
 
  private:
+  void classify(CheckResult violation);
+
   std::unique_ptr<Checker> inner_;
 };
 
