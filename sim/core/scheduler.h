@@ -148,6 +148,10 @@ class Scheduler {
   RunEnd run();
   // Ends the run after what is running now. The first reason stands.
   void stop(RunEnd reason, std::string message = {});
+  // Raises the limit of virtual time to `end`, if it is lower.
+  void extend_time_limit(Time end) {
+    if (end > options_.limits.end) options_.limits.end = end;
+  }
   RunEnd end() const { return end_; }
   // Why the run ended: the sentence of a broken INVARIANT, or which bound was hit.
   const std::string& end_message() const { return end_message_; }

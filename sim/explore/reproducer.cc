@@ -9,6 +9,7 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/reproducer.pb.h"
+#include "sim/run/text_blocks.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {
@@ -123,13 +124,10 @@ std::string to_text(const Reproducer& reproducer) {
   head.set_check(reproducer.check);
   head.set_message(reproducer.message);
   head.set_passes_without(reproducer.passes_without);
-  explore::Reproducer tail;
-  *tail.mutable_scenario() = reproducer.scenario.data;
-  tail.mutable_scenario()->mutable_options()->PackFrom(*reproducer.scenario.options);
   return std::string(kFirstLine) + text_of(head) +
          "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
          script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
-         text_of(tail);
+         "scenario {\n" + indented(to_text(reproducer.scenario)) + "}\n";
 }
 
 Reproducer parse_reproducer(std::string_view text, std::string_view place,
@@ -138,12 +136,17 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
   FirstError error(place);
   TextFormat::Parser parser;
   parser.RecordErrorsTo(&error);
-  if (!parser.ParseFromString(std::string(text), &read)) throw ConfigError(error.text);
-  if (!read.has_scenario()) {
+  std::string rest(text);
+  const std::optional<std::string> scenario = take_block(rest, "scenario");
+  if (!parser.ParseFromString(rest, &read)) {
+    const std::string unclosed = unclosed_brace(text, place);
+    throw ConfigError(unclosed.empty() ? error.text : unclosed);
+  }
+  if (!scenario) {
     throw ConfigError(fmt::format("{}: there is no scenario in it; is it a reproducer?", place));
   }
   Reproducer reproducer{
-      .scenario = parse_scenario(text_of(read.scenario()), read.scenario_name(),
+      .scenario = parse_scenario(*scenario, read.scenario_name(),
                                  fmt::format("the scenario in {}", place), protocols),
       .seed = read.seed(),
       .script = read.script(),

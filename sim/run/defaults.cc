@@ -13,7 +13,7 @@ constexpr const char* kDefaults = R"(
   clients: 3
   zones: 1
   workload { operations: 200 final_operations: 3 keys: 5 attempts: 8 minimum_ok_percent: 50
-    impatient_percent: 0 at_once_percent: 0 odd_values_percent: 0 }
+    impatient_percent: 0 at_once_percent: 0 odd_values_percent: 0 odd_data_percent: 0 }
   network {
     latency_min_us: 200
     latency_mean_us: 1000
@@ -47,6 +47,7 @@ constexpr const char* kDefaults = R"(
   }
   limits { progress_ms: 10000 settle_ms: 2000 events: 20000000 memory_mib: 1024 }
   expect { verdict: "pass" }
+  draw { percent: 100 variant { weight: 1 } }
 )";
 
 }  // namespace

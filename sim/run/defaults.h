@@ -13,7 +13,7 @@
 
 namespace seedbed {
 
-// A scenario that sets every field that has a default, and has one dose.
+// A scenario that sets every field that has a default, and has one dose and one draw.
 const run::Scenario& default_scenario();
 
 // The same part of it.
@@ -30,5 +30,9 @@ inline const run::Dose& defaults_of(const run::Dose&) {
 }
 inline const run::Limits& defaults_of(const run::Limits&) { return default_scenario().limits(); }
 inline const run::Expect& defaults_of(const run::Expect&) { return default_scenario().expect(); }
+inline const run::Draw& defaults_of(const run::Draw&) { return default_scenario().draw(0); }
+inline const run::Variant& defaults_of(const run::Variant&) {
+  return default_scenario().draw(0).variant(0);
+}
 
 }  // namespace seedbed

@@ -6,7 +6,10 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/run/options.h"
+#include "sim/run/options_text.h"
 #include "sim/run/scenario.pb.h"
+#include "sim/run/text_blocks.h"
 
 namespace seedbed {
 
@@ -15,12 +18,18 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::TextFormat;
 
 std::string place_of_field(std::string_view text, std::string_view place, std::string_view field) {
+  std::string expanded = with_ranges_expanded(text);
+  const std::optional<std::string> option_fields = take_option_fields(expanded);
+  if (option_fields && field.starts_with(kOptionsPrefix)) {
+    const auto found = place_of_name(*option_fields, field.substr(kOptionsPrefix.size()), place);
+    if (found) return *found;
+  }
   run::Scenario scenario;
   TextFormat::ParseInfoTree places;
   TextFormat::Parser parser;
   parser.WriteLocationsTo(&places);
   TextFormat::ParseLocation found(0, 0);
-  if (parser.ParseFromString(std::string(text), &scenario)) {
+  if (parser.ParseFromString(expanded, &scenario)) {
     const TextFormat::ParseInfoTree* tree = &places;
     const Descriptor* type = run::Scenario::descriptor();
     while (!field.empty() && tree != nullptr && type != nullptr) {

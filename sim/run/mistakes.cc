@@ -67,6 +67,11 @@ std::vector<std::string> mistakes_in(const ProtocolSpec& protocol) {
   look_at_names("checks", protocol.checks, mistakes);
   look_at_names("mutants", protocol.mutants, mistakes);
   look_at_names("earlier", protocol.earlier, mistakes);
+  look_at_names("options", protocol.options, mistakes);
+  for (const OptionSpec& option : protocol.options) {
+    if (options_of(protocol).GetDescriptor()->FindFieldByName(option.name) != nullptr) continue;
+    mistakes.push_back(fmt::format("options: default_options has no field '{}'", option.name));
+  }
   for (const CheckSpec& check : protocol.checks) {
     if (check.make) continue;
     mistakes.push_back(

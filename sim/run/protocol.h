@@ -155,6 +155,15 @@ struct Objection {
   std::string what;   // in a sentence
 };
 
+// One field of a protocol's options. Validation, `--set`, `seedbed list options` and a scenario's
+// `draw` all use this declaration. The values of a bool or an enum come from its type.
+struct OptionSpec {
+  std::string name;     // "checkpoint_every"
+  std::string meaning;  // in a phrase, with the unit
+  int64_t min = 0;      // the legal values of a whole number, both ends included
+  int64_t max = 0;
+};
+
 // Something that goes on for a while: a transaction is in doubt, a server waits for a leader.
 struct Span {
   std::string_view what;
@@ -214,6 +223,12 @@ struct ProtocolSpec {
   // Its servers run the scenario's `command`. They own child processes, which only destructors can
   // end, so its runs have no arena.
   bool runs_commands = false;
+  // The fields of `default_options`. A number that is not declared may have any value. Rules that
+  // involve several fields belong in `objects_to`.
+  std::vector<OptionSpec> options;
+  // True if removing `server` from `setup.servers` would change the role of another server, or
+  // leave a role without one. The shrinker keeps such a server. May be empty.
+  std::function<bool(const Setup& setup, NodeId server)> needs_server;
 };
 
 // Its default options; an empty message if it has none.

@@ -94,6 +94,7 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   result.scenario = scenario.name;
   result.mutant = scenario.mutant;
   result.seed = recorded.seed;
+  result.drawn.assign(scenario.data.drawn().begin(), scenario.data.drawn().end());
   ending.report(result);
   result.operations = tallies.operations();
   result.probes = tallies.probes(*scenario.protocol);

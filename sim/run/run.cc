@@ -11,6 +11,7 @@
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
 #include "sim/world/connection.pb.h"
+#include "sim/world/state_report.pb.h"
 
 namespace seedbed {
 namespace {
@@ -43,11 +44,13 @@ Runner::~Runner() = default;
 
 std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
   if (!has_arena(resolved)) return {};
-  if (!rehearsed_.insert(resolved.name + " " + resolved.mutant).second) return {};
+  const std::string& workload = resolved.data.workload().kind();
+  if (!rehearsed_.insert(resolved.name + " " + resolved.mutant + " " + workload).second) return {};
   build_message_tables(*resolved.options);
   build_message_tables(history::Operation());
   build_message_tables(run::Script());
   build_message_tables(connection::Segment());
+  build_message_tables(world::StateReport());
   Simulation simulation(resolved, seed, stacks_, {}, nullptr, false);
   simulation.execute();
   RunResult result;

@@ -69,7 +69,7 @@ class Runner {
   RunResult run_inside(const Scenario& resolved, uint64_t seed, const RunOptions& options);
 
   StackPool stacks_;
-  std::set<std::string> rehearsed_;  // scenario and mutant
+  std::set<std::string> rehearsed_;  // scenario, mutant and workload
   run::Script script_;
 };
 

@@ -8,6 +8,8 @@
 #include "sim/core/choice.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
+#include "sim/run/draw.h"
+#include "sim/run/options.h"
 #include "sim/run/rates.h"
 #include "sim/run/simulation.h"
 #include "sim/workload/workload.h"
@@ -65,6 +67,7 @@ void validate_workload(const run::Workload& workload, const ProtocolSpec& protoc
   check.within("workload.impatient_percent", workload.impatient_percent(), 0, 100);
   check.within("workload.at_once_percent", workload.at_once_percent(), 0, 99);
   check.within("workload.odd_values_percent", workload.odd_values_percent(), 0, 100);
+  check.within("workload.odd_data_percent", workload.odd_data_percent(), 0, 100);
 }
 
 void validate_network(const run::Network& network, const Validator& check) {
@@ -112,6 +115,11 @@ void validate_faults(const run::Faults& faults, const ProtocolSpec& protocol,
   for (int i = 0; i < faults.dose_size(); ++i) {
     const run::Dose& dose = faults.dose(i);
     const std::string field = fmt::format("faults.dose[{}]", i);
+    if (const FaultInfo* fault = find_fault(dose.fault()); fault != nullptr && fault->is_rate()) {
+      check.fail(field + ".fault", fmt::format("{0}: the fault {1} is a rate, not a dose: write "
+                                               "rate {{ fault: \"{1}\" permille: 20 }}",
+                                               field, dose.fault()));
+    }
     if (std::find(kinds.begin(), kinds.end(), dose.fault()) == kinds.end()) {
       check.fail(field + ".fault",
                  field + ": " + unknown_name("fault", dose.fault(), kinds, "seedbed list faults"));
@@ -192,6 +200,12 @@ void validate(const Scenario& scenario, std::string_view place) {
 
 void validate(const Scenario& scenario,
               const std::function<std::string(std::string_view field)>& place_of) {
+  validate_fields(scenario, place_of);
+  ask_the_protocol(scenario, Validator(place_of));
+  validate_draws(scenario, place_of);
+}
+
+void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   const Validator check(place_of);
   const run::Scenario& data = scenario.data;
   if (data.has_servers()) check.within("servers", data.servers(), 1, 10'000);
@@ -213,7 +227,9 @@ void validate(const Scenario& scenario,
     check.within("limits.memory_mib", data.limits().memory_mib(), 1, 3500);
   }
   validate_expectation(data.expect(), check);
-  ask_the_protocol(scenario, check);
+  if (const auto illegal = illegal_option(*scenario.protocol, *scenario.options)) {
+    check.fail(illegal->field, illegal->what);
+  }
 }
 
 std::vector<Doubt> doubts_about(const Scenario& scenario) {
@@ -228,6 +244,14 @@ std::vector<Doubt> doubts_about(const Scenario& scenario) {
          fmt::format("faults.end_ms = {} leaves no time for any fault: the first may begin {} ms "
                      "after the start (faults.begin_ms). Both are milliseconds: 20 s are 20000",
                      end, begin)});
+  }
+  const run::Network& network = data.network();
+  if (network.has_latency_max_us() &&
+      network.latency_max_us() < VALUE_OR_DEFAULT(network, latency_mean_us)) {
+    doubts.push_back(
+        {"network.latency_max_us",
+         fmt::format("network.latency_max_us = {} caps the mean latency of {} us",
+                     network.latency_max_us(), VALUE_OR_DEFAULT(network, latency_mean_us))});
   }
   std::vector<std::string> known;
   for (const ProbeSpec& probe : scenario.protocol->probes) known.push_back(probe.name);
@@ -267,7 +291,7 @@ void set_mutant(Scenario& scenario, std::string_view name) {
 }
 
 Scenario resolve(const Scenario& scenario, uint64_t seed) {
-  Scenario resolved = scenario;
+  Scenario resolved = draw_configuration(scenario, seed);
   if (resolved.data.swarm() || resolved.data.swarm_all()) draw_swarm(resolved, seed);
   Choices choices(seed);
   const auto draw = [&](std::string_view name, const run::Range& range) {

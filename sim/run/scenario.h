@@ -37,13 +37,17 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
 
 // Changes one field: "workload.operations=50", "faults.dose[1].slots=0", "options.batch=4",
 // "network.loss_permille=20" (both ends of a range), "faults.rate[slow_sync].permille=5" (adds the
-// rate, or the dose, if there is none of that fault). Validates again.
+// rate, or the dose, if there is none of that fault), "workload.think_ms=0..50" (a range). The
+// scenario no longer draws that field. Validates again.
 void set_field(Scenario& scenario, std::string_view assignment);
+// Changes several fields. Rules that involve more than one field are checked after the last change.
+void set_fields(Scenario& scenario, std::span<const std::string> assignments);
 
 // The mutant of that name, or ConfigError with the nearest one.
 void set_mutant(Scenario& scenario, std::string_view name);
 
-// The scenario with every drawn rate fixed to the value this seed gives it; what a trace records.
+// The scenario with its configuration, its swarm and every rate fixed to what this seed draws; what
+// a trace records.
 Scenario resolve(const Scenario& scenario, uint64_t seed);
 
 // Adds what the seed draws from all faults that the protocol promises to survive, that have
@@ -61,6 +65,9 @@ void validate(const Scenario& scenario, std::string_view place);
 // The same; `place_of` says where a field stands: "faults.dose[0].slots".
 void validate(const Scenario& scenario,
               const std::function<std::string(std::string_view field)>& place_of);
+// Checks each field against its own range, without the protocol's rules about combinations.
+using PlaceOfField = std::function<std::string(std::string_view field)>;
+void validate_fields(const Scenario& scenario, const PlaceOfField& place_of);
 
 // What is possible, and can hardly be meant.
 struct Doubt {

@@ -1,31 +1,21 @@
-// Reading and writing scenarios as text: places in error messages, options inside their Any, and
-// assignments to single fields.
+// Reading and writing scenarios as text, with places in error messages.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
-#include <charconv>
-
 #include "sim/run/field_place.h"
 #include "sim/run/mistakes.h"
+#include "sim/run/options_text.h"
 #include "sim/run/other_notation.h"
 #include "sim/run/scenario.h"
+#include "sim/run/text_blocks.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {
 namespace {
 
-using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 using google::protobuf::TextFormat;
-
-std::vector<std::string> field_names(const Message& message) {
-  std::vector<std::string> names;
-  for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
-    names.push_back(message.GetDescriptor()->field(i)->name());
-  }
-  return names;
-}
 
 // protobuf says: Message type "x.y" has no field named "z". Adds the nearest name.
 std::string with_suggestion(const std::string& error, const Message& root) {
@@ -97,125 +87,29 @@ void require_no_mistakes(const ProtocolSpec& protocol, std::string_view place) {
                                 protocol.name, fmt::join(mistakes, "; ")));
 }
 
-void unpack_options(Scenario& scenario, std::string_view place) {
-  const Message& defaults = options_of(*scenario.protocol);
-  scenario.options.reset(defaults.New());
-  scenario.options->CopyFrom(defaults);
-  if (!scenario.data.has_options()) return;
-  std::unique_ptr<Message> given(scenario.options->New());
-  const std::string& type = given->GetDescriptor()->full_name();
-  if (!scenario.data.options().UnpackTo(given.get())) {
-    if (scenario.data.options().type_url().ends_with("/" + type)) {
-      throw ConfigError(fmt::format(
-          "{}: a text in 'options' is no UTF-8, which a `string` must be: make it `bytes` in {}",
-          place, type));
-    }
-    throw ConfigError(fmt::format("{}: 'options' hold {}; protocol {} wants {}", place,
-                                  scenario.data.options().type_url(), scenario.protocol->name,
-                                  type));
-  }
-  scenario.options->MergeFrom(*given);
-}
-
-// One step of a field path: "dose[1]", or "dose[crash]" for the first of that fault.
-struct Step {
-  std::string name;
-  int index = -1;
-  std::string fault = {};
-};
-
-Step parse_step(std::string_view text) {
-  const size_t bracket = text.find('[');
-  if (bracket == std::string_view::npos) return {.name = std::string(text)};
-  Step step{.name = std::string(text.substr(0, bracket))};
-  const std::string_view inside = text.substr(bracket + 1);
-  if (inside.size() > 1 && inside.front() >= 'a' && inside.front() <= 'z' && inside.back() == ']') {
-    step.fault = std::string(inside.substr(0, inside.size() - 1));
-    return step;
-  }
-  const auto [end, error] =
-      std::from_chars(text.data() + bracket + 1, text.data() + text.size(), step.index);
-  if (error != std::errc() || step.index < 0 || *end != ']') {
-    throw ConfigError(fmt::format("--set: '{}' is not a field, as in dose[0]", text));
-  }
-  return step;
-}
-
-const FieldDescriptor& field_of(const Message& message, const Step& step) {
-  const FieldDescriptor* field = message.GetDescriptor()->FindFieldByName(step.name);
-  if (field == nullptr) {
-    throw ConfigError("--set: " + unknown_name("field", step.name, field_names(message),
-                                               "see docs/reference/scenarios.md"));
-  }
-  return *field;
-}
-
-// The dose or rate of that fault, which is made if there is none.
-Message* of_fault(Message& message, const FieldDescriptor& list, const std::string& fault) {
-  const FieldDescriptor* name = list.message_type()->FindFieldByName("fault");
-  if (name == nullptr) {
-    throw ConfigError(
-        fmt::format("--set: '{}' has no faults, but numbers: {}[0]", list.name(), list.name()));
-  }
-  const auto* reflection = message.GetReflection();
-  for (int i = 0; i < reflection->FieldSize(message, &list); ++i) {
-    Message* one = reflection->MutableRepeatedMessage(&message, &list, i);
-    if (one->GetReflection()->GetString(*one, name) == fault) return one;
-  }
-  Message* added = reflection->AddMessage(&message, &list);
-  added->GetReflection()->SetString(added, name, fault);
-  return added;
-}
-
-Message* descend(Message& message, const Step& step) {
-  const FieldDescriptor& field = field_of(message, step);
-  if (field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) {
-    throw ConfigError(fmt::format("--set: '{}' has no fields of its own", step.name));
-  }
-  const auto* reflection = message.GetReflection();
-  if (!field.is_repeated()) return reflection->MutableMessage(&message, &field);
-  if (!step.fault.empty()) return of_fault(message, field, step.fault);
-  if (step.index < 0 || step.index >= reflection->FieldSize(message, &field)) {
-    throw ConfigError(fmt::format("--set: '{}' needs an index below {}, as in {}[0]", step.name,
-                                  reflection->FieldSize(message, &field), step.name));
-  }
-  return reflection->MutableRepeatedMessage(&message, &field, step.index);
-}
-
-// As the text format wants it.
-std::string quoted_text(std::string_view value) {
-  std::string text = "\"";
-  for (const char c : value) {
-    if (c == '"' || c == '\\') text += '\\';
-    text += c;
-  }
-  return text + '"';
-}
-
-void assign(Message& message, const Step& step, const std::string& value) {
-  const FieldDescriptor& field = field_of(message, step);
-  const auto* reflection = message.GetReflection();
-  if (field.message_type() == run::Range::descriptor()) {
-    auto* range = dynamic_cast<run::Range*>(reflection->MutableMessage(&message, &field));
-    int64_t number = 0;
-    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-    if (error != std::errc() || end != value.data() + value.size()) {
-      throw ConfigError(fmt::format("--set: {}={}: expected a whole number", step.name, value));
-    }
-    range->set_min(number);
-    range->set_max(number);
-    return;
-  }
-  reflection->ClearField(&message, &field);
-  const std::string quoted =
-      field.cpp_type() == FieldDescriptor::CPPTYPE_STRING ? quoted_text(value) : value;
-  FirstError error("--set " + step.name);
+// `text` is `written` with short forms expanded; its lines are the same.
+void parse_message(const std::string& text, std::string_view written, std::string_view place,
+                   Message& message, TextFormat::ParseInfoTree* places = nullptr) {
+  FirstError error(place);
   TextFormat::Parser parser;
   parser.RecordErrorsTo(&error);
-  if (!parser.ParseFieldValueFromString(quoted, &field, &message)) {
-    throw ConfigError(fmt::format("--set: {}={}: not a value of that field's type ({})", step.name,
-                                  value, field.type_name()));
+  parser.WriteLocationsTo(places);
+  if (parser.ParseFromString(text, &message)) return;
+  const std::string unclosed = unclosed_brace(written, place);
+  throw ConfigError(unclosed.empty() ? explain(error, written, place, message) : unclosed);
+}
+
+// Options in an Any, whose type must be the protocol's.
+void unpack_options(const Scenario& scenario, std::string_view place, Message& given) {
+  if (scenario.data.options().UnpackTo(&given)) return;
+  const std::string& type = given.GetDescriptor()->full_name();
+  if (scenario.data.options().type_url().ends_with("/" + type)) {
+    throw ConfigError(fmt::format(
+        "{}: a text in 'options' is no UTF-8, which a `string` must be: make it `bytes` in {}",
+        place, type));
   }
+  throw ConfigError(fmt::format("{}: 'options' hold {}; protocol {} wants {}", place,
+                                scenario.data.options().type_url(), scenario.protocol->name, type));
 }
 
 }  // namespace
@@ -223,12 +117,9 @@ void assign(Message& message, const Step& step, const std::string& value) {
 Scenario parse_scenario(std::string_view text, std::string_view name, std::string_view place,
                         std::span<const ProtocolSpec> protocols) {
   Scenario scenario{.name = std::string(name)};
-  FirstError error(place);
-  TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
-  if (!parser.ParseFromString(std::string(text), &scenario.data)) {
-    throw ConfigError(explain(error, text, place, scenario.data));
-  }
+  std::string expanded = with_ranges_expanded(text);
+  const std::optional<std::string> option_fields = take_option_fields(expanded);
+  parse_message(expanded, text, place, scenario.data);
   const auto place_of = [&](std::string_view field) { return place_of_field(text, place, field); };
   for (const ProtocolSpec& protocol : protocols) {
     const bool is_implied = protocol.runs_commands && !scenario.data.command().empty();
@@ -236,46 +127,39 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
   }
   scenario.protocol = &find_protocol(scenario.data.protocol(), place_of("protocol"), protocols);
   require_no_mistakes(*scenario.protocol, place);
-  unpack_options(scenario, place_of("options"));
+
+  const Message& defaults = options_of(*scenario.protocol);
+  scenario.options.reset(defaults.New());
+  scenario.options->CopyFrom(defaults);
+  const std::unique_ptr<Message> given(defaults.New());
+  if (!scenario.data.options().type_url().empty()) {
+    unpack_options(scenario, place_of("options"), *given);
+  }
+  if (option_fields) {
+    TextFormat::ParseInfoTree written;
+    parse_message(*option_fields, text, place, *given, &written);
+    scenario.data.mutable_options()->PackFrom(*given);
+    overwrite_options(*scenario.options, *given, written);
+  } else {
+    scenario.options->MergeFrom(*given);
+  }
   validate(scenario, place_of);
   return scenario;
 }
 
-void set_field(Scenario& scenario, std::string_view assignment) {
-  const size_t equals = assignment.find('=');
-  if (equals == std::string_view::npos) {
-    throw ConfigError(
-        fmt::format("--set {}: expected PATH=VALUE, as in workload.operations=50", assignment));
-  }
-  std::string_view path = assignment.substr(0, equals);
-  const std::string value(assignment.substr(equals + 1));
-  if (path == "protocol" || path == "options") {
-    throw ConfigError(fmt::format(
-        "--set {}: '{}' cannot be changed; {}", assignment, path,
-        path == "protocol" ? "use another scenario" : "change its fields, as in options.x=1"));
-  }
-  Message* message = &scenario.data;
-  constexpr std::string_view kOptions = "options.";
-  if (path.starts_with(kOptions)) {
-    message = scenario.options.get();
-    path.remove_prefix(kOptions.size());
-  }
-  for (size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.')) {
-    message = descend(*message, parse_step(path.substr(0, dot)));
-    path.remove_prefix(dot + 1);
-  }
-  assign(*message, parse_step(path), value);
-  validate(scenario, fmt::format("--set {}", assignment));
-}
-
 std::string to_text(const Scenario& scenario) {
-  run::Scenario data = scenario.data;
-  data.mutable_options()->PackFrom(*scenario.options);
-  TextFormat::Printer printer;
-  printer.SetExpandAny(true);
-  std::string text;
-  CHECK(printer.PrintToString(data, &text));
-  return text;
+  run::Scenario head;
+  head.set_description(scenario.data.description());
+  head.set_protocol(scenario.data.protocol());
+  run::Scenario rest = scenario.data;
+  rest.clear_description();
+  rest.clear_protocol();
+  rest.clear_options();
+  std::string head_text;
+  std::string rest_text;
+  CHECK(TextFormat::PrintToString(head, &head_text));
+  CHECK(TextFormat::PrintToString(rest, &rest_text));
+  return head_text + options_block(*scenario.options, options_of(*scenario.protocol)) + rest_text;
 }
 
 }  // namespace seedbed

@@ -46,11 +46,30 @@ SchedulerOptions scheduler_options(const run::Scenario& data) {
   return {.limits = limits, .keyed_wakeups = data.keyed_wakeups()};
 }
 
+// A default delay with another mean. Its bounds move if they would keep the mean from taking effect.
+Delay with_mean(Delay delay, Duration mean) {
+  delay.mean = mean;
+  delay.min = std::min(delay.min, mean);
+  if (mean > delay.max * 4 / 5) delay.max = mean * 10;
+  return delay;
+}
+
+Delay latency_of(const run::Network& network) {
+  const run::Network& defaults = defaults_of(network);
+  Delay latency =
+      with_mean({.min = us(defaults.latency_min_us()), .max = us(defaults.latency_max_us())},
+                us(VALUE_OR_DEFAULT(network, latency_mean_us)));
+  if (network.has_latency_min_us()) {
+    latency.min = us(network.latency_min_us());
+    if (latency.min > latency.max) latency.max = latency.min * 10;
+  }
+  if (network.has_latency_max_us()) latency.max = us(network.latency_max_us());
+  return latency;
+}
+
 WorldOptions world_options(const run::Scenario& data) {
   const run::Network& network = data.network();
-  return {.network = {.latency = {.min = us(VALUE_OR_DEFAULT(network, latency_min_us)),
-                                  .mean = us(VALUE_OR_DEFAULT(network, latency_mean_us)),
-                                  .max = us(VALUE_OR_DEFAULT(network, latency_max_us))},
+  return {.network = {.latency = latency_of(network),
                       .deliver_corrupt = network.deliver_corrupt(),
                       .queue_bytes = static_cast<uint64_t>(VALUE_OR_DEFAULT(network, queue_bytes)),
                       .serialize = network.serialize(),
@@ -60,8 +79,8 @@ WorldOptions world_options(const run::Scenario& data) {
 DiskOptions disk_options(const run::Scenario& data) {
   const run::Disk& disk = data.disk();
   DiskOptions options;
-  options.access.mean = us(VALUE_OR_DEFAULT(disk, access_mean_us));
-  options.sync.mean = us(VALUE_OR_DEFAULT(disk, sync_mean_us).max());
+  options.access = with_mean(options.access, us(VALUE_OR_DEFAULT(disk, access_mean_us)));
+  options.sync = with_mean(options.sync, us(VALUE_OR_DEFAULT(disk, sync_mean_us).max()));
   options.lose_unsynced = percent(VALUE_OR_DEFAULT(disk, lose_unsynced_percent));
   options.lose_unsynced_name = options.lose_unsynced;
   options.rates = rates_of(data, FaultGroup::kDisk);
@@ -295,7 +314,8 @@ void Simulation::add_servers() {
                      .sabotage = disk.sabotage,
                      .disk = disk,
                      .clock = Clock(ms(offset), drift * 1000),
-                     .interval_clock = interval_clock_options(clocks)});
+                     .interval_clock = interval_clock_options(clocks),
+                     .reports_state = scenario_.data.check_recovery()});
   }
 }
 
@@ -372,7 +392,8 @@ std::unique_ptr<Workload> Simulation::workload_of(Env& client, std::string_view 
   return make_workload(workload.kind(), choices_, name,
                        static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, keys)),
                        {.odd_values = static_cast<uint64_t>(workload.odd_values_percent()),
-                        .at_once = static_cast<uint64_t>(workload.at_once_percent())});
+                        .at_once = static_cast<uint64_t>(workload.at_once_percent()),
+                        .odd_data = static_cast<uint64_t>(workload.odd_data_percent())});
 }
 
 void Simulation::add_services() {
@@ -450,6 +471,8 @@ void Simulation::direct() {
   while (!clients_are_done(/*but_outside=*/false) && scheduler_.now() < patience) {
     clients_changed_.wait_for(patience - scheduler_.now());
   }
+  // The time limit is for the clients. Once they are done, the servers get all of the settling time.
+  scheduler_.extend_time_limit(scheduler_.now() + settle_time(scenario_.data) + 1s);
   scheduler_.sleep(settle_time(scenario_.data));
   scheduler_.stop(RunEnd::kCompleted);
 }
@@ -466,7 +489,9 @@ bool Simulation::clients_are_done(bool but_outside) const {
 // What clients outside cannot do is not missed.
 uint64_t Simulation::operations_needed() const {
   const uint64_t clients = setup_.clients.size();
-  if (script_ != nullptr || clients == 0) return 0;
+  const bool shrunk =
+      script_ != nullptr && (script_->kept_size() > 0 || script_->absent_size() > 0);
+  if (shrunk || clients == 0) return 0;
   return minimum_ok(scenario_) * (clients - injector_->clients_outside().size()) / clients;
 }
 
@@ -529,6 +554,7 @@ void Simulation::report(RunResult& result) const {
   result.scenario = scenario_.name;
   result.mutant = scenario_.mutant;
   result.seed = seed_;
+  result.drawn.assign(scenario_.data.drawn().begin(), scenario_.data.drawn().end());
   const EventStream& stream = scheduler_.stream();
   result.trace_hash = stream.hash();
   result.events = stream.count();

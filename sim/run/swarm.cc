@@ -23,6 +23,7 @@ constexpr Site kSlots("swarm.slots", ChoiceClass::kShape);
 constexpr Site kAtDisk("swarm.at_disk_operation", ChoiceClass::kShape);
 constexpr Site kAtRareStep("swarm.at_rare_step", ChoiceClass::kShape);
 constexpr Site kAtMessage("swarm.at_message", ChoiceClass::kShape);
+constexpr Site kForGood("swarm.for_good", ChoiceClass::kShape);
 
 bool survives(const Tolerance& promised, Cost cost) {
   switch (cost) {
@@ -100,10 +101,19 @@ class Swarm {
     dose.mutable_magnitude()->set_min(fault.magnitude.min);
     dose.mutable_magnitude()->set_max(fault.magnitude.max);
     draw_triggers(fault, scope, dose);
+    if (may_stay(fault) && below(choices_.ambient(kForGood, scope, 0), 2) == 0) {
+      dose.set_for_good_percent(30);
+    }
     // There is nothing to upgrade to if all begin with the present version.
     if (fault.kind == FaultKind::kUpgrade && data_.start_version().empty()) {
       data_.set_start_version(oldest_version_);
     }
+  }
+
+  // True if the fault may take a server away for good.
+  bool may_stay(const FaultInfo& fault) const {
+    return data_.swarm_all() && fault.kills && fault.cost == Cost::kServer &&
+           promised_.servers_lost.value_or(promised_.servers_down) > 0;
   }
 
   void draw_triggers(const FaultInfo& fault, Scope scope, run::Dose& dose) {

@@ -66,6 +66,7 @@ struct RunResult {
   Tally probes;  // in the order of the protocol's table
   std::vector<std::string> fault_lines;  // the plan, a line each
   std::vector<std::string> stale;        // lines of the script that nothing asked for
+  std::vector<std::string> drawn;        // the configuration that the seed drew: "servers=5"
 };
 
 // Excuses the checks that broke after an assumption that they rest on.

@@ -50,6 +50,9 @@ class Workload {
 struct Habits {
   uint64_t odd_values = 0;  // of the puts: of nothing, of what others put too, of up to 48 KiB
   uint64_t at_once = 0;     // follow the one before at once, about the same key
+  // Of the keys and of the values, those that are odd (odd_data.h); and of the deletes, those that
+  // an insert of the same key follows.
+  uint64_t odd_data = 0;
 };
 
 // The accounts of the bank, if there are so many.

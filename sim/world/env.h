@@ -32,6 +32,7 @@
 #include "sim/core/wait.h"
 #include "sim/world/disk.h"
 #include "sim/world/message.h"
+#include "sim/world/state_fields.h"
 #include "sim/world/wall_time.h"
 
 namespace seedbed {
@@ -165,6 +166,12 @@ class Env {
   void log(std::string_view text);
   // A rare path was taken.
   virtual void reached(ProbeName name) = 0;
+  // Descriptions of the state that must survive a crash, for the check Recovered (state_fields.h).
+  // `describe` is called only if the scenario sets check_recovery, and must not use the Env.
+  virtual void report_state(StateOrigin /*origin*/, const DescribeState& /*describe*/) {}
+  // Calls `describe` when this process is about to crash, wherever its fibers are blocked. Whatever
+  // `describe` refers to must live as long as the process.
+  virtual void report_state_at_crash(const DescribeState& /*describe*/) {}
 
  protected:
   using Handler = std::function<void(NodeId from, const SealedMessage& message)>;

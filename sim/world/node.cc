@@ -131,6 +131,7 @@ void Node::crash(std::string_view why) {
 
 void Node::end_process(std::string_view why) {
   CHECK(up());
+  if (process_ != nullptr) env_->report_final_states();
   env_->seal();
   emit(EventKind::kCrash, why);
   env_->kill_tasks();

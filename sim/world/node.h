@@ -34,6 +34,7 @@ struct NodeOptions {
   DiskOptions disk;
   Clock clock;
   IntervalClockOptions interval_clock;
+  bool reports_state = false;  // Env::report_state() emits events
 };
 
 class Node {

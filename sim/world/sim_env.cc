@@ -8,6 +8,7 @@
 #include "sim/core/asides.h"
 #include "sim/core/may_wait.h"
 #include "sim/world/sites.h"
+#include "sim/world/state_report.pb.h"
 
 namespace seedbed {
 
@@ -235,8 +236,7 @@ MessageType SimEnv::new_type_of_probe(const google::protobuf::Message& fact) {
   return type;
 }
 
-void SimEnv::probe(const google::protobuf::Message& fact) {
-  if (doomed()) return;
+inline void SimEnv::emit_probe(const google::protobuf::Message& fact) {
   const MessageType type = type_of_probe(fact);
   scheduler_.stream().emit({.kind = EventKind::kProbe,
                             .node = node_.id(),
@@ -245,6 +245,33 @@ void SimEnv::probe(const google::protobuf::Message& fact) {
                             .name = type.name,
                             .payload = &fact},
                            type.hash);
+}
+
+void SimEnv::probe(const google::protobuf::Message& fact) {
+  if (!doomed()) emit_probe(fact);
+}
+
+void SimEnv::emit_state(StateOrigin origin, const DescribeState& describe) {
+  world::StateReport report;
+  StateFields fields(report);
+  describe(fields);
+  if (!report.has_position()) return;
+  report.set_recovered(origin == StateOrigin::kRecovered);
+  emit_probe(report);
+}
+
+void SimEnv::report_state(StateOrigin origin, const DescribeState& describe) {
+  if (!doomed() && node_.options_.reports_state) emit_state(origin, describe);
+}
+
+void SimEnv::report_state_at_crash(const DescribeState& describe) {
+  if (!doomed() && node_.options_.reports_state) final_states_.push_back(describe);
+}
+
+void SimEnv::report_final_states() {
+  // A doomed process has gone on with results that the world never gave it.
+  if (life_ != Life::kAlive) return;
+  for (const DescribeState& describe : final_states_) emit_state(StateOrigin::kLive, describe);
 }
 
 void SimEnv::reached(ProbeName name) {

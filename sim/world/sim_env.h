@@ -22,6 +22,8 @@ class SimEnv final : public Env {
   void seal() { life_ = Life::kSealed; }
   // From now on nothing that the process does has an effect; it does not notice.
   void doom() { life_ = Life::kDoomed; }
+  // Emits the descriptions that the process registered with report_state_at_crash().
+  void report_final_states();
   // Unwinds every fiber of the process.
   void kill_tasks() { tasks_.kill(); }
   TaskGroup& tasks() { return tasks_; }
@@ -52,6 +54,8 @@ class SimEnv final : public Env {
   Scheduler& scheduler() override;
   void probe(const google::protobuf::Message& fact) override;
   void reached(ProbeName name) override;
+  void report_state(StateOrigin origin, const DescribeState& describe) override;
+  void report_state_at_crash(const DescribeState& describe) override;
 
  private:
   struct Service {
@@ -115,6 +119,8 @@ class SimEnv final : public Env {
   [[gnu::noinline]] Held& held_as(std::string_view what);
   uint64_t next_visit(const Site& site);
   uint64_t draw(const Site& site, Draws& draws);
+  void emit_probe(const google::protobuf::Message& fact);
+  void emit_state(StateOrigin origin, const DescribeState& describe);
   MessageType type_of_probe(const google::protobuf::Message& fact);
   [[gnu::noinline]] MessageType new_type_of_probe(const google::protobuf::Message& fact);
   void answer(Packet& packet);
@@ -151,6 +157,7 @@ class SimEnv final : public Env {
   std::vector<Held> held_;
   std::vector<ProbeType> probe_types_;
   std::array<uint64_t, 32> sites_off_{};  // hashes of some places of buggify() that never fire
+  std::vector<DescribeState> final_states_;
 };
 
 }  // namespace seedbed

@@ -88,8 +88,8 @@ Selection select(const Context& context, const SelectionArguments& arguments,
     selection.options = " --mutant " + shell_word(*arguments.mutant);
   }
   locate_command(arguments, place, selection);
+  set_fields(selection.scenario, arguments.settings);
   for (const std::string& setting : arguments.settings) {
-    set_field(selection.scenario, setting);
     if (!selection.changes.empty()) selection.changes += ' ';
     selection.changes += "--set " + shell_word(setting);
   }

@@ -1,0 +1,31 @@
+// Assignments to single fields of a scenario, as `--set` and draws make them. Private to sim/run:
+// other code calls set_field().
+#pragma once
+
+#include <google/protobuf/descriptor.h>
+
+#include <string_view>
+
+#include "sim/run/scenario.h"
+
+namespace seedbed {
+
+struct Assignment {
+  std::string_view path;  // "faults.dose[crash].slots"
+  std::string_view value;
+};
+
+// Splits "PATH=VALUE". The result points into `text`. Throws ConfigError.
+Assignment split_assignment(std::string_view text);
+
+// A copy that does not share its options with the original.
+Scenario deep_copy(const Scenario& scenario);
+
+// Sets the field without validating the scenario. Throws ConfigError if there is no such field, or
+// if the value has another type.
+void assign(Scenario& scenario, const Assignment& assignment);
+
+// The field at `path`. Creates the messages on the way to it. Throws ConfigError if there is none.
+const google::protobuf::FieldDescriptor& field_at(Scenario& scenario, std::string_view path);
+
+}  // namespace seedbed

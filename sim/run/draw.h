@@ -1,0 +1,26 @@
+// The `draw` blocks of a scenario: each seed gets its own workload, modes, topology and limits.
+// Private to sim/run: other code calls resolve().
+//
+//   draw { field: "options.checkpoint_every" max: 100 }
+//   draw { variant { set: "servers=3" } variant { set: "servers=6" set: "options.replicas=2" } }
+#pragma once
+
+#include <cstdint>
+
+#include "sim/run/assignment.h"
+#include "sim/run/scenario.h"
+
+namespace seedbed {
+
+// The scenario with what the seed draws assigned and listed in `drawn`, and with nothing left to
+// draw. A combination that is not valid is drawn again.
+Scenario draw_configuration(const Scenario& scenario, uint64_t seed);
+
+// Throws ConfigError if a draw names no field, has no values, or has one outside the field's range.
+void validate_draws(const Scenario& scenario, const PlaceOfField& place_of);
+
+// Keeps a user's assignment from being overwritten: removes the draws of its field, and the
+// variants that give the field another value.
+void stop_drawing(run::Scenario& data, const Assignment& fixed);
+
+}  // namespace seedbed

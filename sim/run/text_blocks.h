@@ -1,0 +1,34 @@
+// The braces of a text protobuf, for what protobuf's parser cannot do: short forms, blocks whose
+// type is known only later, and errors that name the open brace. Private to Seedbed's own sources.
+//
+// Every function keeps the lines of the text, so that errors point into the user's file.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace seedbed {
+
+// Rewrites `loss_permille: 20` to `loss_permille: { min: 20 max: 20 }` wherever a scenario has a
+// Range.
+std::string with_ranges_expanded(std::string_view scenario);
+
+// Finds the first outermost block that follows the token `name`, and blanks its content in `text`.
+// Returns the content at its original lines and columns, or nothing if there is no closed block.
+std::optional<std::string> take_block(std::string& text, std::string_view name);
+
+// The first word or symbol outside of comments; empty if there is none.
+std::string_view first_token(std::string_view text);
+
+// "place:line:column" of the first token that equals `name`.
+std::optional<std::string> place_of_name(std::string_view text, std::string_view name,
+                                         std::string_view place);
+
+// An error message that names a brace which is never closed; empty if all braces are closed.
+std::string unclosed_brace(std::string_view text, std::string_view place);
+
+// The lines of `text`, each with two more spaces in front.
+std::string indented(std::string_view text);
+
+}  // namespace seedbed
