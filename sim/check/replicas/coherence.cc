@@ -83,6 +83,8 @@ void CoherenceChecker::on_event(const TraceEvent& event) {
         State& state = states_.at(named->first);
         state.held.erase(event.node);
         state.merged.erase(event.node);
+        const auto log = state.key_values.find(event.node);
+        if (log != state.key_values.end()) log->second.add({}, true);
       }
       marks_.erase(event.node);
       break;
@@ -170,9 +172,13 @@ void CoherenceChecker::look(const TraceEvent& event, const ReplicaView& view) {
   evaluated();
   event_ = &event;
   State& state = states_[view.state];
+  position_.reset();
   if (view.past) {
     same_value(view, &state);
     return;
+  }
+  if (!view.changed.empty() || !state.key_values.empty()) {
+    position_ = state.key_values[event.node].add(view.changed, view.replaces_all);
   }
   Seen& held = state.held[event.node];
   const bool unchanged = held.version == view.version && held.value == view.value;
@@ -216,7 +222,8 @@ bool CoherenceChecker::same_value(const ReplicaView& view, State* state) {
                      .time = event_->time,
                      .node = event_->node,
                      .version = {},
-                     .value = view.value};
+                     .value = view.value,
+                     .position = position_};
     if (state->order.size() == kMostValues) {
       state->values.erase(state->order.front());
       state->order.pop_front();
@@ -225,13 +232,45 @@ bool CoherenceChecker::same_value(const ReplicaView& view, State* state) {
     return true;
   }
   if (known->second.value == view.value) return true;
+  if (report_differing_key(known->second, view, *state)) return false;
   known->second.version = view.version;
   return contradict(known->second, "held another value at", view,
                     fmt::format("{} and {} are both at {}{}, and hold different values",
                                 server_name(known->second.node), server_name(event_->node),
                                 to_string(view.version), name_of(view)),
-                    fmt::format("there the value {:016x}, as on {}, and not {:016x}",
-                                known->second.value, server_name(known->second.node), view.value));
+                    fmt::format("the state of {}, whose hash is {:016x}, and not one with {:016x}",
+                                server_name(known->second.node), known->second.value, view.value));
+}
+
+bool CoherenceChecker::report_differing_key(const Seen& earlier, const ReplicaView& view,
+                                            const State& state) {
+  if (!earlier.position || !position_) return false;
+  const auto before = state.key_values.find(earlier.node)->second.at(*earlier.position);
+  const auto now = state.key_values.find(event_->node)->second.at(*position_);
+  if (!before || !now) return false;
+  const std::optional<DifferingKey> differing = differing_key(*before, *now);
+  if (!differing) return false;
+  const auto holding = [&](const std::optional<std::string>& value) {
+    return value ? fmt::format("{} = {}", differing->key, *value)
+                 : fmt::format("no value for {}", differing->key);
+  };
+  const std::string first = holding(differing->first);
+  const std::string second = holding(differing->second);
+  const std::string version = to_string(view.version) + name_of(view);
+  const std::string other = server_name(earlier.node);
+  const std::string self = server_name(event_->node);
+  violate(*event_,
+          fmt::format("{} and {} are both at {}, but {} has {} and {} has {}", other, self, version,
+                      other, first, self, second),
+          {{.event = earlier.event,
+            .time = earlier.time,
+            .node = earlier.node,
+            .text = fmt::format("has {} at {}", first, version)},
+           fact(*event_, fmt::format("has {} at {}", second, version))},
+          {.actual = fmt::format("{} has {}", self, second),
+           .expected = fmt::format("{}, as on {}", first, other),
+           .keys = {differing->key}});
+  return true;
 }
 
 bool CoherenceChecker::has_causes(const ReplicaView& view, State* state) {

@@ -25,12 +25,14 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "sim/check/checker.h"
+#include "sim/check/replicas/key_values.h"
 #include "sim/core/fifo.h"
 #include "sim/core/hash_map.h"
 
@@ -61,6 +63,13 @@ struct ReplicaView {
   uint64_t value = 0;  // a hash: equal for equal values, and only for these
   // It is a state that the replica has left behind, as in a checkpoint: only its value counts.
   bool past = false;
+  // The keys that have changed since the replica's last view of this state, with their new values.
+  // List a deleted key with a value such as "nothing". Only reports use them: when two hashes
+  // differ, they name a key and both of its values. Ignored in a view of the past.
+  std::vector<KeyValue> changed = {};
+  // The values listed in earlier views no longer hold, as after the installation of a snapshot.
+  // A restart implies it.
+  bool replaces_all = false;
 };
 using ReplicaViews = std::vector<ReplicaView>;
 
@@ -105,7 +114,8 @@ class CoherenceChecker final : public Checker {
     NodeId node{};
     StateVersion version;
     uint64_t value = 0;
-    NodeId from{};  // of what was merged: who told it
+    NodeId from{};                          // of what was merged: who told it
+    std::optional<uint64_t> position = {};  // of the view in the node's KeyValueLog
   };
   struct State {
     HashMap<StateVersion, Seen> values;  // the latest versions that anybody held, as keys only
@@ -114,10 +124,13 @@ class CoherenceChecker final : public Checker {
     HashMap<NodeId, Seen> merged;  // and not yet in a view
     // What each source had seen when it made its update of that number.
     HashMap<std::pair<uint64_t, uint64_t>, Seen> causes;
+    HashMap<NodeId, KeyValueLog> key_values;  // of the replicas that list changed keys
   };
 
   void look(const TraceEvent& event, const ReplicaView& view);
   bool same_value(const ReplicaView& view, State* state);
+  // Reports the key in which the current view differs from `earlier`. False if none is known.
+  bool report_differing_key(const Seen& earlier, const ReplicaView& view, const State& state);
   bool has_causes(const ReplicaView& view, State* state);
   void note_causes(const ReplicaView& view, State* state);
   void take_down(const ReplicaView& view, Seen* seen) const;
@@ -134,6 +147,7 @@ class CoherenceChecker final : public Checker {
   HashMap<NodeId, uint64_t> marks_;  // of Coherence::changed_views
   ReplicaViews views_;
   const TraceEvent* event_ = nullptr;  // the one that is looked at
+  std::optional<uint64_t> position_;   // of the current view in its node's KeyValueLog
   // The last message, as long as its receiver may still turn out not to have listened.
   struct Received {
     uint64_t id = 0;

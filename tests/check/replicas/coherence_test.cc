@@ -4,7 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/core/hash.h"
 #include "tests/check/script.h"
@@ -12,7 +14,7 @@
 namespace seedbed {
 namespace {
 
-// Probes and messages are texts here: "n1=3 n2=1 value=7".
+// Probes and messages are texts here: "n1=3 n2=1 value=7", and "k1=4" for a changed key.
 void parse(const TraceEvent& event, ReplicaViews* to) {
   if (event.name != "view" && event.name != "merge") return;
   ReplicaView view;
@@ -23,6 +25,8 @@ void parse(const TraceEvent& event, ReplicaViews* to) {
     const auto count = static_cast<uint64_t>(word.back() - '0');
     if (word.starts_with('n')) {
       view.version.push_back({static_cast<uint64_t>(word[1] - '0'), count});
+    } else if (word.starts_with('k')) {
+      view.changed.push_back({std::string(word.substr(0, 2)), std::string(word.substr(3))});
     } else {
       view.value = count;
     }
@@ -98,6 +102,22 @@ TEST(Coherence, NoticesEqualVersionsWithDifferentValues) {
   Replicas bad;
   bad.holds(1, "n1=1 value=5").holds(2, "n1=1 value=6");
   EXPECT_EQ(bad.judged().message, "n1 and n2 are both at {n1: 1}, and hold different values");
+}
+
+TEST(Coherence, NamesTheDifferingKeyWithTheValuesThatItHadAtThatVersion) {
+  Replicas bad;
+  bad.holds(1, "n1=1 value=1 k1=3 k2=4").holds(1, "n1=2 value=2 k2=5");
+  bad.holds(1, "n1=3 value=3 k1=9 k2=9").starts(1);
+  bad.holds(2, "n1=1 value=1 k1=3 k2=4").holds(2, "n1=2 value=7 k2=6");
+  const CheckResult result = bad.judged();
+  EXPECT_EQ(result.message, "n1 and n2 are both at {n1: 2}, but n1 has k2 = 5 and n2 has k2 = 6");
+  EXPECT_EQ(result.contrast.keys, std::vector<std::string>{"k2"});
+}
+
+TEST(Coherence, NamesAKeyThatARestartHasLost) {
+  Replicas bad;
+  bad.holds(1, "n1=1 value=1 k1=3 k2=4").starts(1).holds(1, "n1=1 value=2 k1=3");
+  EXPECT_EQ(bad.judged().contrast.actual, "n1 has no value for k2");
 }
 
 TEST(Coherence, NoticesAReplicaThatGoesBackwards) {
