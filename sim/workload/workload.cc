@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <utility>
 
 #include "sim/core/check.h"
@@ -10,87 +9,41 @@
 #include "sim/history/customers.h"
 #include "sim/history/order_rows.h"
 #include "sim/history/purchases.h"
+#include "sim/workload/keyed_workload.h"
 
 namespace seedbed {
+namespace workloads {
 namespace {
-
-constexpr Site kWhat("workload.function", ChoiceClass::kAmbient);
-constexpr Site kKey("workload.key", ChoiceClass::kAmbient);
-constexpr Site kValue("workload.value", ChoiceClass::kAmbient);
-// Ordinal: the number of the operation; of what a step does and to which key, that of the step.
-constexpr Site kSteps("workload.steps", ChoiceClass::kAmbient);
-constexpr Site kStepKind("workload.step", ChoiceClass::kAmbient);
-constexpr Site kStepKey("workload.step_key", ChoiceClass::kAmbient);
-constexpr Site kTo("workload.to", ChoiceClass::kAmbient);
-constexpr Site kShop("workload.shop", ChoiceClass::kAmbient);
-constexpr Site kAtOnce("workload.at_once", ChoiceClass::kAmbient);
-constexpr Site kOddValue("workload.odd_value", ChoiceClass::kAmbient);
-
-// What the kinds have in common: a scope, keys, and values that no other operation writes.
-class KeyedWorkload : public Workload {
- public:
-  KeyedWorkload(Choices& choices, std::string_view client, uint64_t keys, const Habits& habits)
-      : choices_(choices),
-        client_(client),
-        scope_(choices.scope(client)),
-        keys_(keys),
-        habits_(habits) {}
-
-  bool follows_at_once(uint64_t number) const override {
-    return number > 1 && habits_.at_once > 0 &&
-           below(choices_.ambient_again(kAtOnce, scope_, number), 100) < habits_.at_once;
-  }
-
- protected:
-  uint64_t percent(uint64_t number) { return below(choices_.ambient(kWhat, scope_, number), 100); }
-  std::string key(uint64_t number) {
-    while (follows_at_once(number)) --number;
-    return fmt::format("k{}", below(choices_.ambient_again(kKey, scope_, number), keys_) + 1);
-  }
-  // Unique, as a rule.
-  std::string value(uint64_t number) {
-    if (habits_.odd_values == 0) return unique_value(number);
-    const uint64_t bits = choices_.ambient(kOddValue, scope_, number);
-    if (below(bits, 100) >= habits_.odd_values) return unique_value(number);
-    switch (scramble(bits) % 3) {
-      case 0: return {};
-      case 1: return "the same";
-      default: return unique_value(number) + std::string(below(scramble(bits + 1), 48 << 10), 'x');
-    }
-  }
-  std::string unique_value(uint64_t number) { return fmt::format("{}.{}", client_, number); }
-  uint64_t small(uint64_t number, uint64_t bound) {
-    return below(choices_.ambient(kValue, scope_, number), bound);
-  }
-  uint64_t draw(const Site& site, uint64_t ordinal, uint64_t bound) {
-    return below(choices_.ambient(site, scope_, ordinal), bound);
-  }
-  std::string_view client() const { return client_; }
-  uint64_t keys() const { return keys_; }
-
- private:
-  Choices& choices_;
-  std::string client_;
-  Scope scope_;
-  uint64_t keys_;
-  Habits habits_;
-};
 
 class RegisterWorkload final : public KeyedWorkload {
  public:
   using KeyedWorkload::KeyedWorkload;
+  bool follows_at_once(uint64_t number) const override {
+    return reinserts(number) || KeyedWorkload::follows_at_once(number);
+  }
   Operation next(uint64_t number) override {
     const uint64_t what = percent(number);
     std::string where = key(number);
+    if (reinserts(number)) return Operation::put(std::move(where), value(number));
     if (what < 40) return Operation::get(std::move(where));
     if (what < 70) return Operation::put(std::move(where), value(number));
-    if (what < 75) return Operation::erase(std::move(where));
+    if (deletes(what)) return Operation::erase(std::move(where));
     // From three values only, so that a cas finds what it expects now and then.
     const uint64_t values = small(number, 9);
-    const std::string expected(1, static_cast<char>('A' + values / 3));
-    const std::string desired(1, static_cast<char>('A' + values % 3));
+    const std::string expected = cas_value(values / 3);
+    const std::string desired = cas_value(values % 3);
     if (what < 85) return Operation::cas(std::move(where), std::nullopt, desired);
     return Operation::cas(std::move(where), expected, desired);
+  }
+
+ private:
+  static bool deletes(uint64_t what) { return what >= 70 && what < 75; }
+  bool reinserts(uint64_t number) const {
+    return odd().reinserts(number) && deletes(percent_again(number - 1));
+  }
+  // With odd data one of the three is empty, which a cas must tell from an absent value.
+  std::string cas_value(uint64_t index) const {
+    return odd().is_on() && index == 0 ? "" : std::string(1, static_cast<char>('A' + index));
   }
 };
 
@@ -112,7 +65,8 @@ class AppendWorkload final : public KeyedWorkload {
     const bool append = percent(number) < 60;
     std::string where = key(number);
     if (!append) return Operation::get(std::move(where));
-    return Operation::append(std::move(where), unique_value(number) + " ");
+    const std::string suffix = odd().is_empty(number) ? "" : unique_value(number) + " ";
+    return Operation::append(std::move(where), suffix);
   }
 };
 
@@ -122,7 +76,7 @@ class CounterWorkload final : public KeyedWorkload {
   Operation next(uint64_t number) override {
     const uint64_t what = percent(number);
     std::string where = key(number);
-    const auto amount = static_cast<int64_t>(small(number, 5)) + 1;
+    const int64_t amount = odd().amount(static_cast<int64_t>(small(number, 5)) + 1, number);
     if (what < 50) return Operation::increment(std::move(where), amount);
     if (what < 70) return Operation::decrement(std::move(where), amount);
     return Operation::read(std::move(where));
@@ -145,15 +99,21 @@ class StepsWorkload : public KeyedWorkload {
     const uint64_t count = 1 + draw(kSteps, number, kMostSteps);
     for (uint64_t i = 0; i < count; ++i) {
       const uint64_t ordinal = number * kMostSteps + i;
-      std::string key = fmt::format("k{}", number / kLife + draw(kStepKey, ordinal, keys()) + 1);
+      std::string key = odd().key(number / kLife + draw(kStepKey, ordinal, keys()) + 1);
       const bool changes = draw(kStepKind, ordinal, 100) < 60;
-      std::string value = changes ? fmt::format("{}.{}.{}", client(), number, i + 1) : "";
+      std::string value =
+          changes ? step_value(fmt::format("{}.{}.{}", client(), number, i + 1), ordinal) : "";
       steps.push_back(changes ? change(std::move(key), std::move(value)) : read(std::move(key)));
     }
     return Operation::transaction(std::move(steps));
   }
 
  private:
+  // What a step writes. The elements of lists must be unique, or the order of appends is unknown.
+  virtual std::string step_value(std::string plain, uint64_t ordinal) const {
+    return odd().unique(std::move(plain), ordinal);
+  }
+
   static constexpr uint64_t kMostSteps = 4;
   static constexpr uint64_t kLife = 6;  // operations of a client until the next key comes
 };
@@ -174,6 +134,11 @@ class RegistersWorkload final : public StepsWorkload {
   using StepsWorkload::StepsWorkload;
   Operation next(uint64_t number) override {
     return transaction(number, TransactionStep::read, TransactionStep::write);
+  }
+
+ private:
+  std::string step_value(std::string plain, uint64_t ordinal) const override {
+    return odd().value(std::move(plain), ordinal);
   }
 };
 
@@ -208,7 +173,7 @@ class BankWorkload final : public KeyedWorkload {
 
   size_t machine() const { return static_cast<size_t>(client().back() - '0') % 2; }
 
-  const std::vector<std::string> accounts_ = bank_accounts(keys());
+  const std::vector<std::string> accounts_ = odd().names("a", keys());
 };
 
 // Customers come and go while rows begin to refer to them: orders, which keep their customer there,
@@ -217,20 +182,28 @@ class ForeignKeysWorkload final : public KeyedWorkload {
  public:
   ForeignKeysWorkload(Choices& choices, std::string_view client, uint64_t keys,
                       const Habits& habits)
-      : KeyedWorkload(choices, client, keys, habits), tables_(keys) {}
+      : KeyedWorkload(choices, client, keys, habits), tables_(keys) {
+    tables_.customers = odd().names("customer", keys);
+    tables_.addresses = odd().names("mail", keys);
+  }
 
   Operation next(uint64_t number) override {
     const uint64_t what = percent(number);
-    const std::string& customer = tables_.customers[draw(kKey, number, keys())];
+    const bool reinserts = odd().reinserts(number) && deletes_customer(percent_again(number - 1));
+    const std::string& customer =
+        tables_.customers[draw_again(kKey, reinserts ? number - 1 : number, keys())];
     const std::string& row = tables_.rows[draw(kTo, number, tables_.rows.size())];
+    if (reinserts) return claim(customer, tables_.addresses[small(number, keys())]);
     if (what < 30) return read_all();
     if (what < 58) return refer(row, customer);
     if (what < 70) return Operation::erase(row);
-    if (what < 85) return delete_customer(customer, tables_.rows);
+    if (deletes_customer(what)) return delete_customer(customer, tables_.rows);
     return claim(customer, tables_.addresses[small(number, keys())]);
   }
 
  private:
+  static bool deletes_customer(uint64_t what) { return what >= 70 && what < 85; }
+
   Operation read_all() const {
     std::vector<TransactionStep> steps;
     for (const std::string& key : tables_.customers) steps.push_back(TransactionStep::read(key));
@@ -245,7 +218,7 @@ class ForeignKeysWorkload final : public KeyedWorkload {
 class BooksWorkload final : public KeyedWorkload {
  public:
   BooksWorkload(Choices& choices, std::string_view client, uint64_t keys, const Habits& habits)
-      : KeyedWorkload(choices, client, keys, habits), accounts_(bank_accounts(keys)) {}
+      : KeyedWorkload(choices, client, keys, habits), accounts_(odd().names("a", keys)) {}
 
   Operation next(uint64_t number) override {
     const uint64_t what = percent(number);
@@ -267,7 +240,7 @@ class BooksWorkload final : public KeyedWorkload {
 class OrdersWorkload final : public KeyedWorkload {
  public:
   OrdersWorkload(Choices& choices, std::string_view client, uint64_t keys, const Habits& habits)
-      : KeyedWorkload(choices, client, keys, habits), warehouses_(shop::warehouses(keys)) {}
+      : KeyedWorkload(choices, client, keys, habits), warehouses_(odd().names("w", keys)) {}
 
   Operation next(uint64_t number) override {
     draws_ = number * kMostDraws;
@@ -350,110 +323,34 @@ class PurchasesWorkload final : public KeyedWorkload {
  private:
   static constexpr uint64_t kMostPieces = 4;
 
-  const std::vector<std::string> accounts_ = bank_accounts(keys());
+  const std::vector<std::string> accounts_ = odd().names("a", keys());
 };
 
-// Objects that people change without waiting for each other, each of a type that its key names.
-// With one key it is a set; each further key is of another type, as far as there are types.
-class ObjectsWorkload : public KeyedWorkload {
- public:
-  using KeyedWorkload::KeyedWorkload;
-  Operation next(uint64_t number) override {
-    const std::string name = key(number);
-    const uint64_t index = std::stoull(name.substr(1)) - 1;
-    return next_of(kTypes[index % kTypes.size()], name, number);
+std::unique_ptr<Workload> make_built_in(std::string_view kind, Choices& choices,
+                                        std::string_view client, uint64_t keys,
+                                        const Habits& habits) {
+  if (kind == "register") return std::make_unique<RegisterWorkload>(choices, client, keys, habits);
+  if (kind == "lookup") return std::make_unique<LookupWorkload>(choices, client, keys, habits);
+  if (kind == "append") return std::make_unique<AppendWorkload>(choices, client, keys, habits);
+  if (kind == "list_append")
+    return std::make_unique<ListAppendWorkload>(choices, client, keys, habits);
+  if (kind == "registers")
+    return std::make_unique<RegistersWorkload>(choices, client, keys, habits);
+  if (kind == "bank") return std::make_unique<BankWorkload>(choices, client, keys, habits);
+  if (kind == "foreign_keys") {
+    return std::make_unique<ForeignKeysWorkload>(choices, client, keys, habits);
   }
-
- protected:
-  Operation next_of(std::string_view type, const std::string& name, uint64_t number) {
-    std::string object = fmt::format("{}:{}", type, name);
-    if (percent(number) < 25) return Operation::read(std::move(object));
-    if (type == "map") return change_field(number, std::move(object));
-    if (type == "cart") return change_article(number, std::move(object));
-    if (type == "text") return edit(number, std::move(object));
-    return change(number, type, std::move(object));
-  }
-
- private:
-  static constexpr std::array<std::string_view, 13> kTypes{
-      "set",  "cart",        "siblings", "counter", "map",   "register", "strict-set",
-      "flag", "strict-flag", "log",      "text",    "total", "once-set"};
-  static constexpr std::array<std::string_view, 4> kElements{"red", "green", "blue", "white"};
-  static constexpr std::array<std::string_view, 3> kArticles{"apple", "pear", "plum"};
-
-  Operation change(uint64_t number, std::string_view type, std::string object) {
-    const bool undoes = draw(kTo, number, 100) < 40;
-    Operation operation{.function = "write", .key = std::move(object)};
-    if (type.ends_with("set") || type == "log") {
-      operation.function = undoes && type != "log" ? kRemove : kAdd;
-      operation.argument = kElements[small(number, kElements.size())];
-    } else if (type == "flag" || type == "strict-flag") {
-      operation.function = undoes ? "disable" : "enable";
-    } else if (type == "counter" || type == "total") {
-      operation.function = undoes ? kDecrement : kIncrement;
-      operation.amount = static_cast<int64_t>(small(number, 5)) + 1;
-    } else {
-      operation.argument = unique_value(number);
-    }
-    return operation;
-  }
-
-  Operation change_field(uint64_t number, std::string map) {
-    static constexpr std::array<std::string_view, 4> kFields{"register", "set", "counter", "flag"};
-    const std::string_view type = kFields[draw(kShop, number, kFields.size())];
-    std::string field = fmt::format("{}/{}:field", map, type);
-    if (draw(kSteps, number, 100) < 30) return Operation::erase(std::move(field));
-    return change(number, type, std::move(field));
-  }
-
-  // Most type a word somewhere, and go on where they were; some erase a few characters.
-  Operation edit(uint64_t number, std::string text) {
-    static constexpr std::array<std::string_view, 5> kWords{"an ", "old ", "sea ", "now ", "für "};
-    const auto position = static_cast<int64_t>(draw(kStepKey, number, 24));
-    if (draw(kTo, number, 100) < 25) {
-      return {.function = "erase",
-              .key = std::move(text),
-              .argument = fmt::format("{}", 1 + draw(kSteps, number, 4)),
-              .amount = position};
-    }
-    return {.function = "insert",
-            .key = std::move(text),
-            .argument = std::string(kWords[draw(kShop, number, kWords.size())]),
-            .amount = position};
-  }
-
-  Operation change_article(uint64_t number, std::string cart) {
-    if (draw(kShop, number, 100) < 25) {
-      return {.function = std::string(kAdd), .key = std::move(cart), .argument = "apple plum"};
-    }
-    std::string article = fmt::format("{}/{}", cart, kArticles[small(number, kArticles.size())]);
-    if (draw(kTo, number, 100) < 30) return Operation::erase(std::move(article));
-    return Operation::increment(std::move(article),
-                                static_cast<int64_t>(draw(kSteps, number, 3)) + 1);
-  }
-};
-
-// People who write texts together.
-class EditingWorkload final : public ObjectsWorkload {
- public:
-  using ObjectsWorkload::ObjectsWorkload;
-  Operation next(uint64_t number) override { return next_of("text", key(number), number); }
-};
-
-// Customers with several devices, who order now and then.
-class CartsWorkload final : public ObjectsWorkload {
- public:
-  using ObjectsWorkload::ObjectsWorkload;
-  Operation next(uint64_t number) override {
-    const std::string name = key(number);
-    const uint64_t what = draw(kStepKind, number, 100);
-    if (what < 6) return {.function = "checkout", .key = "cart:" + name};
-    if (what < 12) return Operation::read("orders:" + name);
-    return next_of("cart", name, number);
-  }
-};
+  if (kind == "books") return std::make_unique<BooksWorkload>(choices, client, keys, habits);
+  if (kind == "orders") return std::make_unique<OrdersWorkload>(choices, client, keys, habits);
+  if (kind == "purchases")
+    return std::make_unique<PurchasesWorkload>(choices, client, keys, habits);
+  if (auto objects = make_object_workload(kind, choices, client, keys, habits)) return objects;
+  CHECK(kind == "counter");
+  return std::make_unique<CounterWorkload>(choices, client, keys, habits);
+}
 
 }  // namespace
+}  // namespace workloads
 
 std::vector<std::string> bank_accounts(uint64_t count) {
   std::vector<std::string> accounts;
@@ -486,26 +383,7 @@ const std::vector<WorkloadKind>& workload_kinds() {
 std::unique_ptr<Workload> make_workload(std::string_view kind, Choices& choices,
                                         std::string_view client, uint64_t keys,
                                         const Habits& habits) {
-  if (kind == "register") return std::make_unique<RegisterWorkload>(choices, client, keys, habits);
-  if (kind == "lookup") return std::make_unique<LookupWorkload>(choices, client, keys, habits);
-  if (kind == "append") return std::make_unique<AppendWorkload>(choices, client, keys, habits);
-  if (kind == "list_append")
-    return std::make_unique<ListAppendWorkload>(choices, client, keys, habits);
-  if (kind == "registers")
-    return std::make_unique<RegistersWorkload>(choices, client, keys, habits);
-  if (kind == "bank") return std::make_unique<BankWorkload>(choices, client, keys, habits);
-  if (kind == "foreign_keys") {
-    return std::make_unique<ForeignKeysWorkload>(choices, client, keys, habits);
-  }
-  if (kind == "books") return std::make_unique<BooksWorkload>(choices, client, keys, habits);
-  if (kind == "orders") return std::make_unique<OrdersWorkload>(choices, client, keys, habits);
-  if (kind == "purchases")
-    return std::make_unique<PurchasesWorkload>(choices, client, keys, habits);
-  if (kind == "objects") return std::make_unique<ObjectsWorkload>(choices, client, keys, habits);
-  if (kind == "carts") return std::make_unique<CartsWorkload>(choices, client, keys, habits);
-  if (kind == "editing") return std::make_unique<EditingWorkload>(choices, client, keys, habits);
-  CHECK(kind == "counter");
-  return std::make_unique<CounterWorkload>(choices, client, keys, habits);
+  return workloads::make_built_in(kind, choices, client, keys, habits);
 }
 
 }  // namespace seedbed
