@@ -10,6 +10,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/fault/fault_plan.h"
 #include "sim/history/formats/format.h"
+#include "sim/run/options.h"
 #include "sim/run/simulation.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"
@@ -44,9 +45,25 @@ Json version_rows(const Context& context) {
   return rows;
 }
 
+Json option_rows(const Context& context) {
+  Json rows = Json::array();
+  for (const ProtocolSpec& spec : context.protocols) {
+    for (const OptionHelp& option : option_help(spec)) {
+      const std::string values = fmt::format("{} [{}]", option.values, option.default_value);
+      rows.push_back({{"protocol", spec.name},
+                      {"option", option.name},
+                      {"values", option.values},
+                      {"default", option.default_value},
+                      {"meaning", option.meaning},
+                      {"help", option.meaning.empty() ? values : option.meaning + ": " + values}});
+    }
+  }
+  return rows;
+}
+
 Json scenario_row(const ScenarioFile& file, const Context& context) {
-  const Scenario scenario =
-      parse_scenario(read_file(file.path), file.name, file.path.string(), context.protocols);
+  const Scenario scenario = parse_scenario(plain_text(read_file(file.path)), file.name,
+                                           file.path.string(), context.protocols);
   const Setup setup = make_setup(scenario);
   return {{"scenario", file.name},
           {"protocol", scenario.protocol->name},
@@ -197,7 +214,7 @@ void add_scenarios(Catalogue& catalogue, const Context& context,
 const std::vector<std::string>& catalogue_names() {
   static const std::vector<std::string> kNames{"protocols", "versions", "scenarios", "faults",
                                                "checks",    "mutants",  "probes",    "workloads",
-                                               "formats",   "models",   "levels"};
+                                               "formats",   "models",   "levels",    "options"};
   return kNames;
 }
 
@@ -214,6 +231,9 @@ Catalogue catalogue(std::string_view name, const Context& context,
   } else if (name == "versions") {
     fill("earlier code, for rolling upgrades", {"protocol", "version", "differences"},
          version_rows(context));
+  } else if (name == "options") {
+    fill("settings of protocols, with legal values and [defaults]", {"protocol", "option", "help"},
+         option_rows(context));
   } else if (name == "scenarios") {
     fill("what is run, under which faults", {"scenario", "description"}, Json::array());
     add_scenarios(result, context, scenarios);

@@ -64,8 +64,8 @@ Words mutants(const Words& typed, const Context& context) {
     const bool wanted = std::any_of(typed.begin(), typed.end(), [&](const std::string& word) {
       try {
         const ScenarioFile file = context.scenario_files({}).find(word);
-        return parse_scenario(read_file(file.path), file.name, word, context.protocols).protocol ==
-               &protocol;
+        return parse_scenario(plain_text(read_file(file.path)), file.name, word, context.protocols)
+                   .protocol == &protocol;
       } catch (const ConfigError&) {
         return false;
       }

@@ -66,7 +66,7 @@ std::string find_reproducer(const std::string& wanted, const Context& context) {
 
 Reproducer read_reproducer(const std::string& wanted, const Context& context) {
   const std::string path = find_reproducer(wanted, context);
-  return parse_reproducer(read_file(path), path, context.protocols);
+  return parse_reproducer(plain_text(read_file(path)), path, context.protocols);
 }
 
 void write_reproducer(const std::string& path, const Reproducer& reproducer) {

@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "sim/core/check.h"
+#include "sim/history/formats/encoding.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {
@@ -106,6 +107,13 @@ std::string read_file(const fs::path& path) {
   std::string content{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
   if (file.bad()) throw ConfigError(fmt::format("{}: cannot be read to its end", path.string()));
   return content;
+}
+
+std::string plain_text(std::string_view bytes) {
+  const PlainInput plain({.files = {{.bytes = bytes}}});
+  std::string text(plain.input().files[0].bytes);
+  if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
+  return text;
 }
 
 }  // namespace seedbed

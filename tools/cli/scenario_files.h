@@ -46,4 +46,8 @@ class ScenarioFiles {
 // The whole file. Throws ConfigError if it cannot be read.
 std::string read_file(const std::filesystem::path& path);
 
+// Text as editors save it (with a byte-order mark, in UTF-16, with carriage returns for line ends),
+// converted to plain UTF-8.
+std::string plain_text(std::string_view bytes);
+
 }  // namespace seedbed

@@ -16,7 +16,7 @@ void SelectionArguments::add_to(CLI::App& verb) {
       ->type_name("NAME");
   verb.add_option("--set", settings,
                   "Change a field of the scenario, as in workload.operations=50;\n"
-                  "may be given several times")
+                  "may be given several times (seedbed list options)")
       ->type_name("PATH=VALUE")
       ->allow_extra_args(false);
   verb.add_option("--command", command, "Each server is this program, in any language")
@@ -75,7 +75,7 @@ void require_runnable(const run::Scenario& data, std::string_view place) {
 Selection select(const Context& context, const SelectionArguments& arguments,
                  const std::string& wanted) {
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
-  const std::string text = read_file(file.path);
+  const std::string text = plain_text(read_file(file.path));
   const std::string place =
       file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
   Selection selection{.scenario = parse_scenario(text, file.name, place, context.protocols)};
