@@ -95,6 +95,23 @@ class KeyGuess {
   bool seen_ = false;
 };
 
+// Finds out whether a file records completed operations only, as Elle's tests do. Plain reads alone
+// do not count: they are a fragment of a history, in which nothing was ever written.
+class InvocationGuess {
+ public:
+  void look(const JepsenOp& op) {
+    has_invocation_ = has_invocation_ || type_of(op) == "invoke";
+    has_update_ = has_update_ || is_steps(op.value) ||
+                  (!op.function.is_nil() && !only_asks(function_name(op.function)));
+  }
+  bool decided() const { return has_invocation_; }
+  bool returns_only() const { return has_update_ && !has_invocation_; }
+
+ private:
+  bool has_invocation_ = false;
+  bool has_update_ = false;
+};
+
 // Of a process with a name: whether it is a client, if names can be. A nemesis begins with info.
 bool may_be_client(const JepsenOp& op) {
   return op.process.is_name() && type_of(op) != "info" && !op.process.text().starts_with("nemesis");
@@ -108,17 +125,23 @@ class FirstLook {
     if (op.process.is_nil() || op.process.is(DatumKind::kInteger)) {
       has_numbers_ = true;
       keys_.look(op);
+      invocations_.look(op);
     } else if (!has_numbers_ && may_be_client(op)) {
       has_names_ = true;
       keys_of_named_.look(op);
+      invocations_of_named_.look(op);
     }
   }
-  bool decided() const { return has_numbers_ && keys_.decided(); }
+  bool decided() const { return has_numbers_ && keys_.decided() && invocations_.decided(); }
   bool named() const { return has_names_ && !has_numbers_; }
   bool independent() const { return (named() ? keys_of_named_ : keys_).independent(); }
+  bool returns_only() const {
+    return (named() ? invocations_of_named_ : invocations_).returns_only();
+  }
 
  private:
   KeyGuess keys_, keys_of_named_;
+  InvocationGuess invocations_, invocations_of_named_;
   bool has_numbers_ = false;
   bool has_names_ = false;
 };
@@ -155,7 +178,10 @@ class Pairing {
       : findings_(*findings),
         named_(first.named()),
         independent_(first.independent()),
-        options_(options) {}
+        returns_only_(first.returns_only()),
+        options_(options) {
+    if (returns_only_) parts_.order = Order::kSessions;
+  }
 
   void take(const JepsenOp& op) {
     ++event_;
@@ -173,6 +199,7 @@ class Pairing {
     } else if (type == "invoke") {
       invoke(op);
     } else if (type == "ok" || type == "fail" || type == "info") {
+      if (returns_only_) invoke(op);
       complete(op, type);
     } else {
       wrong(op, fmt::format("the type {}", shown(op.type)), "invoke, ok, fail or info");
@@ -546,6 +573,7 @@ class Pairing {
   Findings& findings_;
   bool named_;
   bool independent_;
+  bool returns_only_;  // each return stands for its invocation, too
   OperationOptions options_;
   HistoryParts parts_;
   uint64_t event_ = 0;
