@@ -9,7 +9,7 @@ packages_build=(g++ cmake ninja-build ccache libboost-context-dev libprotobuf-de
   libfmt-dev libcli11-dev nlohmann-json3-dev libsqlite3-dev libzstd-dev)
 packages_test=(libgtest-dev git file dpkg-dev python3)
 # Without these some checks are skipped, and say so.
-packages_optional=(libbenchmark-dev valgrind clang clang-tidy clang-format-14)
+packages_optional=(libbenchmark-dev valgrind clang clang-tidy clang-format-14 flake8 mypy)
 
 exit_internal=3  # the build is broken
 exit_usage=4     # something that only the user can change
