@@ -4,7 +4,8 @@
 //                        with ":unchecked" behind it if no check shall look on
 //
 // Prints into how many parts the work divides: messages, operations, or events. Runs at the root of
-// the repository. "nothing" is what every process costs.
+// the repository. "nothing" is what every process costs. The scenarios are copies in
+// tests/budget/scenarios, so that the work stays the same when those in scenarios/ change.
 #include <fmt/format.h>
 
 #include <cstdio>
@@ -46,7 +47,8 @@ uint64_t run(std::string name) {
     for (ProtocolSpec& protocol : protocols) protocol.checks.clear();
   }
   std::stringstream text;
-  text << std::ifstream("scenarios/" + name + ".textproto").rdbuf();
+  name.replace(name.find('/'), 1, ".");
+  text << std::ifstream("tests/budget/scenarios/" + name + ".textproto").rdbuf();
   const Scenario scenario = parse_scenario(text.str(), name, name, protocols);
   Runner runner;
   uint64_t events = 0;
