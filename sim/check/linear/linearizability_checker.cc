@@ -64,8 +64,8 @@ void LinearizabilityChecker::lose(NodeId client) {
 // an answer came from.
 void LinearizabilityChecker::look_at(const LinearLive& key) {
   if (violated() || key.status() != LinearLive::Status::kIllegal) return;
-  convicted_ = &key;
   announce_violation();
+  if (violated()) convicted_ = &key;  // else violations are listed, and every key is followed
 }
 
 void LinearizabilityChecker::finish() {
@@ -87,14 +87,17 @@ void LinearizabilityChecker::judge_the_rest() {
   uint64_t open = 0;
   for (const auto& key : keys_) open += key->status() == LinearLive::Status::kUndecided ? 1 : 0;
   CheckOutcome doubt;
-  for (const auto& key : keys_) {
-    if (key->status() != LinearLive::Status::kUndecided) continue;
-    CheckOutcome outcome = key->outcome(options_.max_steps / open);
+  for (size_t i = 0; i < keys_.size(); ++i) {
+    const bool illegal = keys_[i]->status() == LinearLive::Status::kIllegal;
+    if (!illegal && keys_[i]->status() != LinearLive::Status::kUndecided) continue;
+    CheckOutcome outcome = keys_[i]->outcome(options_.max_steps / (illegal ? 1 : open));
     if (outcome.status == CheckStatus::kPass) continue;
     if (outcome.status == CheckStatus::kViolation) {
+      if (model_.by_key) outcome.contrast.keys = {names_[i]};
       conclude(outcome.status, std::move(outcome.message), std::move(outcome.facts), outcome.at,
                std::move(outcome.contrast));
-      return;
+      if (violated()) return;
+      continue;
     }
     if (doubt.message.empty()) doubt = std::move(outcome);
   }

@@ -79,6 +79,22 @@ std::optional<int64_t> sum_of(const std::vector<Balance>& balances,
   return sum;
 }
 
+// Withdrawals by the group of accounts that backs them.
+using BackedWithdrawals = std::map<std::vector<std::string>, std::vector<const Entry*>>;
+
+// The groups whose first account is among the balances.
+std::vector<const BackedWithdrawals::value_type*> groups_begun_by(
+    const std::vector<Balance>& balances, const BackedWithdrawals& withdrawals) {
+  std::vector<const BackedWithdrawals::value_type*> groups;
+  for (const Balance& balance : balances) {
+    for (auto group = withdrawals.lower_bound({balance.account});
+         group != withdrawals.end() && group->first.front() == balance.account; ++group) {
+      groups.push_back(&*group);
+    }
+  }
+  return groups;
+}
+
 // Those that never ended come last.
 std::vector<Fact> in_order(std::vector<Fact> facts) {
   const auto place = [](const Fact& fact) {
@@ -123,44 +139,98 @@ Withdrawn withdrawn(const std::vector<const Entry*>& from_it, const Entry& read)
   return seen;
 }
 
-// What an account holds by the transfers of which clients know, as a read sees it.
-struct Expected {
-  int64_t surely = 0;
-  std::set<int64_t> perhaps{0};  // more than that, by what ran meanwhile or may have happened
-  std::vector<Fact> facts;       // the latest transfers
+// The transfers from and to one account, as the reads of a history see them one after the other.
+class AccountTransfers {
+ public:
+  void add(const Entry& transfer, int64_t amount) { all_.push_back({&transfer, amount}); }
 
-  void take(const Entry& transfer, const Entry& read, int64_t amount) {
-    constexpr size_t kMostSums = 512;
-    constexpr size_t kMostFacts = 2;
-    if (transfer.ok() && precedes(transfer, read)) {
-      surely += amount;
-    } else {
-      std::set<int64_t> with_it;
-      for (const int64_t sum : perhaps) with_it.insert(sum + amount);
-      if (perhaps.size() < kMostSums) perhaps.merge(with_it);
+  // Reads must come in the order of their invocations.
+  void advance_to(const Entry& read) {
+    for (; next_ < all_.size() && all_[next_].entry->invoked < read.returned; ++next_) {
+      open_.push_back(all_[next_]);
     }
-    facts.push_back(entry_fact(transfer));
-    if (facts.size() > kMostFacts) facts.erase(facts.begin());
+    std::erase_if(open_, [&](const Change& change) {
+      if (!precedes(*change.entry, read)) return false;
+      settled_ += change.amount;
+      return true;
+    });
   }
-  bool explains(int64_t amount) const { return perhaps.contains(amount - surely); }
-};
 
-std::map<std::string, Expected> expected_by(const History& history, const Entry& read) {
-  std::map<std::string, Expected> accounts;
-  for (const std::string& account : read.operation.accounts) {
-    accounts[account].surely = opening_balance(account);
+  // The sum of the transfers that had returned when the read began.
+  int64_t settled() const { return settled_; }
+  // True if a transfer may or may not be visible to the read.
+  bool is_uncertain(const Entry& read) const {
+    return !open_.empty() && open_.front().entry->invoked < read.returned;
   }
+  // What such transfers may add together: some hundred of the sums at most.
+  std::set<int64_t> possible_sums(const Entry& read) const {
+    constexpr size_t kMostSums = 512;
+    constexpr size_t kMostTransfers = 64;
+    std::set<int64_t> sums{0};
+    for (size_t i = 0; i < std::min(open_.size(), kMostTransfers); ++i) {
+      if (sums.size() >= kMostSums || open_[i].entry->invoked >= read.returned) break;
+      std::set<int64_t> with_it;
+      for (const int64_t sum : sums) with_it.insert(sum + open_[i].amount);
+      sums.merge(with_it);
+    }
+    return sums;
+  }
+  // The last two that began before the read returned.
+  std::vector<const Entry*> latest(const Entry& read) const {
+    size_t end = next_;
+    while (end > 0 && all_[end - 1].entry->invoked >= read.returned) --end;
+    std::vector<const Entry*> entries;
+    for (size_t i = end - std::min<size_t>(end, 2); i < end; ++i) entries.push_back(all_[i].entry);
+    return entries;
+  }
+
+ private:
+  struct Change {
+    const Entry* entry;
+    int64_t amount;
+  };
+
+  std::vector<Change> all_;   // in the order of their invocations
+  size_t next_ = 0;           // those before it are open or settled
+  std::vector<Change> open_;  // in the same order
+  int64_t settled_ = 0;
+};
+using TransfersByAccount = std::map<std::string, AccountTransfers>;
+
+TransfersByAccount transfers_by_account(const History& history) {
+  TransfersByAccount accounts;
   for (const Entry& entry : history.entries()) {
     const Operation& asked = entry.operation;
     const bool moved = asked.function == kTransfer && entry.outcome() != Outcome::kFail &&
-                       !entry.response.is_insufficient() && entry.invoked < read.returned;
+                       !entry.response.is_insufficient();
     if (!moved) continue;
-    const auto from = accounts.find(asked.key);
-    const auto to = accounts.find(asked.argument);
-    if (from != accounts.end()) from->second.take(entry, read, -asked.amount);
-    if (to != accounts.end()) to->second.take(entry, read, asked.amount);
+    accounts[asked.key].add(entry, -asked.amount);
+    accounts[asked.argument].add(entry, asked.amount);
   }
   return accounts;
+}
+
+// By how much each balance of a read differs from what the settled transfers give.
+using Deviations = std::map<std::string, int64_t>;
+
+// The accounts on which the wrong sum of a read can have arisen. If the sum has changed since
+// `before`, the last wrong read of these accounts, an older deviation does not explain it.
+std::vector<std::string> suspect_accounts(const TransfersByAccount& accounts, const Entry& read,
+                                          Deviations& before) {
+  Deviations now;
+  int64_t change = 0;
+  for (const Balance& balance : read.response.balances) {
+    const std::string& name = balance.account;
+    now[name] = balance.amount - opening_balance(name) - accounts.at(name).settled();
+    change += now[name] - before[name];
+  }
+  std::vector<std::string> suspects;
+  for (const auto& [name, deviation] : now) {
+    const int64_t known = change == 0 ? 0 : before[name];
+    if (deviation != known || accounts.at(name).is_uncertain(read)) suspects.push_back(name);
+  }
+  before = std::move(now);
+  return suspects;
 }
 
 // Of balances whose sum is wrong: which of them are, and what they should be.
@@ -169,20 +239,20 @@ struct WrongBalances {
   Contrast contrast;
 };
 
-WrongBalances wrong_balances(const History& history, const Entry& read, int64_t sum,
+WrongBalances wrong_balances(const TransfersByAccount& accounts, const Entry& read, int64_t sum,
                              int64_t opening) {
   WrongBalances wrong;
-  const std::map<std::string, Expected> accounts = expected_by(history, read);
   std::string held;
   std::string due;
   for (const Balance& balance : read.response.balances) {
-    const auto account = accounts.find(balance.account);
-    if (account == accounts.end() || account->second.explains(balance.amount)) continue;
-    const Expected& expected = account->second;
+    const AccountTransfers& account = accounts.at(balance.account);
+    const int64_t surely = opening_balance(balance.account) + account.settled();
+    if (account.possible_sums(read).contains(balance.amount - surely)) continue;
     held += fmt::format("{}{}={}", held.empty() ? "" : " ", balance.account, balance.amount);
-    due += fmt::format("{}{}={}{}", due.empty() ? "" : " ", balance.account, expected.surely,
-                       expected.perhaps.size() > 1 ? " (or as transfers left it meanwhile)" : "");
-    for (const Fact& fact : expected.facts) {
+    due += fmt::format("{}{}={}{}", due.empty() ? "" : " ", balance.account, surely,
+                       account.is_uncertain(read) ? " (or as transfers left it meanwhile)" : "");
+    for (const Entry* transfer : account.latest(read)) {
+      const Fact fact = entry_fact(*transfer);
       const bool known = std::any_of(wrong.facts.begin(), wrong.facts.end(),
                                      [&](const Fact& other) { return other.event == fact.event; });
       if (!known && wrong.facts.size() < 6) wrong.facts.push_back(fact);
@@ -202,6 +272,8 @@ WrongBalances wrong_balances(const History& history, const Entry& read, int64_t 
 void ConservationChecker::judge(const History& history) {
   const std::set<std::string> paying = accounts_of(backings(history), 1);
   const Transfers pairs = transfers(history);
+  std::optional<TransfersByAccount> accounts;                 // made for the first violation
+  std::map<std::vector<std::string>, Deviations> deviations;  // by the accounts of a read
   for (const Entry& entry : history.entries()) {
     if (!shows_balances(entry)) continue;
     const std::vector<std::string>& asked = entry.operation.accounts;
@@ -215,12 +287,18 @@ void ConservationChecker::judge(const History& history) {
     int64_t sum = 0;
     for (const Balance& balance : entry.response.balances) sum += balance.amount;
     if (sum == opening) continue;
-    WrongBalances wrong = wrong_balances(history, entry, sum, opening);
+    if (!accounts) accounts = transfers_by_account(history);
+    for (const Balance& balance : entry.response.balances) {
+      (*accounts)[balance.account].advance_to(entry);
+    }
+    WrongBalances wrong = wrong_balances(*accounts, entry, sum, opening);
+    wrong.contrast.keys = suspect_accounts(*accounts, entry, deviations[asked]);
+    if (wrong.contrast.keys.empty()) wrong.contrast.keys = asked;
     wrong.contrast.decided = entry_fact(entry);
     conclude(CheckStatus::kViolation,
              fmt::format("all accounts together hold {}, and once held {}", sum, opening),
              std::move(wrong.facts), entry.returned, std::move(wrong.contrast));
-    return;
+    if (violated()) return;
   }
 }
 
@@ -236,26 +314,30 @@ void NoNegativeChecker::judge(const History& history) {
                fmt::format("the account {} holds {}", balance.account, balance.amount),
                {entry_fact(entry)}, entry.returned,
                {.actual = fmt::format("{}={}", balance.account, balance.amount),
-                .expected = "0 or more: a withdrawal that is not covered is refused"});
-      return;
+                .expected = "0 or more: a withdrawal that is not covered is refused",
+                .keys = {balance.account}});
+      if (violated()) return;
     }
   }
 }
 
 void BackingChecker::judge(const History& history) {
-  const std::set<std::vector<std::string>> sets = backings(history);
+  BackedWithdrawals withdrawals;
+  for (const Entry& entry : history.entries()) {
+    const std::vector<std::string>& accounts = entry.operation.accounts;
+    if (withdraws(entry) && accounts.size() >= 2) withdrawals[accounts].push_back(&entry);
+  }
   for (const Entry& entry : history.entries()) {
     if (!shows_balances(entry)) continue;
-    for (const std::vector<std::string>& accounts : sets) {
+    for (const auto* group : groups_begun_by(entry.response.balances, withdrawals)) {
+      const std::vector<std::string>& accounts = group->first;
       const auto sum = sum_of(entry.response.balances, accounts);
-      if (accounts.size() < 2 || !sum) continue;
+      if (!sum) continue;
       evaluated();
       if (*sum >= 0) continue;
       std::vector<Fact> facts;
-      for (const Entry& other : history.entries()) {
-        if (may_have_paid(other, entry) && other.operation.accounts == accounts) {
-          facts.push_back(entry_fact(other));
-        }
+      for (const Entry* other : group->second) {
+        if (may_have_paid(*other, entry)) facts.push_back(entry_fact(*other));
       }
       facts.push_back(entry_fact(entry));
       conclude(
@@ -263,8 +345,9 @@ void BackingChecker::judge(const History& history) {
           in_order(std::move(facts)), entry.returned,
           {.actual =
                fmt::format("{} together, after withdrawals that were each allowed alone", *sum),
-           .expected = "0 or more: the later withdrawal had to see the earlier, and be refused"});
-      return;
+           .expected = "0 or more: the later withdrawal had to see the earlier, and be refused",
+           .keys = accounts});
+      if (violated()) return;
     }
   }
 }
@@ -297,9 +380,10 @@ void PaidOnceChecker::judge(const History& history) {
                       seen.perhaps.size() > 1 ? ", or less if more was paid meanwhile" : ""),
           in_order(std::move(seen.facts)), entry.returned,
           {.actual = fmt::format("{}={}", balance.account, balance.amount),
-           .expected = fmt::format("{}={}, by the withdrawals that clients know of",
-                                   balance.account, paid)});
-      return;
+           .expected =
+               fmt::format("{}={}, by the withdrawals that clients know of", balance.account, paid),
+           .keys = {balance.account}});
+      if (violated()) return;
     }
   }
 }

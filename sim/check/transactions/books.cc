@@ -60,26 +60,34 @@ int64_t sum_with(const Audited& account, std::string_view other) {
   return sum;
 }
 
-// What is wrong with an account; empty: nothing.
-std::string complaint(const Audit& audit, std::string_view name, const Audited& account) {
+struct BookError {
+  std::string sentence;
+  std::vector<std::string> accounts;
+};
+
+std::vector<BookError> errors_of(const Audit& audit, const std::string& name,
+                                 const Audited& account) {
+  std::vector<BookError> errors;
   const int64_t written = opening_balance(name) + sum(*account.book);
   if (account.holds != written) {
-    return fmt::format("{} holds {}, and its book says {}", name, account.holds.value_or(0),
-                       written);
+    errors.push_back(
+        {fmt::format("{} holds {}, and its book says {}", name, account.holds.value_or(0), written),
+         {name}});
   }
   for (const auto& [other, its] : audit) {
     if (!its.book || other <= name) continue;
     const int64_t here = sum_with(account, other);
     const int64_t there = sum_with(its, name);
-    if (here + there != 0) {
-      return fmt::format("the book of {} has {:+} with {}, and that of {} has {:+} with {}", name,
-                         here, other, other, there, name);
-    }
+    if (here + there == 0) continue;
+    errors.push_back(
+        {fmt::format("the book of {} has {:+} with {}, and that of {} has {:+} with {}", name, here,
+                     other, other, there, name),
+         {name, other}});
   }
   if (*account.holds < 0 && name != kInterest) {
-    return fmt::format("the account {} holds {}", name, *account.holds);
+    errors.push_back({fmt::format("the account {} holds {}", name, *account.holds), {name}});
   }
-  return {};
+  return errors;
 }
 
 }  // namespace
@@ -90,13 +98,14 @@ void BooksChecker::judge(const History& history) {
     for (const auto& [name, account] : audit) {
       if (!account.holds || !account.book) continue;
       evaluated();
-      const std::string wrong = complaint(audit, name, account);
-      if (wrong.empty()) continue;
-      const Fact found = entry_fact(entry, fmt::format("found that {}", wrong));
-      return conclude(
-          CheckStatus::kViolation, wrong, {found}, entry.returned,
-          {.actual = wrong,
-           .expected = "each payment in both books, and the sum of them in the account"});
+      for (BookError& error : errors_of(audit, name, account)) {
+        const Fact found = entry_fact(entry, fmt::format("found that {}", error.sentence));
+        conclude(CheckStatus::kViolation, error.sentence, {found}, entry.returned,
+                 {.actual = error.sentence,
+                  .expected = "each payment in both books, and the sum of them in the account",
+                  .keys = std::move(error.accounts)});
+        if (violated()) return;
+      }
     }
   }
 }

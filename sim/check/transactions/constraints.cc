@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -77,15 +78,45 @@ std::vector<Fact> by_time(std::vector<Fact> facts) {
   return facts;
 }
 
+// The operations that may have happened, by their key, in the order of their invocations.
+class OperationsByKey {
+ public:
+  explicit OperationsByKey(const History& history) {
+    for (const Entry& entry : history.entries()) {
+      if (entry.is_transaction() || !may_have_happened(entry)) continue;
+      entries_[entry.operation.key].push_back(&entry);
+    }
+  }
+
+  std::span<const Entry* const> of(std::string_view key) const {
+    const auto place = entries_.find(key);
+    if (place == entries_.end()) return {};
+    return place->second;
+  }
+
+ private:
+  std::map<std::string_view, std::vector<const Entry*>> entries_;
+};
+
+// Of entries in the order of their invocations, those that began before the event.
+std::span<const Entry* const> invoked_before(std::span<const Entry* const> entries, EventIndex at) {
+  const auto end = std::ranges::partition_point(
+      entries, [&](const Entry* entry) { return entry->invoked < at; });
+  return {entries.begin(), end};
+}
+
 // The last operation before the end of `before` that may have done it; nullptr if there is none.
 template <class Does>
-const Entry* last(const History& history, const Entry& before, const Tie& tie, Does does) {
-  const Entry* last = nullptr;
-  for (const Entry& entry : history.entries()) {
-    if (entry.invoked >= before.returned) break;
-    if (may_have_happened(entry) && does(entry.operation, tie)) last = &entry;
-  }
-  return last;
+const Entry* last(const OperationsByKey& operations, const Entry& before, const Tie& tie,
+                  Does does) {
+  const auto earlier = invoked_before(operations.of(tie.from), before.returned);
+  const auto found = std::find_if(earlier.rbegin(), earlier.rend(),
+                                  [&](const Entry* entry) { return does(entry->operation, tie); });
+  return found == earlier.rend() ? nullptr : *found;
+}
+
+std::vector<std::string> keys_of(const Tie& tie) {
+  return {std::string(tie.from), std::string(tie.to)};
 }
 
 void add(const Entry* entry, std::vector<Fact>& facts) {
@@ -97,6 +128,7 @@ void add(const Entry* entry, std::vector<Fact>& facts) {
 // --- Foreign keys ---
 
 void ForeignKeysChecker::judge(const History& history) {
+  const OperationsByKey operations(history);
   for (const Entry& entry : history.entries()) {
     const Rows found = found_by(history, entry);
     for (const Tie& tie : ties_of(found)) {
@@ -105,19 +137,20 @@ void ForeignKeysChecker::judge(const History& history) {
       evaluated();
       if (customer->second) continue;
       std::vector<Fact> facts;
-      add(last(history, entry, tie, begins), facts);
+      add(last(operations, entry, tie, begins), facts);
       const Tie deleted{.from = tie.to, .to = {}};
-      add(last(history, entry, deleted,
+      add(last(operations, entry, deleted,
                [](const Operation& what, const Tie& customer) {
                  return what.function == kDeleteCustomer && what.key == customer.from;
                }),
           facts);
       const std::string wrong = fmt::format("{}, and there is no {}", to_string(tie), tie.to);
       facts.push_back(entry_fact(entry, fmt::format("found that {}", wrong)));
-      return conclude(
-          CheckStatus::kViolation, wrong, by_time(std::move(facts)), entry.returned,
-          {.actual = wrong,
-           .expected = fmt::format("either {} is there, or the reference was refused", tie.to)});
+      conclude(CheckStatus::kViolation, wrong, by_time(std::move(facts)), entry.returned,
+               {.actual = wrong,
+                .expected = fmt::format("either {} is there, or the reference was refused", tie.to),
+                .keys = keys_of(tie)});
+      if (violated()) return;
     }
   }
 }
@@ -128,28 +161,34 @@ namespace {
 
 Tie tie_of(const Entry& claim) { return {claim.operation.key, claim.operation.argument}; }
 
-// Whether the first customer can have lost the address again before the second got it.
-bool may_follow(const Entry& second, const Entry& first, const History& history) {
-  if (precedes(second, first)) return false;
-  const auto frees = [&](const Entry& entry) {
-    return may_have_happened(entry) && ends(entry.operation, tie_of(first)) &&
-           !precedes(entry, first) && !precedes(second, entry);
-  };
-  return std::any_of(history.entries().begin(), history.entries().end(), frees);
-}
-
-// Two claims to one address that cannot both have been granted.
-std::optional<std::pair<const Entry*, const Entry*>> contradiction(
-    const std::vector<const Entry*>& claims, const History& history) {
-  for (size_t i = 0; i < claims.size(); ++i) {
-    for (size_t j = i + 1; j < claims.size(); ++j) {
-      const Entry &one = *claims[i], &other = *claims[j];
-      if (one.operation.key == other.operation.key) continue;
-      if (may_follow(other, one, history) || may_follow(one, other, history)) continue;
-      return std::pair(&one, &other);
+// The earliest event at which another customer can get the address after `claim` has got it.
+EventIndex held_until(const Entry& claim, const OperationsByKey& operations) {
+  for (const Entry* entry : operations.of(claim.operation.key)) {
+    if (!precedes(*entry, claim) && ends(entry->operation, tie_of(claim))) {
+      return std::max(claim.invoked, entry->invoked);
     }
   }
-  return std::nullopt;
+  return EventIndex{UINT64_MAX};
+}
+
+// Pairs of claims to one address that cannot both have been granted; one pair at most begins with
+// each claim.
+std::vector<std::pair<const Entry*, const Entry*>> contradictions(
+    const std::vector<const Entry*>& claims, const OperationsByKey& operations) {
+  std::vector<EventIndex> held;
+  held.reserve(claims.size());
+  for (const Entry* claim : claims) held.push_back(held_until(*claim, operations));
+  std::vector<std::pair<const Entry*, const Entry*>> pairs;
+  for (size_t i = 0; i < claims.size(); ++i) {
+    for (size_t j = i + 1; j < claims.size() && claims[j]->invoked < held[i]; ++j) {
+      const Entry &one = *claims[i], &other = *claims[j];
+      if (one.operation.key == other.operation.key) continue;
+      if (held[i] <= other.returned || held[j] <= one.returned) continue;
+      pairs.emplace_back(&one, &other);
+      break;
+    }
+  }
+  return pairs;
 }
 
 std::map<std::string_view, std::vector<const Entry*>> granted(const History& history) {
@@ -164,6 +203,7 @@ std::map<std::string_view, std::vector<const Entry*>> granted(const History& his
 }  // namespace
 
 void UniqueChecker::judge(const History& history) {
+  const OperationsByKey operations(history);
   for (const Entry& entry : history.entries()) {
     std::map<std::string_view, std::string_view> holders;
     for (const Tie& tie : ties_of(found_by(history, entry))) {
@@ -174,28 +214,33 @@ void UniqueChecker::judge(const History& history) {
       const std::string wrong =
           fmt::format("{} and {} both have {}", holder->second, tie.from, tie.to);
       std::vector<Fact> facts;
-      add(last(history, entry, {holder->second, tie.to}, begins), facts);
-      add(last(history, entry, tie, begins), facts);
+      add(last(operations, entry, {holder->second, tie.to}, begins), facts);
+      add(last(operations, entry, tie, begins), facts);
       facts.push_back(entry_fact(entry, fmt::format("found that {}", wrong)));
-      return conclude(
-          CheckStatus::kViolation, wrong, by_time(std::move(facts)), entry.returned,
-          {.actual = wrong, .expected = "one of them has it, and the other one was refused"});
+      conclude(CheckStatus::kViolation, wrong, by_time(std::move(facts)), entry.returned,
+               {.actual = wrong,
+                .expected = "one of them has it, and the other one was refused",
+                .keys = {std::string(holder->second), std::string(tie.from), std::string(tie.to)}});
+      if (violated()) return;
     }
   }
   for (const auto& [address, claims] : granted(history)) {
     evaluated(claims.size());
-    const auto both = contradiction(claims, history);
-    if (!both) continue;
-    std::vector<Fact> facts = by_time({entry_fact(*both->first), entry_fact(*both->second)});
-    const EventIndex at = facts.back().event;
-    return conclude(CheckStatus::kViolation,
-                    fmt::format("{} and {} were both given {}, and neither can have lost it before "
-                                "the other got it",
-                                both->first->operation.key, both->second->operation.key, address),
-                    std::move(facts), at,
-                    {.actual = fmt::format("{} and {} both have {}", both->first->operation.key,
-                                           both->second->operation.key, address),
-                     .expected = "the later of them is refused"});
+    for (const auto& [one, other] : contradictions(claims, operations)) {
+      const std::string& first = one->operation.key;
+      const std::string& second = other->operation.key;
+      std::vector<Fact> facts = by_time({entry_fact(*one), entry_fact(*other)});
+      const EventIndex at = facts.back().event;
+      conclude(CheckStatus::kViolation,
+               fmt::format("{} and {} were both given {}, and neither can have lost it before "
+                           "the other got it",
+                           first, second, address),
+               std::move(facts), at,
+               {.actual = fmt::format("{} and {} both have {}", first, second, address),
+                .expected = "the later of them is refused",
+                .keys = {first, second, std::string(address)}});
+      if (violated()) return;
+    }
   }
 }
 
@@ -208,23 +253,26 @@ struct Life {
   std::vector<const Entry*> begun;  // perhaps
   std::vector<const Entry*> ended;  // surely
 
-  Life(const History& history, const Tie& tie) {
-    for (const Entry& entry : history.entries()) {
-      if (begins(entry.operation, tie) && may_have_happened(entry)) begun.push_back(&entry);
-      if (ends(entry.operation, tie) && has_happened(entry)) ended.push_back(&entry);
+  Life(const OperationsByKey& operations, const Tie& tie) {
+    for (const std::string_view key : {tie.from, tie.to}) {
+      for (const Entry* entry : operations.of(key)) {
+        if (begins(entry->operation, tie)) begun.push_back(entry);
+        if (ends(entry->operation, tie) && has_happened(*entry)) ended.push_back(entry);
+      }
     }
+    std::sort(ended.begin(), ended.end(),
+              [](const Entry* a, const Entry* b) { return a->invoked < b->invoked; });
   }
   // The operation after which it cannot have been there when `seen` happened; nullptr if it can.
   const Entry* gone_since(const Entry& seen) const {
-    const Entry* end = nullptr;
-    for (const Entry* entry : ended) {
-      if (precedes(*entry, seen)) end = entry;
-    }
-    if (end == nullptr) return nullptr;
-    const bool is_back = std::any_of(begun.begin(), begun.end(), [&](const Entry* entry) {
-      return !precedes(*entry, *end) && entry->invoked < seen.returned;
-    });
-    return is_back ? nullptr : end;
+    const auto deletes = invoked_before(ended, seen.invoked);
+    const auto end = std::find_if(deletes.rbegin(), deletes.rend(),
+                                  [&](const Entry* entry) { return precedes(*entry, seen); });
+    if (end == deletes.rend()) return nullptr;
+    const auto inserts = invoked_before(begun, seen.returned);
+    const bool is_back = std::any_of(inserts.rbegin(), inserts.rend(),
+                                     [&](const Entry* entry) { return !precedes(*entry, **end); });
+    return is_back ? nullptr : *end;
   }
 };
 
@@ -240,6 +288,7 @@ std::optional<Tie> reason_of(const Entry& entry) {
 }  // namespace
 
 void GoneChecker::judge(const History& history) {
+  const OperationsByKey operations(history);
   std::map<Tie, Life> lives;
   for (const Entry& entry : history.entries()) {
     std::vector<Tie> ties = ties_of(found_by(history, entry));
@@ -249,18 +298,20 @@ void GoneChecker::judge(const History& history) {
       const auto known = lives.find(tie);
       const Life& life = known != lives.end()
                              ? known->second
-                             : lives.emplace(tie, Life(history, tie)).first->second;
+                             : lives.emplace(tie, Life(operations, tie)).first->second;
       evaluated();
       const Entry* end = life.gone_since(entry);
       if (end == nullptr) continue;
       const std::string what = to_string(tie);
-      return conclude(
+      conclude(
           CheckStatus::kViolation,
           fmt::format("{} still, after {}", what, to_string(end->operation)),
           {entry_fact(*end), reason ? entry_fact(entry) : entry_fact(entry, "found that " + what)},
           entry.returned,
           {.actual = what,
-           .expected = fmt::format("nothing of it, since {}", to_string(end->operation))});
+           .expected = fmt::format("nothing of it, since {}", to_string(end->operation)),
+           .keys = keys_of(tie)});
+      if (violated()) return;
     }
   }
 }

@@ -3,7 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <set>
+#include <string_view>
+#include <utility>
+#include <vector>
 
+#include "sim/check/transactions/accessed_keys.h"
 #include "sim/check/transactions/rewritten_lists.h"
 #include "sim/check/transactions/transaction_fact.h"
 
@@ -17,6 +23,56 @@ EventIndex last_return(const History& history) {
     if (entry.ok() && entry.is_transaction()) last = std::max(last, entry.returned);
   }
   return last;
+}
+
+using KeyNames = std::set<std::string, std::less<>>;
+
+// The keys that several of the anomaly's transactions access; if there is none, all of their keys.
+KeyNames keys_shown(const History& history, const ShownAnomaly& anomaly) {
+  KeyNames all;
+  KeyNames shared;
+  for (const ShownTransaction& one : anomaly.shown) {
+    for (const std::string& key : keys_accessed(history, history.entries()[one.entry])) {
+      if (!all.insert(key).second) shared.insert(key);
+    }
+  }
+  return shared.empty() ? all : shared;
+}
+
+// The history as it was known at the event `until`, with only the steps whose keys are kept. It
+// keeps every level that the whole history keeps.
+History restricted(const History& history, EventIndex until,
+                   const std::function<bool(std::string_view key)>& keeps) {
+  HistoryParts parts{.elements = history.parts().elements,
+                     .values = history.parts().values,
+                     .order = history.order(),
+                     .convention = history.convention()};
+  for (const Entry& entry : history.entries()) {
+    if (entry.invoked > until) break;
+    const auto first = static_cast<uint32_t>(parts.steps.size());
+    for (const Step& step : history.steps(entry)) {
+      if (keeps(history.text(step.key))) parts.steps.push_back(step);
+    }
+    if (parts.steps.size() == first) continue;
+    Entry& kept = parts.entries.emplace_back(entry);
+    kept.steps = {.first = first, .count = static_cast<uint32_t>(parts.steps.size()) - first};
+    if (entry.returned > until) kept.response = Response::info("still running");
+  }
+  return History(std::move(parts));
+}
+
+// The last return of the anomaly's transactions, if the level is broken on their keys by then;
+// otherwise the last return of all.
+EventIndex evident_at(const History& history, const ShownAnomaly& anomaly, IsolationLevel level) {
+  EventIndex last{};
+  for (const ShownTransaction& one : anomaly.shown) {
+    last = std::max(last, history.entries()[one.entry].returned);
+  }
+  const KeyNames keys = keys_shown(history, anomaly);
+  const History part =
+      restricted(history, last, [&](std::string_view key) { return keys.contains(key); });
+  const bool broken = judge_isolation(part, {.only = level}).of(level) == LevelStatus::kBroken;
+  return broken ? last : last_return(history);
 }
 
 // No store may show what nobody wrote, however it appends.
@@ -62,21 +118,45 @@ void IsolationChecker::judge(const History& history) {
     return conclude(CheckStatus::kInconclusive, strict.why_undecided);
   }
   const ShownAnomaly* shown = strict.against(kStrongest);
-  if (promised_.level == kStrongest) return find(history, *shown, false);
-  if (const ShownAnomaly* anomaly = invented(strict)) return find(history, *anomaly, false);
+  if (promised_.level == kStrongest) return report_violations(history, *shown);
+  if (const ShownAnomaly* anomaly = invented(strict)) {
+    return report_violations(history, *anomaly);
+  }
   const History rewritten = promised_.lists_are_rewritten ? lists_as_registers(history) : History();
   const History& judged = promised_.lists_are_rewritten ? rewritten : history;
   const IsolationVerdict own = judge_isolation(judged, {.only = promised_.level});
   if (own.of(promised_.level) == LevelStatus::kBroken) {
-    return find(judged, *own.against(promised_.level), false);
+    return report_violations(judged, *own.against(promised_.level));
   }
   if (own.of(promised_.level) == LevelStatus::kUndecided) {
     return conclude(CheckStatus::kInconclusive, own.why_undecided);
   }
-  if (!promised_.permitted_passes) find(history, *shown, true);
+  if (!promised_.permitted_passes) find(history, *shown, true, last_return(history));
 }
 
-void IsolationChecker::find(const History& history, const ShownAnomaly& anomaly, bool excused) {
+// For a caller that may excuse a violation, the search goes on without the keys of each anomaly.
+void IsolationChecker::report_violations(const History& history, const ShownAnomaly& first) {
+  constexpr size_t kMostAnomalies = 64;  // each costs a judgement of the remaining history
+  announce_violation();
+  if (violated()) return find(history, first, false, last_return(history));
+  History rest;
+  const History* judged = &history;
+  ShownAnomaly anomaly = first;
+  for (size_t count = 0; count < kMostAnomalies; ++count) {
+    find(*judged, anomaly, false, evident_at(*judged, anomaly, promised_.level));
+    const KeyNames keys = keys_shown(*judged, anomaly);
+    if (keys.empty()) return;
+    rest = restricted(*judged, EventIndex{UINT64_MAX},
+                      [&](std::string_view key) { return !keys.contains(key); });
+    judged = &rest;
+    const IsolationVerdict verdict = judge_isolation(rest, {.only = promised_.level});
+    if (verdict.of(promised_.level) != LevelStatus::kBroken) return;
+    anomaly = *verdict.against(promised_.level);
+  }
+}
+
+void IsolationChecker::find(const History& history, const ShownAnomaly& anomaly, bool excused,
+                            EventIndex at) {
   std::vector<Fact> facts;
   for (const ShownTransaction& one : anomaly.shown) {
     facts.push_back(transaction_fact(history, history.entries()[one.entry]));
@@ -84,12 +164,13 @@ void IsolationChecker::find(const History& history, const ShownAnomaly& anomaly,
     if (!one.tie.empty()) facts.back().text += "; " + one.tie;
   }
   std::string message = fmt::format("{} ({}): {}", anomaly.name, anomaly.gloss, anomaly.sentence);
-  const EventIndex at = last_return(history);
   if (!excused) {
     const auto last = std::max_element(
         facts.begin(), facts.end(), [](const Fact& a, const Fact& b) { return a.event < b.event; });
     Contrast contrast{.actual = anomaly.sentence, .expected = std::string(ought(anomaly.kind))};
     if (last != facts.end()) contrast.decided = *last;
+    const KeyNames keys = keys_shown(history, anomaly);
+    contrast.keys.assign(keys.begin(), keys.end());
     return conclude(CheckStatus::kViolation, std::move(message), std::move(facts), at,
                     std::move(contrast));
   }

@@ -28,7 +28,8 @@ struct PromisedIsolation {
   bool permitted_passes = false;
 };
 
-// Evaluates transactions that ended ok.
+// Evaluates transactions that ended ok. After list_violations() it reports up to 64 anomalies, no
+// two of which share a key.
 class IsolationChecker : public HistoryChecker {
  public:
   IsolationChecker(std::string name, PromisedIsolation promised)
@@ -36,7 +37,8 @@ class IsolationChecker : public HistoryChecker {
 
  private:
   void judge(const History& history) override;
-  void find(const History& history, const ShownAnomaly& anomaly, bool excused);
+  void report_violations(const History& history, const ShownAnomaly& first);
+  void find(const History& history, const ShownAnomaly& anomaly, bool excused, EventIndex at);
 
   PromisedIsolation promised_;
 };

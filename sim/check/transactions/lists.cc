@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
-#include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,107 +56,116 @@ std::map<ValueId, List> lists_of(const History& history) {
   return lists;
 }
 
-// Judges one list.
+// Judges one list, read by read, so that each anomaly is found at the first read that shows it.
 class ListJudge {
  public:
   ListJudge(const History& history, const List& list) : history_(history), list_(list) {
-    for (const Read& read : list.reads) {
-      if (longest_ == nullptr || read.found.size() > longest_->found.size()) longest_ = &read;
+    for (const Append& append : list.appends) {
+      Element& element = elements_[append.element];
+      element.appended_by = append.entry;
+      if (append.entry->ok()) require(element, *append.entry);
     }
   }
 
-  std::optional<Wrong> judge() {
-    if (longest_ == nullptr) return std::nullopt;
-    if (auto wrong = orders()) return wrong;
-    if (auto wrong = elements()) return wrong;
-    if (auto wrong = own_appends()) return wrong;
-    return later_reads();
+  // An element that is missing or out of place is reported once.
+  std::vector<Wrong> judge() {
+    std::vector<const Read*> reads;
+    for (const Read& read : list_.reads) reads.push_back(&read);
+    std::stable_sort(reads.begin(), reads.end(), [](const Read* a, const Read* b) {
+      return a->entry->returned < b->entry->returned;
+    });
+    for (const Read* read : reads) {
+      check_order(*read);
+      check_elements(*read);
+      check_own_appends(*read);
+      check_missing(*read);
+    }
+    return std::move(wrong_);
   }
 
  private:
+  struct Element {
+    const Entry* appended_by = nullptr;
+    const Entry* known_by = nullptr;  // the first to return of those that appended or found it
+    const Read* last_read = nullptr;  // that found it
+    bool reported = false;
+  };
+
   std::string key() const { return std::string(history_.text(list_.key)); }
   std::string text(ValueId element) const { return std::string(history_.text(element)); }
 
-  std::optional<Wrong> orders() const {
-    for (const Read& read : list_.reads) {
-      if (std::equal(read.found.begin(), read.found.end(), longest_->found.begin())) continue;
-      return Wrong{fmt::format("two reads of {} do not agree on the order of its elements", key()),
-                   {read.entry, longest_->entry}};
-    }
-    return std::nullopt;
+  // Every read that begins after `entry` has returned must find the element.
+  void require(Element& element, const Entry& entry) {
+    if (element.known_by != nullptr && element.known_by->returned <= entry.returned) return;
+    element.known_by = &entry;
+    required_.emplace(entry.returned, &element);
   }
 
-  // As the longest read shows them, and notes where each stands.
-  std::optional<Wrong> elements() {
-    std::map<ValueId, const Entry*> appended_by;
-    for (const Append& append : list_.appends) appended_by[append.element] = append.entry;
-    for (size_t i = 0; i < longest_->found.size(); ++i) {
-      const ValueId element = longest_->found[i];
-      const auto by = appended_by.find(element);
-      if (by == appended_by.end() || longest_->entry->returned < by->second->invoked) {
-        return Wrong{fmt::format("{} holds {}, which nobody had appended", key(), text(element)),
-                     {longest_->entry}};
-      }
-      if (by->second->outcome() == Outcome::kFail) {
-        return Wrong{fmt::format("{} holds {}, whose transaction failed", key(), text(element)),
-                     {by->second, longest_->entry}};
-      }
-      if (!place_.emplace(element, i).second) {
-        return Wrong{fmt::format("{} holds {} twice", key(), text(element)),
-                     {by->second, longest_->entry}};
+  void check_order(const Read& read) {
+    if (longest_ != nullptr) {
+      const size_t common = std::min(read.found.size(), longest_->found.size());
+      if (!std::ranges::equal(read.found.first(common), longest_->found.first(common))) {
+        wrong_.push_back(
+            {fmt::format("two reads of {} do not agree on the order of its elements", key()),
+             {longest_->entry, read.entry}});
+      } else if (read.found.size() == common) {
+        return;
       }
     }
-    return std::nullopt;
+    longest_ = &read;
   }
 
-  std::optional<Wrong> own_appends() const {
-    for (const Read& read : list_.reads) {
-      const size_t others = read.found.size() - std::min(read.found.size(), read.own.size());
-      if (std::ranges::equal(read.found.subspan(others), read.own)) continue;
-      return Wrong{fmt::format("a transaction did not find what it had appended to {}", key()),
-                   {read.entry}};
+  void check_elements(const Read& read) {
+    for (const ValueId value : read.found) {
+      Element& element = elements_[value];
+      const bool twice = std::exchange(element.last_read, &read) == &read;
+      if (element.reported) continue;
+      const Entry* by = element.appended_by;
+      if (by == nullptr || read.entry->returned < by->invoked) {
+        report(element, {fmt::format("{} holds {}, which nobody had appended", key(), text(value)),
+                         {read.entry}});
+      } else if (by->outcome() == Outcome::kFail) {
+        report(element, {fmt::format("{} holds {}, whose transaction failed", key(), text(value)),
+                         {by, read.entry}});
+      } else if (twice) {
+        report(element, {fmt::format("{} holds {} twice", key(), text(value)), {by, read.entry}});
+      } else {
+        require(element, *read.entry);
+      }
     }
-    return std::nullopt;
   }
 
-  // Who must find how many elements: all that a read found, or an acknowledged append wrote, before
-  // the read began.
-  std::optional<Wrong> later_reads() const {
-    struct Seen {
-      EventIndex returned;
-      size_t length;
-      const Entry* entry;
-    };
-    std::vector<Seen> seen;
-    for (const Read& read : list_.reads) {
-      seen.push_back({read.entry->returned, read.found.size(), read.entry});
-    }
-    for (const Append& append : list_.appends) {
-      if (!append.entry->ok()) continue;
-      const auto place = place_.find(append.element);
-      const size_t length = place == place_.end() ? longest_->found.size() + 1 : place->second + 1;
-      seen.push_back({append.entry->returned, length, append.entry});
-    }
-    std::sort(seen.begin(), seen.end(),
-              [](const Seen& a, const Seen& b) { return a.returned < b.returned; });
-    // Reads stand in the order of their invocations.
-    const Seen* most = nullptr;
-    size_t next = 0;
-    for (const Read& read : list_.reads) {
-      for (; next < seen.size() && seen[next].returned < read.entry->invoked; ++next) {
-        if (most == nullptr || seen[next].length > most->length) most = &seen[next];
+  void check_own_appends(const Read& read) {
+    const size_t others = read.found.size() - std::min(read.found.size(), read.own.size());
+    if (std::ranges::equal(read.found.subspan(others), read.own)) return;
+    wrong_.push_back({fmt::format("a transaction did not find what it had appended to {}", key()),
+                      {read.entry}});
+  }
+
+  // Each step passes an element of the read, or removes one from required_.
+  void check_missing(const Read& read) {
+    auto next = required_.begin();
+    while (next != required_.end() && next->first < read.entry->invoked) {
+      Element& element = *next->second;
+      if (element.last_read != &read && !element.reported) {
+        report(element, {fmt::format("a read of {} did not find what had been there before", key()),
+                         {element.known_by, read.entry}});
       }
-      if (most == nullptr || read.found.size() >= most->length) continue;
-      return Wrong{fmt::format("a read of {} did not find what had been there before", key()),
-                   {most->entry, read.entry}};
+      next = element.reported ? required_.erase(next) : std::next(next);
     }
-    return std::nullopt;
+  }
+
+  void report(Element& element, Wrong wrong) {
+    element.reported = true;
+    wrong_.push_back(std::move(wrong));
   }
 
   const History& history_;
   const List& list_;
-  const Read* longest_ = nullptr;
-  std::map<ValueId, size_t> place_;
+  std::map<ValueId, Element> elements_;
+  std::multimap<EventIndex, Element*> required_;  // by the event from which on they must be found
+  const Read* longest_ = nullptr;                 // since two reads last disagreed
+  std::vector<Wrong> wrong_;
 };
 
 }  // namespace
@@ -163,17 +173,18 @@ class ListJudge {
 void ListsChecker::judge(const History& history) {
   for (const auto& [key, list] : lists_of(history)) {
     evaluated(list.reads.size());
-    const std::optional<Wrong> wrong = ListJudge(history, list).judge();
-    if (!wrong) continue;
-    std::vector<Fact> facts;
-    for (const Entry* entry : wrong->shown_by) facts.push_back(transaction_fact(history, *entry));
-    std::sort(facts.begin(), facts.end(),
-              [](const Fact& a, const Fact& b) { return a.event < b.event; });
-    const EventIndex at = facts.back().event;
-    conclude(CheckStatus::kViolation, wrong->sentence, std::move(facts), at,
-             {.actual = wrong->sentence,
-              .expected = "what was appended and did not fail, each once, in one order for all"});
-    return;
+    for (const Wrong& wrong : ListJudge(history, list).judge()) {
+      std::vector<Fact> facts;
+      for (const Entry* entry : wrong.shown_by) facts.push_back(transaction_fact(history, *entry));
+      std::sort(facts.begin(), facts.end(),
+                [](const Fact& a, const Fact& b) { return a.event < b.event; });
+      const EventIndex at = facts.back().event;
+      conclude(CheckStatus::kViolation, wrong.sentence, std::move(facts), at,
+               {.actual = wrong.sentence,
+                .expected = "what was appended and did not fail, each once, in one order for all",
+                .keys = {std::string(history.text(key))}});
+      if (violated()) return;
+    }
   }
 }
 

@@ -44,15 +44,19 @@ std::vector<const Entry*> causes_of(const std::string& wrong, const Entry& seen,
                                     const History& history) {
   const auto named = words_of(wrong);
   std::vector<const Entry*> causes;
-  for (const Entry& entry : history.entries()) {
-    if (entry.invoked >= seen.returned) break;
+  const std::vector<Entry>& entries = history.entries();
+  auto next = std::partition_point(entries.begin(), entries.end(), [&](const Entry& entry) {
+    return entry.invoked < seen.returned;
+  });
+  while (next != entries.begin() && causes.size() < kMostCauses) {
+    const Entry& entry = *--next;
     if (entry.outcome() == Outcome::kFail || shop::only_reads(entry.operation)) continue;
     const std::vector<std::string> touched = shop::touched_by(entry.operation);
     const bool is_one = std::any_of(touched.begin(), touched.end(),
                                     [&](const std::string& key) { return named.contains(key); });
     if (is_one) causes.push_back(&entry);
   }
-  if (causes.size() > kMostCauses) causes.erase(causes.begin(), causes.end() - kMostCauses);
+  std::reverse(causes.begin(), causes.end());
   return causes;
 }
 
@@ -85,9 +89,11 @@ void OrdersChecker::judge(const History& history) {
       if (!wrong) wrong = judged(*look, records, history);
     }
     if (!wrong) continue;
-    return conclude(CheckStatus::kViolation, wrong->text, facts_of(*wrong, *entry), entry->returned,
-                    {.actual = wrong->text,
-                     .expected = "what follows from the orders, payments and deliveries before"});
+    // No Contrast::keys: an error in one row spreads to the whole shop.
+    conclude(CheckStatus::kViolation, wrong->text, facts_of(*wrong, *entry), entry->returned,
+             {.actual = wrong->text,
+              .expected = "what follows from the orders, payments and deliveries before"});
+    if (violated()) return;
   }
 }
 
@@ -99,8 +105,9 @@ void AsAskedChecker::judge(const History& history) {
     evaluated();
     const auto wrong = requests.not_asked_for(*look);
     if (!wrong) continue;
-    return conclude(CheckStatus::kViolation, wrong->text, facts_of(*wrong, *entry), entry->returned,
-                    {.actual = wrong->text, .expected = "what the customer had asked for"});
+    conclude(CheckStatus::kViolation, wrong->text, facts_of(*wrong, *entry), entry->returned,
+             {.actual = wrong->text, .expected = "what the customer had asked for"});
+    if (violated()) return;
   }
 }
 

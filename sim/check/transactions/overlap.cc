@@ -3,85 +3,68 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
+#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "sim/check/cause_index.h"
 #include "sim/check/excused.h"
 #include "sim/check/run_history.h"
-#include "sim/history/books.h"
-#include "sim/history/customers.h"
+#include "sim/check/transactions/accessed_keys.h"
 #include "sim/history/history.h"
 #include "sim/history/orders.h"
 
 namespace seedbed {
 namespace {
 
-using Keys = std::set<std::string, std::less<>>;
+bool may_write(const History& history, const Entry& entry) {
+  const Operation& what = entry.operation;
+  if (!entry.is_transaction()) {
+    return what.function != kReadAll && what.function != kGet && !shop::only_reads(what);
+  }
+  return std::ranges::any_of(history.steps(entry),
+                             [](const Step& step) { return step.kind != StepKind::kRead; });
+}
 
-// What an operation touches.
-struct Footprint {
-  const Entry* entry = nullptr;
-  Keys keys;
-  bool writes = false;
+// Two operations that accessed a key at the same time.
+struct OverlappingPair {
+  const Entry* earlier = nullptr;
+  const Entry* later = nullptr;
+  std::string key;
 };
 
-Footprint footprint_of(const History& history, const Entry& entry) {
-  const Operation& what = entry.operation;
-  Footprint footprint{.entry = &entry, .keys = {}};
-  footprint.writes = !entry.is_transaction() && what.function != kReadAll &&
-                     what.function != kGet && !shop::only_reads(what);
-  if (!what.key.empty()) footprint.keys.insert(what.key);
-  const bool names_another = what.function == kTransfer || what.function == kPay ||
-                             what.function == kRefer || what.function == kClaim;
-  if (names_another) footprint.keys.insert(what.argument);
-  footprint.keys.insert(what.accounts.begin(), what.accounts.end());
-  for (std::string& key : shop::touched_by(what)) footprint.keys.insert(std::move(key));
-  for (const Step& step : history.steps(entry)) {
-    footprint.keys.emplace(history.text(step.key));
-    if (step.kind != StepKind::kRead) footprint.writes = true;
+// The operations on one key that may still be running, in the order of their invocations.
+struct RunningOnKey {
+  std::vector<const Entry*> all;
+  std::vector<const Entry*> writers;
+};
+
+// Drops operations that ended before `entry` began: they precede every later entry as well.
+const Entry* latest_overlapping(std::vector<const Entry*>& running, const Entry& entry) {
+  while (!running.empty() && precedes(*running.back(), entry)) running.pop_back();
+  return running.empty() ? nullptr : running.back();
+}
+
+CauseIndex<OverlappingPair> overlapping_pairs(const History& history) {
+  CauseIndex<OverlappingPair> pairs;
+  std::map<std::string, RunningOnKey> running;
+  for (const Entry& entry : history.entries()) {
+    const bool writes = may_write(history, entry);
+    const bool is_atomic_read =
+        !writes && !entry.is_transaction() && !shop::concerns(entry.operation);
+    if (is_atomic_read || entry.outcome() == Outcome::kFail) continue;
+    for (const std::string& key : keys_accessed(history, entry)) {
+      RunningOnKey& others = running[key];
+      if (const Entry* other = latest_overlapping(writes ? others.all : others.writers, entry)) {
+        pairs.add({key}, entry.invoked, {.earlier = other, .later = &entry, .key = key});
+      }
+      others.all.push_back(&entry);
+      if (writes) others.writers.push_back(&entry);
+    }
   }
-  return footprint;
-}
-
-// The words of a text that are among these keys.
-Keys named_in(std::string_view text, const Keys& keys) {
-  const auto ends_word = [](char c) { return c == ' ' || c == ',' || c == ':' || c == ';'; };
-  Keys named;
-  while (!text.empty()) {
-    const auto end = std::find_if(text.begin(), text.end(), ends_word);
-    const auto size = static_cast<size_t>(end - text.begin());
-    if (const auto key = keys.find(text.substr(0, size)); key != keys.end()) named.insert(*key);
-    text.remove_prefix(std::min(size + 1, text.size()));
-  }
-  return named;
-}
-
-// In a shop, what is wrong in one row comes to others: an order that was overwritten is missing
-// from what its customer owes, and from what left the stock.
-bool spreads(const History& history) {
-  return std::any_of(history.entries().begin(), history.entries().end(),
-                     [](const Entry& entry) { return shop::concerns(entry.operation); });
-}
-
-// Nothing: they have nothing to do with each other.
-std::optional<std::string_view> shared(const Footprint& a, const Footprint& b, const Keys& among) {
-  for (const std::string_view key : a.keys) {
-    if (b.keys.contains(key) && (among.empty() || among.contains(key))) return key;
-  }
-  return std::nullopt;
-}
-
-bool may_disturb(const Footprint& a, const Footprint& b) {
-  const auto takes_time = [](const Footprint& one) {
-    return one.writes || one.entry->is_transaction() || shop::concerns(one.entry->operation);
-  };
-  return (a.writes || b.writes) && takes_time(a) && takes_time(b) &&
-         a.entry->outcome() != Outcome::kFail && b.entry->outcome() != Outcome::kFail &&
-         !precedes(*a.entry, *b.entry) && !precedes(*b.entry, *a.entry);
+  return pairs;
 }
 
 Fact began(const Entry& entry, std::string_view so) {
@@ -108,7 +91,7 @@ class OverlapExcused final : public ExcusedChecker {
   }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kFault) {
-      if (event.name == "duplicate_request") asked_twice_.emplace_back(event.node, event.index);
+      if (event.name == "duplicate_request") duplicates_[event.node].push_back(event.index);
       return;
     }
     ExcusedChecker::on_event(event);
@@ -117,50 +100,40 @@ class OverlapExcused final : public ExcusedChecker {
 
  private:
   std::optional<Excuse> excuse(const CheckResult& broken) override {
-    const History& history = history_->so_far();
-    std::vector<Footprint> footprints;
-    Keys keys;
-    for (const Entry& entry : history.entries()) {
-      if (entry.invoked > broken.event) break;
-      footprints.push_back(footprint_of(history, entry));
-      keys.insert(footprints.back().keys.begin(), footprints.back().keys.end());
+    if (!std::exchange(indexed_, true)) {
+      pairs_ = overlapping_pairs(history_->so_far());
+      index_duplicates(history_->so_far());
     }
-    const Keys named = spreads(history) ? Keys() : named_in(broken.message, keys);
-    // The last two before it was noticed are the most likely ones.
-    for (size_t later = footprints.size(); later-- > 0;) {
-      for (size_t earlier = later; earlier-- > 0;) {
-        const Footprint& a = footprints[earlier];
-        const Footprint& b = footprints[later];
-        const auto key = shared(a, b, named);
-        if (!key || !may_disturb(a, b)) continue;
-        Excuse excuse = excuse_;
-        const std::string so = fmt::format(" before that has ended; both concern {}", *key);
-        excuse.facts = {began(*a.entry, ""), began(*b.entry, so)};
-        return excuse;
-      }
+    Excuse excuse = excuse_;
+    if (const OverlappingPair* pair = pairs_.latest_before(broken)) {
+      const std::string so = fmt::format(" before that has ended; both concern {}", pair->key);
+      excuse.facts = {began(*pair->earlier, ""), began(*pair->later, so)};
+    } else if (const Entry* const* entry = duplicated_.latest_before(broken)) {
+      excuse.facts = {began(**entry, ", and asks for it twice")};
+    } else {
+      return std::nullopt;
     }
-    return overlap_with_itself(footprints, named);
+    return excuse;
   }
 
   // Two requests for one operation may be carried out at the same time, too.
-  std::optional<Excuse> overlap_with_itself(const std::vector<Footprint>& footprints,
-                                            const Keys& named) const {
-    for (const auto& [client, at] : asked_twice_) {
-      for (const Footprint& one : footprints) {
-        const Entry& entry = *one.entry;
-        const bool during = entry.client == client && entry.invoked <= at &&
-                            (entry.returned == kNoEvent || at <= entry.returned);
-        if (!during || !one.writes || !shared(one, one, named)) continue;
-        Excuse excuse = excuse_;
-        excuse.facts = {began(entry, ", and asks for it twice")};
-        return excuse;
+  void index_duplicates(const History& history) {
+    for (const Entry& entry : history.entries()) {
+      const std::vector<EventIndex>& events = duplicates_[entry.client];
+      const auto at = std::lower_bound(events.begin(), events.end(), entry.invoked);
+      const bool during =
+          at != events.end() && (entry.returned == kNoEvent || *at <= entry.returned);
+      if (during && may_write(history, entry)) {
+        duplicated_.add(keys_accessed(history, entry), *at, &entry);
       }
     }
-    return std::nullopt;
   }
 
   Excuse excuse_;
-  std::vector<std::pair<NodeId, EventIndex>> asked_twice_;  // by which client, and when
+  std::map<NodeId, std::vector<EventIndex>> duplicates_;  // duplicate_request faults, by client
+  bool indexed_ = false;  // the two indexes are built for the first violation
+  CauseIndex<OverlappingPair> pairs_;
+  CauseIndex<const Entry*> duplicated_;
   std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();
 };
 

@@ -12,9 +12,10 @@
 
 namespace seedbed {
 
-// `inner` judges histories. If it names accounts, or other keys, it is one of those that the two
-// must have touched; at least one of them writes, and both if the other reads all at one moment. In
-// a shop (sim/history/orders.h) it may be anything.
+// `inner` judges histories. Each of its violations needs two overlapping operations that began
+// before it and share one of its Contrast::keys. At least one of them writes, and both do if the
+// other reads everything at one moment. A violation without keys is about all data, as in a shop
+// (sim/history/orders.h), where an error in one row spreads to others.
 std::unique_ptr<Checker> make_overlap_excused(std::string weakness, std::string because,
                                               std::unique_ptr<Checker> inner);
 
