@@ -227,7 +227,16 @@ bool Injector::within(const Fault& fault, const Tolerance& tolerance) const {
 }
 
 bool Injector::may_begin(const Fault& fault) const {
-  return possible(fault) && within(fault, options_.allowed);
+  if (!possible(fault) || !within(fault, options_.allowed)) return false;
+  const std::optional<uint32_t>& most_lost = options_.allowed.servers_lost;
+  if (!fault.for_good || !info(fault.kind).kills || !most_lost) return true;
+  // With more servers lost for good, the run could not show whether the protocol makes progress.
+  const std::vector<NodeId> before = lost_servers();
+  std::set<NodeId> lost(before.begin(), before.end());
+  for (const NodeId target : fault.targets) {
+    if (contains(options_.topology.servers, target)) lost.insert(target);
+  }
+  return lost.size() <= *most_lost;
 }
 
 void Injector::take(const Fault& fault) {

@@ -134,6 +134,7 @@ FaultDose dose_from(const run::Dose& dose) {
 Tolerance widened(Tolerance tolerance, const run::Bounds& bounds) {
   if (bounds.has_servers_down()) {
     tolerance.servers_down = static_cast<uint32_t>(bounds.servers_down());
+    tolerance.servers_lost.reset();
   }
   if (bounds.has_disks_lost()) tolerance.disks_lost = static_cast<uint32_t>(bounds.disks_lost());
   if (bounds.has_goes_back()) tolerance.goes_back = bounds.goes_back();

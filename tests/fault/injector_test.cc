@@ -214,6 +214,19 @@ TEST_F(InjectorTest, HealsAllButWhatIsThereForGood) {
   EXPECT_TRUE(world.node(servers[1]).up());
 }
 
+TEST_F(InjectorTest, LosesNoMoreServersForGoodThanTheProtocolSurvives) {
+  promised = allowed = {.servers_down = 3, .servers_lost = 1};
+  FaultPlan plan;
+  for (const int i : {0, 1}) {
+    plan.faults.push_back(fault(FaultKind::kCrash, 100ms * (i + 1), 200ms));
+    plan.faults.back().targets = {servers[i]};
+    plan.faults.back().for_good = true;
+  }
+  run(std::move(plan));
+  EXPECT_FALSE(world.node(servers[0]).up());
+  EXPECT_TRUE(world.node(servers[1]).up());
+}
+
 TEST_F(InjectorTest, HealingEndsEverythingAndBeginsNothing) {
   choices.replay_faults({});  // everybody is in the core
   FaultPlan plan;
