@@ -7,19 +7,18 @@
 #include <vector>
 
 #include "sim/core/stored_values.h"
+#include "sim/history/printable.h"
 
 namespace seedbed {
 namespace {
 
 constexpr size_t kLongest = 60;
 
-bool is_readable(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
-}
+bool is_readable(std::string_view text) { return printable(text) == text; }
 
 std::string shortened(std::string text) {
-  if (text.size() > kLongest) text = text.substr(0, kLongest - 2) + "..";
-  return text;
+  if (display_width(text) <= kLongest) return text;
+  return std::string(leading_columns(text, kLongest - 2)) + "..";
 }
 
 }  // namespace

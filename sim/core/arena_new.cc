@@ -59,9 +59,15 @@ inline void* take(size_t bytes, std::align_val_t alignment) {
   return take_outside(bytes, static_cast<size_t>(alignment));
 }
 
+// what() is printed wherever the exception ends up: in a report, a hunt or an error message.
+class OutOfMemory : public std::bad_alloc {
+ public:
+  const char* what() const noexcept override { return "out of memory"; }
+};
+
 inline void* or_throw(void* memory) {
   if (memory == nullptr) [[unlikely]]
-    throw std::bad_alloc();
+    throw OutOfMemory();
   return memory;
 }
 

@@ -130,7 +130,11 @@ Scheduler::~Scheduler() {
 
 bool Scheduler::add_idle_task() {
   if (tasks_ >= options_.limits.tasks || !stacks_.prepare()) {
-    stop(RunEnd::kTaskLimit, fmt::format("{} tasks are alive", tasks_));
+    const std::string_view why =
+        tasks_ >= options_.limits.tasks
+            ? ""
+            : ", and another gets no stack: out of memory, or of address space (ulimit -v)";
+    stop(RunEnd::kTaskLimit, fmt::format("{} tasks are alive{}", tasks_, why));
     return false;
   }
   idle_.push_front(*new Task(*this, stacks_));

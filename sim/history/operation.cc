@@ -10,12 +10,25 @@
 #include "sim/history/customers.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/orders.h"
+#include "sim/history/printable.h"
 #include "sim/history/purchases.h"
 
 namespace seedbed {
 namespace {
 
-constexpr size_t kLongestQuote = 40;
+// In columns. A value that is longer than kLongestQuote is shown by its two ends.
+constexpr size_t kLongestQuote = 56;
+constexpr size_t kQuotedHead = 24;
+constexpr size_t kQuotedTail = 16;
+
+std::string escaped_for_quotes(std::string_view value) {
+  std::string text;
+  for (const char c : value) {
+    if (c == '"' || c == '\\') text += '\\';
+    text += c;
+  }
+  return printable(text);
+}
 
 bool looks_for_a_value(std::string_view function) {
   return function == kGet || function == kRead || function == kDequeue || function == kPop ||
@@ -229,18 +242,17 @@ Response Response::after(Error error) {
 }
 
 std::string in_quotes(std::string_view value) {
-  std::string text = "\"";
-  for (const char c : value) {
-    if (text.size() > kLongestQuote) return text + fmt::format("...\" ({} bytes)", value.size());
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x20 || byte >= 0x7f) {
-      text += fmt::format("\\x{:02x}", byte);
-      continue;
-    }
-    if (c == '"' || c == '\\') text += '\\';
-    text += c;
-  }
-  return text + '"';
+  // Each escape takes several columns, so binary values are cut sooner.
+  const std::string_view beginning = leading_columns(value, kLongestQuote);
+  const std::string whole = escaped_for_quotes(beginning);
+  const size_t width = display_width(whole);
+  if (beginning.size() == value.size() && width <= kLongestQuote) return '"' + whole + '"';
+  const size_t scale = std::max<size_t>(width / display_width(beginning), 1);
+  const std::string_view head = leading_columns(value, kQuotedHead / scale);
+  const std::string_view tail = trailing_columns(value.substr(head.size()), kQuotedTail / scale);
+  if (head.size() + tail.size() == value.size()) return '"' + escaped_for_quotes(value) + '"';
+  return fmt::format("\"{}...{}\" ({} bytes)", escaped_for_quotes(head), escaped_for_quotes(tail),
+                     value.size());
 }
 
 std::string to_string(const Operation& operation) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/history/printable.h"
 #include "sim/report/text.h"
 
 namespace seedbed {
@@ -113,7 +114,16 @@ class Drawing {
     return time_width_ + 1 + spacing_ * column + spacing_ / 2;
   }
 
-  void write(size_t at, std::string_view text) { line_.replace(at, text.size(), text); }
+  void write(size_t at, std::string_view text) {
+    while (!text.empty()) {
+      const std::string_view character = text.substr(0, decode_utf8(text).size);
+      const size_t columns = display_width(character);
+      if (line_.size() < at + columns) line_.resize(at + columns, " ");
+      line_[at++] = character;
+      if (columns == 2) line_[at++].clear();
+      text.remove_prefix(character.size());
+    }
+  }
 
   // Centred on a lifeline, or nearly so at the edges. False if it would touch the next one.
   bool write_on(size_t at, std::string_view text) {
@@ -133,12 +143,12 @@ class Drawing {
   }
 
   std::string heading(const std::vector<std::string>& texts) {
-    line_.assign(report_width(), ' ');
+    line_.assign(report_width(), " ");
     if (&texts == &names_) write(time_width_ - 4, "time");
     for (const NodeId node : scene_.columns) {
       const std::string name =
           cut(&texts == &names_ ? name_of(node) : plain(part_of(node)), spacing_ - 1);
-      write(lane(node) - name.size() / 2, name);
+      write(lane(node) - display_width(name) / 2, name);
     }
     return finished();
   }
@@ -174,7 +184,7 @@ class Drawing {
     const Duration gap = below.time - above.time;
     if (gap < std::max<Duration>(whole / 5, kShortestGap) || below_ >= kMostBelowAll) return;
     ++below_;
-    line_.assign(report_width(), ' ');
+    line_.assign(report_width(), " ");
     advance(below);
     draw_lifelines();
     const std::string text = fmt::format(" ... {} later ... ", seconds_text(gap));
@@ -185,7 +195,7 @@ class Drawing {
   }
 
   void draw_row(const SceneRow& row, std::vector<std::string>* lines) {
-    line_.assign(report_width(), ' ');
+    line_.assign(report_width(), " ");
     note_.clear();
     const std::string time = cut(seconds_text(row.time), time_width_);
     write(time_width_ - time.size(), time);
@@ -206,9 +216,10 @@ class Drawing {
     if (row.event != nullptr) follow(*row.event);  // lifelines below it are those after it
     const size_t most = row.facts.empty() ? kMostBelow : kMostBelowFact;
     for (size_t below = 0; !note_.empty() && below_ < kMostBelowAll && below < most;) {
-      line_.assign(report_width(), ' ');
+      line_.assign(report_width(), " ");
       draw_lifelines();
-      const bool last = ++below == most || ++below_ == kMostBelowAll;
+      ++below_;
+      const bool last = ++below == most || below_ == kMostBelowAll;
       const size_t width = report_width() - lanes_end_ - 1;
       write(lanes_end_ + 1, last ? cut(std::exchange(note_, ""), width) : take_words(width));
       lines->push_back(emphasise(finished()));
@@ -217,9 +228,10 @@ class Drawing {
 
   // As many words of the note as fit; nothing, if they may have a line of their own.
   std::string take_words(size_t width) {
-    if (note_.size() <= width) return std::exchange(note_, "");
-    size_t end = note_.rfind(' ', width);
-    if (end == std::string::npos || end == 0) end = width;
+    const size_t fitting = leading_columns(note_, width).size();
+    if (fitting == note_.size()) return std::exchange(note_, "");
+    size_t end = note_.rfind(' ', fitting);
+    if (end == std::string::npos || end == 0) end = fitting;
     const std::string words = note_.substr(0, end);
     note_.erase(0, note_.find_first_not_of(' ', end));
     return words;
@@ -310,7 +322,7 @@ class Drawing {
     text = cut(text, width > 4 ? width - 4 : 0);
     if (!text.empty()) text = fmt::format(" {} ", text);
     std::fill_n(line_.begin() + static_cast<int64_t>(begin), width, kWall);
-    write(begin + (width - text.size()) / 2, text);
+    write(begin + (width - display_width(text)) / 2, text);
   }
 
   // An arrow between two lifelines. What does not fit on it goes beside it.
@@ -400,13 +412,14 @@ class Drawing {
   // Without blanks at the end, and with strokes instead of their stand-ins.
   std::string finished() const {
     std::string text;
-    for (const char c : std::string_view(line_).substr(0, line_.find_last_not_of(' ') + 1)) {
-      if (c > kPoint) {
-        text += c;
+    for (const std::string& cell : line_) {
+      if (cell.size() != 1 || static_cast<unsigned char>(cell[0]) > kPoint) {
+        text += cell;
       } else {
-        text += style_.utf8 ? box(c) : ascii(c);
+        text += style_.utf8 ? box(cell[0]) : ascii(cell[0]);
       }
     }
+    text.resize(text.find_last_not_of(' ') + 1);
     return text;
   }
 
@@ -420,7 +433,7 @@ class Drawing {
   size_t lanes_end_ = 0;
   size_t next_ = 0;
   std::vector<NodeState> states_;
-  std::string line_;
+  std::vector<std::string> line_;  // a cell for each column; empty after a wide character
   std::string note_;
 };
 

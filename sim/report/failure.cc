@@ -252,8 +252,13 @@ void servers(Page& page, const ReportInput& input, const CheckResult* check, con
   size_t width = 0;
   for (const Doings& one : list) width = std::max(width, one.state.size());
   for (const Doings& one : list) {
-    page.hanging(fmt::format("    {:<4}{:<{}}  ", node_name(input, one.node), one.state, width),
-                 one.most.empty() ? "nothing" : one.most);
+    const std::string name = fmt::format("    {:<4}", node_name(input, one.node));
+    const std::string most = one.most.empty() ? "nothing" : one.most;
+    if (name.size() + width + 2 <= report_width() / 2) {
+      page.hanging(fmt::format("{}{:<{}}  ", name, one.state, width), most);
+    } else {  // the states are too long for a column of their own
+      page.hanging(name, fmt::format("{}: {}", one.state, most));
+    }
   }
 }
 

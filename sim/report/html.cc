@@ -1,5 +1,7 @@
 #include "sim/report/html.h"
 
+#include "sim/history/printable.h"
+
 namespace seedbed {
 
 const std::string_view kPageStyle = R"(
@@ -28,13 +30,13 @@ tr.suspect-row td { font-weight: 600; }
 
 std::string escaped_html(std::string_view text) {
   std::string out;
-  for (const char c : text) {
+  for (const char c : printable(text)) {
     switch (c) {
       case '&': out += "&amp;"; break;
       case '<': out += "&lt;"; break;
       case '>': out += "&gt;"; break;
       case '"': out += "&quot;"; break;
-      default: out += c >= ' ' && c <= '~' ? c : '?';
+      default: out += c;
     }
   }
   return out;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/history/printable.h"
+
 namespace seedbed {
 namespace {
 
@@ -15,10 +17,11 @@ std::string label_lead(std::string_view label) {
 
 // Takes the first line off `rest`: as many words as fit, or as much of a single one.
 std::string_view take_line(std::string_view& rest, size_t width) {
-  size_t end = rest.size();
-  if (end > width) {
-    end = rest.rfind(' ', width);
-    if (end == std::string_view::npos || end == 0) end = width;
+  const size_t fitting = leading_columns(rest, width).size();
+  size_t end = fitting;
+  if (fitting < rest.size()) {
+    end = rest.rfind(' ', fitting);
+    if (end == std::string_view::npos || end == 0) end = fitting;
   }
   const std::string_view line = rest.substr(0, end);
   rest.remove_prefix(end);
@@ -57,18 +60,16 @@ std::string count_text(uint64_t count, std::string_view noun) {
 
 std::string plain(std::string_view text) {
   std::string result(text);
-  std::erase_if(result, [](char c) { return (c & 0xC0) == 0x80; });  // one mark for a character
   for (char& c : result) {
     if (c == kHardBlank || c == '\n' || c == '\t' || c == '\r') c = ' ';
-    if (c < ' ' || c > '~') c = '?';
   }
-  return result;
+  return printable(result);
 }
 
 std::string cut(std::string_view text, size_t width) {
-  if (text.size() <= width) return std::string(text);
-  if (width < 3) return std::string(text.substr(0, width));
-  return std::string(text.substr(0, width - 2)) + "..";
+  const std::string_view fitting = leading_columns(text, width);
+  if (fitting.size() == text.size() || width < 3) return std::string(fitting);
+  return std::string(leading_columns(text, width - 2)) + "..";
 }
 
 std::string list_text(const std::vector<std::string>& entries, size_t width) {
@@ -103,17 +104,21 @@ void Page::verbatim(std::string_view label, std::string_view text) {
 
 void Page::hanging(std::string_view lead, std::string_view text) {
   // Breaks first, so that hard blanks are no place for it.
-  std::string clean(text);
-  for (char& c : clean) {
-    if (c != kHardBlank) c = plain(std::string_view(&c, 1)).front();
+  std::string clean;
+  for (size_t at = text.find(kHardBlank); at != std::string_view::npos;
+       at = text.find(kHardBlank)) {
+    clean += plain(text.substr(0, at)) + kHardBlank;
+    text.remove_prefix(at + 1);
   }
+  clean += plain(text);
+  const size_t indent = display_width(lead);
   std::string_view rest = clean;
   std::string begin(lead);
-  const size_t width = report_width() - std::min(lead.size(), report_width() / 2);
+  const size_t width = report_width() - std::min(indent, report_width() / 2);
   do {
     begin += take_line(rest, width);
     line(plain(begin));
-    begin.assign(lead.size(), ' ');
+    begin.assign(indent, ' ');
   } while (!rest.empty());
 }
 

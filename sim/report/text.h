@@ -24,11 +24,12 @@ std::string seconds_text(Duration duration);
 std::string count_text(uint64_t count);
 // "1 event", "48,211 events".
 std::string count_text(uint64_t count, std::string_view noun);
-// Printable ASCII only: white space becomes a blank, everything else a question mark.
+// One printable line: white space becomes a blank, and other control characters and invalid bytes
+// become escapes (sim/history/printable.h).
 std::string plain(std::string_view text);
 // In a text that is broken into lines: a blank that stays a blank.
 inline constexpr char kHardBlank = '\x1f';
-// At most `width` characters: a text that is cut ends in "..".
+// At most `width` columns of whole characters: a text that is cut ends in "..".
 std::string cut(std::string_view text, size_t width);
 
 // "a, b, c and 4 more": as many as that many characters hold.

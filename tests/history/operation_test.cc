@@ -80,7 +80,8 @@ TEST(Operation, OfABankSurvivesItsPayload) {
 
 TEST(Operation, QuotesWhatCannotBePrintedAndCutsWhatIsLong) {
   EXPECT_EQ(in_quotes("a\"\n\xff"), "\"a\\\"\\x0a\\xff\"");
-  EXPECT_EQ(in_quotes(std::string(1000, 'a')), "\"" + std::string(40, 'a') + "...\" (1000 bytes)");
+  EXPECT_EQ(in_quotes(std::string(1000, 'a')),
+            "\"" + std::string(24, 'a') + "..." + std::string(16, 'a') + "\" (1000 bytes)");
 }
 
 TEST(Response, SaysWhatTheClientWasTold) {

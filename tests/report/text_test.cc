@@ -21,13 +21,15 @@ TEST(ReportText, CountsHaveGroupsAndPlurals) {
 }
 
 TEST(ReportText, OnlyPrintableCharactersRemain) {
-  EXPECT_EQ(plain("a\tb\nc\x1b[0m\xc3\xa9"), "a b c?[0m?");
+  EXPECT_EQ(plain("a\tb\nc\x1b[0m\xc3\xa9"), "a b c\\x1b[0m\xc3\xa9");
 }
 
 TEST(ReportText, CutTextsSaySo) {
   EXPECT_EQ(cut("abcdef", 6), "abcdef");
   EXPECT_EQ(cut("abcdef", 5), "abc..");
   EXPECT_EQ(cut("abcdef", 2), "ab");
+  EXPECT_EQ(cut("größe", 5), "größe");
+  EXPECT_EQ(cut("東京都庁", 7), "東京..");
 }
 
 TEST(Page, LongTextsKeepTheirColumn) {

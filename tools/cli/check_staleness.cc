@@ -5,6 +5,7 @@
 
 #include "sim/check/counterexample/contradiction.h"
 #include "sim/check/linear/staleness.h"
+#include "sim/history/printable.h"
 #include "sim/run/script.h"
 #include "tools/cli/arguments.h"
 #include "tools/cli/check_weaker.h"
@@ -97,7 +98,8 @@ void add_table(Page* page, const History& history, const std::vector<KeyStalenes
   const std::vector<const KeyStaleness*> sorted = by_staleness(keys);
   const size_t shown = std::min(sorted.size(), kMostShownKeys);
   size_t width = 5;
-  for (size_t i = 0; i < shown; ++i) width = std::max(width, plain(name_of(*sorted[i])).size() + 2);
+  for (size_t i = 0; i < shown; ++i)
+    width = std::max(width, display_width(plain(name_of(*sorted[i]))) + 2);
   width = std::min<size_t>(width, 30);
   const auto row = [&](std::string_view key, std::string_view versions, std::string_view time,
                        std::string_view remark) {

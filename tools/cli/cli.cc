@@ -7,11 +7,13 @@
 #include <exception>
 #include <filesystem>
 #include <functional>
-#include <iostream>
+#include <new>
+#include <sstream>
 #include <system_error>
 
 #include "sim/core/check.h"
 #include "sim/explore/last_words.h"
+#include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/completion.h"
@@ -19,6 +21,7 @@
 #include "tools/cli/crash.h"
 #include "tools/cli/help.h"
 #include "tools/cli/output_file.h"
+#include "tools/cli/safe_output.h"
 #include "tools/cli/selection.h"
 
 namespace seedbed {
@@ -96,8 +99,9 @@ class CommandLine {
       std::vector<std::string> reversed(arguments_.rbegin(), arguments_.rend());
       app_.parse(std::move(reversed));
     } catch (const CLI::Success& asked) {  // --help, --version
-      app_.exit(asked);
-      std::cout.flush();
+      std::ostringstream text;
+      app_.exit(asked, text, text);
+      fmt::print("{}", text.str());
       return kExitExpected;
     } catch (const CLI::ParseError& error) {
       throw ConfigError(explain(error));
@@ -143,7 +147,7 @@ int guarded(const std::string& name, const std::function<int()>& body) {
     std::fflush(stdout);
     const Terminal terminal = Terminal::detect();
     fmt::print(stderr, "{}",
-               message_text(fmt::format("{}: {}: ", name, kind), what,
+               message_text(fmt::format("{}: {}: ", name, kind), printable(what),
                             terminal.moving_progress ? static_cast<size_t>(terminal.width) : 0));
     return code;
   };
@@ -157,6 +161,11 @@ int guarded(const std::string& name, const std::function<int()>& body) {
     return fail("error", error.what(), kExitInternal);
   } catch (const std::system_error& error) {
     return fail("error", error.what(), kExitInternal);
+  } catch (const std::bad_alloc&) {
+    return fail("error",
+                "out of memory: the command needs more than this machine, or its limit (ulimit "
+                "-v), allows; nothing was decided",
+                kExitInconclusive);
   } catch (const std::exception& error) {
     return fail("internal error", error.what(), kExitInternal);
   }
@@ -199,6 +208,7 @@ int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protoc
                      const Program& program) {
   install_crash_handler();
   const TurnWatch watch;
+  const SafeOutput safe(Terminal::detect());
   return guarded(program.name, [&] {
     const Context context{.protocols = protocols,
                           .program = program,

@@ -17,6 +17,7 @@
 #include "sim/explore/last_words.h"
 #include "tools/cli/json.h"
 #include "tools/cli/output_file.h"
+#include "tools/cli/safe_output.h"
 #include "tools/cli/selection.h"
 #include "tools/cli/text.h"
 
@@ -120,6 +121,11 @@ CrashReport::CrashReport(std::string out, std::string error)
 
 CrashReport::CrashReport(DeathNotice crash, DeathNotice hang)
     : crash_(std::move(crash)), hang_(std::move(hang)) {
+  // The signal handler writes to the descriptors, past SafeOutput.
+  ControlFilter filter(Terminal{.colour = Terminal::detect().colour});
+  for (std::string* text : {&crash_.out, &crash_.error, &hang_.out, &hang_.error}) {
+    *text = filter.filter(*text, true);
+  }
   current_crash = &crash_;
   current_hang = &hang_;
   divert(STDOUT_FILENO, STDERR_FILENO, &results);
@@ -140,6 +146,7 @@ CrashReport::~CrashReport() {
 }
 
 InterruptReport::InterruptReport(std::string text) : text_(std::move(text)) {
+  text_ = ControlFilter(Terminal{}).filter(text_, true);
   current_interrupt = &text_;
   struct sigaction action {};
   action.sa_handler = on_interrupt;

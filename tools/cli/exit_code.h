@@ -2,6 +2,8 @@
 // internal, nondeterminism, finding, incomplete, inconclusive wins; an interrupt always shows.
 #pragma once
 
+#include <string_view>
+
 namespace seedbed {
 
 enum ExitCode : int {
@@ -15,6 +17,9 @@ enum ExitCode : int {
   kExitIncomplete = 7,      // a hunt found nothing, and did not reach all that it should
   kExitInterrupted = 130,   // by Ctrl-C; what was found until then has been printed
 };
+
+// "error" if a hunt failed because a worker ran out of memory, and otherwise "internal error".
+const char* kind_of_failure(std::string_view failure);
 
 struct Judgement;  // sim/explore/expectation.h
 

@@ -11,6 +11,7 @@
 #include "tools/cli/context.h"
 #include "tools/cli/history_file.h"
 #include "tools/cli/output_file.h"
+#include "tools/cli/safe_output.h"
 
 namespace seedbed {
 namespace {
@@ -85,7 +86,7 @@ int export_history(const ExportArguments& arguments, const Context& context) {
   }
   const std::string bytes = format.write(*history);
   if (!arguments.out) {
-    std::fwrite(bytes.data(), 1, bytes.size(), stdout);
+    print_file_content(bytes);
     return kExitExpected;
   }
   OutputFile file(*arguments.out);

@@ -85,7 +85,8 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
   const std::unique_ptr<Store> store = open_store(arguments, context);
   run(hunt, store.get(), context);
   if (!hunt.result.failure.empty()) {
-    fmt::print(stderr, "{}: internal error: {}\n", context.program.name, hunt.result.failure);
+    fmt::print(stderr, "{}: {}: {}\n", context.program.name, kind_of_failure(hunt.result.failure),
+               hunt.result.failure);
   }
   if (!hunt.result.store_failure.empty()) {
     fmt::print(stderr, "{}: error: {}\n", context.program.name, hunt.result.store_failure);

@@ -146,7 +146,8 @@ int measure_detections(const HuntArguments& arguments, const Context& context) {
   fmt::print("{}", arguments.json ? dump(json(options, result, summary, context))
                                   : text(options, result, summary));
   if (!result.failure.empty()) {
-    fmt::print(stderr, "{}: internal error: {}\n", context.program.name, result.failure);
+    fmt::print(stderr, "{}: {}: {}\n", context.program.name, kind_of_failure(result.failure),
+               result.failure);
   }
   if (store != nullptr) {
     try {

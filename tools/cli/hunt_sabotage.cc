@@ -155,7 +155,8 @@ int hunt_sabotages(const HuntArguments& arguments, const Context& context) {
     result = hunt_sabotaged(hunt.options);
   }
   if (!result.failure.empty()) {
-    fmt::print(stderr, "{}: internal error: {}\n", context.program.name, result.failure);
+    fmt::print(stderr, "{}: {}: {}\n", context.program.name, kind_of_failure(result.failure),
+               result.failure);
   }
   fmt::print("{}",
              arguments.json ? dump(json(hunt, result, context)) : text(hunt, result, context));

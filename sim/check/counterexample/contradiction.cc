@@ -11,6 +11,7 @@
 #include "sim/check/counterexample/leave_out.h"
 #include "sim/check/text.h"
 #include "sim/history/balances.h"
+#include "sim/history/long_values.h"
 
 namespace seedbed {
 namespace {
@@ -418,7 +419,14 @@ void describe_contradiction(const History& history, const Model& model, const Ch
                             Counterexample* example) {
   example->message = Teller(history, model, *example).sentence();
   if (model.name == "counter") example->message = counter_bounds(history, *example);
-  if (example->message.empty()) example->message = outcome.message;
+  std::vector<const Entry*> entries;
+  entries.reserve(example->kept.size());
+  for (const KeptOperation& kept : example->kept) entries.push_back(&entry_of(history, kept.id));
+  if (example->message.empty()) {
+    example->message = outcome.message;
+  } else {
+    example->message += hidden_difference(entry_of(history, example->suspect), entries);
+  }
   std::vector<Fact>& facts = example->facts;
   for (const KeptOperation& kept : example->kept) {
     const Entry& entry = entry_of(history, kept.id);

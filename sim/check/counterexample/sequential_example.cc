@@ -9,6 +9,7 @@
 
 #include "sim/check/counterexample/delta_debugging.h"
 #include "sim/check/counterexample/leave_out.h"
+#include "sim/history/long_values.h"
 
 namespace seedbed {
 namespace {
@@ -201,6 +202,7 @@ std::string message_of(const History& history, const std::vector<Role>& roles) {
 
 SequentialExample sequential_example(const History& history, const Model& model,
                                      const SequentialExampleOptions& options) {
+  constexpr size_t kMaxCompared = 40;  // operations, for values that look alike
   SequentialMinimiser minimiser(history, model, options.max_steps);
   const std::vector<Role>& roles = minimiser.run();
   SequentialExample example{.of = minimiser.present(), .minimal = minimiser.is_minimal()};
@@ -209,6 +211,15 @@ SequentialExample sequential_example(const History& history, const Model& model,
     example.kept.push_back({history.entries()[i].id, roles[i] == Role::kRequired});
   }
   example.message = message_of(history, roles);
+  std::vector<const Entry*> kept;
+  for (size_t i = 0; i < roles.size() && kept.size() < kMaxCompared; ++i) {
+    if (roles[i] != Role::kAbsent) kept.push_back(&history.entries()[i]);
+  }
+  std::string difference;
+  for (size_t i = 0; i < kept.size() && difference.empty(); ++i) {
+    difference = hidden_difference(*kept[i], kept);
+  }
+  example.message += difference;
   return example;
 }
 

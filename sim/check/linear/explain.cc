@@ -14,6 +14,7 @@
 
 #include "sim/check/text.h"
 #include "sim/core/check.h"
+#include "sim/history/long_values.h"
 
 namespace seedbed {
 namespace {
@@ -64,6 +65,10 @@ class Explainer {
 
   Explanation explain() {
     std::string message = sentence();
+    std::vector<const Entry*> shown;
+    shown.reserve(shown_.size());
+    for (const size_t i : shown_) shown.push_back(entries()[i]);
+    message += hidden_difference(suspect(), shown);
     Contrast contrast{.actual = fmt::format("{} {}", asked(suspect()), told(suspect())),
                       .expected = std::move(expected_)};
     return {std::move(message), facts(), std::move(contrast)};

@@ -2,27 +2,16 @@
 
 #include <fmt/core.h>
 
+#include "sim/history/printable.h"
+
 namespace seedbed {
 namespace {
 
-// How many bytes the character at `at` has; 0 if there is none (RFC 3629, section 4).
+// How many bytes the character at `at` has; 0 if there is none.
 size_t length_at(std::string_view bytes, size_t at) {
-  const auto byte = [&](size_t i) {
-    return at + i < bytes.size() ? static_cast<unsigned char>(bytes[at + i]) : 0u;
-  };
-  const auto follows = [&](size_t i) { return (byte(i) & 0xc0u) == 0x80u; };
-  const unsigned first = byte(0);
-  if (first < 0x80) return 1;
-  if (first >= 0xc2 && first <= 0xdf) return follows(1) ? 2 : 0;
-  if (first >= 0xe0 && first <= 0xef) {
-    const bool overlong = first == 0xe0 && byte(1) < 0xa0;
-    const bool surrogate = first == 0xed && byte(1) > 0x9f;
-    return follows(1) && follows(2) && !overlong && !surrogate ? 3 : 0;
-  }
-  if (first < 0xf0 || first > 0xf4) return 0;
-  const bool overlong = first == 0xf0 && byte(1) < 0x90;
-  const bool too_large = first == 0xf4 && byte(1) > 0x8f;
-  return follows(1) && follows(2) && follows(3) && !overlong && !too_large ? 4 : 0;
+  if (static_cast<unsigned char>(bytes[at]) < 0x80) return 1;
+  const Utf8Character character = decode_utf8(bytes.substr(at));
+  return character.valid ? character.size : 0;
 }
 
 }  // namespace

@@ -1,0 +1,93 @@
+#include "sim/history/printable.h"
+
+#include <fmt/format.h>
+
+namespace seedbed {
+namespace {
+
+// fmt knows which characters are wide: it pads only a narrow one to two columns.
+size_t columns_of_character(std::string_view text, const Utf8Character& character) {
+  if (character.size < 3) return 1;
+  return fmt::formatted_size("{:2}", text.substr(0, character.size)) == character.size ? 2 : 1;
+}
+
+}  // namespace
+
+Utf8Character decode_utf8(std::string_view text) {
+  const uint32_t lead = static_cast<unsigned char>(text.front());
+  if (lead < 0x80) return {.code = lead, .valid = true};
+  const Utf8Character invalid{.code = lead};
+  const size_t size = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
+  if (lead < 0xc2 || lead > 0xf4 || text.size() < size) return invalid;
+  uint32_t code = lead & (0x7fu >> size);
+  for (size_t i = 1; i < size; ++i) {
+    const auto byte = static_cast<unsigned char>(text[i]);
+    if ((byte & 0xc0u) != 0x80u) return invalid;
+    code = code << 6u | (byte & 0x3fu);
+  }
+  const bool overlong = (size == 3 && code < 0x800) || (size == 4 && code < 0x10000);
+  const bool surrogate = code >= 0xd800 && code < 0xe000;
+  if (overlong || surrogate || code > 0x10ffff) return invalid;
+  return {.code = code, .size = size, .valid = true};
+}
+
+bool is_printable(const Utf8Character& character) {
+  const uint32_t code = character.code;
+  const bool control = code < 0x20 || (code >= 0x7f && code < 0xa0);
+  const bool overrides_direction = code == 0x202d || code == 0x202e;
+  return character.valid && !control && !overrides_direction;
+}
+
+std::string printable(std::string_view text) {
+  std::string result;
+  result.reserve(text.size());
+  while (!text.empty()) {
+    const Utf8Character character = decode_utf8(text);
+    if (is_printable(character)) {
+      result += text.substr(0, character.size);
+    } else if (!character.valid || character.code < 0x20) {
+      result += fmt::format("\\x{:02x}", character.code);
+    } else {
+      result += fmt::format("\\u{:04x}", character.code);
+    }
+    text.remove_prefix(character.size);
+  }
+  return result;
+}
+
+size_t display_width(std::string_view text) {
+  size_t columns = 0;
+  while (!text.empty()) {
+    const Utf8Character character = decode_utf8(text);
+    columns += columns_of_character(text, character);
+    text.remove_prefix(character.size);
+  }
+  return columns;
+}
+
+std::string_view leading_columns(std::string_view text, size_t columns) {
+  std::string_view rest = text;
+  while (!rest.empty()) {
+    const Utf8Character character = decode_utf8(rest);
+    const size_t width = columns_of_character(rest, character);
+    if (width > columns) break;
+    columns -= width;
+    rest.remove_prefix(character.size);
+  }
+  return text.substr(0, text.size() - rest.size());
+}
+
+std::string_view trailing_columns(std::string_view text, size_t columns) {
+  // A column has at most four bytes. The loop drops what is left of a character that this splits.
+  constexpr size_t kMaxBytes = 4;
+  if (text.size() / kMaxBytes > columns)
+    text = text.substr(text.size() - kMaxBytes * (columns + 1));
+  for (size_t width = display_width(text); width > columns;) {
+    const Utf8Character character = decode_utf8(text);
+    width -= columns_of_character(text, character);
+    text.remove_prefix(character.size);
+  }
+  return text;
+}
+
+}  // namespace seedbed
