@@ -1,16 +1,19 @@
 #include "sim/check/counterexample/fold.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <charconv>
 
 #include "sim/check/counterexample/leave_out.h"
+#include "sim/check/model/wide_number.h"
 
 namespace seedbed {
 namespace {
 
 // A sum of 64-bit amounts does not overflow it.
 using Sum = __int128;
-// Counters wrap at 64 bits: what comes near to that is not judged.
+// Counted has 64 bits: larger sums are left to the model.
 constexpr Sum kLargestSum = Sum{1} << 62;
 
 bool is_counter(const Model& model) { return model.name == "counter"; }
@@ -28,10 +31,14 @@ std::optional<int64_t> first_number(const Model& model, const History& history) 
   return initial ? number_in(*initial) : std::nullopt;
 }
 
+Sum exact_amount_of(const Operation& operation) {
+  return operation.function == kDecrement ? -Sum{operation.amount} : Sum{operation.amount};
+}
+
 }  // namespace
 
 int64_t amount_of(const Operation& operation) {
-  // Wraps, as the model does.
+  // Wraps for a decrement by the lowest 64-bit number.
   const auto size = static_cast<uint64_t>(operation.amount);
   return static_cast<int64_t>(operation.function == kDecrement ? -size : size);
 }
@@ -53,20 +60,18 @@ std::optional<Fold> fold_before(const Model& model, const History& history,
   const std::optional<std::string> initial = first_state(model, history);
   if (!initial || !(is_counter(model) || is_mutex(model))) return std::nullopt;
   Fold fold{.before = before};
-  uint64_t sum = is_mutex(model) ? (initial->empty() ? 0 : 1)
-                                 : static_cast<uint64_t>(number_in(*initial).value_or(0));
+  Sum sum = is_mutex(model) ? (initial->empty() ? 0 : 1) : wide_number(*initial).value_or(0);
   for (const Entry* entry : entries) {
     if (!is_folded(model, history, *entry, before)) continue;
     ++fold.operations;
     if (is_counter(model)) {
-      sum += static_cast<uint64_t>(amount_of(entry->operation));
+      sum += exact_amount_of(entry->operation);
     } else {
-      sum += entry->operation.function == kAcquire ? 1 : ~uint64_t{0};
+      sum += entry->operation.function == kAcquire ? 1 : -1;
     }
   }
-  if (is_mutex(model) && sum > 1) return std::nullopt;
-  fold.state = is_counter(model) ? std::to_string(static_cast<int64_t>(sum))
-                                 : std::string(sum == 0 ? "free" : "held");
+  if (is_mutex(model) && (sum < 0 || sum > 1)) return std::nullopt;
+  fold.state = is_counter(model) ? fmt::format("{}", sum) : std::string(sum == 0 ? "free" : "held");
   return fold;
 }
 
@@ -83,7 +88,7 @@ std::optional<Counted> count_additions(const Model& model, const History& histor
   for (const Entry* entry : entries) {
     const bool failed = entry->outcome() == Outcome::kFail;
     if (failed || entry->operation.function == kRead || entry->invoked > read.returned) continue;
-    const Sum amount = amount_of(entry->operation);
+    const Sum amount = exact_amount_of(entry->operation);
     const bool sure = entry->ok() && entry->returned < read.invoked &&
                       (first == nullptr || first->returned < entry->invoked);
     const bool gone = first != nullptr && precedes(*entry, *first);

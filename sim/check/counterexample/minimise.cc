@@ -12,6 +12,7 @@
 
 #include "sim/check/counterexample/bad_pattern.h"
 #include "sim/check/counterexample/delta_debugging.h"
+#include "sim/check/model/wide_number.h"
 #include "sim/core/check.h"
 
 namespace seedbed {
@@ -169,7 +170,7 @@ bool Minimiser::count_reads() {
   }
   sure.sort();
   possible.sort();
-  const __int128 initial = std::stoll(key_.initial());
+  const __int128 initial = wide_number(key_.initial()).value_or(0);
   std::optional<size_t> first;
   for (const size_t i : chosen_) {
     if (!is_read(i)) continue;

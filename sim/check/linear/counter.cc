@@ -4,10 +4,10 @@
 //   the same with the positive amounts.
 // Necessary, not sufficient: a read beyond them is illegal, otherwise nothing is said.
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "sim/check/model/method.h"
+#include "sim/check/model/wide_number.h"
 
 namespace seedbed {
 namespace {
@@ -43,18 +43,13 @@ class Additions {
   std::vector<Sums> sums_;
 };
 
-int64_t number_found(const Response& response) {
-  if (!response.output) return response.number;
-  int64_t value = 0;
-  const std::string& text = *response.output;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
+WideNumber number_found(const Response& response) {
+  return response.output ? wide_number(*response.output).value_or(0) : response.number;
 }
 
 MethodResult decide_counter(const LinearProblem& problem) {
   if (problem.pieces.size() > (1 << 20)) return {};
-  int64_t initial = 0;
-  std::from_chars(problem.initial.data(), problem.initial.data() + problem.initial.size(), initial);
+  const WideNumber initial = wide_number(problem.initial).value_or(0);
   Additions sure, possible;
   for (const LinearPiece& piece : problem.pieces) {
     if (piece.exchange.is(kRead)) continue;
@@ -72,7 +67,7 @@ MethodResult decide_counter(const LinearProblem& problem) {
     const Sums before = sure.before(piece.call);
     const bool forgets = problem.has(LinearDefect::kForgetsRunning);
     const Sums begun = forgets ? before : possible.before(piece.end + 1);
-    const int64_t found = number_found(*piece.exchange.response());
+    const WideNumber found = number_found(*piece.exchange.response());
     if (found < initial + before.positive + begun.negative ||
         found > initial + begun.positive + before.negative) {
       return {.status = MethodStatus::kIllegal};

@@ -1,11 +1,13 @@
 // Accounts of a bank, by what they hold together, and by what each of them holds.
 #include "sim/check/model/bank.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
-#include <charconv>
 #include <map>
 
 #include "sim/check/model/text.h"
+#include "sim/check/model/wide_number.h"
 #include "sim/history/balances.h"
 
 namespace seedbed {
@@ -29,21 +31,17 @@ std::optional<std::string> observed(const Exchange&) { return std::nullopt; }
 // --- What they hold together. A state is "" as long as that is not known, and then stays. ---
 
 std::optional<std::string> holding(std::string_view text) {
-  int64_t sum = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), sum);
-  const bool number = parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
-  return number ? std::optional(std::to_string(sum)) : std::nullopt;
+  const std::optional<WideNumber> sum = wide_number(text);
+  return sum ? std::optional(fmt::format("{}", *sum)) : std::nullopt;
 }
 
 bool step_indebted(std::string_view state, const Exchange& exchange, std::string* next) {
   next->assign(state);
   if (!reads(exchange) || !exchange.known()) return true;
   if (is_wrong(exchange)) return false;
-  int64_t sum = 0;
-  for (const Balance& balance : exchange.response()->balances) {
-    if (__builtin_add_overflow(sum, balance.amount, &sum)) return false;
-  }
-  return state.empty() || state == std::to_string(sum);
+  WideNumber sum = 0;
+  for (const Balance& balance : exchange.response()->balances) sum += balance.amount;
+  return state.empty() || state == fmt::format("{}", sum);
 }
 
 bool step_bank(std::string_view state, const Exchange& exchange, std::string* next) {
@@ -59,13 +57,13 @@ OperationKind kind_bank(const Exchange&) { return OperationKind::kPure; }
 // --- What each of them holds. A state is "" until something was read: whatever was moved before
 // that, the accounts can have held something at first that explains what was found. ---
 
-using Balances = std::map<std::string_view, int64_t>;
+using Balances = std::map<std::string_view, WideNumber>;
 
 std::string state_of(const Balances& balances) {
   std::string state;
   for (const auto& [account, amount] : balances) {
     append_text(&state, account);
-    append_text(&state, std::to_string(amount));
+    append_text(&state, fmt::format("{}", amount));
   }
   return state;
 }
@@ -75,7 +73,7 @@ Balances balances_of(std::string_view state) {
   while (!state.empty()) {
     const std::string_view account = take_text(&state);
     const std::string_view amount = take_text(&state);
-    std::from_chars(amount.data(), amount.data() + amount.size(), balances[account]);
+    balances[account] = wide_number(amount).value_or(0);
   }
   return balances;
 }
@@ -99,13 +97,8 @@ bool step_accounts(std::string_view state, const Exchange& exchange, std::string
   if (state.empty()) return true;
   const Operation& transfer = exchange.operation();
   Balances balances = balances_of(state);
-  // In two's complement, whatever a file says.
-  const auto add = [&](const std::string& account, uint64_t amount) {
-    int64_t& balance = balances[account];
-    balance = static_cast<int64_t>(static_cast<uint64_t>(balance) + amount);
-  };
-  add(transfer.key, 0 - static_cast<uint64_t>(transfer.amount));
-  add(transfer.argument, static_cast<uint64_t>(transfer.amount));
+  balances[transfer.key] -= transfer.amount;
+  balances[transfer.argument] += transfer.amount;
   *next = state_of(balances);
   return true;
 }

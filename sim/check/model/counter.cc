@@ -1,42 +1,35 @@
 // Counters. A state is a decimal number.
 #include <fmt/core.h>
 
-#include <charconv>
-
 #include "sim/check/model/method.h"
 #include "sim/check/model/model.h"
+#include "sim/check/model/wide_number.h"
 
 namespace seedbed {
 namespace {
 
-std::optional<int64_t> number_in(std::string_view text) {
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 // Seedbed's own reads answer with a number, those of other tools with its text.
-std::optional<int64_t> number_in(const Response& response) {
-  return response.output ? number_in(*response.output) : response.number;
+std::optional<WideNumber> number_in(const Response& response) {
+  return response.output ? wide_number(*response.output) : WideNumber{response.number};
 }
 
 bool knows(const Exchange& exchange) {
-  if (exchange.is(kAdd)) return number_in(exchange.operation().argument).has_value();
+  if (exchange.is(kAdd))
+    return wide_number(exchange.operation().argument) == exchange.operation().amount;
   if (!exchange.is(kRead)) return exchange.is(kIncrement) || exchange.is(kDecrement);
   return !exchange.known() ||
          (!exchange.found_collection() && number_in(*exchange.response()).has_value());
 }
 
 bool step(std::string_view state, const Exchange& exchange, std::string* next) {
-  const auto value = static_cast<uint64_t>(number_in(state).value_or(0));
+  const WideNumber value = wide_number(state).value_or(0);
   if (exchange.is(kRead)) {
     next->assign(state);
-    return !exchange.known() || number_in(*exchange.response()) == static_cast<int64_t>(value);
+    return !exchange.known() || number_in(*exchange.response()) == value;
   }
-  const auto amount = static_cast<uint64_t>(exchange.operation().amount);
-  const uint64_t sum = exchange.is(kDecrement) ? value - amount : value + amount;
-  *next = fmt::format("{}", static_cast<int64_t>(sum));
+  const WideNumber amount = exchange.operation().amount;
+  const WideNumber sum = exchange.is(kDecrement) ? value - amount : value + amount;
+  *next = fmt::format("{}", sum);
   return true;
 }
 
@@ -50,7 +43,7 @@ std::optional<std::string> observed(const Exchange& exchange) {
 }
 
 std::optional<std::string> holding(std::string_view text) {
-  const std::optional<int64_t> number = number_in(text);
+  const std::optional<WideNumber> number = wide_number(text);
   return number ? std::optional(fmt::format("{}", *number)) : std::nullopt;
 }
 

@@ -94,7 +94,7 @@ const Model& key_value_model();
 // read, write; with cas: the second. As key_value_model(); to write "nil" takes the value away.
 const Model& register_model();
 const Model& cas_register_model();
-// read, increment, decrement, add. A state is a decimal number, at first 0; sums wrap at 64 bits.
+// read, increment, decrement, add. A state is a decimal number, at first 0; sums are exact.
 const Model& counter_model();
 // Transactions of reads and writes over registers, which happen at one moment.
 const Model& multi_register_model();

@@ -93,19 +93,19 @@ class Statements {
 
 // What all accounts hold together, as most reads found it.
 std::optional<std::string> usual_sum(const HistoryParts& parts) {
-  std::map<int64_t, size_t> times;
+  std::map<__int128, size_t> times;
   for (const Entry& entry : parts.entries) {
     if (entry.response.balances.empty()) continue;
-    uint64_t sum = 0;
+    __int128 sum = 0;
     for (const Balance& balance : entry.response.balances) {
-      sum += static_cast<uint64_t>(balance.amount);
+      sum += balance.amount;
     }
-    ++times[static_cast<int64_t>(sum)];
+    ++times[sum];
   }
   const auto most = std::max_element(
       times.begin(), times.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
   if (most == times.end()) return std::nullopt;
-  return std::to_string(most->first);
+  return fmt::format("{}", most->first);
 }
 
 }  // namespace
