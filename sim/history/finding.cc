@@ -43,6 +43,8 @@ const std::vector<FindingInfo>& finding_infos() {
       {FindingKind::kEmpty, "empty", false, "there is nothing to judge"},
       {FindingKind::kNamedProcess, "named-process", false,
        "processes with names are clients only where none is a number"},
+      {FindingKind::kTimeOrder, "time-order", false,
+       "either the events are not in the order in which they happened, or the times are wrong"},
   };
   return kInfos;
 }

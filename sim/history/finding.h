@@ -35,6 +35,7 @@ enum class FindingKind : uint8_t {
   kSplitTransaction,
   kEmpty,
   kNamedProcess,
+  kTimeOrder,
 };
 
 // What is said of all findings of a kind.

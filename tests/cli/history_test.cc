@@ -36,7 +36,8 @@ TEST(CheckHistory, JudgesWhatAModelKnows) {
 TEST(CheckHistory, TakesAConventionFromTheUser) {
   const Shell shell;
   shell.write("nil.edn", kNil);
-  EXPECT_EQ(shell.run("seedbed check nil.edn").code, 0) << "Knossos: a read of nil tells nothing";
+  EXPECT_EQ(shell.run("seedbed check nil.edn").code, 2) << "the only read tells nothing";
+  EXPECT_EQ(shell.run("seedbed check nil.edn --nil-read unknown").code, 0);
   EXPECT_EQ(shell.run("seedbed check nil.edn --nil-read nothing").code, 1);
   shell.write("two.edn", std::string(kBad).substr(std::string(kBad).find("{:process 1")) +
                              "{:process 2 :type :invoke :f :write :value 3}");
@@ -249,7 +250,7 @@ TEST(CheckHistory, ReadsADirectoryOfLogs) {
 TEST(ListFormats, SaysWhatCanBeRead) {
   const Shell shell;
   const auto formats = shell.run("seedbed list formats --json").json();
-  EXPECT_EQ(formats.size(), 13u);
+  EXPECT_EQ(formats.size(), 14u);
   EXPECT_EQ(formats[0]["format"], "seedbed");
   EXPECT_EQ(formats[0]["written"], "yes");
 }

@@ -1,7 +1,10 @@
 #include "tests/fuzz/read_anything.h"
 
+#include "sim/core/check.h"
 #include "sim/history/codec.h"
+#include "sim/history/formats/etcd_words.h"
 #include "sim/history/formats/format.h"
+#include "sim/history/formats/log_words.h"
 #include "sim/history/object.h"
 
 namespace seedbed {
@@ -35,6 +38,12 @@ std::string wrong_with(const History& history) {
   written.set_convention(again.history->convention());
   if (const auto differs = difference(written, *again.history)) return *differs + " in\n" + text;
   object_of(history);
+  try {
+    if (speaks_of_logs(history)) log_operations(history);
+    if (speaks_of_etcd(history)) etcd_operations(history);
+  } catch (const ConfigError&) {
+    return "";  // a malformed operation is refused
+  }
   return "";
 }
 

@@ -39,6 +39,14 @@ TEST(Fressian, PacksNumbersInEightWays) {
   EXPECT_EQ(read(bytes({0xfa, 0x40, 0x04, 0, 0, 0, 0, 0, 0, 0xfb, 0xfc})), "2.5 | 0.0 | 1.0");
 }
 
+TEST(Fressian, ReadsTheArraysAndPatternsThatATestMayHold) {
+  EXPECT_EQ(read(bytes({0xb3, 0x02, 0x07, 0x08, 0xb0, 0x00, 0xb1, 0x01, 0xfc})),
+            "[7 8] | [] | [1.0]");
+  EXPECT_EQ(read(bytes({0xb2, 0x01, 0xf5, 0xb5, 0x02, 0xf7, 0x01})), "[true] | [nil 1]");
+  EXPECT_EQ(read(bytes({0xc4, 0xdb, 'a', 0x05})), "#regex \"a\" | 5");
+  EXPECT_EQ(read(bytes({0xce, 0x09, 0x80})), "9") << "cached before its first use";
+}
+
 TEST(Fressian, ReadsBigIntegersAsNumbers) {
   EXPECT_EQ(read(bytes({0xc6, 0xd1, 0x05})), "5");
   EXPECT_EQ(read(bytes({0xc6, 0xd1, 0xff, 0xc6, 0xd2, 0xff, 0x00, 0xc6, 0xd0})), "-1 | -256 | 0");
@@ -85,7 +93,7 @@ TEST(Fressian, RefusesWhatIsNotThere) {
   EXPECT_EQ(read("\x80"), "byte 0: syntax");
   EXPECT_EQ(read("\xa0"), "byte 0: syntax");
   EXPECT_EQ(read("\xfd"), "byte 0: syntax");
-  EXPECT_EQ(read("\xb0"), "byte 0: unsupported");
+  EXPECT_EQ(read("\xb6"), "byte 0: unsupported");
   EXPECT_EQ(read("\xe3\x3f"
                  "abc"),
             "byte 2: absurd-count");

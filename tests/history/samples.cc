@@ -246,6 +246,8 @@ const std::vector<Sample>& samples() {
         of_text("jepsen.log", "jepsen-text"),
         of_text("etcd.log", "porcupine-etcd"),
         of_text("kv.txt", "porcupine-kv"),
+        of_text("kafka.edn", "jepsen-edn"),
+        of_text("operations.json", "etcd-robustness"),
         of_text("plume.txt", "plume"),
         of_text("awdit.txt", "awdit"),
         of_text("dbcop.json", "dbcop-json"),

@@ -20,7 +20,7 @@ const std::vector<Layer>& layers() {
       {"sim/trace/", {"sim/core/"}, {"fmt/", "google/protobuf/", "zstd.h"}},
       {"sim/fault/", {"sim/core/", "sim/world/"}, {"fmt/", "google/protobuf/"}},
       // Histories are checked offline: never the world.
-      {"sim/history/formats/", {"sim/core/", "sim/history/"}, {"fmt/"}},
+      {"sim/history/formats/", {"sim/core/", "sim/history/"}, {"fmt/", "zlib.h"}},
       {"sim/history/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
       // A checker is a function of what happened: never the world, the run or a protocol.
       {"sim/check/", {"sim/core/", "sim/trace/", "sim/history/"}, {"fmt/", "google/protobuf/"}},
@@ -62,7 +62,7 @@ const std::vector<Layer>& layers() {
        {"fmt/",      "google/protobuf/", "gtest/",   "gmock/",   "benchmark/", "boost/",
         "nlohmann/", "sanitizer/",       "sys/",     "gnu/",     "dirent.h",   "dlfcn.h",
         "fcntl.h",   "fnmatch.h",        "link.h",   "malloc.h", "signal.h",   "spawn.h",
-        "sqlite3.h", "threads.h",        "unistd.h", "zstd.h"}},
+        "sqlite3.h", "threads.h",        "unistd.h", "zlib.h",   "zstd.h"}},
   };
   return kLayers;
 }

@@ -26,7 +26,7 @@ struct CheckArguments {
 };
 
 int check_trace(const HistoryFile& file, const CheckArguments& arguments, const Context& context) {
-  TraceReader reader(file.bytes(), file.path());
+  TraceReader reader(file.bytes(), file.name());
   const RecordedRun recorded = recorded_run(reader, context.protocols);
   const RunResult result = recheck(reader, recorded);
   const Judgement judgement = judge(recorded.scenario, result);
@@ -61,6 +61,7 @@ std::vector<Given> about_histories(const HistoryCheckOptions& options) {
           {"--initial", options.initial.has_value()},
           {"--nil-read", options.nil_read.has_value()},
           {"--failed-cas", options.failed_cas.has_value()},
+          {"--order", options.order.has_value()},
           {"--allow-negative-balances", options.negative_balances}};
 }
 
@@ -130,7 +131,8 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed check partitions.trace --consistency staleness --max-staleness 50ms\n"
                "  seedbed check --verify queue.cert");
   verb.add_option("FILE", arguments->file,
-                  "A trace (run --trace), or a history in any\nformat of 'list formats'");
+                  "A trace (run --trace), or a history in any\nformat of 'list formats'; gzip is "
+                  "unpacked,\nand - is standard input");
   verb.add_option("--model", options.model,
                   "Judge by this model, one of 'list models'\n[the one that fits]")
       ->type_name("MODEL");
@@ -169,6 +171,9 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--failed-cas", options.failed_cas,
                   "What a failed cas tells: mismatch, or no-effect")
       ->type_name("MEANING");
+  verb.add_option("--order", options.order,
+                  "What gives the order of events: lines, or\ntimes [lines]")
+      ->type_name("ORDER");
   verb.add_flag("--allow-negative-balances", options.negative_balances,
                 "Of a bank: an account may hold less than nothing");
   verb.add_flag("--json", options.json, "One JSON object on stdout");

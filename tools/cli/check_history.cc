@@ -8,16 +8,20 @@
 #include "sim/check/transactions/isolation_certificate.h"
 #include "sim/core/check.h"
 #include "sim/history/formats/model_words.h"
+#include "sim/history/formats/time_order.h"
 #include "sim/history/object.h"
+#include "sim/history/printable.h"
 #include "sim/report/isolation_page.h"
 #include "sim/report/text.h"
 #include "sim/report/witness.h"
 #include "sim/run/recheck.h"
 #include "sim/run/simulation.h"
+#include "tools/cli/check_doubts.h"
 #include "tools/cli/check_operations.h"
 #include "tools/cli/check_otherwise.h"
 #include "tools/cli/check_verdict.h"
 #include "tools/cli/check_weaker.h"
+#include "tools/cli/check_workload.h"
 #include "tools/cli/json.h"
 #include "tools/cli/output_file.h"
 #include "tools/cli/progress.h"
@@ -111,8 +115,11 @@ struct Reading {
   std::string format;
   HistoryReading content;
   ObjectKind object = ObjectKind::kUnknown;
+  std::string_view workload;  // the object, if it has a checker of its own; else empty
   Contents contents;
   std::vector<std::string> notes;  // what is judged in other words than those of the file
+
+  std::string_view object_name() const { return workload.empty() ? to_string(object) : workload; }
 };
 
 void print_json(const HistoryFile& file, const Reading& reading, const Json& verdict) {
@@ -120,7 +127,7 @@ void print_json(const HistoryFile& file, const Reading& reading, const Json& ver
   const Contents& contents = reading.contents;
   Json json{{"history", file.path()},
             {"format", reading.format},
-            {"object", to_string(reading.object)},
+            {"object", reading.object_name()},
             {"operations", {{"ok", contents.ok}, {"fail", contents.fail}, {"info", contents.info}}},
             {"processes", contents.processes},
             {"keys", contents.keys},
@@ -151,10 +158,10 @@ Page page_of(const HistoryFile& file, const Reading& reading, std::string_view v
              const Context& context) {
   const History& history = *reading.content.history;
   Page page;
-  page.line(fmt::format("{}  {}: {} of {}", verdict_text(verdict, context.terminal), file.path(),
-                        reading.format, to_string(reading.object)));
+  page.line(fmt::format("{}  {}: {} of {}", verdict_text(verdict, context.terminal),
+                        plain(file.name()), reading.format, reading.object_name()));
   page.item("read", contents_text(reading.contents));
-  page.item("taken for", convention_text(history.convention()));
+  if (reading.workload.empty()) page.item("taken for", convention_text(history.convention()));
   for (const std::string& note : reading.notes) page.item("judged as", note);
   for (const Finding& finding : reading.content.findings) {
     page.item("finding", to_string(finding));
@@ -163,13 +170,19 @@ Page page_of(const HistoryFile& file, const Reading& reading, std::string_view v
   return page;
 }
 
+// A certificate cannot name a history that came from standard input.
+std::string verify_command(const HistoryFile& file, const std::string& certificate,
+                           const Context& context) {
+  return fmt::format("{} check --verify {}{}", context.called, shell_word(certificate),
+                     file.path() == kStandardInput ? " FILE" : "");
+}
+
 // Where the files are that were asked for, or why there are none.
-void add_files(Page* page, const HistoryCheckOptions& options, const Opinion& opinion,
-               const Context& context) {
+void add_files(Page* page, const HistoryFile& file, const HistoryCheckOptions& options,
+               const Opinion& opinion, const Context& context) {
   if (options.certificate && opinion.certificate) {
     page->verbatim("certificate", *options.certificate);
-    page->verbatim(
-        "", fmt::format("{} check --verify {}", context.called, shell_word(*options.certificate)));
+    page->verbatim("", verify_command(file, *options.certificate, context));
   } else if (options.certificate) {
     page->item("certificate", "not written: nothing was decided");
   }
@@ -180,12 +193,11 @@ void add_files(Page* page, const HistoryCheckOptions& options, const Opinion& op
   }
 }
 
-void print_text(const HistoryFile& file, const Reading& reading, const Opinion& opinion,
-                const HistoryCheckOptions& options, const Context& context) {
+void print_opinion(const HistoryFile& file, const Reading& reading, WeakOpinion opinion,
+                   const HistoryCheckOptions& options, const Context& context) {
+  if (options.json) return print_json(file, reading, opinion.json);
   Page page = page_of(file, reading, opinion.verdict, context);
-  add_verdict(page, *reading.content.history, opinion);
-  if (opinion.example) page.blank();
-  add_files(&page, options, opinion, context);
+  page.append(opinion.page.take());
   fmt::print("{}", page.take());
 }
 
@@ -231,6 +243,13 @@ void write_files(const HistoryCheckOptions& options, const History& history,
 
 // What must not be typed together, before anything is read.
 void expect_that_they_go_together(const HistoryCheckOptions& options, Consistency consistency) {
+  if (options.order && *options.order != "lines" && *options.order != "times") {
+    throw ConfigError(fmt::format("--order {}: expected lines or times", *options.order));
+  }
+  if (options.order == "times" && options.certificate) {
+    throw ConfigError(
+        "--certificate: is verified in the order of the lines, not with --order times");
+  }
   const std::string_view name = to_string(consistency);
   for (const auto& [option, given] : {std::pair("--certificate", options.certificate.has_value()),
                                       std::pair("--html", options.html.has_value())}) {
@@ -244,25 +263,6 @@ void expect_that_they_go_together(const HistoryCheckOptions& options, Consistenc
     if (!given || consistency == Consistency::kStaleness) continue;
     throw ConfigError(fmt::format("{}: needs --consistency staleness", option));
   }
-}
-
-int judge_weaker(const HistoryFile& file, const Reading& reading, const Model* model,
-                 Consistency consistency, const HistoryCheckOptions& options,
-                 const Context& context) {
-  const History& history = *reading.content.history;
-  const WeakOpinion opinion =
-      consistency == Consistency::kSequential
-          ? judge_sequential(history, model, reading.object)
-          : judge_staleness(history, model, reading.object,
-                            bounds_from(options.max_versions, options.max_staleness), file.path());
-  if (options.json) {
-    print_json(file, reading, opinion.json);
-  } else {
-    Page page = page_of(file, reading, opinion.verdict, context);
-    page.append(Page(opinion.page).take());
-    fmt::print("{}", page.take());
-  }
-  return opinion.code;
 }
 
 // Where a verdict rests on what the file does not say.
@@ -290,11 +290,11 @@ void add_proof(const HistoryFile& file, const std::string& path, std::string_vie
   write_file(path, to_text(*certificate));
   opinion->json["certificate"] = to_text(*certificate);
   opinion->page.verbatim("certificate", path);
-  opinion->page.verbatim("", fmt::format("{} check --verify {}", context.called, shell_word(path)));
+  opinion->page.verbatim("", verify_command(file, path, context));
 }
 
-int answer_levels(const HistoryFile& file, Reading& reading, const HistoryCheckOptions& options,
-                  const Context& context) {
+WeakOpinion answer_levels(const HistoryFile& file, Reading& reading,
+                          const HistoryCheckOptions& options, const Context& context) {
   const History& history = *reading.content.history;
   const bool operations = reading.object != ObjectKind::kTransactions;
   if (operations) reading.notes.emplace_back("each operation is a transaction");
@@ -332,58 +332,12 @@ int answer_levels(const HistoryFile& file, Reading& reading, const HistoryCheckO
     write_file(*options.html, to_html(question.transactions(), verdict, file.path()));
     opinion.page.verbatim("page", *options.html);
   }
-  if (options.json) {
-    print_json(file, reading, opinion.json);
-  } else {
-    Page page = page_of(file, reading, opinion.verdict, context);
-    page.append(Page(opinion.page).take());
-    fmt::print("{}", page.take());
-  }
-  return opinion.code;
+  return std::move(opinion);
 }
 
-}  // namespace
-
-int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
-                  const Context& context) {
-  // Levels of isolation have names of their own, which only transactions understand.
-  const bool level = options.consistency && find_level(*options.consistency) != nullptr;
-  const Consistency consistency =
-      level ? Consistency::kLinearizable
-            : consistency_from(options.consistency.value_or("linearizable"));
-  expect_that_they_go_together(options, consistency);
-  Reading reading = read(file, options);
-  if (!reading.content.history) {
-    for (const Finding& finding : reading.content.findings) {
-      fmt::print(stderr, "{}: {}: {}\n", context.program.name,
-                 finding.fatal() ? "error" : "warning", to_string(finding));
-    }
-    return kExitUsage;
-  }
+WeakOpinion answer_linearizable(const HistoryFile& file, Reading& reading, const Model* model,
+                                const HistoryCheckOptions& options, const Context& context) {
   History& history = *reading.content.history;
-  history.set_convention(convention_of(history, options));
-  reading.contents = contents_of(history);
-  ModelWords words = in_model_words(std::move(history));
-  history = std::move(words.history);
-  reading.notes = std::move(words.notes);
-  reading.object = object_of(history);
-  const bool transactions = reading.object == ObjectKind::kTransactions && !options.model;
-  if (level || (transactions && consistency != Consistency::kStaleness)) {
-    return answer_levels(file, reading, options, context);
-  }
-  const Model* model = model_for(options.model, reading.object);
-  if (options.negative_balances) {
-    if (model != &bank_model()) {
-      throw ConfigError(fmt::format(
-          "--allow-negative-balances: needs accounts of a bank, judged by the model bank, and {}",
-          model == nullptr ? fmt::format("the file has {}", to_string(reading.object))
-                           : fmt::format("this is judged by {}", model->name)));
-    }
-    model = &indebted_bank_model();
-  }
-  if (consistency != Consistency::kLinearizable) {
-    return judge_weaker(file, reading, model, consistency, options, context);
-  }
   MinimiserLine line(context.terminal);
   Opinion opinion = within(
       options.effort, usual_steps(history), context.terminal,
@@ -402,12 +356,138 @@ int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
     opinion.witness = witness_of(file, entry_of(history, opinion.example->suspect), context);
   }
   write_files(options, history, opinion);
+  WeakOpinion said{.verdict = opinion.verdict, .code = opinion.code};
   if (options.json) {
-    print_json(file, reading, verdict_json(history, opinion));
-  } else {
-    print_text(file, reading, opinion, options, context);
+    said.json = verdict_json(history, opinion);
+    return said;
   }
-  return opinion.code;
+  add_verdict(said.page, history, opinion);
+  if (opinion.example) said.page.blank();
+  add_files(&said.page, file, options, opinion, context);
+  return said;
+}
+
+bool asks_for_level(const HistoryCheckOptions& options) {
+  return options.consistency && find_level(*options.consistency) != nullptr;
+}
+
+// Levels of isolation have names of their own, which only transactions understand.
+Consistency consistency_asked(const HistoryCheckOptions& options) {
+  if (asks_for_level(options)) return Consistency::kLinearizable;
+  return consistency_from(options.consistency.value_or("linearizable"));
+}
+
+// Judges the history and writes the files that `options` ask for. Prints nothing but progress.
+WeakOpinion answer_question(const HistoryFile& file, Reading& reading,
+                            const HistoryCheckOptions& options, const Context& context) {
+  const History& history = *reading.content.history;
+  if (auto judged = judge_workload(history, file, options, context.terminal)) {
+    reading.workload = judged->object;
+    reading.contents.keys = judged->keys;
+    return std::move(judged->opinion);
+  }
+  const Consistency consistency = consistency_asked(options);
+  const bool transactions = reading.object == ObjectKind::kTransactions && !options.model;
+  if (asks_for_level(options) || (transactions && consistency != Consistency::kStaleness)) {
+    return answer_levels(file, reading, options, context);
+  }
+  const Model* model = model_for(options.model, reading.object);
+  if (options.negative_balances) {
+    if (model != &bank_model()) {
+      throw ConfigError(fmt::format(
+          "--allow-negative-balances: needs accounts of a bank, judged by the model bank, and {}",
+          model == nullptr ? fmt::format("the file has {}", to_string(reading.object))
+                           : fmt::format("this is judged by {}", model->name)));
+    }
+    model = &indebted_bank_model();
+  }
+  if (consistency == Consistency::kSequential) {
+    return judge_sequential(history, model, reading.object);
+  }
+  if (consistency == Consistency::kStaleness) {
+    return judge_staleness(history, model, reading.object,
+                           bounds_from(options.max_versions, options.max_staleness), file.name());
+  }
+  return answer_linearizable(file, reading, model, options, context);
+}
+
+// The fields of a verdict that is withheld: its evidence is emptied.
+Json without_verdict(Json json, const std::string& reason) {
+  for (const char* name : {"counterexample", "certificate"}) {
+    if (json.contains(name)) json[name] = nullptr;
+  }
+  for (const char* name : {"facts", "witness", "order", "anomalies", "levels"}) {
+    if (json.contains(name)) json[name].clear();
+  }
+  json["verdict"] = "inconclusive";
+  json["message"] = reason;
+  return json;
+}
+
+// As answer_question(), unless the verdict rests on how the file was read (check_doubts.h).
+WeakOpinion answer_with_doubts(const HistoryFile& file, Reading& reading,
+                               const HistoryCheckOptions& options, const Context& context) {
+  HistoryCheckOptions quiet = options;
+  quiet.certificate.reset();
+  quiet.html.reset();
+  const QuietJudge judge_quietly = [&](History history) {
+    Reading other{.format = reading.format, .object = reading.object};
+    other.content.history = std::move(history);
+    return answer_question(file, other, quiet, context).code;
+  };
+  const History& history = *reading.content.history;
+  const std::string reason =
+      reason_to_withhold(history, reading.content.findings, options, judge_quietly);
+  WeakOpinion opinion = answer_question(file, reading, reason.empty() ? options : quiet, context);
+  if (!reason.empty()) {
+    WeakOpinion withheld{.json = without_verdict(std::move(opinion.json), reason)};
+    withheld.page.item("because", reason);
+    if (options.certificate) withheld.page.item("certificate", "not written: nothing was decided");
+    if (options.html) withheld.page.item("page", "not written: nothing was decided");
+    return withheld;
+  }
+  if (opinion.code != kExitFinding) return opinion;
+  if (const std::string hint = passes_in_time_order(history, options, judge_quietly);
+      !hint.empty()) {
+    opinion.page.item("unless", hint);
+    if (options.json)
+      opinion.json["message"] = opinion.json.value("message", "") + "; unless " + hint;
+  }
+  return opinion;
+}
+
+}  // namespace
+
+int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
+                  const Context& context) {
+  expect_that_they_go_together(options, consistency_asked(options));
+  Reading reading = read(file, options);
+  if (!reading.content.history) {
+    for (const Finding& finding : reading.content.findings) {
+      fmt::print(stderr, "{}: {}: {}\n", context.program.name,
+                 finding.fatal() ? "error" : "warning", printable(to_string(finding)));
+    }
+    return kExitUsage;
+  }
+  History& history = *reading.content.history;
+  history.set_convention(convention_of(history, options));
+  reading.contents = contents_of(history);
+  if (options.order == "times") {
+    if (!history.has_times() || history.order() != Order::kRealTime) {
+      throw ConfigError(fmt::format(
+          "--order times: not every event of {} has a whole number for its time", file.name()));
+    }
+    history = in_time_order(std::move(history));
+    reading.notes.emplace_back("events are in the order of their times");
+  }
+  ModelWords words = in_model_words(std::move(history));
+  history = std::move(words.history);
+  reading.notes.insert(reading.notes.end(), words.notes.begin(), words.notes.end());
+  reading.object = object_of(history);
+  WeakOpinion opinion = answer_with_doubts(file, reading, options, context);
+  const ExitCode code = opinion.code;
+  print_opinion(file, reading, std::move(opinion), options, context);
+  return code;
 }
 
 }  // namespace seedbed

@@ -27,6 +27,7 @@ struct HistoryCheckOptions {
   std::optional<std::string> certificate;  // a file for it
   std::optional<std::string> html;         // a file for the timeline of a violation
   bool json = false;
+  std::optional<std::string> order;  // of events: "lines", or "times"
 };
 
 // How certificates call the history of a recorded run.

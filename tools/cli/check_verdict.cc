@@ -165,16 +165,13 @@ std::string why_no_model(ObjectKind object, std::string_view promise) {
   return fmt::format("no model was chosen: there is no model of {}", to_string(object));
 }
 
-// Whether somebody was told what others had done.
-bool looks_at_others(const History& history) {
+bool looks_at_others(const History& history, const Entry& entry) {
   constexpr std::string_view kBlind[] = {kWrite,  kPut,    kAppend,    kAdd,
                                          kRemove, kDelete, kDecrement, kEnqueue,
                                          kPush,   kInsert, kTransfer,  kIncrement};
-  return std::any_of(history.entries().begin(), history.entries().end(), [&](const Entry& entry) {
-    const bool blind = std::find(std::begin(kBlind), std::end(kBlind), entry.operation.function) !=
-                       std::end(kBlind);
-    return !blind && answer_of(history, entry) != nullptr;
-  });
+  const bool blind =
+      std::find(std::begin(kBlind), std::end(kBlind), entry.operation.function) != std::end(kBlind);
+  return !blind && answer_of(history, entry) != nullptr;
 }
 
 uint64_t usual_steps(const History& history) {
@@ -205,7 +202,8 @@ Opinion judge(const History& history, const Model* model, ObjectKind object, uin
   } else if (opinion.outcome.status == CheckStatus::kPass && opinion.evaluated > 0) {
     opinion.verdict = "pass";
     opinion.code = kExitExpected;
-    if (!looks_at_others(history)) {
+    if (std::none_of(history.entries().begin(), history.entries().end(),
+                     [&](const Entry& entry) { return looks_at_others(history, entry); })) {
       opinion.message = "no operation looked at what others had done: any order explains them";
     }
     opinion.certificate = certificate_of(history, *model, opinion.outcome, nullptr);

@@ -42,6 +42,9 @@ std::string why_no_model(ObjectKind object, std::string_view promise);
 // Reads of nil that do not say what they found, by the history's convention.
 uint64_t reads_that_tell_nothing(const History& history);
 
+// True if the answer to `entry` depends on what other operations did.
+bool looks_at_others(const History& history, const Entry& entry);
+
 // So many steps of a search are usual: a second's for each 100,000 operations, if it must be.
 uint64_t usual_steps(const History& history);
 

@@ -3,14 +3,18 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/history/formats/format.h"
 
 namespace seedbed {
 
-// What stands in a file, or in the files of a directory that belong together: Cobra's T*.log, or
-// the one history that it holds.
+inline constexpr std::string_view kStandardInput = "-";
+
+// What stands in a file, or in the files of a directory that belong together: Cobra's T*.log,
+// etcd's client-N/operations.json, or the one history that it holds. The path "-" is standard
+// input. Files that are packed with gzip are unpacked.
 class HistoryFile {
  public:
   // Throws ConfigError if it cannot be read.
@@ -19,6 +23,8 @@ class HistoryFile {
   // Valid as long as the file.
   Input input() const;
   const std::string& path() const { return path_; }
+  // How reports call it: the path, or "standard input".
+  std::string name() const { return path_ == kStandardInput ? "standard input" : path_; }
   // Recorded by run --trace.
   bool is_trace() const;
   // The content of a single file.

@@ -48,6 +48,13 @@ Event event_of(const Datum& event) {
   return result;
 }
 
+// Variables and versions are numbers, also where a JSON writer has put them in quotes.
+ValueId intern_number(Values* values, const Datum& datum) {
+  std::string_view rest = datum.is(DatumKind::kString) ? datum.text() : std::string_view();
+  const bool quoted_number = !take_number(&rest).empty() && rest.empty();
+  return quoted_number ? values->intern(datum.text()) : intern(values, datum);
+}
+
 void read_event(const Datum& datum, SessionDraft* draft, Values* values) {
   const Event event = event_of(datum);
   const std::string_view kind = event.kind.is_name() ? event.kind.text() : std::string_view();
@@ -55,8 +62,8 @@ void read_event(const Datum& datum, SessionDraft* draft, Values* values) {
   if (!write && kind != "Read" && kind != "r") wrong(datum, "a Read or a Write");
   if (write && event.version.is_nil()) wrong(datum, "a version to be written");
   Step step{.kind = write ? StepKind::kWrite : StepKind::kRead,
-            .key = intern(values, event.variable)};
-  if (!event.version.is_nil()) step.value = intern(values, event.version);
+            .key = intern_number(values, event.variable)};
+  if (!event.version.is_nil()) step.value = intern_number(values, event.version);
   if (!write) step.found = event.version.is_nil() ? Found::kNothing : Found::kValue;
   draft->step(step);
 }

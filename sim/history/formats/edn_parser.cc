@@ -10,6 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/utf8.h"
+#include "sim/history/formats/whole_number.h"
 
 namespace seedbed {
 namespace {
@@ -412,7 +413,7 @@ bool EdnParser::add_hexadecimal(Form* form, uint64_t begin, std::string_view tok
   return true;
 }
 
-// What does not fit into 64 bits, or is no integer, stays as it is written.
+// What does not fit into 64 bits, or is not whole, stays as it is written.
 void EdnParser::add_number(Form* form, uint64_t begin, std::string_view token) {
   if (add_hexadecimal(form, begin, token)) return;
   if (!std::all_of(token.begin(), token.end(), is_number_character)) {
@@ -426,6 +427,9 @@ void EdnParser::add_number(Form* form, uint64_t begin, std::string_view token) {
   const bool leading_zero = digits.size() > first + 1 && digits[first] == '0';
   if (error == std::errc() && end == digits.data() + digits.size() && !leading_zero) {
     form->add_scalar(DatumKind::kInteger, value, begin);
+  } else if (const auto whole =
+                 notation_ == Notation::kJson ? whole_number(digits) : std::nullopt) {
+    form->add_scalar(DatumKind::kInteger, *whole, begin);  // JSON has one kind of number
   } else {
     form->add_text(DatumKind::kNumber, digits, begin);
   }

@@ -55,6 +55,21 @@ std::string from_utf16(std::string_view bytes, bool little) {
   return text;
 }
 
+// A text that was copied from Markdown, without the fence around it. The newline after the opening
+// fence stays, so that lines keep their numbers.
+std::string_view without_fence(std::string_view text) {
+  constexpr std::string_view kFence = "```";
+  const size_t begin = text.starts_with(kFence) ? text.find('\n') : std::string_view::npos;
+  if (begin == std::string_view::npos) return text;
+  const std::string_view rest = text.substr(begin, text.find_last_not_of(" \t\r\n") + 1 - begin);
+  return rest.ends_with("\n```") ? rest.substr(0, rest.size() - kFence.size()) : text;
+}
+
+bool has_only_carriage_returns(std::string_view bytes) {
+  return bytes.find('\n') == std::string_view::npos && bytes.find('\0') == std::string_view::npos &&
+         bytes.find('\r') != std::string_view::npos;
+}
+
 }  // namespace
 
 PlainInput::PlainInput(const Input& input) : input_(input) {
@@ -67,6 +82,12 @@ PlainInput::PlainInput(const Input& input) : input_(input) {
     decoded_ = from_utf16(bytes, encoding == Encoding::kLittle16);
     bytes = decoded_;
   }
+  if (has_only_carriage_returns(bytes)) {
+    decoded_ = std::string(bytes);
+    std::replace(decoded_.begin(), decoded_.end(), '\r', '\n');
+    bytes = decoded_;
+  }
+  bytes = without_fence(bytes);
 }
 
 }  // namespace seedbed

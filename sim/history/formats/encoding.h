@@ -1,5 +1,5 @@
 // Texts as other programs leave them: behind a byte-order mark, or in UTF-16, which `>` writes in
-// Windows PowerShell.
+// Windows PowerShell; with carriage returns for line ends; or inside a Markdown code fence.
 //
 //   const PlainInput plain(input);
 //   format.read(plain.input(), &findings);   // UTF-8 without a mark

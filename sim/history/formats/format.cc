@@ -8,6 +8,7 @@
 #include "sim/history/formats/encoding.h"
 #include "sim/history/formats/lines.h"
 #include "sim/history/formats/readers.h"
+#include "sim/history/formats/time_order.h"
 
 namespace seedbed {
 namespace {
@@ -42,6 +43,12 @@ const std::vector<Format>& history_formats() {
        read_porcupine_etcd, nullptr},
       {"jepsen-edn", "Jepsen's history.edn; the files of Knossos, Elle and elle-cli", of_jepsen(),
        detect_jepsen_edn, read_jepsen_edn, write_jepsen_edn},
+      {"etcd-robustness",
+       "the operations.json of etcd's robustness tests",
+       {},
+       detect_etcd_robustness,
+       read_etcd_robustness,
+       nullptr},
       {"jepsen-json", "elle-cli's JSON", of_jepsen(), detect_jepsen_json, read_jepsen_json,
        nullptr},
       {"jepsen-text", "Jepsen's history.txt", of_jepsen(), detect_jepsen_text, read_jepsen_text,
@@ -94,6 +101,8 @@ HistoryReading read_history(const Input& given, const Format& format) {
       parts.format = format.name;
       parts.places = findings.places();
       parts.convention = format.convention;
+    } else {
+      find_time_contradictions(parts, {}, &findings);
     }
     find_duplicates(parts, &findings);
     const auto& found = findings.all();

@@ -11,6 +11,8 @@ namespace {
 enum Code : uint8_t {
   kGetPacked = 0x80,
   kRecordPacked = 0xa0,
+  kFirstArray = 0xb0,  // of long, double, boolean, int, float, and of objects
+  kLastArray = 0xb5,
   kMap = 0xc0,
   kSet = 0xc1,
   kUuid = 0xc3,
@@ -23,6 +25,7 @@ enum Code : uint8_t {
   kKeyword = 0xca,
   kGetFromCache = 0xcc,
   kPutIntoCache = 0xcd,
+  kPrecache = 0xce,
   kBytesPacked = 0xd0,
   kBytesChunk = 0xd8,
   kBytes = 0xd9,
@@ -35,6 +38,7 @@ enum Code : uint8_t {
   kOpenList = 0xee,
   kRecordType = 0xef,
   kRecord = 0xf0,
+  kMeta = 0xf1,
   kTrue = 0xf5,
   kFalse = 0xf6,
   kNull = 0xf7,
@@ -255,6 +259,17 @@ void FressianReader::read_big_integer(Form* form, uint64_t at, int depth) {
 }
 
 bool FressianReader::read_collection(Form* form, uint8_t code, uint64_t at, int depth) {
+  if (code >= kFirstArray && code <= kLastArray) {  // a length, and so many values
+    read_list(form, kList, at, depth);
+    return true;
+  }
+  if (code == kPrecache || code == kMeta) {  // the first value is no part of what follows it
+    Form before;
+    if (code == kPrecache) put_into_cache(&before, depth);
+    if (code == kMeta) read(&before, depth + 1);
+    read(form, depth + 1);
+    return true;
+  }
   if (code >= kListPacked && code <= kOpenList) {
     read_list(form, code, at, depth);
     return true;
@@ -277,7 +292,7 @@ bool FressianReader::read_collection(Form* form, uint8_t code, uint64_t at, int 
       read_record(form, static_cast<uint64_t>(integer(depth, "a kind of record")), at, depth);
       return true;
     case kUuid: read_tagged(form, "uuid", 1, at, depth); return true;
-    case kRegex: read_tagged(form, "regex", 2, at, depth); return true;
+    case kRegex: read_tagged(form, "regex", 1, at, depth); return true;
     case kUri: read_tagged(form, "uri", 1, at, depth); return true;
     case kBigInteger: read_big_integer(form, at, depth); return true;
     case kBigDecimal: read_tagged(form, "bigdec", 2, at, depth); return true;

@@ -13,14 +13,18 @@
 #include <unordered_map>
 
 #include "sim/history/formats/bad_input.h"
+#include "sim/history/formats/etcd_words.h"
+#include "sim/history/formats/log_words.h"
 #include "sim/history/formats/steps.h"
+#include "sim/history/formats/time_order.h"
+#include "sim/history/formats/whole_number.h"
+#include "sim/history/long_values.h"
 
 namespace seedbed {
 namespace {
 
 // Of the operations without a process that run, only the oldest are tried for a return.
 constexpr size_t kMostAnonymous = 1000;
-constexpr std::string_view kOtherTransaction = "other-txn";
 
 bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -68,6 +72,17 @@ std::string_view type_of(const JepsenOp& op) {
 
 bool is_pair(const Datum& value) { return value.is_sequence() && value.size() == 2; }
 
+// [key old new]
+bool is_keyed_cas(const JepsenOp& op) {
+  return op.value.is_sequence() && op.value.size() == 3 && function_name(op.function) == kCas;
+}
+
+// Of a workload that has a checker of its own instead of a model.
+bool has_own_checker(std::string_view function, const Datum& value) {
+  return function == "generate" || function.starts_with(kEtcdPrefix) ||
+         is_log_operation(function, value);
+}
+
 // Looks for a value that is no pair of key and value.
 class KeyGuess {
  public:
@@ -80,10 +95,17 @@ class KeyGuess {
     // What stands beside fail and info may be a reason.
     const std::string_view type = type_of(op);
     if (type != "invoke" && (type != "ok" || op.value.is_nil())) return;
+    if (is_keyed_cas(op)) {
+      seen_ = true;
+      return;
+    }
     if (!is_pair(op.value) || is_steps(op.value)) refuted_ = true;
     if (refuted_) return;
     const Datum inner = op.value.part(1);
-    if (function_name(op.function) == kCas && !inner.is_nil() && !is_pair(inner)) refuted_ = true;
+    const std::string function = function_name(op.function);
+    if (is_log_operation(function, op.value) || (function == "generate" && !inner.is_nil()))
+      refuted_ = true;
+    if (function == kCas && !inner.is_nil() && !is_pair(inner)) refuted_ = true;
     seen_ = true;
   }
   bool decided() const { return refuted_ || told_; }
@@ -122,7 +144,7 @@ bool may_be_client(const JepsenOp& op) {
 class FirstLook {
  public:
   void look(const JepsenOp& op) {
-    if (op.process.is_nil() || op.process.is(DatumKind::kInteger)) {
+    if (op.process.is_nil() || whole_number(op.process)) {
       has_numbers_ = true;
       keys_.look(op);
       invocations_.look(op);
@@ -206,7 +228,12 @@ class Pairing {
     }
   }
 
-  HistoryParts finish() { return std::move(parts_); }
+  HistoryParts finish() {
+    if (parts_.order == Order::kRealTime) {
+      find_time_contradictions(parts_, fractional_times_, &findings_);
+    }
+    return std::move(parts_);
+  }
 
  private:
   struct Running {
@@ -218,8 +245,8 @@ class Pairing {
   bool find_client(const JepsenOp& op) {
     client_ = 0;
     if (op.process.is_nil()) return true;
-    if (op.process.is(DatumKind::kInteger)) {
-      client_ = op.process.integer();
+    if (const std::optional<int64_t> number = whole_number(op.process)) {
+      client_ = *number;
       return true;
     }
     if (!op.process.is_name()) return false;
@@ -242,11 +269,12 @@ class Pairing {
     if (op.own_order.is_name() && op.own_order.text() == "sessions")
       parts_.order = Order::kSessions;
     if (op.index.is_nil()) return;
-    if (!op.index.is(DatumKind::kInteger)) {
+    const std::optional<int64_t> whole = whole_number(op.index);
+    if (!whole) {
       wrong(op, fmt::format("the index {}", shown(op.index)), "a number");
       return;
     }
-    const int64_t index = op.index.integer();
+    const int64_t index = *whole;
     if (last_index_ && index <= *last_index_) {
       findings_.add(FindingKind::kIndexOrder, op.place,
                     fmt::format("the index {} after {}", index, *last_index_), "a larger one");
@@ -254,10 +282,17 @@ class Pairing {
     last_index_ = index;
   }
 
-  static Time time_of(const JepsenOp& op) {
+  Time time_of(const JepsenOp& op) {
+    const std::optional<int64_t> time = whole_number(op.time);
     // -1 is none, as Jepsen writes it.
-    const bool known = op.time.is(DatumKind::kInteger) && op.time.integer() != -1;
-    return known ? Time(Duration(op.time.integer())) : kStart;
+    if (time) return *time == -1 ? kStart : Time(Duration(*time));
+    if (!op.time.is(DatumKind::kNumber)) return kStart;
+    const std::string_view text = op.time.text();
+    double real = 0;
+    if (std::from_chars(text.data(), text.data() + text.size(), real).ec == std::errc()) {
+      fractional_times_[EventIndex{event_}] = real;
+    }
+    return kStart;
   }
 
   void keep_aside(const JepsenOp& op) {
@@ -297,6 +332,21 @@ class Pairing {
     entry.place = op.place;
     if (!op.node.is_nil()) entry.node = intern(&parts_.values, op.node);
     ask(op, &entry);
+    keep_log_details(op, entry);
+  }
+
+  // The aside is an event of its own, right after that of `op`.
+  void keep_log_details(const JepsenOp& op, const Entry& entry) {
+    std::optional<std::string> details = log_details(op, entry);
+    if (!details) return;
+    const Time time = time_of(op);
+    parts_.asides.push_back({.at = EventIndex{++event_},
+                             .time = time,
+                             .place = op.place,
+                             .process = std::string(kLogDetails),
+                             .type = "info",
+                             .function = "details",
+                             .value = std::move(*details)});
   }
 
   void begin_process(const JepsenOp& op, uint32_t index) {
@@ -321,9 +371,9 @@ class Pairing {
   // The key and the value inside a pair, or "" and the value.
   Datum value_of(const JepsenOp& op, std::string* key) const {
     if (op.key) *key = text_of(op.key);
-    if (!independent_ || !is_pair(op.value)) return op.value;
+    if (!independent_ || !(is_pair(op.value) || is_keyed_cas(op))) return op.value;
     *key = text_of(op.value.part(0));
-    return op.value.part(1);
+    return is_pair(op.value) ? op.value.part(1) : op.value;
   }
 
   void ask(const JepsenOp& op, Entry* entry) {
@@ -356,6 +406,7 @@ class Pairing {
     if (value.is_sequence() && value.size() == 0) return;
     operation->function = kOtherTransaction;
     if (!value.is_nil()) operation->argument = text_of(value);
+    if (is_log_operation(kTransaction, value)) return;
     unknown_function(op, fmt::format("txn of {}", shown(value)), operation->function);
   }
 
@@ -377,18 +428,21 @@ class Pairing {
   }
 
   void ask_cas(const JepsenOp& op, const Datum& value, Operation* operation) {
-    if (!is_pair(value)) {
-      wrong(op, fmt::format("cas {}", shown(value)), "[old new]");
+    const size_t first = independent_ && is_keyed_cas(op) ? 1 : 0;
+    if (first == 0 && !is_pair(value)) {
+      wrong(op, fmt::format("cas {}", shown(value)),
+            "[old new], or [key old new] where all other values are [key value]");
       return;
     }
-    const Datum expected = value.part(0);
+    const Datum expected = value.part(first);
     if (!expected.is_nil()) operation->expected = text_of(expected);
-    operation->argument = text_of(value.part(1));
+    operation->argument = text_of(value.part(first + 1));
   }
 
   void ask_argument(const JepsenOp& op, const Datum& value, Operation* operation) {
     if (!only_does(operation->function) && operation->function != kContains &&
-        !is_one_of(operation->function, {kTransfer, kLock, kUnlock})) {
+        !is_one_of(operation->function, {kTransfer, kLock, kUnlock}) &&
+        !has_own_checker(operation->function, value)) {
       unknown_function(op, edn_string(operation->function), operation->function);
     }
     if (has_amount(operation->function)) {
@@ -462,8 +516,8 @@ class Pairing {
     entry.returned_at = time_of(op);
     entry.returned_place = op.place;
     if (entry.node == kNoValue && !op.node.is_nil()) entry.node = intern(&parts_.values, op.node);
-    if (op.version.is(DatumKind::kInteger) && op.version.integer() >= 0) {
-      entry.version = static_cast<uint64_t>(op.version.integer());
+    if (const auto version = whole_number(op.version); version && *version >= 0) {
+      entry.version = static_cast<uint64_t>(*version);
     }
     check_function(op, entry);
     if (type == "ok" || op.own_answer.is_name()) {
@@ -473,6 +527,7 @@ class Pairing {
     } else {
       entry.response = Response::info(reason(op, entry));
     }
+    keep_log_details(op, entry);
     if (op.process.is_nil()) return;
     const auto at = running_.find(client_);
     if (type == "info") {
@@ -557,7 +612,11 @@ class Pairing {
     if (entry.operation.function == kIncrement || entry.operation.function == kDecrement) return;
     if (text_of(value) == entry.operation.argument) return;
     other_return(
-        op, fmt::format("{} of {}", entry.operation.function, shown(value)),
+        op,
+        fmt::format("{} of {}", entry.operation.function,
+                    value.is(DatumKind::kString)
+                        ? in_quotes_beside(text_of(value), entry.operation.argument)
+                        : shown(value)),
         fmt::format("{}, as it was asked on {} {}", entry.operation.argument, unit(), entry.place));
   }
 
@@ -584,6 +643,7 @@ class Pairing {
   std::deque<uint32_t> anonymous_;  // entries that run, oldest first
   bool anonymous_seen_ = false;
   std::set<std::string> unknown_;
+  FractionalTimes fractional_times_;
 };
 
 // One order within each process is all that is known.
@@ -616,6 +676,8 @@ JepsenOp op_of(Datum map) {
       {"node", &JepsenOp::node},
       {"version", &JepsenOp::version},
       {"key", &JepsenOp::key},
+      {"seek-to-beginning?", &JepsenOp::seeks},
+      {"rebalance-log", &JepsenOp::rebalances},
       {"seedbed/f", &JepsenOp::own_function},
       {"seedbed/answer", &JepsenOp::own_answer},
       {"seedbed/order", &JepsenOp::own_order},

@@ -11,7 +11,7 @@
 //   :time :index :error :node   optional; the index must ascend
 //   :version  of a transaction that returned: a number by which the store orders what they write
 // Of independent keys, the value is [key value]; that is concluded if all values are such pairs,
-// unless the first operation says (:seedbed/keyed).
+// unless the first operation says (:seedbed/keyed). A cas is then [key [old new]] or [key old new].
 #pragma once
 
 #include <functional>
@@ -30,11 +30,15 @@ struct JepsenOp {
   Datum key;  // of its own (Porcupine); else the value may have it
   // What tells an operation of ours from what Jepsen's tools make of it (see edn_writer.h).
   Datum own_function, own_answer, own_order, own_keyed, own_client;
+  Datum seeks, rebalances;  // of the Kafka workload (log_words.h)
   uint64_t place = 0;
 };
 
 // What an operation that failed says if its map does not say why.
 inline constexpr std::string_view kNoReason = "no reason given";
+
+// The function of a `txn` whose steps are not reads and writes.
+inline constexpr std::string_view kOtherTransaction = "other-txn";
 
 // Whether it is the type of an event: invoke, ok, fail or info, in whatever case.
 bool is_type(std::string_view text);

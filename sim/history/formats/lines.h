@@ -75,6 +75,10 @@ inline std::string_view take_number(std::string_view* text) {
   while (end < text->size() && (*text)[end] >= '0' && (*text)[end] <= '9') ++end;
   if (end == sign) return {};
   const std::string_view number = text->substr(0, end);
+  if (text->substr(end).starts_with(".0")) {  // 3.0 is 3
+    const size_t after = std::min(text->find_first_not_of('0', end + 1), text->size());
+    if (after == text->size() || (*text)[after] < '0' || (*text)[after] > '9') end = after;
+  }
   text->remove_prefix(end);
   return number;
 }

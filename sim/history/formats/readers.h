@@ -28,6 +28,9 @@ HistoryParts read_porcupine_etcd(const Input& input, Findings* findings);
 bool detect_porcupine_kv(const Input& input);
 HistoryParts read_porcupine_kv(const Input& input, Findings* findings);
 
+bool detect_etcd_robustness(const Input& input);
+HistoryParts read_etcd_robustness(const Input& input, Findings* findings);
+
 bool detect_plume(const Input& input);
 HistoryParts read_plume(const Input& input, Findings* findings);
 
