@@ -30,6 +30,27 @@ const wire::Options& default_options() {
   return options;
 }
 
+std::vector<OptionSpec> option_specs() {
+  constexpr int64_t kLarge = 100'000'000;
+  return {
+      {"client_timeout_ms", "how long a client waits for a reply", 1, kLarge},
+      {"topology", "the neighbours that a broadcast node is told"},
+      {"consistency", "the isolation level that transactions must keep"},
+      {"read_percent", "the share of reads", 0, 100},
+      {"no_services", "nodes may use only each other and their disks"},
+      {"show_stderr", "copy the nodes' stderr to the terminal"},
+      {"always_available", "check that a running node serves every request"},
+      {"messages_per_operation", "check this bound on messages between servers; 0: none", 0,
+       kLarge},
+      {"staleness_ms", "how stale a read of a cache may be", 0, kLarge},
+      {"reads_skip_disk", "check that reads write nothing"},
+      {"majority_writes", "check that writes wait for a majority"},
+      {"step_limit_ms", "real time for one step of a node", 1, kLarge},
+      {"memory_limit_mib", "resident memory of a node with its child processes", 1, kLarge},
+      {"messages_per_second", "messages from one node, in virtual time", 1, kLarge},
+  };
+}
+
 std::optional<Objection> objection_to(const Setup& setup) {
   const auto& options = setup.options_as<wire::Options>();
   if (find_level(options.consistency()) == nullptr) {
@@ -38,18 +59,10 @@ std::optional<Objection> objection_to(const Setup& setup) {
         fmt::format("options.consistency: '{}' is no isolation level (seedbed list levels)",
                     options.consistency())};
   }
-  constexpr int64_t kLarge = 100'000'000;
   using Bounded = std::tuple<const char*, int64_t, int64_t, int64_t>;
   for (const auto& [name, value, least, most] :
        {Bounded{"servers", setup.servers.size(), 1, 150},
-        Bounded{"clients", setup.clients.size(), 1, 1000},
-        Bounded{"options.client_timeout_ms", options.client_timeout_ms(), 1, kLarge},
-        Bounded{"options.read_percent", options.read_percent(), 0, 100},
-        Bounded{"options.staleness_ms", options.staleness_ms(), 0, kLarge},
-        Bounded{"options.messages_per_operation", options.messages_per_operation(), 0, kLarge},
-        Bounded{"options.step_limit_ms", options.step_limit_ms(), 1, kLarge},
-        Bounded{"options.memory_limit_mib", options.memory_limit_mib(), 1, kLarge},
-        Bounded{"options.messages_per_second", options.messages_per_second(), 1, kLarge}}) {
+        Bounded{"clients", setup.clients.size(), 1, 1000}}) {
     if (value < least || value > most)
       return Objection{name, fmt::format("{} = {} is outside {}..{}", name, value, least, most)};
   }
@@ -193,6 +206,7 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "maelstrom", .summary = "your own nodes, as programs in any language"};
   spec.runs_commands = true;
   spec.default_options = &default_options();
+  spec.options = option_specs();
   spec.objects_to = objection_to;
   for (const Kind& kind : kinds()) {
     spec.workloads.push_back(kind.name);
