@@ -12,6 +12,7 @@
 #include "protocols/journal/checkpoints.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/convert.h"
+#include "protocols/two_phase_commit/description.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -57,6 +58,11 @@ void Coordinator::start() {
     return;
   }
   state_ = *std::move(image);
+  const auto describe = [this](StateFields& fields) {
+    describe_durable(state_, journal_->end(), fields);
+  };
+  env_.report_state(StateOrigin::kRecovered, describe);
+  env_.report_state_at_crash(describe);
   record(Opened{options_.rules.next_incarnation(state_.incarnation)});
   journal_->await(journal_->end());
   wire::Opened opened;

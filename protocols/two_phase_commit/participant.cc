@@ -12,6 +12,7 @@
 #include "protocols/journal/checkpoints.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/convert.h"
+#include "protocols/two_phase_commit/description.h"
 #include "protocols/two_phase_commit/values.h"
 
 namespace seedbed::two_phase_commit {
@@ -45,6 +46,11 @@ void Participant::start() {
   }
   state_ = *std::move(image);
   if (state_.undo_losers() > 0) env_.reached("two_phase_commit.undone_at_restart");
+  const auto describe = [this](StateFields& fields) {
+    describe_durable(state_, journal_->end(), fields);
+  };
+  env_.report_state(StateOrigin::kRecovered, describe);
+  env_.report_state_at_crash(describe);
   lock_in_doubt();
   serve();
   env_.spawn("checkpoint", [this] {

@@ -23,6 +23,7 @@
 #include "sim/check/transactions/lists.h"
 #include "sim/check/transactions/orders.h"
 #include "sim/check/transactions/serializability.h"
+#include "sim/run/recovery_check.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -46,6 +47,21 @@ const wire::Options& default_options() {
   return options;
 }
 
+std::vector<OptionSpec> option_specs() {
+  constexpr int64_t kHour = 3'600'000;
+  return {
+      {"coordinators", "how many coordinators there are; they are the first servers", 1, 1000},
+      {"lock_wait_ms", "how long a transaction waits for a lock", 1, kHour},
+      {"vote_wait_ms", "how long a coordinator waits for a vote", 1, kHour},
+      {"idle_ms", "how long a participant waits for PREPARE before it aborts", 1, kHour},
+      {"inquire_after_ms", "how long a participant is in doubt before it asks", 1, kHour},
+      {"request_timeout_ms", "how long a client waits for its transaction", 0, kHour},
+      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
+      {"replicas", "servers in the Raft group of each coordinator and participant", 1, 9},
+      {"election_timeout_ms", "the shortest election timeout of a group", 1, kHour},
+  };
+}
+
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
 
 Rules rules_of(const Setup& setup) {
@@ -55,6 +71,27 @@ Rules rules_of(const Setup& setup) {
 Roles roles_for(const Setup& setup) {
   const wire::Options& options = options_of(setup);
   return roles_of(setup.servers, options.coordinators(), options.replicas());
+}
+
+// The number of the last server that belongs to a coordinator.
+uint32_t last_coordinating(const Setup& setup) {
+  return static_cast<uint32_t>(options_of(setup).coordinators() * options_of(setup).replicas());
+}
+
+std::optional<Objection> objection_to(const Setup& setup) {
+  if (setup.servers.size() > last_coordinating(setup)) return std::nullopt;
+  return Objection{"servers",
+                   fmt::format("servers = {} leaves no participant: options.coordinators times "
+                               "options.replicas is {}",
+                               setup.servers.size(), last_coordinating(setup))};
+}
+
+// A run needs a coordinator and a participant.
+bool needs_server(const Setup& setup, NodeId server) {
+  const auto coordinates = [&](NodeId node) { return number(node) <= last_coordinating(setup); };
+  return std::none_of(setup.servers.begin(), setup.servers.end(), [&](NodeId other) {
+    return other != server && coordinates(other) == coordinates(server);
+  });
 }
 
 // What a coordinator or participant is made of.
@@ -263,8 +300,18 @@ std::vector<CheckSpec> checks_of_shops() {
   };
 }
 
+// In a group, a position of the journal does not determine the state until it is committed.
+CheckSpec recovery_without_groups() {
+  CheckSpec check = recovery_check();
+  check.make = [make = check.make](const Setup& setup) {
+    return roles_for(setup).are_groups() ? nullptr : make(setup);
+  };
+  return check;
+}
+
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs = checks_of_the_protocol();
+  specs.push_back(recovery_without_groups());
   for (std::vector<CheckSpec> more : {checks_of_clients(), checks_of_shops()}) {
     specs.insert(specs.end(), std::make_move_iterator(more.begin()),
                  std::make_move_iterator(more.end()));
@@ -329,6 +376,9 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "two_phase_commit",
                     .summary = "atomic commit across participants, with locks and logs"};
   spec.default_options = &default_options();
+  spec.options = option_specs();
+  spec.objects_to = objection_to;
+  spec.needs_server = needs_server;
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};
   spec.survives = survives;

@@ -6,6 +6,10 @@
 #include <algorithm>
 
 #include "sim/check/replicas/progress.h"
+#include "sim/check/run_history.h"
+#include "sim/check/transactions/accessed_keys.h"
+#include "sim/history/books.h"
+#include "sim/history/orders.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -64,12 +68,15 @@ class Ac5 final : public Checker {
   EventIndex last_ = kNoEvent;
 };
 
+// Judges each client alone, so that a blocked client does not excuse another one.
 class Progress final : public Checker {
  public:
   Progress(LedgerPtr ledger, const LivenessOptions& options)
-      : Checker("Progress"),
-        clients_("Progress", options.clients, options.bound),
-        blocking_(std::move(ledger)) {}
+      : Checker("Progress"), blocking_(std::move(ledger)) {
+    for (const NodeId client : options.clients) {
+      clients_.try_emplace(client, "Progress", std::vector<NodeId>{client}, options.bound);
+    }
+  }
   EventKinds interests() const override {
     return Blocking::interests()
         .with(EventKind::kHeal)
@@ -80,26 +87,64 @@ class Progress final : public Checker {
         .with(EventKind::kEnd);
   }
   bool needs(Topic topic) const override { return Ledger::needs(topic); }
+  void share(const std::shared_ptr<RunHistory>& history) override { history_ = history; }
   void on_event(const TraceEvent& event) override {
     if (Blocking::interests().contains(event.kind)) blocking_.follow(event);
-    if (clients_.interests().contains(event.kind)) clients_.on_event(event);
+    if (event.kind == EventKind::kHeal) healed_ = event.index;
+    if (event.kind == EventKind::kInvoke || event.kind == EventKind::kReturn) {
+      history_->follow(event);
+    }
+    if (event.kind == EventKind::kHeal || event.kind == EventKind::kEnd) {
+      for (auto& [client, progress] : clients_) progress.on_event(event);
+    } else if (const auto own = clients_.find(event.node); own != clients_.end()) {
+      if (own->second.interests().contains(event.kind)) own->second.on_event(event);
+    }
   }
   void finish() override {
-    clients_.finish();
-    const CheckResult result = clients_.result();
-    evaluated(result.evaluated);
-    if (result.status != CheckStatus::kLiveness) return;
-    if (const auto census = blocking_.census()) {
-      excuse_by(std::string(kWeakness), CheckStatus::kLiveness, *census, result.facts,
-                result.event);
-    } else {
-      conclude(CheckStatus::kLiveness, result.message, result.facts, result.event, result.contrast);
+    std::optional<std::set<NodeId>> blocked;
+    for (auto& [client, progress] : clients_) {
+      progress.finish();
+      const CheckResult result = progress.result();
+      evaluated(result.evaluated);
+      if (result.status != CheckStatus::kLiveness) continue;
+      if (!blocked) blocked = blocked_clients();
+      if (blocked->contains(client)) {
+        excuse_by(std::string(kWeakness), CheckStatus::kLiveness, blocking_.census().value_or(""),
+                  result.facts, result.event);
+      } else {
+        conclude(CheckStatus::kLiveness, result.message, result.facts, result.event,
+                 result.contrast);
+      }
     }
   }
 
  private:
-  ProgressChecker clients_;
+  // The clients that asked in vain, after healing, for a key that is locked for ever. While such an
+  // operation waits, it holds the locks of its other keys, so those count as well.
+  std::set<NodeId> blocked_clients() const {
+    const History& history = history_->so_far();
+    std::set<std::string> locked = blocking_.locked_for_ever();
+    std::set<NodeId> blocked;
+    for (const Entry& entry : history.entries()) {
+      const bool is_recent = entry.returned == kNoEvent || entry.returned > healed_;
+      if (!is_recent || entry.outcome() == Outcome::kOk) continue;
+      const std::vector<std::string> keys = keys_accessed(history, entry);
+      const auto is_locked = [&](const std::string& key) {
+        return locked.contains(key) || locked.contains(book_of(key));
+      };
+      // The rows that a request to the shop locks depend on what it reads.
+      const bool may_lock_any = shop::concerns(entry.operation) && !locked.empty();
+      if (!may_lock_any && std::none_of(keys.begin(), keys.end(), is_locked)) continue;
+      blocked.insert(entry.client);
+      locked.insert(keys.begin(), keys.end());
+    }
+    return blocked;
+  }
+
+  std::map<NodeId, ProgressChecker> clients_;
   Blocking blocking_;
+  EventIndex healed_ = kNoEvent;
+  std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();
 };
 
 }  // namespace
@@ -203,6 +248,17 @@ std::optional<std::string> Blocking::census() const {
       "others gave up waiting for a lock {} times",
       counted(transactions.size(), "transaction"), counted(participants.size(), "participant"),
       counted(locks, "lock"), ms(end_ - since), victims);
+}
+
+std::set<std::string> Blocking::locked_for_ever() const {
+  std::set<std::string> keys;
+  for (const InDoubt& doubt : in_doubt()) {
+    if (!doubt.hopeless) continue;
+    for (const Lock& lock : ledger_->participant(doubt.participant).in_doubt.at(doubt.id).locks) {
+      keys.insert(lock.key);
+    }
+  }
+  return keys;
 }
 
 std::vector<Fact> Blocking::facts() const {

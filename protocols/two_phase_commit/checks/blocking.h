@@ -49,6 +49,8 @@ class Blocking {
   std::vector<TxnId> untold() const;
   // How many are blocked, what they lock, for how long and whom they hurt; nothing if nobody is.
   std::optional<std::string> census() const;
+  // The keys that blocked transactions hold locks on.
+  std::set<std::string> locked_for_ever() const;
   // The votes that are blocked.
   std::vector<Fact> facts() const;
 

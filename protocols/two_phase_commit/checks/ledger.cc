@@ -112,6 +112,9 @@ void Ledger::take(const TraceEvent& event, NodeId name, Server& server,
 
 void Ledger::take(const TraceEvent& event, NodeId name, Server& server,
                   const ParticipantRecord& record) {
+  if (const auto* decided = std::get_if<Decided>(&record); decided && decided->by_operator) {
+    note_operator_decision(event, name, *decided);
+  }
   server.participant.take(record);
   if (const auto* prepared = std::get_if<Prepared>(&record)) {
     if (writers_.get(prepared->age.id) == 0) note_writers(prepared->age.id, prepared->writers);
@@ -134,6 +137,21 @@ void Ledger::take(const TraceEvent& event, NodeId name, Server& server,
   } else if (const auto* end = std::get_if<End>(&record)) {
     note(event, {.kind = Deed::Kind::kEnd, .node = name, .id = end->id});
   }
+}
+
+void Ledger::note_operator_decision(const TraceEvent& event, NodeId name, const Decided& decided) {
+  const Deed::Kind kind = decided.committed ? Deed::Kind::kCommitted : Deed::Kind::kAborted;
+  const auto& in_doubt = participant(name).in_doubt;
+  const auto prepared = in_doubt.find(decided.id);
+  if (prepared == in_doubt.end() || find(kind, name, decided.id) != nullptr) return;
+  OperatorDecision decision{.deed = {.kind = kind,
+                                     .node = name,
+                                     .id = decided.id,
+                                     .by_operator = true,
+                                     .event = event.index,
+                                     .time = event.time}};
+  for (const Write& write : prepared->second.writes) decision.keys.push_back(write.key);
+  operator_decisions_.push_back(std::move(decision));
 }
 
 void Ledger::note_writers(const TxnId& id, const std::vector<NodeId>& writers) {
@@ -161,11 +179,15 @@ const std::vector<NodeId>& Ledger::writers(const TxnId& id) const {
   return lists_of_writers_[writers_.get(id)];
 }
 
+bool Ledger::contradicts_coordinator(const Deed& decision) const {
+  const bool committed =
+      find(Deed::Kind::kDecision, decision.id.coordinator, decision.id) != nullptr;
+  return committed != (decision.kind == Deed::Kind::kCommitted);
+}
+
 const Deed* Ledger::damage() const {
-  for (const Deed& deed : deeds()) {
-    if (!deed.by_operator) continue;
-    const bool committed = find(Deed::Kind::kDecision, deed.id.coordinator, deed.id) != nullptr;
-    if (committed != (deed.kind == Deed::Kind::kCommitted)) return &deed;
+  for (const OperatorDecision& decision : operator_decisions_) {
+    if (contradicts_coordinator(decision.deed)) return &decision.deed;
   }
   return nullptr;
 }

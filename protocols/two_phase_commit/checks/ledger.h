@@ -46,6 +46,12 @@ struct Deed {
   Time time{};
 };
 
+// The writes of a transaction that an operator decided on one participant.
+struct OperatorDecision {
+  Deed deed;
+  std::vector<std::string> keys;
+};
+
 class Ledger {
  public:
   explicit Ledger(const Roles& roles);
@@ -73,6 +79,10 @@ class Ledger {
   // A decision of an operator that is not the coordinator's; null if there is none. Valid until the
   // next follow().
   const Deed* damage() const;
+  // In the order in which they became durable.
+  const std::vector<OperatorDecision>& operator_decisions() const { return operator_decisions_; }
+  // True if the coordinator has decided otherwise; without a record it has aborted.
+  bool contradicts_coordinator(const Deed& decision) const;
 
   // Whether another one stands for the participant by now than whoever did in that life.
   bool is_over(NodeId participant, uint32_t life) const;
@@ -115,6 +125,7 @@ class Ledger {
             const storage::RecordView& record);
   void take(const TraceEvent& event, NodeId name, Server& server, const ParticipantRecord& record);
   void take(const TraceEvent& event, NodeId name, Server& server, const CoordinatorRecord& record);
+  void note_operator_decision(const TraceEvent& event, NodeId name, const Decided& decided);
   void note_writers(const TxnId& id, const std::vector<NodeId>& writers);
   void note(const TraceEvent& event, Deed deed);
 
@@ -123,6 +134,7 @@ class Ledger {
   TxnLog<Deed> deeds_;
   ByTxn<size_t> writers_;  // places in the next; 0: there is no record
   std::deque<std::vector<NodeId>> lists_of_writers_{1};
+  std::vector<OperatorDecision> operator_decisions_;
   SharedViews views_;
   uint64_t checkpoints_ = 0;
   std::string contradiction_;
