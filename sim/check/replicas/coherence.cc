@@ -249,7 +249,7 @@ bool CoherenceChecker::report_differing_key(const Seen& earlier, const ReplicaVi
   const auto now = state.key_values.find(event_->node)->second.at(*position_);
   if (!before || !now) return false;
   const std::optional<DifferingKey> differing = differing_key(*before, *now);
-  if (!differing) return false;
+  if (!differing) return report_equal_values(earlier, view);
   const auto holding = [&](const std::optional<std::string>& value) {
     return value ? fmt::format("{} = {}", differing->key, *value)
                  : fmt::format("no value for {}", differing->key);
@@ -270,6 +270,29 @@ bool CoherenceChecker::report_differing_key(const Seen& earlier, const ReplicaVi
           {.actual = fmt::format("{} has {}", self, second),
            .expected = fmt::format("{}, as on {}", first, other),
            .keys = {differing->key}});
+  return true;
+}
+
+// The states differ in something that no value shows. The latest change is the likely place.
+bool CoherenceChecker::report_equal_values(const Seen& earlier, const ReplicaView& view) {
+  if (view.changed.empty()) return false;
+  const auto& [key, value] = view.changed.back();
+  const std::string version = to_string(view.version) + name_of(view);
+  const std::string other = server_name(earlier.node);
+  const std::string self = server_name(event_->node);
+  violate(
+      *event_,
+      fmt::format("{} and {} are both at {} and both have {} = {}, but their states have "
+                  "different hashes",
+                  other, self, version, key, value),
+      {{.event = earlier.event,
+        .time = earlier.time,
+        .node = earlier.node,
+        .text = fmt::format("has {} = {} at {}", key, value, version)},
+       fact(*event_, fmt::format("changes {} to {}, and then has another hash", key, value))},
+      {.actual = fmt::format("{} has {} = {} like {}, and another hash", self, key, value, other),
+       .expected = "one hash: no key has different values, so the hashing or hidden state differs",
+       .keys = {key}});
   return true;
 }
 

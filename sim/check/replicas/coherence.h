@@ -131,6 +131,7 @@ class CoherenceChecker final : public Checker {
   bool same_value(const ReplicaView& view, State* state);
   // Reports the key in which the current view differs from `earlier`. False if none is known.
   bool report_differing_key(const Seen& earlier, const ReplicaView& view, const State& state);
+  bool report_equal_values(const Seen& earlier, const ReplicaView& view);
   bool has_causes(const ReplicaView& view, State* state);
   void note_causes(const ReplicaView& view, State* state);
   void take_down(const ReplicaView& view, Seen* seen) const;

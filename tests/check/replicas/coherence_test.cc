@@ -114,6 +114,14 @@ TEST(Coherence, NamesTheDifferingKeyWithTheValuesThatItHadAtThatVersion) {
   EXPECT_EQ(result.contrast.keys, std::vector<std::string>{"k2"});
 }
 
+TEST(Coherence, NamesTheLatestChangeIfOnlyTheHashesDiffer) {
+  Replicas bad;
+  bad.holds(1, "n1=1 value=1 k1=3").holds(2, "n1=1 value=2 k1=3");
+  EXPECT_EQ(bad.judged().message,
+            "n1 and n2 are both at {n1: 1} and both have k1 = 3, but their states have different "
+            "hashes");
+}
+
 TEST(Coherence, NamesAKeyThatARestartHasLost) {
   Replicas bad;
   bad.holds(1, "n1=1 value=1 k1=3 k2=4").starts(1).holds(1, "n1=1 value=2 k1=3");
