@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <optional>
-#include <span>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -73,6 +73,13 @@ std::optional<int64_t> sum_of(const std::vector<Balance>& balances, const Accoun
   return sum;
 }
 
+// A finding that names no account may be about any.
+bool is_about_any(const CheckResult& finding, const Accounts& accounts) {
+  const std::vector<std::string>& keys = finding.contrast.keys;
+  return keys.empty() || std::find_first_of(keys.begin(), keys.end(), accounts.begin(),
+                                            accounts.end()) != keys.end();
+}
+
 class OverdraftsExcused final : public ExcusedChecker {
  public:
   using ExcusedChecker::ExcusedChecker;
@@ -82,47 +89,73 @@ class OverdraftsExcused final : public ExcusedChecker {
   void on_event(const TraceEvent& event) override {
     ExcusedChecker::on_event(event);
     if (event.kind == EventKind::kProbe) pay(event);
-    if (event.kind == EventKind::kReturn && event.name == kReadAll) read(response_from(event));
+    if (event.kind == EventKind::kReturn && event.name == kReadAll) read(event);
   }
 
  private:
+  // Accounts that cover payments together.
+  struct Cover {
+    // The most that one payer had not heard of. No view of the accounts can lack more than that.
+    uint64_t unheard = 0;
+    std::vector<Fact> facts;  // that payment, and one that it had not heard of
+  };
+  struct Overdraft {
+    Accounts accounts;
+    std::vector<Fact> cause;  // empty: concurrent payments do not explain it
+  };
+
   void pay(const TraceEvent& event) {
     const std::optional<Payment> payment = payment_in(event);
     if (!payment) return;
     const auto* judged = payload_as<Judged>(event);
-    std::vector<Fact>& apart =
-        covers_[Accounts(judged->request().cover().begin(), judged->request().cover().end())];
+    Cover now;
     for (const std::string& account : judged->request().cover()) {
       const StateVersion seen = seen_of(*judged, account).value_or(StateVersion());
       for (const auto& [replica, other] : last_[account]) {
-        if (apart.empty() && !knows_of(seen, other)) apart = {other.fact, payment->fact};
+        if (replica == event.node || knows_of(seen, other)) continue;
+        now.unheard += other.taken - count_of(seen, Source{replica, Source::kTaken}.code());
+        if (now.facts.empty()) now.facts = {other.fact, payment->fact};
       }
     }
+    const Accounts accounts = accounts_in(judged->request().cover());
+    for (const std::string& account : accounts) covers_of_[account].insert(accounts);
+    Cover& cover = covers_[accounts];
+    if (now.unheard > cover.unheard) cover = std::move(now);
     last_[payment->account].insert_or_assign(payment->replica, *payment);
   }
 
-  void read(const Response& answer) {
-    for (const auto& [accounts, apart] : covers_) {
-      const std::optional<int64_t> sum = sum_of(answer.balances, accounts);
-      if (!sum || *sum >= 0) continue;
-      if (apart.empty()) unexplained_ = true;
-      if (facts_.empty()) facts_ = apart;
+  void read(const TraceEvent& event) {
+    const Response answer = response_from(event);
+    for (const Balance& balance : answer.balances) {
+      if (balance.amount >= 0) continue;
+      for (const Accounts& accounts : covers_of_[balance.account]) {
+        const std::optional<int64_t> sum = sum_of(answer.balances, accounts);
+        if (!sum || *sum >= 0) continue;
+        const Cover& cover = covers_[accounts];
+        const bool is_explained = static_cast<uint64_t>(-*sum) <= cover.unheard;
+        overdrafts_[event.index].push_back(
+            {.accounts = accounts, .cause = is_explained ? cover.facts : std::vector<Fact>()});
+      }
     }
   }
 
-  std::optional<Excuse> excuse(const CheckResult&) override {
-    if (unexplained_ || facts_.empty()) return std::nullopt;
+  std::optional<Excuse> excuse(const CheckResult& broken) override {
+    std::vector<Fact> facts;
+    for (const Overdraft& overdraft : overdrafts_[broken.event]) {
+      if (!is_about_any(broken, overdraft.accounts)) continue;
+      if (overdraft.cause.empty()) return std::nullopt;
+      if (facts.empty()) facts = overdraft.cause;
+    }
+    if (facts.empty()) return std::nullopt;
     return Excuse{.weakness = "CRDT-W3",
                   .because = "replicas have paid that had not heard of each other",
-                  .facts = facts_};
+                  .facts = std::move(facts)};
   }
 
-  // What covered payments, each with two of replicas that did not know of each other, if there
-  // were any.
-  std::map<Accounts, std::vector<Fact>> covers_;
-  std::map<std::string, std::map<NodeId, Payment>> last_;  // from an account, by each replica
-  std::vector<Fact> facts_;
-  bool unexplained_ = false;
+  std::map<Accounts, Cover> covers_;
+  std::map<std::string, std::set<Accounts>> covers_of_;      // by account
+  std::map<std::string, std::map<NodeId, Payment>> last_;    // from an account, by each replica
+  std::map<EventIndex, std::vector<Overdraft>> overdrafts_;  // by the return of the read
 };
 
 class StaleReadsExcused final : public ExcusedChecker {
@@ -144,7 +177,7 @@ class StaleReadsExcused final : public ExcusedChecker {
         break;
       case EventKind::kInvoke:
         answers_[event.node].clear();
-        due_[event.node] = acknowledged_.size();
+        invoked_[event.node] = event.index;
         break;
       case EventKind::kReturn:
         if (event.name == kReadAll) read(event, response_from(event));
@@ -155,6 +188,15 @@ class StaleReadsExcused final : public ExcusedChecker {
   }
 
  private:
+  struct Acknowledged {
+    Payment payment;
+    EventIndex event{};
+  };
+  struct StaleBalance {
+    std::string account;
+    std::vector<Fact> cause;
+  };
+
   void hear(const TraceEvent& event) {
     if (const ReportedStates::State& state = reports_->in(event)) {
       states_[event.node] = state;
@@ -168,7 +210,7 @@ class StaleReadsExcused final : public ExcusedChecker {
   void acknowledge(const TraceEvent& event) {
     const auto place = payments_.find({event.node, event.id % kNumbersPerClient});
     if (place == payments_.end() || !response_from(event).ok()) return;
-    acknowledged_.push_back(place->second);
+    acknowledged_[place->second.account].push_back({place->second, event.index});
   }
 
   // A client may have been answered twice, and goes by one of the answers.
@@ -181,35 +223,38 @@ class StaleReadsExcused final : public ExcusedChecker {
             return balance.amount == opening_balance(balance.account) + one->value(balance.account);
           });
     });
-    if (state == answers.end()) {
-      unexplained_ = true;
-      return;
-    }
-    for (const Payment& payment : std::span(acknowledged_).first(due_[event.node])) {
-      if (!facts_.empty() || knows_of((*state)->version(payment.account), payment)) continue;
-      if (!sum_of(answer.balances, {payment.account})) continue;
-      facts_ = {payment.fact, fact(event, fmt::format("is answered by a replica that has not heard "
-                                                      "of what n{} took from {}",
-                                                      number(payment.replica), payment.account))};
+    if (state == answers.end()) return;
+    for (const Balance& balance : answer.balances) {
+      for (const auto& [payment, acknowledged] : acknowledged_[balance.account]) {
+        if (acknowledged > invoked_[event.node]) break;
+        if (knows_of((*state)->version(payment.account), payment)) continue;
+        const std::string text =
+            fmt::format("is answered by a replica that has not heard of what n{} took from {}",
+                        number(payment.replica), payment.account);
+        stale_[event.index].push_back({payment.account, {payment.fact, fact(event, text)}});
+        break;
+      }
     }
   }
 
-  std::optional<Excuse> excuse(const CheckResult&) override {
-    if (unexplained_ || facts_.empty()) return std::nullopt;
-    return Excuse{.weakness = "CRDT-W4",
-                  .because = "the replica that was asked had not heard of it",
-                  .facts = facts_};
+  std::optional<Excuse> excuse(const CheckResult& broken) override {
+    for (const StaleBalance& stale : stale_[broken.event]) {
+      if (!is_about_any(broken, {stale.account})) continue;
+      return Excuse{.weakness = "CRDT-W4",
+                    .because = "the replica that was asked had not heard of it",
+                    .facts = stale.cause};
+    }
+    return std::nullopt;
   }
 
   Reports reports_;
   std::map<NodeId, ReportedStates::State> states_;  // that replicas last reported
   // From which a client was answered.
   std::map<NodeId, std::vector<ReportedStates::State>> answers_;
-  std::map<std::pair<NodeId, uint64_t>, Payment> payments_;  // by client and operation
-  std::vector<Payment> acknowledged_;
-  std::map<NodeId, size_t> due_;  // when a client asked: how many of them there were
-  std::vector<Fact> facts_;
-  bool unexplained_ = false;
+  std::map<std::pair<NodeId, uint64_t>, Payment> payments_;        // by client and operation
+  std::map<std::string, std::vector<Acknowledged>> acknowledged_;  // by account
+  std::map<NodeId, EventIndex> invoked_;                   // the latest operation of each client
+  std::map<EventIndex, std::vector<StaleBalance>> stale_;  // by the return of the read
 };
 
 }  // namespace

@@ -45,12 +45,12 @@ class CoveredByOwnView final : public Checker {
   std::map<NodeId, Knowledge> knows_;
 };
 
-// An overdraft is the weakness CRDT-W3 if replicas that did not know of each other have paid from
-// what covers it: whenever somebody reads that there is less than nothing.
+// An overdraft is the weakness CRDT-W3 if replicas that did not know of each other had paid from
+// the same accounts before the read, and the overdraft is no greater than what a payer had missed.
 std::unique_ptr<Checker> make_overdrafts_excused(std::unique_ptr<Checker> inner);
 
 // What reads miss is the weakness CRDT-W4 if they show what a replica knew that had not heard of a
-// payment which was acknowledged before.
+// payment from that account which was acknowledged before.
 std::unique_ptr<Checker> make_stale_reads_excused(
     std::unique_ptr<Checker> inner, Reports reports = std::make_shared<ReportedStates>());
 

@@ -3,6 +3,8 @@
 //   2. Nobody, client or replica, is told anything that is not in visible_.
 #include "protocols/crdt_counter/replica.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 namespace seedbed::crdt_counter {
@@ -48,6 +50,7 @@ void Replica::start() {
     visible_.merge(own_.learned);
   }
   own_.learned.clear();
+  report_recovery();
   report();
 
   env_.on<Gossip>([this](NodeId from, const Gossip& gossip) { take_in(from, gossip); });
@@ -158,6 +161,9 @@ void Replica::save() {
   stored_.Clear();
   saving_.store(stored_.mutable_counters());
   if (options_.rules.saves_requests()) store(own_.last_operations, stored_.mutable_sessions());
+  if (!options_.rules.saves_answers()) {
+    for (Session& session : *stored_.mutable_sessions()) session.clear_answer();
+  }
   if (news_) visible_.store(stored_.mutable_learned());
   const std::string content = stored_.SerializeAsString();
   for (;;) {
@@ -244,6 +250,38 @@ void Replica::learned(bool is_new) {
 }
 
 void Replica::report() { env_.probe(visible_.report()); }
+
+// The file has no sequence number. The position of a state is the incarnation that must find it.
+void Replica::report_recovery() {
+  const uint64_t incarnation = number(env_.incarnation());
+  env_.report_state(StateOrigin::kRecovered, [this, incarnation](StateFields& fields) {
+    describe_own(fields, incarnation);
+  });
+  env_.report_state_at_crash([this, incarnation](StateFields& fields) {
+    const bool all_is_saved = visible_changes_ == changes_;
+    if (all_is_saved) describe_own(fields, incarnation + 1);
+  });
+}
+
+void Replica::describe_own(StateFields& fields, uint64_t incarnation) const {
+  fields.at("own entries", incarnation);
+  const auto describe = [&](const GCounter& counter, const std::string& what) {
+    for (const auto& [replica, amount] : counter.entries()) {
+      fields.add(fmt::format("what n{} has {}", number(replica), what), fmt::to_string(amount));
+    }
+  };
+  for (const auto& [key, counter] : own_.counters) {
+    describe(counter.added(), "added to " + key);
+    describe(counter.taken(), "taken from " + key);
+    for (const auto& [to, given] : counter.rights().given()) {
+      describe(given, fmt::format("given n{} of {}", number(to), key));
+    }
+  }
+  for (const auto& [client, last] : own_.last_operations) {
+    fields.add(fmt::format("the last request of c{}", number(client)),
+               fmt::format("number {}, answered {}", last.number, Answer_Name(last.answer)));
+  }
+}
 
 int64_t Replica::value_of(const std::string& key) const {
   const PNCounter* counter = visible_.find(key);

@@ -95,6 +95,9 @@ class Replica final : public Process {
   // Something was merged into `visible_`.
   void learned(bool is_new);
   void report();
+  // For the check Recovered: what must survive a crash, read from memory.
+  void report_recovery();
+  void describe_own(StateFields& fields, uint64_t incarnation) const;
   int64_t value_of(const std::string& key) const;
 
   Env& env_;

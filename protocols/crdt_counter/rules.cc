@@ -33,6 +33,11 @@ bool Rules::saves_requests() const {
   return mutant_ != Mutant::kForgetsRequests;
 }
 
+bool Rules::saves_answers() const {
+  // After a restart, the duplicate of a refused withdrawal is answered as if it had been paid.
+  return mutant_ != Mutant::kForgetsAnswers;
+}
+
 bool Rules::counts(uint64_t last_operation, uint64_t operation) const {
   // CRDT-B14: the merge forgives messages that arrive twice, an increment does not.
   if (mutant_ == Mutant::kB14) return true;

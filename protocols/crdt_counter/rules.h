@@ -21,6 +21,7 @@ enum class Mutant {
   kTrustsCache,      // what is read at the start is taken for durable
   kForgetsRequests,  // counts are saved, and which requests they are from is not
   kGreaterWins,      // of two versions of a counter the one with the smaller value is ignored
+  kForgetsAnswers,   // the last request of each client is saved without its answer
 };
 
 class Rules {
@@ -44,6 +45,9 @@ class Rules {
 
   // Whether the last request of each client is saved together with the counts.
   bool saves_requests() const;
+
+  // Whether that includes the answer that it got.
+  bool saves_answers() const;
 
   // Whether a client's request is to be counted, given the last of its operations that was. One
   // with a smaller number has been counted before, or comes so late that its client has given it

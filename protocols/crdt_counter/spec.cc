@@ -13,9 +13,12 @@
 #include "protocols/crdt_counter/invariants_views.h"
 #include "protocols/crdt_counter/replica.h"
 #include "protocols/crdt_counter/words.h"
+#include "sim/check/payload.h"
+#include "sim/check/replicas/availability.h"
 #include "sim/check/replicas/coherence.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/check/transactions/bank.h"
+#include "sim/run/recovery_check.h"
 
 namespace seedbed::crdt_counter {
 namespace {
@@ -31,6 +34,7 @@ constexpr std::string_view kRightsTwice = "crdt_counter.bank-b06-rights-twice";
 constexpr std::string_view kTrustsCache = "crdt_counter.trusts-page-cache";
 constexpr std::string_view kForgetsRequests = "crdt_counter.forgets-requests";
 constexpr std::string_view kGreaterWins = "crdt_counter.greater-value-wins";
+constexpr std::string_view kForgetsAnswers = "crdt_counter.forgets-answers";
 
 const Options& default_options() {
   static const Options options = [] {
@@ -156,7 +160,8 @@ std::vector<CheckSpec> checks_of_counters() {
        [](const Setup& setup) { return std::make_unique<ReadsAreHeld>(reports_of(setup)); }},
       {"Converged", "once the faults are over, all replicas converge to the same value",
        Evidence::kWorld,
-       [](const Setup& setup) {
+       [](const Setup& setup) -> std::unique_ptr<Checker> {
+         if (setup.servers.size() < 2) return nullptr;
          return std::make_unique<ConvergenceChecker>(
              "Converged", [reports = reports_of(setup)](const TraceEvent& event) {
                return reports->digest_in(event);
@@ -165,11 +170,41 @@ std::vector<CheckSpec> checks_of_counters() {
   };
 }
 
+uint64_t request_number(const TraceEvent& event) {
+  if (const auto* request = received_as<Increment::Request>(event)) return request->operation();
+  if (const auto* request = received_as<Decrement::Request>(event)) return request->operation();
+  if (const auto* request = received_as<Move::Request>(event)) return request->operation();
+  return 0;
+}
+
+bool is_answer(const TraceEvent& event) {
+  return !payload_as<Read::Response>(event) && !payload_as<ReadAll::Response>(event);
+}
+
+std::unique_ptr<Checker> available(const Setup& setup) {
+  return std::make_unique<AvailabilityChecker>(
+      "Available",
+      Availability{
+          .replicas = setup.servers,
+          .is_ready = [](const TraceEvent& probe) { return payload_as<StateReport>(probe); },
+          .request_number = request_number,
+          .is_answer = is_answer});
+}
+
+std::optional<Objection> objection_to(const Setup& setup) {
+  if (setup.workload != "bank" || setup.start_version != "1") return std::nullopt;
+  return Objection{.field = "start_version", .what = "version 1 cannot serve the workload bank"};
+}
+
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs = checks_of_counters();
   std::vector<CheckSpec> more = checks_of_accounts();
   specs.insert(specs.end(), std::make_move_iterator(more.begin()),
                std::make_move_iterator(more.end()));
+  specs.push_back({"Available",
+                   "once the faults are over, every replica recovers and answers its requests",
+                   Evidence::kWorld, available});
+  specs.push_back(recovery_check());
   // What a replica has counted, and for whom, it must find again. Whatever it has forgotten, it
   // comes to the same state as the others.
   for (CheckSpec& spec : specs) {
@@ -206,6 +241,25 @@ std::vector<MutantSpec> mutants() {
        "Helland, \"Idempotence Is Not a Medical Condition\", ACM Queue, 2012"},
       {std::string(kGreaterWins), "A counter with a smaller value is ignored as older.", "Coherent",
        "Shapiro et al., INRIA RR-7506, 2011: versions are ordered by entry, not by sum"},
+      {std::string(kForgetsAnswers), "The last request of a client is saved without its answer.",
+       "Recovered", "Ongaro: Consensus, 2014, section 6.3: a session stores the response"},
+  };
+}
+
+std::vector<ProbeSpec> probes() {
+  return {
+      {"crdt_counter.recovered", "a replica found its own entries on its disk"},
+      {"crdt_counter.saved_several_at_once",
+       "group commit: one disk write covered several requests"},
+      {"crdt_counter.request_came_again", "a request arrived twice, or after a later one"},
+      {"crdt_counter.connected_again", "a connection to another replica broke, and was replaced"},
+      {"crdt_counter.stopped_for_disk", "a replica ended itself because its disk failed"},
+      {"crdt_counter.told_only_news", "a delta was gossiped instead of the full state"},
+      {"crdt_counter.heard_version_1", "a replica of version 2 heard from one of version 1"},
+      {"crdt_counter.knew_others_at_start", "a replica found what it had learned on its disk"},
+      {"crdt_counter.news_for_an_earlier_life",
+       "a replica got a delta based on state from before its restart"},
+      {"crdt_counter.borrowed", "a replica was granted escrow rights"},
   };
 }
 
@@ -234,6 +288,7 @@ Mutant mutant_from(std::string_view name) {
   if (name == kRightsTwice) return Mutant::kRightsTwice;
   if (name == kTrustsCache) return Mutant::kTrustsCache;
   if (name == kForgetsRequests) return Mutant::kForgetsRequests;
+  if (name == kForgetsAnswers) return Mutant::kForgetsAnswers;
   CHECK(name == kGreaterWins);
   return Mutant::kGreaterWins;
 }
@@ -242,10 +297,16 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "crdt_counter",
                     .summary = "replicated counters that merge without conflicts (CRDT)"};
   spec.default_options = &default_options();
+  spec.options = {
+      {"gossip_interval_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000},
+      {"connections", "gossip goes over an ordered connection to each peer"},
+      {"escrow", "a replica spends only its own rights, so no account is overdrawn"}};
+  spec.objects_to = objection_to;
   spec.workloads = {"counter", "bank"};
   spec.survives = [](const Setup& setup) {
     const size_t servers = setup.servers.size();
     return Tolerance{.servers_down = static_cast<uint32_t>(servers),
+                     .servers_lost = static_cast<uint32_t>(servers - 1),
                      .survives_power_loss = true,
                      .clock_drift_ppm = 1'000'000};
   };
@@ -266,20 +327,7 @@ ProtocolSpec spec() {
        "operations on a single counter commute, so there is nothing to isolate"},
       {Guarantee::kDurability, {"OwnEntriesDurable", "RequestsRemembered", "NoIncrementLost"}, ""}};
   spec.mutants = mutants();
-  spec.probes = {
-      {"crdt_counter.recovered", "a replica found its own entries on its disk"},
-      {"crdt_counter.saved_several_at_once",
-       "group commit: one disk write covered several requests"},
-      {"crdt_counter.request_came_again", "a request arrived twice, or after a later one"},
-      {"crdt_counter.connected_again", "a connection to another replica broke, and was replaced"},
-      {"crdt_counter.stopped_for_disk", "a replica ended itself because its disk failed"},
-      {"crdt_counter.told_only_news", "a delta was gossiped instead of the full state"},
-      {"crdt_counter.heard_version_1", "a replica of version 2 heard from one of version 1"},
-      {"crdt_counter.knew_others_at_start", "a replica found what it had learned on its disk"},
-      {"crdt_counter.news_for_an_earlier_life",
-       "a replica got a delta based on state from before its restart"},
-      {"crdt_counter.borrowed", "a replica was granted escrow rights"},
-  };
+  spec.probes = probes();
   spec.weaknesses = {
       {"CRDT-W3", "accounts are overdrawn by concurrent withdrawals on different replicas",
        std::nullopt},

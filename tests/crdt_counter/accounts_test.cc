@@ -1,6 +1,9 @@
 // What is held against replicas that keep accounts, with events that a test makes.
 #include <gtest/gtest.h>
 
+#include <memory>
+#include <string>
+
 #include "protocols/crdt_counter/invariants_accounts.h"
 #include "sim/history/history.h"
 #include "sim/history/history.pb.h"
@@ -119,6 +122,65 @@ TEST(CoveredByOwnView, FindsWhoGivesAwayWhatItHasNoRightTo) {
   CoveredByOwnView checker(escrow);
   show(checker, pays(given));
   EXPECT_TRUE(checker.violated());
+}
+
+// Reports every negative balance that a client reads, with its account.
+class NegativeBalances final : public Checker {
+ public:
+  NegativeBalances() : Checker("NoNegative") {}
+  EventKinds interests() const override { return EventKinds(EventKind::kReturn); }
+  void on_event(const TraceEvent& event) override {
+    for (const Balance& balance : response_from(event).balances) {
+      evaluated();
+      if (balance.amount < 0) violate(event, balance.account, {}, {.keys = {balance.account}});
+    }
+  }
+};
+
+// Replicas take 60 from accounts that held 100, and a client reads.
+class Overdrafts {
+ public:
+  // Neither replica has heard of the other's payment.
+  Overdrafts& both_pay(const std::string& account) {
+    for (const NodeId replica : {kReplica, kOther}) {
+      Judged judged = pays({{account, {}}});
+      judged.mutable_request()->mutable_changes(0)->set_key(account);
+      judged.mutable_request()->set_cover(0, account);
+      play(message_event(EventKind::kProbe, replica, judged));
+    }
+    return *this;
+  }
+  Overdrafts& reads(const std::string& account, int64_t amount) {
+    history::Operation answer;
+    store(Response::balances_are({{.account = account, .amount = amount}}), &answer);
+    play({.kind = EventKind::kReturn,
+          .value = static_cast<uint64_t>(Outcome::kOk),
+          .name = kReadAll,
+          .payload = &answer});
+    return *this;
+  }
+  CheckStatus status() {
+    checker_->finish();
+    return checker_->result().status;
+  }
+
+ private:
+  void play(TraceEvent event) {
+    event.index = EventIndex{++events_};
+    checker_->on_event(event);
+  }
+
+  std::unique_ptr<Checker> checker_ = make_overdrafts_excused(std::make_unique<NegativeBalances>());
+  uint64_t events_ = 0;
+};
+
+TEST(OverdraftsExcused, CoverOnlyWhatEarlierConcurrentPaymentsFromThatAccountExplain) {
+  EXPECT_EQ(Overdrafts().both_pay("a").reads("a", -20).status(), CheckStatus::kExpectedWeakness);
+  EXPECT_EQ(Overdrafts().reads("a", -20).both_pay("a").status(), CheckStatus::kViolation);
+  EXPECT_EQ(Overdrafts().both_pay("b").reads("a", -20).status(), CheckStatus::kViolation);
+  EXPECT_EQ(Overdrafts().both_pay("a").reads("a", -61).status(), CheckStatus::kViolation);
+  EXPECT_EQ(Overdrafts().both_pay("a").reads("a", -20).reads("b", -1).status(),
+            CheckStatus::kViolation);
 }
 
 TEST(Escrow, DividesWhatAnAccountWasOpenedWith) {
