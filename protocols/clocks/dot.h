@@ -24,7 +24,10 @@ constexpr ReplicaId replica_of(NodeId node, uint32_t life) {
 constexpr uint64_t number(ReplicaId id) { return static_cast<uint64_t>(id); }
 constexpr NodeId node_of(ReplicaId id) { return NodeId{static_cast<uint32_t>(number(id))}; }
 constexpr uint32_t life_of(ReplicaId id) { return static_cast<uint32_t>(number(id) >> 32); }
-// "n2", and "n2'3" for its third life.
+// Another name for a replica that is running in that incarnation, which must be below 65,536. It
+// differs from all earlier names of its node, and from replica_of(node, any such incarnation).
+ReplicaId renamed(ReplicaId id, Incarnation incarnation);
+// "n2", "n2'3" for its third life, and "n2'3.1" for the first renaming in its third incarnation.
 std::string to_string(ReplicaId id);
 
 // An update: the `number`th of that replica. (Almeida et al.: "Scalable and Accurate Causality

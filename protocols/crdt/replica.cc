@@ -51,6 +51,7 @@ Replica::Replica(Env& env, ReplicaOptions options)
       ahead_(options_.rules),
       shown_(options_.rules),
       log_(options_.most_kept),
+      waiting_(options_.most_waiting),
       has_unsaved_(env.scheduler()),
       has_saved_(env.scheduler()) {
   if (options_.clocks) clock_.emplace(options_.rules.clock_entry(env.self(), env.incarnation()));
@@ -58,6 +59,7 @@ Replica::Replica(Env& env, ReplicaOptions options)
 
 void Replica::start() {
   if (!recover()) return;
+  report_recovery();
   report(all_objects());
   env_.serve<wire::Change>(
       [this](NodeId from, const wire::Change::Request& request) { return change(from, request); });
@@ -86,8 +88,9 @@ Result<wire::Change::Response> Replica::change(NodeId client,
   if (!ahead_.seen().contains(version_from(request.read()))) return Error::kUnavailable;
   uint64_t& last = last_operations_[client];
   if (options_.rules.carries_out(last, request.operation())) {
-    last = std::max(last, request.operation());
+    // A refused request is not remembered, or its duplicate would be acknowledged.
     response.set_refused(!make(client, request));
+    if (!response.refused()) last = std::max(last, request.operation());
   } else {
     env_.reached("crdt.request_came_again");
     if (request.operation() < last) return Error::kTimeout;
@@ -193,6 +196,7 @@ void Replica::checkpoint() {
   for (const Update& update : log_.updates()) store(update, saved.add_updates());
   store(log_.forgotten(), saved.mutable_compacted());
   for (const auto& [client, operation] : shown_operations_) {
+    if (!options_.rules.checkpoints_sessions()) break;
     wire::Session& session = *saved.add_sessions();
     session.set_client(number(client));
     session.set_last_operation(operation);
@@ -264,7 +268,7 @@ void Replica::keep_gossiping() {
     for (const NodeId replica : std::exchange(to_retire_, {})) retire(replica);
     if (round % kReportEvery == 0) {
       forget_what_all_have();
-      report({});
+      report(unreported_objects());
     }
     if (peers.empty() || env_.buggify(kSilent)) continue;
     const NodeId partner = peers[env_.random(kPartner, peers.size())];
@@ -456,8 +460,8 @@ void Replica::perhaps_take_new_name() {
   if (retired_.empty()) return;
   if (std::find(retired_.begin(), retired_.end(), to_string(self_)) == retired_.end()) return;
   env_.reached("crdt.took_new_name");
-  const uint32_t life = std::max(clocks::life_of(self_) + 1, number(env_.incarnation()));
-  self_ = clocks::replica_of(env_.self(), life);
+  // Not the name of a later incarnation, which would take it again if it found the disk empty.
+  self_ = clocks::renamed(self_, env_.incarnation());
 }
 
 void Replica::forget_what_all_have() {
@@ -478,17 +482,27 @@ Replica::Keys Replica::all_objects() const {
   return keys;
 }
 
-void Replica::look_at(const std::string& key) {
+uint64_t Replica::share_of(const std::string& key) const {
   const std::optional<uint64_t> object = hash_of(shown_, key);
-  const uint64_t share = object ? mix(hash_bytes(key), *object) : 0;
+  return object ? mix(hash_bytes(key), *object) : 0;
+}
+
+Replica::Keys Replica::unreported_objects() {
+  if (audited_ == shown_.seen()) return {};
+  audited_ = shown_.seen();
+  Keys keys = all_objects();
+  for (const auto& [key, share] : shares_) keys.insert(key);
+  std::erase_if(keys, [&](const std::string& key) { return shares_[key] == share_of(key); });
+  return keys;
+}
+
+void Replica::look_at(const std::string& key) {
+  const uint64_t share = share_of(key);
   hash_ += share - std::exchange(shares_[key], share);
   if (key == kRetired) retired_ = GrowOnlySet(shown_, kRetired).elements();
 }
 
 void Replica::report(const Keys& changed) {
-  if (options_.rules.dot_is_key()) {  // then an update also changes objects that it does not name
-    for (const auto& [key, share] : shares_) look_at(key);
-  }
   report_.Clear();
   store(shown_.seen(), report_.mutable_seen());
   for (const std::string& key : changed) {

@@ -46,6 +46,7 @@ struct ReplicaOptions {
   bool keeps_name = false;        // also if it has lost its disk
   Version version = Version::k2;
   Rules rules = Rules();
+  size_t most_waiting = 1024;  // updates that are held until their predecessors arrive
 };
 
 class Replica final : public Process {
@@ -117,6 +118,14 @@ class Replica final : public Process {
   // Brings what is derived from that object in `shown_` up to date.
   void look_at(const std::string& key);
   Keys all_objects() const;
+  // The objects whose state is not the one last reported, although no update has named them since.
+  Keys unreported_objects();
+  uint64_t share_of(const std::string& key) const;
+
+  // In replica_state.cc: for the check Recovered.
+  void report_recovery();
+  void describe_state(StateFields& fields) const;
+  void describe_name(StateFields& fields) const;
 
   Env& env_;
   ReplicaOptions options_;
@@ -145,6 +154,7 @@ class Replica final : public Process {
   uint64_t hash_ = 0;                       // their sum
   std::vector<std::string> retired_;        // names
   wire::Shown report_;                      // kept for its memory
+  VersionVector audited_;                   // the version at which unreported_objects() last looked
 };
 
 }  // namespace seedbed::crdt

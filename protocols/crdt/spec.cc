@@ -6,6 +6,7 @@
 
 #include "protocols/crdt/checks/carts.h"
 #include "protocols/crdt/checks/event_order.h"
+#include "protocols/crdt/checks/exchanges.h"
 #include "protocols/crdt/checks/invariants.h"
 #include "protocols/crdt/checks/last_writer.h"
 #include "protocols/crdt/checks/names.h"
@@ -16,7 +17,12 @@
 #include "protocols/crdt/crdt.pb.h"
 #include "protocols/crdt/replica.h"
 #include "protocols/crdt/words.h"
+#include "sim/check/payload.h"
+#include "sim/check/replicas/availability.h"
 #include "sim/check/replicas/convergence.h"
+#include "sim/fault/catalogue.h"
+#include "sim/run/recovery_check.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::crdt {
 namespace {
@@ -33,16 +39,69 @@ const wire::Options& default_options() {
 
 std::unique_ptr<Process> make_process(Env& env, const Setup& setup, Version version) {
   const auto& options = setup.options_as<wire::Options>();
-  return std::make_unique<Replica>(
-      env, ReplicaOptions{
-               .replicas = setup.servers,
-               .gossip_interval = std::chrono::milliseconds(options.gossip_interval_ms()),
-               .synchronisation = options.synchronisation(),
-               .most_kept = static_cast<size_t>(std::max(0, options.most_kept())),
-               .clocks = options.clocks(),
-               .keeps_name = options.keeps_name(),
-               .version = version,
-               .rules = Rules(find_mutant(setup.mutant).value_or(Mutant::kNone), env.self())});
+  ReplicaOptions replica{
+      .replicas = setup.servers,
+      .gossip_interval = std::chrono::milliseconds(options.gossip_interval_ms()),
+      .synchronisation = options.synchronisation(),
+      .most_kept = static_cast<size_t>(options.most_kept()),
+      .clocks = options.clocks(),
+      .keeps_name = options.keeps_name(),
+      .version = version,
+      .rules = Rules(find_mutant(setup.mutant).value_or(Mutant::kNone), env.self())};
+  if (options.has_checkpoint_every()) replica.checkpoint_every = options.checkpoint_every();
+  if (options.has_most_waiting()) replica.most_waiting = options.most_waiting();
+  return std::make_unique<Replica>(env, std::move(replica));
+}
+
+std::vector<OptionSpec> option_specs() {
+  return {
+      {"gossip_interval_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000},
+      {"synchronisation", "what replicas send each other"},
+      {"most_kept", "updates retained for replicas that lack them; 0: no limit", 0, 1'000'000},
+      {"clocks", "messages and updates carry vector clocks"},
+      {"carts", "how a cart is represented"},
+      {"keeps_name", "a replica that has lost its disk keeps its name (CRDT-A1)"},
+      {"checkpoint_every", "log records between two checkpoints; unset: 100", 1, 1'000'000},
+      {"most_waiting", "updates held until their predecessors arrive; unset: 1024", 0, 1'000'000},
+  };
+}
+
+// A replica survives a wiped disk, because it notices that and takes a new name. It does not
+// survive a disk that lies or goes back in time. Tolerance has one number for all of these, so the
+// promise is made only to a scenario that asks for wipes and for none of the others. A swarm that
+// is not yet drawn would add the others.
+bool survives_wipes(const Setup& setup) {
+  if (setup.options_as<wire::Options>().keeps_name() || setup.scenario == nullptr) return false;
+  if (setup.scenario->swarm() || setup.scenario->swarm_all()) return false;
+  bool has_wipes = false;
+  for (const run::Dose& dose : setup.scenario->faults().dose()) {
+    const FaultInfo* fault = find_fault(dose.fault());
+    if (fault == nullptr || !takes_disks(fault->cost)) continue;
+    if (dose.has_slots() && dose.slots() == 0) continue;
+    if (fault->kind != FaultKind::kWipedDisk) return false;
+    has_wipes = true;
+  }
+  return has_wipes;
+}
+
+bool clocks_differ(const Setup& setup) {
+  return setup.scenario == nullptr || setup.scenario->clocks().max_offset_ms() > 0 ||
+         setup.scenario->clocks().max_drift_ppm() > 0;
+}
+
+// The type of the objects in which carts are kept.
+std::string cart_type(const Setup& setup) {
+  switch (setup.options_as<wire::Options>().carts()) {
+    case wire::LAST_WRITER: return "register";
+    case wire::SIBLINGS: return "siblings";
+    case wire::UNITED: return "united";
+    default: return "cart";
+  }
+}
+
+bool sends_updates(const Setup& setup) {
+  return setup.servers.size() > 1 &&
+         setup.options_as<wire::Options>().synchronisation() != wire::WHOLE_STATE;
 }
 
 Shown shown_of(const Setup& setup) { return setup.views->get<ShownStates>(); }
@@ -50,11 +109,28 @@ DisksPtr disks_of(const Setup& setup) { return setup.views->get<Disks>(); }
 History history_of(const Setup& setup) { return setup.views->get<TrueHistory>(); }
 
 std::unique_ptr<Checker> converged(const Setup& setup) {
+  if (setup.servers.size() < 2) return nullptr;
   auto checker = std::make_unique<ConvergenceChecker>(
       "Converged",
       [shown = shown_of(setup)](const TraceEvent& event) { return digest_of(shown.get(), event); });
   if (!setup.options_as<wire::Options>().keeps_name()) return checker;
-  return std::make_unique<NamesGivenTwice>(std::move(checker));
+  return std::make_unique<NamesGivenTwice>(std::move(checker), shown_of(setup));
+}
+
+uint64_t request_number(const TraceEvent& event) {
+  const auto* request = received_as<wire::Change::Request>(event);
+  return request == nullptr ? 0 : request->operation();
+}
+
+std::unique_ptr<Checker> available(const Setup& setup) {
+  return std::make_unique<AvailabilityChecker>(
+      "Available",
+      Availability{
+          .replicas = setup.servers,
+          .is_ready = [](const TraceEvent& probe) { return payload_as<wire::Shown>(probe); },
+          .request_number = request_number,
+          .is_answer =
+              [](const TraceEvent& sent) { return !payload_as<wire::Read::Response>(sent); }});
 }
 
 std::unique_ptr<Checker> carts_as_left(const Setup& setup, CartsAsLeft::Word word) {
@@ -86,7 +162,7 @@ std::vector<CheckSpec> checks_of_options() {
              setup.workload != "carts") {
            return nullptr;
          }
-         return std::make_unique<LatestWriteWins>(history_of(setup));
+         return std::make_unique<LatestWriteWins>(history_of(setup), clocks_differ(setup));
        }},
       {"NothingLost", "what a device has put into a cart is there, whoever else changed it",
        Evidence::kWorld,
@@ -96,11 +172,7 @@ std::vector<CheckSpec> checks_of_options() {
        [](const Setup& setup) { return carts_as_left(setup, CartsAsLeft::Word::kTakenOut); }},
       {"ToldOnlyNews", "no replica is sent an update that it has acknowledged", Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
-         // Whoever tells all there is, tells no updates.
-         const bool tells_all =
-             setup.options_as<wire::Options>().synchronisation() == wire::WHOLE_STATE ||
-             !setup.start_version.empty();
-         if (tells_all) return nullptr;
+         if (!sends_updates(setup)) return nullptr;
          return std::make_unique<ToldOnlyNews>();
        }},
       {"OrderedOnce", "nothing in a cart is ordered twice", Evidence::kWorld,
@@ -108,6 +180,30 @@ std::vector<CheckSpec> checks_of_options() {
          if (setup.workload != "carts") return nullptr;
          return std::make_unique<OrderedOnce>(history_of(setup), disks_of(setup));
        }},
+  };
+}
+
+// These find a mistake before it does harm. They come last, so that a verdict names the harm if the
+// run shows both.
+std::vector<CheckSpec> checks_of_causes() {
+  return {
+      {"AcksDurable", "what a replica acknowledges to a client or a peer is on its disk",
+       Evidence::kWorld,
+       [](const Setup& setup) {
+         return std::make_unique<AcksDurable>(history_of(setup), disks_of(setup));
+       }},
+      {"ToldAllNews", "a replica that sends a peer updates sends all that the peer lacks",
+       Evidence::kWorld,
+       [](const Setup& setup) -> std::unique_ptr<Checker> {
+         if (!sends_updates(setup)) return nullptr;
+         return std::make_unique<ToldAllNews>(shown_of(setup));
+       }},
+      {"UpdatesAsAsked", "an update makes the change that its client asked for, and no other",
+       Evidence::kWorld,
+       [](const Setup& setup) { return std::make_unique<UpdatesAsAsked>(history_of(setup)); }},
+      {"Available", "once the faults are over, every replica recovers and answers its requests",
+       Evidence::kWorld, available},
+      recovery_check(),
   };
 }
 
@@ -132,7 +228,8 @@ std::vector<CheckSpec> checks() {
              Coherence{.views = [shown = shown_of(setup)](
                                     const TraceEvent& event,
                                     ReplicaViews* to) { views_of(shown.get(), event, to); },
-                       .sources_are_replicas = true});
+                       // A wiped replica has fewer of its own updates than others have.
+                       .sources_are_replicas = !survives_wipes(setup)});
        }},
       {"UpdatesDurable", "a replica shows its own updates only once they are on its disk",
        Evidence::kWorld,
@@ -151,13 +248,13 @@ std::vector<CheckSpec> checks() {
        }},
       {"ReadsAreHeld", "a read returns a value that some replica had between call and return",
        Evidence::kWorld,
-       [](const Setup& setup) -> std::unique_ptr<Checker> {
-         // A cart that is one value has another key there.
-         if (setup.options_as<wire::Options>().carts() != wire::BY_ARTICLE) return nullptr;
-         return std::make_unique<ReadsAreHeld>(shown_of(setup));
+       [](const Setup& setup) {
+         return std::make_unique<ReadsAreHeld>(shown_of(setup), cart_type(setup));
        }},
       {"ReadsArePossible", "a read finds nothing that no client has asked for", Evidence::kClients,
-       [](const Setup&) { return std::make_unique<ReadsArePossible>(); }},
+       [](const Setup& setup) {
+         return std::make_unique<ReadsArePossible>(!survives_wipes(setup));
+       }},
       {"NoUpdateLost", "no acknowledged update is lost", Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<NoUpdateLost>(history_of(setup), disks_of(setup));
@@ -166,6 +263,7 @@ std::vector<CheckSpec> checks() {
        Evidence::kWorld, converged},
   };
   for (CheckSpec& spec : checks_of_options()) specs.push_back(std::move(spec));
+  for (CheckSpec& spec : checks_of_causes()) specs.push_back(std::move(spec));
   for (CheckSpec& spec : specs) {
     if (spec.name != "Converged") spec.assumes.push_back(Assumption::kDisksKeep);
   }
@@ -195,10 +293,14 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "crdt",
                     .summary = "sets, maps, registers and counters that merge (CRDT)"};
   spec.default_options = &default_options();
+  spec.options = option_specs();
   spec.workloads = {"objects", "editing", "carts"};
   spec.survives = [](const Setup& setup) {
-    return Tolerance{.servers_down = static_cast<uint32_t>(setup.servers.size()),
+    const auto servers = static_cast<uint32_t>(setup.servers.size());
+    return Tolerance{.servers_down = servers,
+                     .servers_lost = servers - 1,
                      .survives_power_loss = true,
+                     .disks_lost = survives_wipes(setup) ? servers : 0,
                      .clock_drift_ppm = 1'000'000,
                      .clock_error = std::chrono::hours(24)};
   };
@@ -217,7 +319,7 @@ ProtocolSpec spec() {
   spec.guarantees = {
       {Guarantee::kCoherence, {"AsHistorySays", "Coherent", "Causal", "Converged"}, ""},
       {Guarantee::kIsolation, {}, "concurrent operations merge, and are not isolated"},
-      {Guarantee::kDurability, {"UpdatesDurable", "NoUpdateLost"}, ""}};
+      {Guarantee::kDurability, {"UpdatesDurable", "NoUpdateLost", "AcksDurable"}, ""}};
   spec.mutants = mutant_specs(mutants());
   spec.probes = probes();
   spec.weaknesses = {

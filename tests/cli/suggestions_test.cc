@@ -102,7 +102,7 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Example{"raft", "raft/calm", "raft/crashes", "raft.b10-vote-before-sync"},
         Example{"crdt_counter", "crdt/counter", "crdt/counter", "crdt_counter.b07-memory-only"},
-        Example{"crdt", "crdt/partition", "crdt/everything", "crdt.b07-told-before-durable"},
+        Example{"crdt", "crdt/partition", "crdt/objects", "crdt.b07-told-before-durable"},
         Example{"isolation", "isolation/skew", "isolation/crashes",
                 "isolation.b08-success-before-disk"},
         Example{"outbox", "outbox/calm", "outbox/crashes", "outbox.no-sync"},

@@ -34,6 +34,17 @@ class TwoReplicas : public ::testing::Test {
   Store b;
 };
 
+TEST_F(TwoReplicas, FieldsAreSortedByNameAlsoIfOneIsAPrefixOfAnother) {
+  change(&a, kA, {.key = "map:x/map:f/flag:on", .function = "enable"});
+  change(&a, kA, {.key = "map:x/map:f-/flag:on", .function = "enable"});
+  EXPECT_EQ(value("map:x"), "{map:f: {flag:on: on}, map:f-: {flag:on: on}}");
+}
+
+TEST_F(TwoReplicas, AnArticleThatIsListedTwiceIsAddedTwice) {
+  change(&a, kA, {.key = "cart:x", .function = "add", .argument = "plum apple plum"});
+  EXPECT_EQ(value("cart:x"), "{apple: 1, plum: 2}");
+}
+
 TEST_F(TwoReplicas, AdditionsWinOverConcurrentRemovalsInASet) {
   change(&a, kA, {.key = "set:x", .function = "add", .argument = "red"});
   meet();

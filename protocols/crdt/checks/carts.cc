@@ -3,31 +3,29 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <map>
 
+#include "protocols/crdt/checks/cart_contents.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::crdt {
 namespace {
 
-// As the workload has them. An order concerns them all.
-constexpr std::array<std::string_view, 3> kArticles{"apple", "pear", "plum"};
-
+// The articles that an operation other than a checkout names.
 std::vector<std::string> articles_of(const Operation& operation) {
-  std::vector<std::string> articles;
-  const std::string_view field =
-      std::string_view(operation.key).substr(operation.key.rfind('/') + 1);
-  for (const std::string_view article : kArticles) {
-    const bool named = field == article || operation.argument.find(article) != std::string::npos;
-    if (named || operation.function == "checkout") articles.emplace_back(article);
-  }
-  return articles;
+  if (operation.function == kAdd) return listed_articles(operation.argument);
+  return {operation.key.substr(operation.key.rfind('/') + 1)};
 }
 
-// Whether the article stands in the text of a cart, however the cart is kept.
-bool is_in(std::string_view cart, const std::string& article) {
-  return cart.find(article + ": ") != std::string_view::npos ||
-         cart.find(article + "=") != std::string_view::npos;
+// Whether the article stands in the value of a cart, however the cart is kept: {apple: 2},
+// "apple=2" or {"apple=2", "pear=1"}. Articles have no spaces and no quotation marks.
+bool is_in(std::string_view key, std::string value, const std::string& article) {
+  if (type_named_by(key) == "cart") {
+    value.front() = ' ';
+    return value.find(" " + article + ": ") != std::string::npos;
+  }
+  std::replace(value.begin(), value.end(), '"', ' ');
+  return quantities_in(value).contains(article);
 }
 
 }  // namespace
@@ -41,14 +39,20 @@ void CartsAsLeft::finish() {
   const ShownState& left = left_over();
   std::map<std::string, Deeds> carts;
   for (const auto& [dot, deeds] : history_->all()) {
-    if (left.seen.contains(dot)) carts[name_of(deeds.front().key)].push_back(&deeds.front());
+    const Deed& deed = deeds.front();
+    const bool is_of_cart = deed.asked.key.starts_with("cart:");
+    if (is_of_cart && left.seen.contains(dot)) carts[name_of(deed.key)].push_back(&deed);
   }
   for (auto& [cart, deeds] : carts) {
     std::sort(deeds.begin(), deeds.end(),
               [](const Deed* a, const Deed* b) { return a->event < b->event; });
     std::map<std::string, const Deed*> last;
     for (const Deed* deed : deeds) {
-      for (const std::string& article : articles_of(deed->asked)) last[article] = deed;
+      if (deed->asked.function == "checkout") {
+        for (auto& [article, word] : last) word = deed;
+      } else {
+        for (const std::string& article : articles_of(deed->asked)) last[article] = deed;
+      }
     }
     for (const auto& [article, deed] : last) judge(left, article, *deed, deeds);
   }
@@ -60,29 +64,49 @@ void CartsAsLeft::judge(const ShownState& state, const std::string& article, con
   evaluated();
   if (puts_in != (word_ == Word::kPutIn)) return;
   const std::string cart = name_of(last.key);
-  std::string left = "empty";
-  for (const auto& [key, value] : state.values) {
-    if (name_of(key) == cart && !key.starts_with("orders:")) left = value;
-  }
-  if (is_in(left, article) == puts_in) return;
-  const auto rival = std::find_if(deeds.begin(), deeds.end(), [&](const Deed* other) {
-    return other != &last && !other->replaces(last) && !last.replaces(*other);
-  });
+  const std::string key(object_of(last.key));
+  const std::string value = state.value(key);
+  if (is_in(key, value, article) == puts_in) return;
+  const std::string left = state.values.contains(key) ? value : "empty";
   const std::string message =
       fmt::format("{} was the last word on {} in the cart of {}, which is {}", last.in_words(),
                   article, cart, left);
   std::vector<Fact> facts{fact(last, "makes " + last.in_words())};
   Contrast contrast{.actual = left,
                     .expected = fmt::format("{} {}", puts_in ? "with" : "without", article),
-                    .decided = facts.front()};
-  if (rival == deeds.end()) {
+                    .decided = facts.front(),
+                    .keys = {key}};
+  const Deed* rival = find_rival(state, article, last, deeds);
+  if (rival == nullptr) {
     conclude(CheckStatus::kViolation, message, std::move(facts), last.event, std::move(contrast));
     return;
   }
   facts.push_back(
-      fact(**rival, fmt::format("makes {}, and has not heard of it", (*rival)->in_words())));
+      fact(*rival, fmt::format("makes {}, and has not heard of it", rival->in_words())));
   excuse_by(puts_in ? "CRDT-W1" : "CRDT-W2", CheckStatus::kViolation, message, std::move(facts),
-            last.event, std::move(contrast));
+            std::max(last.event, rival->event), std::move(contrast));
+}
+
+const Deed* CartsAsLeft::find_rival(const ShownState& state, const std::string& article,
+                                    const Deed& last, const Deeds& deeds) const {
+  const bool was_lost = word_ == Word::kPutIn;
+  const std::string_view key = object_of(last.key);
+  if (was_lost && type_named_by(key) != "register") return nullptr;
+  const auto is_concurrent = [&](const Deed* other) {
+    return other->dot != last.dot && !other->replaces(last) && !last.replaces(*other);
+  };
+  if (type_named_by(key) == "cart") {
+    const std::string path = fmt::format("{}/{}", key, article);
+    for (const Deed* other : history_->live_updates(key, state.seen)) {
+      if (other->key == path && is_concurrent(other)) return other;
+    }
+    return nullptr;
+  }
+  for (const Deed* other : deeds) {
+    if (other->function != "write" || !is_concurrent(other)) continue;
+    if (quantities_in(other->argument).contains(article) != was_lost) return other;
+  }
+  return nullptr;
 }
 
 const ShownState& CartsAsLeft::left_over() const {
@@ -104,23 +128,33 @@ void OrderedOnce::finish() {
   std::map<std::string, std::vector<const Deed*>> orders;
   for (const auto& [dot, deeds] : history_->all()) {
     const Deed& order = deeds.back();
-    if (kept.contains(dot) && order.key.starts_with("orders:")) orders[order.key].push_back(&order);
+    if (!kept.contains(dot)) continue;
+    std::vector<const Deed*>& of_cart = orders[name_of(order.key)];
+    if (order.key.starts_with("orders:")) of_cart.push_back(&order);
   }
-  for (const auto& [key, all] : orders) {
-    for (size_t i = 0; i < all.size(); ++i) {
-      evaluated();
-      for (size_t j = 0; j < i; ++j) {
-        if (clocks::compare(*all[i], *all[j]) != clocks::Order::kConcurrent) continue;
-        const auto text = [](const Deed& order) { return "ordered " + order.argument; };
-        conclude(CheckStatus::kViolation,
-                 fmt::format("the cart of {} was ordered twice: {} and {}", name_of(key),
-                             all[j]->argument, all[i]->argument),
-                 {fact(*all[j], text(*all[j])), fact(*all[i], text(*all[i]))}, all[i]->event,
-                 {.actual = "two orders that had not seen each other",
-                  .expected = "whoever orders has seen all earlier orders",
-                  .decided = fact(*all[i], text(*all[i]))});
-        return;
+  for (auto& [cart, all] : orders) {
+    evaluated();
+    std::sort(all.begin(), all.end(),
+              [](const Deed* a, const Deed* b) { return a->event < b->event; });
+    // If each order has seen the one before it, it has seen them all.
+    for (size_t i = 1; i < all.size(); ++i) {
+      const Deed& first = *all[i - 1];
+      const Deed& second = *all[i];
+      if (second.sees(first)) continue;
+      if (first.node == second.node && disks_->was_wiped(first.node, first.event, second.event)) {
+        continue;
       }
+      const auto ordered = [](const Deed& order) {
+        return fact(order, "ordered " + order.argument);
+      };
+      conclude(CheckStatus::kViolation,
+               fmt::format("the cart of {} was ordered twice: {} and {}", cart, first.argument,
+                           second.argument),
+               {ordered(first), ordered(second)}, second.event,
+               {.actual = "two orders that had not seen each other",
+                .expected = "whoever orders has seen all earlier orders",
+                .decided = ordered(second)});
+      return;
     }
   }
 }

@@ -19,6 +19,9 @@ namespace seedbed::crdt {
 //
 //   NothingLost         what was put into a cart is in it at the end; otherwise that is CRDT-W1
 //   NothingComesBack    what was taken out is not; otherwise that is CRDT-W2
+//
+// The excuse is a concurrent update of the same cart that says the opposite about that article.
+// Only a last-writer register may lose an article: the other representations have no excuse.
 class CartsAsLeft final : public Checker {
  public:
   enum class Word : uint8_t { kPutIn, kTakenOut };
@@ -40,14 +43,17 @@ class CartsAsLeft final : public Checker {
   // `deeds`: all that it has seen of that cart.
   void judge(const ShownState& state, const std::string& article, const Deed& last,
              const Deeds& deeds);
+  // The update that excuses what is left of `article`; nullptr if there is none.
+  const Deed* find_rival(const ShownState& state, const std::string& article, const Deed& last,
+                         const Deeds& deeds) const;
 
   Word word_;
   std::shared_ptr<ShownStates> shown_;
   std::shared_ptr<TrueHistory> history_;
 };
 
-// Whoever orders a cart has seen all orders of it before: so nothing is ordered twice. Evaluates
-// orders.
+// Whoever orders a cart has seen all orders of it before: so nothing is ordered twice. A wiped disk
+// takes the orders on it along. Evaluates carts.
 class OrderedOnce final : public Checker {
  public:
   OrderedOnce(std::shared_ptr<TrueHistory> history, std::shared_ptr<Disks> disks)

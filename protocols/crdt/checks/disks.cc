@@ -1,5 +1,6 @@
 #include "protocols/crdt/checks/disks.h"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -8,9 +9,15 @@
 
 namespace seedbed::crdt {
 
+bool is_wipe(const TraceEvent& event) {
+  return event.kind == EventKind::kFaultBegin && event.name == "wiped_disk";
+}
+
 void Disks::follow(const TraceEvent& event) {
   if (event.index == last_ || !interests().contains(event.kind)) return;
   last_ = event.index;
+  if (is_wipe(event)) disks_[event.node].wipes.push_back(event.index);
+  if (event.kind == EventKind::kFaultBegin) return;
   Disk& disk = disks_[event.node];
   disk.image.apply(event);
   disk.log.look(disk.image);
@@ -43,6 +50,13 @@ const clocks::VersionVector& Disks::of(NodeId replica) const {
   static const clocks::VersionVector kNothing;
   const auto disk = disks_.find(replica);
   return disk == disks_.end() ? kNothing : disk->second.has;
+}
+
+bool Disks::was_wiped(NodeId replica, EventIndex since, EventIndex until) const {
+  const auto disk = disks_.find(replica);
+  return disk != disks_.end() &&
+         std::any_of(disk->second.wipes.begin(), disk->second.wipes.end(),
+                     [&](EventIndex wipe) { return since < wipe && wipe < until; });
 }
 
 clocks::VersionVector Disks::all() const {

@@ -2,7 +2,9 @@
 // alone. The checks share one (sim/check/shared_views.h).
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <vector>
 
 #include "protocols/clocks/version_vector.h"
 #include "protocols/storage/invariants_durable_log.h"
@@ -11,20 +13,28 @@
 
 namespace seedbed::crdt {
 
+// True if `event.node` loses its disk with this event.
+bool is_wipe(const TraceEvent& event);
+
 class Disks {
  public:
-  static EventKinds interests() { return EventKinds(EventKind::kDurable, EventKind::kStart); }
+  static EventKinds interests() {
+    return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kFaultBegin);
+  }
   // The same event again changes nothing.
   void follow(const TraceEvent& event);
 
   const clocks::VersionVector& of(NodeId replica) const;
   clocks::VersionVector all() const;  // of all replicas together
+  // True if the replica's disk was wiped after the event `since`, and before `until`.
+  bool was_wiped(NodeId replica, EventIndex since, EventIndex until = EventIndex{UINT64_MAX}) const;
 
  private:
   struct Disk {
     DurableImage image;
     storage::DurableLog log{"crdt"};
     clocks::VersionVector has;
+    std::vector<EventIndex> wipes;
   };
   static void read(Disk* disk);
 

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <set>
+#include <vector>
+
 #include "protocols/crdt/crdt.pb.h"
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
@@ -31,8 +34,19 @@ void ClocksTellOrder::on_event(const TraceEvent& event) {
   order_->follow(event);
   if (payload_as<wire::Made>(event) == nullptr) return;
   const auto& updates = order_->updates();
-  for (size_t first = 0; first + 1 < updates.size() && !violated(); ++first) {
-    judge(updates[first], updates.back());
+  const HappenedBefore::Update& latest = updates.back();
+  // The clocks of one process grow, which is checked here too. So three of its updates stand for
+  // all: the last that happened before the new one, the first that did not, and its last.
+  std::set<size_t> positions;
+  for (size_t process = 0; process < order_->by_process().size(); ++process) {
+    const std::vector<size_t>& made = order_->by_process()[process];
+    const size_t before = process < latest.past.size() ? latest.past[process] : 0;
+    if (before > 0) positions.insert(made[before - 1]);
+    if (before < made.size()) positions.insert({made[before], made.back()});
+  }
+  positions.erase(latest.position);
+  for (const size_t position : positions) {
+    if (!violated()) judge(updates[position], latest);
   }
 }
 

@@ -17,6 +17,7 @@ void HappenedBefore::follow(const TraceEvent& event) {
   take_in_received();
   if (event.kind == EventKind::kStart) {
     processes_.erase(event.node);
+    indexes_.erase(event.node);
   } else if (event.kind == EventKind::kSend) {
     if (payload_as<wire::Gossip>(event) != nullptr) messages_[event.id] = processes_[event.node];
   } else if (event.kind == EventKind::kReceive) {
@@ -26,12 +27,17 @@ void HappenedBefore::follow(const TraceEvent& event) {
     Past& past = processes_[event.node];
     const Dot dot = dot_from(made->name());
     const VersionVector clock = version_from(made->clock());
+    const auto [index, is_first] = indexes_.try_emplace(event.node, by_process_.size());
+    if (is_first) by_process_.emplace_back();
+    std::vector<size_t>& own = by_process_[index->second];
     positions_[dot] = updates_.size();
     updates_.push_back({updates_.size(), clock, past,
                         fact(event, fmt::format("makes update {} with the clock {}", to_string(dot),
-                                                to_string(clock)))});
-    past.resize(updates_.size());
-    past.back() = true;
+                                                to_string(clock))),
+                        index->second, own.size()});
+    own.push_back(updates_.back().position);
+    past.resize(by_process_.size());
+    past[index->second] = own.size();
   }
 }
 
@@ -46,9 +52,7 @@ void HappenedBefore::take_in_received() {
   const Past& more = message->second;
   Past& past = processes_[receiver_];
   past.resize(std::max(past.size(), more.size()));
-  for (size_t i = 0; i < more.size(); ++i) {
-    if (more[i]) past[i] = true;
-  }
+  for (size_t i = 0; i < more.size(); ++i) past[i] = std::max(past[i], more[i]);
 }
 
 }  // namespace seedbed::crdt

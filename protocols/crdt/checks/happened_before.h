@@ -16,16 +16,19 @@ namespace seedbed::crdt {
 
 class HappenedBefore {
  public:
-  // The updates from which there is a way to here, by their positions.
-  using Past = std::vector<bool>;
+  // The updates from which there is a way to here. They are a prefix of the updates of each
+  // process, so this is a count for each process.
+  using Past = std::vector<size_t>;
   struct Update {
     size_t position = 0;
     clocks::VersionVector clock;  // as its replica says
     Past past;
     Fact fact;
+    size_t process = 0;
+    size_t ordinal = 0;  // among the updates of that process, from 0
 
     bool follows(const Update& other) const {
-      return other.position < past.size() && past[other.position];
+      return other.process < past.size() && other.ordinal < past[other.process];
     }
   };
 
@@ -38,6 +41,8 @@ class HappenedBefore {
 
   // In the order of their making.
   const std::vector<Update>& updates() const { return updates_; }
+  // For each process that has made updates, their positions.
+  const std::vector<std::vector<size_t>>& by_process() const { return by_process_; }
   // The latest of that name; nullptr: nobody has made it.
   const Update* find(const clocks::Dot& dot) const;
 
@@ -46,6 +51,8 @@ class HappenedBefore {
 
   std::vector<Update> updates_;
   std::map<clocks::Dot, size_t> positions_;
+  std::vector<std::vector<size_t>> by_process_;
+  std::map<NodeId, size_t> indexes_;  // in by_process_, of the running processes
   std::map<NodeId, Past> processes_;
   std::map<uint64_t, Past> messages_;  // as they were sent
   // The last message that arrived: whether anybody listened, the next event tells.

@@ -37,14 +37,28 @@ std::string making_of(const Deed& deed, const std::vector<const Deed*>& updates)
 void AsHistorySays::on_event(const TraceEvent& event) {
   history_->follow(event);
   shown_->follow(event);
+  if (event.kind == EventKind::kStart) judged_.erase(event.node);
   const wire::Shown* shown = shown_->latest();
   if (shown == nullptr) return;
-  const clocks::VersionVector& seen = shown_->of(event.node).seen;
+  const ShownState& state = shown_->of(event.node);
+  const auto judge = [&](const std::string& key, const std::string& value) {
+    const std::string expected = history_->value(key, state.seen);
+    if (value != expected && !violated()) contradict(event, key, value, expected);
+  };
   for (const wire::Object& object : shown->objects()) {
     evaluated();
-    const std::string expected = history_->value(object.key(), seen);
-    if (object.value() != expected && !violated())
-      contradict(event, object.key(), object.value(), expected);
+    judge(object.key(), object.value());
+  }
+  // An object that the replica does not mention has its earlier value, which may be wrong by now.
+  std::vector<std::string_view> changed;
+  clocks::VersionVector& judged = judged_[event.node];
+  history_->add_changed_objects(judged, state.seen, changed);
+  judged = state.seen;
+  std::set<std::string_view> unmentioned(changed.begin(), changed.end());
+  for (const wire::Object& object : shown->objects()) unmentioned.erase(object.key());
+  for (const std::string_view object : unmentioned) {
+    const std::string key(object);
+    judge(key, state.value(key));
   }
 }
 
@@ -53,13 +67,12 @@ void AsHistorySays::contradict(const TraceEvent& event, const std::string& key,
   std::vector<Fact> facts;
   const Deed* last = nullptr;
   const auto updates = history_->updates_of(key, shown_->of(event.node).seen);
-  for (const Deed* deed : updates) {
-    if (last != nullptr && last->dot == deed->dot) continue;
-    facts.push_back(fact(*deed, making_of(*deed, updates)));
-    last = deed;
-  }
   constexpr size_t kMostFacts = 6;
-  if (facts.size() > kMostFacts) facts.erase(facts.begin(), facts.end() - kMostFacts);
+  for (auto deed = updates.rbegin(); deed != updates.rend() && facts.size() < kMostFacts; ++deed) {
+    if (last != nullptr && last->dot == (*deed)->dot) continue;
+    last = *deed;
+    facts.insert(facts.begin(), fact(*last, making_of(*last, updates)));
+  }
   facts.push_back(fact(event, fmt::format("shows {} = {}", key, found)));
   Contrast contrast{.actual = fmt::format("{} = {}", key, found),
                     .expected = fmt::format("{}, by the updates that it has seen", expected),
@@ -80,6 +93,8 @@ void UpdatesDurable::on_event(const TraceEvent& event) {
     const clocks::Dot dot{.replica = replica, .number = number};
     if (clocks::node_of(replica) != event.node || disks_->of(event.node).contains(dot)) continue;
     const Deed* deed = history_->find(dot);
+    // After a wipe, the replica learns its earlier updates from others like any foreign ones.
+    if (deed != nullptr && disks_->was_wiped(event.node, deed->event)) continue;
     const std::string what = deed == nullptr ? to_string(dot) : deed->in_words();
     violate(
         event,
@@ -94,6 +109,7 @@ void UpdatesDurable::on_event(const TraceEvent& event) {
 void ConfirmedKept::on_event(const TraceEvent& event) {
   history_->follow(event);
   shown_->follow(event);
+  if (is_wipe(event)) words_.erase(event.node);
   if (event.kind == EventKind::kSend) {
     const auto* gossip = payload_as<wire::Gossip>(event);
     if (gossip == nullptr || !gossip->has_durable()) return;
@@ -170,6 +186,7 @@ void ReadsAreHeld::on_event(const TraceEvent& event) {
     if (payload == nullptr) return;
     Read& read = running_[event.id];
     read.key = payload->key();
+    if (type_named_by(read.key) == "cart") read.key = cart_type_ + ":" + crdt::name_of(read.key);
     for (const auto& [replica, state] : shown_->all()) {
       read.values.push_back(state.value(read.key));
     }
@@ -237,6 +254,7 @@ void NoUpdateLost::finish() {
     evaluated();
     if (known.contains(dot)) continue;
     const Deed* deed = history_->find(dot);
+    if (deed != nullptr && disks_->was_wiped(deed->node, deed->event)) continue;
     const std::string what = deed == nullptr ? to_string(dot) : deed->in_words();
     std::vector<Fact> facts;
     if (deed != nullptr) facts.push_back(fact(*deed, fmt::format("made {}", what)));
@@ -260,6 +278,9 @@ void views_of(ShownStates* shown, const TraceEvent& event, ReplicaViews* to) {
     view.version.push_back({.source = clocks::number(replica), .count = number});
   }
   view.value = shown->latest()->hash();
+  for (const wire::Object& object : shown->latest()->objects()) {
+    view.changed.push_back({.key = object.key(), .value = object.value()});
+  }
   to->push_back(std::move(view));
 }
 
@@ -269,7 +290,7 @@ std::optional<std::string> digest_of(ShownStates* shown, const TraceEvent& event
   const ShownState& state = shown->of(event.node);
   std::string digest = to_string(state.seen);
   for (const auto& [key, value] : state.values)
-    digest.append(" ").append(key).append("=").append(value);
+    digest.append("; ").append(key).append("=").append(value);
   return digest;
 }
 

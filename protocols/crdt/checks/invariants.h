@@ -35,6 +35,7 @@ class AsHistorySays final : public Checker {
 
   Shown shown_;
   History history_;
+  std::map<NodeId, clocks::VersionVector> judged_;  // of each replica, the version last judged
 };
 
 // A replica's own updates are on its disk before anybody sees them. Evaluates what is shown.
@@ -45,9 +46,7 @@ class UpdatesDurable final : public Checker {
         shown_(std::move(shown)),
         history_(std::move(history)),
         disks_(std::move(disks)) {}
-  EventKinds interests() const override {
-    return ShownStates::interests().with(EventKind::kDurable);
-  }
+  EventKinds interests() const override { return Disks::interests().with(EventKind::kProbe); }
   void on_event(const TraceEvent& event) override;
 
  private:
@@ -62,7 +61,9 @@ class ConfirmedKept final : public Checker {
  public:
   ConfirmedKept(Shown shown, History history)
       : Checker("ConfirmedKept"), shown_(std::move(shown)), history_(std::move(history)) {}
-  EventKinds interests() const override { return ShownStates::interests().with(EventKind::kSend); }
+  EventKinds interests() const override {
+    return ShownStates::interests().with(EventKind::kSend).with(EventKind::kFaultBegin);
+  }
   void on_event(const TraceEvent& event) override;
 
  private:
@@ -97,7 +98,9 @@ class RequestsOnce final : public Checker {
 // A read returns a value that some replica showed while the client asked. Evaluates reads.
 class ReadsAreHeld final : public Checker {
  public:
-  explicit ReadsAreHeld(Shown shown) : Checker("ReadsAreHeld"), shown_(std::move(shown)) {}
+  // `cart_type`: the type of the objects in which carts are kept, such as "siblings".
+  explicit ReadsAreHeld(Shown shown, std::string cart_type = "cart")
+      : Checker("ReadsAreHeld"), shown_(std::move(shown)), cart_type_(std::move(cart_type)) {}
   EventKinds interests() const override {
     return ShownStates::interests().with(EventKind::kInvoke).with(EventKind::kReturn);
   }
@@ -110,6 +113,7 @@ class ReadsAreHeld final : public Checker {
   };
 
   Shown shown_;
+  std::string cart_type_;
   std::map<uint64_t, Read> running_;  // by operation
 };
 
@@ -126,7 +130,8 @@ class Causal final : public Checker {
   History history_;
 };
 
-// At the end some disk has each update that was acknowledged. Evaluates those.
+// At the end some disk has each update that was acknowledged, unless the disk of its maker was
+// wiped since. Evaluates those updates.
 class NoUpdateLost final : public Checker {
  public:
   NoUpdateLost(History history, DisksPtr disks)

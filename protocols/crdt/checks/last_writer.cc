@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <string>
+#include <utility>
+#include <vector>
+
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
 
@@ -9,6 +13,10 @@ namespace seedbed::crdt {
 
 void LatestWriteWins::on_event(const TraceEvent& event) {
   history_->follow(event);
+  if (event.kind == EventKind::kFaultBegin &&
+      (event.name.starts_with("clock_") || event.name == "leap_smear")) {
+    disturbed_.try_emplace(event.node, event.index);
+  }
   const auto* shown = payload_as<wire::Shown>(event);
   if (shown == nullptr) return;
   for (const wire::Object& object : shown->objects()) {
@@ -21,21 +29,34 @@ void LatestWriteWins::on_event(const TraceEvent& event) {
   }
 }
 
+bool LatestWriteWins::clock_was_disturbed(NodeId replica, EventIndex before) const {
+  const auto fault = disturbed_.find(replica);
+  return clocks_differ_ || (fault != disturbed_.end() && fault->second < before);
+}
+
 void LatestWriteWins::lost(const TraceEvent& event, const Deed& winner, const Deed& later) {
   const auto made = [](const Deed& write) {
     return fact(write,
                 fmt::format("makes {}, stamped {} ms", write.in_words(), write.stamp / 1000));
   };
-  excuse_by(
-      "CRDT-W5", CheckStatus::kViolation,
-      fmt::format(
-          "{} on n{} loses to a write that n{} made {} ms earlier, with a time stamp {} ms later",
-          later.in_words(), number(later.node), number(winner.node),
-          (later.time - winner.time) / 1ms, (winner.stamp - later.stamp) / 1000),
-      {made(winner), made(later), fact(event, "has both, and shows the first")}, event.index,
-      {.actual = in_quotes(winner.argument),
-       .expected = in_quotes(later.argument) + ", which was written last",
-       .decided = made(winner)});
+  std::string message = fmt::format(
+      "{} on n{} loses to a write that n{} made {} ms earlier, with a time stamp {} ms later",
+      later.in_words(), number(later.node), number(winner.node), (later.time - winner.time) / 1ms,
+      (winner.stamp - later.stamp) / 1000);
+  std::vector<Fact> facts{made(winner), made(later), fact(event, "has both, and shows the first")};
+  Contrast contrast{.actual = in_quotes(winner.argument),
+                    .expected = in_quotes(later.argument) + ", which was written last",
+                    .decided = made(winner),
+                    .keys = {winner.key}};
+  if (clock_was_disturbed(winner.stamped_by, winner.event) ||
+      clock_was_disturbed(later.node, later.event)) {
+    excuse_by("CRDT-W5", CheckStatus::kViolation, std::move(message), std::move(facts), event.index,
+              std::move(contrast));
+  } else if (winner.clock > later.clock) {
+    // Otherwise the two were made within the few microseconds that stamps are pushed ahead.
+    violate(event, message + ", although both clocks are right", std::move(facts),
+            std::move(contrast));
+  }
 }
 
 }  // namespace seedbed::crdt

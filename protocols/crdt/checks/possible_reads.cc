@@ -71,25 +71,26 @@ void ReadsArePossible::on_event(const TraceEvent& event) {
   reads_.erase(read);
 }
 
-std::string ReadsArePossible::untyped(std::string_view found, const Asked& asked) {
+std::string ReadsArePossible::untyped(std::string_view found, const Asked& asked) const {
   std::map<char, int64_t> left = asked.typed;
   for (size_t at = 0; at < found.size();) {
     if (found[at] != '"') return "that is no text";
     for (const char byte : unquoted(found, &at)) {
-      if (--left[byte] < 0) return fmt::format("nobody has typed so many of '{}'", byte);
+      if (at_most_once_ ? --left[byte] < 0 : left[byte] == 0)
+        return fmt::format("nobody has typed so many of '{}'", byte);
     }
   }
   return "";
 }
 
-std::string ReadsArePossible::impossible(std::string_view found, const Asked& asked) {
+std::string ReadsArePossible::impossible(std::string_view found, const Asked& asked) const {
   for (size_t at = 0; at < found.size();) {
     if (found[at] == '"') {
       const std::string value = unquoted(found, &at);
       // Of carts nobody writes a text, or only for the program that he uses.
       if (asked.is_cart || asked.values.contains(value)) continue;
       return fmt::format("nobody has written \"{}\"", value);
-    } else if (begins_number(found, at)) {
+    } else if (at_most_once_ && begins_number(found, at)) {
       int64_t number = 0;
       const char* end = std::from_chars(&found[at], found.data() + found.size(), number).ptr;
       at = static_cast<size_t>(end - found.data()) + 1;

@@ -15,7 +15,10 @@ namespace seedbed::crdt {
 // Evaluates reads.
 class ReadsArePossible final : public Checker {
  public:
-  ReadsArePossible() : Checker("ReadsArePossible") {}
+  // `at_most_once`: false if a request may take effect twice, as it can on a replica that has lost
+  // its disk. Counts and typed characters then have no bound.
+  explicit ReadsArePossible(bool at_most_once = true)
+      : Checker("ReadsArePossible"), at_most_once_(at_most_once) {}
   EventKinds interests() const override {
     return EventKinds(EventKind::kInvoke, EventKind::kReturn);
   }
@@ -33,9 +36,10 @@ class ReadsArePossible final : public Checker {
   };
 
   // What in the answer nobody can have asked for; empty: nothing.
-  static std::string impossible(std::string_view found, const Asked& asked);
-  static std::string untyped(std::string_view found, const Asked& asked);
+  std::string impossible(std::string_view found, const Asked& asked) const;
+  std::string untyped(std::string_view found, const Asked& asked) const;
 
+  bool at_most_once_;
   std::map<std::string, Asked, std::less<>> asked_;
   std::map<uint64_t, std::string> reads_;  // the object, by operation
 };

@@ -6,10 +6,15 @@
 #include "sim/check/payload.h"
 
 namespace seedbed::crdt {
+namespace {
+
+std::string initial_value(const std::string& key) { return TrueHistory().value(key, {}); }
+
+}  // namespace
 
 std::string ShownState::value(const std::string& key) const {
   const auto place = values.find(key);
-  return place == values.end() ? TrueHistory().value(key, {}) : place->second;
+  return place == values.end() ? initial_value(key) : place->second;
 }
 
 void ShownStates::follow(const TraceEvent& event) {
@@ -24,7 +29,7 @@ void ShownStates::follow(const TraceEvent& event) {
   ShownState& state = states_[event.node];
   state.seen = version_from(shown->seen());
   for (const wire::Object& object : shown->objects()) {
-    if (is_untouched(object.value())) {
+    if (is_untouched(object.value()) && object.value() == initial_value(object.key())) {
       state.values.erase(object.key());
     } else {
       state.values[object.key()] = object.value();

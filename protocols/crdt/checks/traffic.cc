@@ -10,7 +10,7 @@
 
 namespace seedbed::crdt {
 
-void ToldOnlyNews::on_event(const TraceEvent& event) {
+void Acknowledgements::follow(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) {
     listens_[event.node] = false;
     heard_.erase_if([&](const auto& heard) { return heard.first.first == event.node; });
@@ -23,22 +23,25 @@ void ToldOnlyNews::on_event(const TraceEvent& event) {
     Heard& heard = heard_[{event.node, event.peer}];
     if (heard.name != gossip->self()) heard = {gossip->self(), {}};
     merge(gossip->durable(), &heard.version);
-  } else if (const auto* gossip = payload_as<wire::Gossip>(event)) {
-    if (gossip->updates().empty()) return;
-    const auto heard = heard_.find({event.node, event.peer});
-    for (const wire::Update& update : gossip->updates()) {
-      evaluated();
-      const clocks::Dot dot = dot_from(update.name());
-      if (heard == heard_.end() || !heard->second.version.contains(dot)) continue;
-      const std::string what = to_string(dot);
-      violate(
-          event,
-          fmt::format("n{} sends n{} the update {}, which n{} had said to have", number(event.node),
-                      number(event.peer), what, number(event.peer)),
-          {fact(event, "sends " + what)},
-          {.actual = what + " is sent again", .expected = "what the other lacks", .decided = {}});
-      return;
-    }
+  }
+}
+
+void ToldOnlyNews::on_event(const TraceEvent& event) {
+  acknowledgements_.follow(event);
+  if (event.kind != EventKind::kSend) return;
+  const auto* gossip = payload_as<wire::Gossip>(event);
+  if (gossip == nullptr) return;
+  evaluated();
+  for (const wire::Update& update : gossip->updates()) {
+    const clocks::Dot dot = dot_from(update.name());
+    if (!acknowledgements_.heard_by_sender(event).contains(dot)) continue;
+    const std::string what = to_string(dot);
+    violate(event,
+            fmt::format("n{} sends n{} the update {}, which n{} had said to have",
+                        number(event.node), number(event.peer), what, number(event.peer)),
+            {fact(event, "sends " + what)},
+            {.actual = what + " is sent again", .expected = "what the other lacks", .decided = {}});
+    return;
   }
 }
 

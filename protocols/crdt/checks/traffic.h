@@ -11,14 +11,17 @@
 
 namespace seedbed::crdt {
 
-// Evaluates updates that are sent.
-class ToldOnlyNews final : public Checker {
+// Which updates each process has heard its peers acknowledge.
+class Acknowledgements {
  public:
-  ToldOnlyNews() : Checker("ToldOnlyNews") {}
-  EventKinds interests() const override {
+  static EventKinds interests() {
     return EventKinds(EventKind::kSend, EventKind::kReceive, EventKind::kProbe, EventKind::kStart);
   }
-  void on_event(const TraceEvent& event) override;
+  void follow(const TraceEvent& event);
+  // What the sender of a message has heard from its receiver.
+  const clocks::VersionVector& heard_by_sender(const TraceEvent& send) {
+    return heard_[{send.node, send.peer}].version;
+  }
 
  private:
   // What a process has heard that another replica has, under the name that it had then.
@@ -29,6 +32,17 @@ class ToldOnlyNews final : public Checker {
 
   HashMap<std::pair<NodeId, NodeId>, Heard> heard_;  // by receiver and sender
   HashMap<NodeId, bool> listens_;                    // from the moment on that it shows its state
+};
+
+// Evaluates gossip.
+class ToldOnlyNews final : public Checker {
+ public:
+  ToldOnlyNews() : Checker("ToldOnlyNews") {}
+  EventKinds interests() const override { return Acknowledgements::interests(); }
+  void on_event(const TraceEvent& event) override;
+
+ private:
+  Acknowledgements acknowledgements_;
 };
 
 }  // namespace seedbed::crdt

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/crdt/core/carts.h"
+#include "protocols/crdt/checks/cart_contents.h"
 #include "protocols/crdt/core/value_text.h"
 #include "protocols/crdt/wire.h"
 #include "protocols/crdt/words.h"
@@ -17,36 +17,18 @@ namespace {
 
 using Deeds = std::vector<const Deed*>;
 
-bool lies_in(std::string_view key, std::string_view outer) {
-  return key.size() > outer.size() && key.starts_with(outer) && key[outer.size()] == '/';
-}
-
-std::string_view type_named_by(std::string_view key) {
-  const std::string_view field = key.substr(key.rfind('/') + 1);
-  const size_t colon = field.find(':');
-  return colon == std::string_view::npos ? "counter" : field.substr(0, colon);
-}
-
 bool seen_by_any(const Deed& deed, const Deeds& others, std::string_view function) {
   return std::any_of(others.begin(), others.end(), [&](const Deed* other) {
     return other->function == function && other->argument == deed.argument && other->sees(deed);
   });
 }
 
-// Of the updates at that very key, those that no removal of it sees, nor of what it lies in.
-Deeds standing(std::string_view key, const Deeds& visible) {
-  constexpr std::string_view kDeletes = "delete";
-  Deeds deletions;
-  for (const Deed* deed : visible) {
-    if (deed->function != kDeletes) continue;
-    if (deed->key == key || lies_in(key, deed->key)) deletions.push_back(deed);
-  }
+// The live updates at that very key. Those that a removal sees are obsolete, and not among them.
+Deeds standing(std::string_view key, const Deeds& live) {
   Deeds standing;
-  standing.reserve(visible.size());
-  for (const Deed* deed : visible) {
-    if (deed->key != key || deed->function == kDeletes) continue;
-    const auto undoes = [&](const Deed* deletion) { return deletion->sees(*deed); };
-    if (std::none_of(deletions.begin(), deletions.end(), undoes)) standing.push_back(deed);
+  standing.reserve(live.size());
+  for (const Deed* deed : live) {
+    if (deed->key == key) standing.push_back(deed);
   }
   return standing;
 }
@@ -115,15 +97,13 @@ int64_t sum_of(const Deeds& deeds) {
 // "apple pear" in a cart.
 std::vector<Deed> one_of_each(const Deed& deed) {
   std::vector<Deed> deeds;
-  std::string_view rest = deed.argument;
-  while (!rest.empty()) {
-    const std::string_view article = rest.substr(0, rest.find(' '));
-    rest.remove_prefix(std::min(article.size() + 1, rest.size()));
+  for (const std::string& article : listed_articles(deed.argument)) {
     deeds.push_back(deed);
-    deeds.back().key += "/" + std::string(article);
+    deeds.back().key += "/" + article;
     deeds.back().function = "increment";
     deeds.back().amount = 1;
   }
+  if (deeds.empty()) deeds.push_back(deed);  // it changes nothing, but has a dot
   return deeds;
 }
 
@@ -169,6 +149,7 @@ void TrueHistory::follow(const TraceEvent& event) {
   deed.time = event.time;
   deed.node = event.node;
   deed.client = NodeId{made->client()};
+  deed.operation = request.operation();
   if (request.has_read()) deed.read = version_from(request.read());
   if (deed.function == "checkout") return add(order(deed));
   if (deed.function == "add" && type_named_by(deed.key) == "cart") return add(one_of_each(deed));
@@ -191,27 +172,26 @@ std::vector<Deed> TrueHistory::order(const Deed& deed) {
 void TrueHistory::add(std::vector<Deed> deeds) {
   const clocks::Dot dot = deeds.front().dot;
   for (Deed& deed : deeds) {
+    deed.sequence = ++sequence_;
+    deed.stamped_by = deed.node;
     if (type_named_by(deed.key) != "register" || deed.function != "write") continue;
     // Later than all that its writer had seen.
     for (const Deed* before : concurrent_writes(deed.key, deed.seen)) {
-      deed.stamp = std::max(deed.stamp, before->stamp + 1);
+      if (before->stamp < deed.stamp) continue;
+      deed.stamp = before->stamp + 1;
+      deed.stamped_by = before->stamped_by;
     }
   }
   std::vector<Deed>& kept = deeds_[dot];
-  if (!kept.empty()) {
-    // A crash took that update before anybody knew of it, and its name is given again.
-    for (const Deed& lost : kept) {
-      std::erase_if(of_object_[object_of(lost.key)],
-                    [&](const Made& made) { return made.dot == dot; });
-    }
-    known_.clear();
+  // A crash took that update before anybody knew of it, and its name is given again.
+  for (const Deed& lost : kept) {
+    of_object_[object_of(lost.key)].forget(dot);
+    if (type_named_by(lost.key) == "text") texts_[lost.key].forget(dot);
   }
   kept = std::move(deeds);
   for (const Deed& deed : kept) {
-    if (type_named_by(deed.key) == "text") {
-      texts_[deed.key].add(deed, updates_of(deed.key, deed.seen));
-    }
-    of_object_[object_of(deed.key)].push_back({dot, &deed});
+    if (type_named_by(deed.key) == "text") texts_[deed.key].add(deed);
+    of_object_[object_of(deed.key)].add(deed);
   }
 }
 
@@ -221,38 +201,44 @@ const Deed* TrueHistory::find(const clocks::Dot& dot) const {
 }
 
 Deeds TrueHistory::updates_of(std::string_view key, const clocks::VersionVector& seen) const {
-  Deeds updates;
   const auto object = of_object_.find(object_of(key));
-  if (object == of_object_.end()) return updates;
-  updates.reserve(object->second.size());
-  for (const Made& made : object->second) {
-    if (seen.contains(made.dot)) updates.push_back(made.deed);
-  }
-  return updates;
+  return object == of_object_.end() ? Deeds() : object->second.between({}, seen);
 }
 
-Deeds TrueHistory::concurrent_writes(std::string_view key,
-                                     const clocks::VersionVector& seen) const {
-  return latest(standing(key, updates_of(key, seen)));
+Deeds TrueHistory::live_updates(std::string_view key, const clocks::VersionVector& seen) {
+  return of_object_[object_of(key)].at(seen).live;
+}
+
+Deeds TrueHistory::concurrent_writes(std::string_view key, const clocks::VersionVector& seen) {
+  return latest(standing(key, live_updates(key, seen)));
+}
+
+void TrueHistory::add_changed_objects(const clocks::VersionVector& known,
+                                      const clocks::VersionVector& seen,
+                                      std::vector<std::string_view>& objects) const {
+  for (const auto& [replica, number] : seen.entries()) {
+    if (number <= known.of(replica)) continue;
+    const auto end = deeds_.upper_bound({.replica = replica, .number = number});
+    for (auto update = deeds_.lower_bound(known.next(replica)); update != end; ++update) {
+      for (const Deed& deed : update->second) objects.push_back(object_of(deed.key));
+    }
+  }
 }
 
 std::string TrueHistory::value(const std::string& key, const clocks::VersionVector& seen) {
-  const Deeds visible = updates_of(key, seen);
-  std::vector<clocks::Dot> dots;
-  dots.reserve(visible.size());
-  for (const Deed* deed : visible) dots.push_back(deed->dot);
-  const auto [place, is_new] = known_.try_emplace({key, std::move(dots)});
-  if (is_new) place->second = value_of(key, visible);
-  return place->second;
+  if (type_named_by(key) == "text") {
+    const auto text = texts_.find(key);
+    return quoted(text == texts_.end() ? "" : text->second.value(seen));
+  }
+  ObjectHistory::Snapshot& object = of_object_[object_of(key)].at(seen);
+  if (key != object_of(key)) return value_of(key, object.live);
+  if (!object.value) object.value = value_of(key, object.live);
+  return *object.value;
 }
 
 std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) const {
   const std::string_view type = type_named_by(key);
   if (type == "map" || type == "cart") return value_of_map(key, visible);
-  if (type == "text") {
-    const auto text = texts_.find(key);
-    return quoted(text == texts_.end() ? "" : text->second.value(visible));
-  }
   const Deeds deeds = standing(key, visible);
   const bool removals_win = type.starts_with("strict-");
   if (type == "set" || type == "strict-set" || type == "log") {
@@ -267,7 +253,7 @@ std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) co
       values.push_back(write->argument);
     }
     std::sort(values.begin(), values.end());
-    if (type == "united") return quoted(to_text(united(values)));
+    if (type == "united") return quoted(cart_text(union_of_carts(values)));
     return text_of_set(type == "orders" ? values : sorted(std::move(values)));
   }
   const Deed* last = last_by_stamp(latest(deeds));
@@ -275,6 +261,7 @@ std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) co
 }
 
 // A field is there as long as there is something in it: of a counter, that somebody has counted.
+// Where removals win, a removal is something, too.
 std::string TrueHistory::value_of_map(std::string_view key, const Deeds& visible) const {
   std::vector<std::string> names;
   for (const Deed* deed : visible) {
@@ -286,7 +273,8 @@ std::string TrueHistory::value_of_map(std::string_view key, const Deeds& visible
   for (std::string& name : sorted(std::move(names))) {
     const std::string field = std::string(key) + "/" + name;
     std::string value = value_of(field, visible);
-    const bool is_there = type_named_by(field) == "counter"
+    const std::string_view type = type_named_by(field);
+    const bool is_there = type == "counter" || type == "once-set" || type.starts_with("strict-")
                               ? !standing(field, visible).empty()
                               : value != "{}" && value != "nothing" && value != "off";
     if (is_there) fields.emplace_back(std::move(name), std::move(value));

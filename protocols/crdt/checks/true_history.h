@@ -29,6 +29,7 @@
 #include <vector>
 
 #include "protocols/clocks/dotted_version.h"
+#include "protocols/crdt/checks/object_history.h"
 #include "protocols/crdt/checks/true_text.h"
 #include "protocols/crdt/crdt.pb.h"
 #include "sim/check/checker.h"
@@ -50,8 +51,11 @@ struct Deed : clocks::DottedVersion {
   EventIndex event{};
   Time time{};
   NodeId node{};
-  NodeId client{};    // who had asked
-  int64_t clock = 0;  // what its replica took for the time of day, in microseconds
+  NodeId client{};         // who had asked
+  int64_t clock = 0;       // what its replica took for the time of day, in microseconds
+  uint64_t operation = 0;  // the client's number for its request
+  uint64_t sequence = 0;   // its place in the order of making; TrueHistory sets it
+  NodeId stamped_by{};     // the replica from whose clock `stamp` derives
 
   std::string in_words() const;  // what was asked
   bool replaces(const Deed& other) const { return read ? read->contains(other.dot) : sees(other); }
@@ -81,23 +85,24 @@ class TrueHistory {
                                       const clocks::VersionVector& seen) const;
   // Of those, the writes of a register that nothing has replaced.
   std::vector<const Deed*> concurrent_writes(std::string_view key,
-                                             const clocks::VersionVector& seen) const;
+                                             const clocks::VersionVector& seen);
+  // Of the same, those that no other one has made obsolete (object_history.h).
+  std::vector<const Deed*> live_updates(std::string_view key, const clocks::VersionVector& seen);
+  // Adds the objects changed by the updates that are in `seen` and not in `known`.
+  void add_changed_objects(const clocks::VersionVector& known, const clocks::VersionVector& seen,
+                           std::vector<std::string_view>& objects) const;
 
  private:
   using Deeds = std::vector<const Deed*>;
-  struct Made {
-    clocks::Dot dot;
-    const Deed* deed = nullptr;  // in deeds_
-  };
 
   std::vector<Deed> order(const Deed& deed);
 
   std::string value_of(std::string_view key, const Deeds& visible) const;
   std::string value_of_map(std::string_view key, const Deeds& visible) const;
 
-  std::map<clocks::Dot, std::vector<Deed>> deeds_;     // an update may do several things
-  HashMap<std::string, std::vector<Made>> of_object_;  // in the order of their making
-  HashMap<std::pair<std::string, std::vector<clocks::Dot>>, std::string> known_;
+  std::map<clocks::Dot, std::vector<Deed>> deeds_;  // an update may do several things
+  HashMap<std::string, ObjectHistory> of_object_;
+  uint64_t sequence_ = 0;  // of the latest deed
   std::map<std::string, TrueText, std::less<>> texts_;
   EventIndex last_ = kNoEvent;
 };

@@ -1,5 +1,7 @@
 #include "protocols/crdt/core/map.h"
 
+#include <algorithm>
+
 namespace seedbed::crdt {
 namespace {
 
@@ -21,6 +23,8 @@ std::vector<std::string> Map::fields() const {
         path.substr(below.size()).substr(0, path.substr(below.size()).find('/'));
     if (fields.empty() || fields.back() != field) fields.emplace_back(field);
   }
+  // Paths sort differently from names: "map:a-b/x" comes before "map:a/x".
+  std::sort(fields.begin(), fields.end());
   return fields;
 }
 

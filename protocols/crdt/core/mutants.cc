@@ -91,6 +91,9 @@ constexpr std::array kMutants = {
                "A vector clock is cut to its three largest entries, though the others are in use.",
                "ClocksTellOrder",
                "DeCandia et al.: Dynamo, SOSP 2007, section 4.4: clock truncation"},
+    MutantInfo{Mutant::kCheckpointOmitsSessions, "crdt.checkpoint-omits-sessions",
+               "A checkpoint lacks the last request of each client, so duplicates look new.",
+               "Recovered", "a table for deduplication that is left out of a snapshot"},
 };
 
 }  // namespace

@@ -140,10 +140,11 @@ MaybeChange change_map(const Wish&, const Store&, ReplicaId) { return std::nullo
 // "apple pear": one more of each, as one update.
 MaybeChange change_cart(const Wish& wish, const Store& store, ReplicaId replica) {
   if (wish.function != "add") return std::nullopt;
+  Cart added;
+  for (const std::string_view article : words_in(wish.argument)) ++added[std::string(article)];
   Change change;
-  for (const std::string_view article : words_in(wish.argument)) {
-    const std::string path = wish.key + "/" + std::string(article);
-    change.merge(ResettableCounter(store, path).add(1, replica));
+  for (const auto& [article, pieces] : added) {
+    change.merge(ResettableCounter(store, wish.key + "/" + article).add(pieces, replica));
   }
   return change;
 }

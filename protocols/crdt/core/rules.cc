@@ -91,6 +91,11 @@ bool Rules::confirms_durable() const {
   return mutant_ != Mutant::kConfirmsHeard;
 }
 
+bool Rules::checkpoints_sessions() const {
+  // After a restart, a duplicate of a request from before the checkpoint is carried out again.
+  return mutant_ != Mutant::kCheckpointOmitsSessions;
+}
+
 size_t Rules::told_at_once() const {
   // CRDT-B12: the latest are sent, and wait for those before them, which are never sent.
   return mutant_ == Mutant::kB12 ? 4 : 0;

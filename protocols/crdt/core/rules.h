@@ -59,6 +59,8 @@ class Rules {
   bool durable_before_told() const;
   // Whether a replica confirms what its disk has, and not all that it has heard.
   bool confirms_durable() const;
+  // Whether a checkpoint holds the last request of each client.
+  bool checkpoints_sessions() const;
   // How many updates a message has at most, of so many; 0: all.
   size_t told_at_once() const;
   // Whether somebody who lacks what the log has forgotten gets a summary instead.

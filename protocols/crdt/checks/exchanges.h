@@ -1,0 +1,90 @@
+// Checks of what replicas and clients say to each other. A mistake there is often repaired by
+// another replica or a later message before any state shows it.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "protocols/crdt/checks/disks.h"
+#include "protocols/crdt/checks/shown_states.h"
+#include "protocols/crdt/checks/traffic.h"
+#include "protocols/crdt/checks/true_history.h"
+#include "sim/check/checker.h"
+#include "sim/core/hash_map.h"
+
+namespace seedbed::crdt {
+
+// Reports its first finding when the run is over. The run goes on until then, so that another check
+// can show what harm the mistake does.
+class DeferredChecker : public Checker {
+ public:
+  using Checker::Checker;
+  void finish() final;
+
+ protected:
+  bool has_finding() const { return finding_.has_value(); }
+  void note_finding(const TraceEvent& at, std::string message, std::vector<Fact> facts,
+                    Contrast contrast);
+
+ private:
+  std::optional<CheckResult> finding_;
+};
+
+// What a replica acknowledges, to a client or to another replica, is on its disk at that moment.
+// Evaluates the messages that replicas send.
+class AcksDurable final : public DeferredChecker {
+ public:
+  AcksDurable(std::shared_ptr<TrueHistory> history, std::shared_ptr<Disks> disks)
+      : DeferredChecker("AcksDurable"), history_(std::move(history)), disks_(std::move(disks)) {}
+  EventKinds interests() const override {
+    return Disks::interests().with(EventKind::kProbe).with(EventKind::kSend);
+  }
+  void on_event(const TraceEvent& event) override;
+
+ private:
+  void judge_answer(const TraceEvent& event, uint64_t operation);
+  void judge_gossip(const TraceEvent& event, const clocks::VersionVector& acknowledged);
+
+  std::shared_ptr<TrueHistory> history_;
+  std::shared_ptr<Disks> disks_;
+  HashMap<std::tuple<NodeId, NodeId, uint64_t>, clocks::Dot> made_;  // replica, client, operation
+};
+
+// A replica that answers a peer with updates sends all that the peer has not acknowledged (the
+// causal delta-merging condition of Almeida, Shoker, Baquero 2018). Evaluates gossip.
+class ToldAllNews final : public DeferredChecker {
+ public:
+  explicit ToldAllNews(std::shared_ptr<ShownStates> shown)
+      : DeferredChecker("ToldAllNews"), shown_(std::move(shown)) {}
+  EventKinds interests() const override { return Acknowledgements::interests(); }
+  void on_event(const TraceEvent& event) override;
+
+ private:
+  std::shared_ptr<ShownStates> shown_;
+  Acknowledgements acknowledgements_;
+};
+
+// An update does what the client's user asked for. Where a cart is one value, the device writes the
+// cart that it read with that one change, and names the version that it read. Evaluates updates.
+class UpdatesAsAsked final : public DeferredChecker {
+ public:
+  explicit UpdatesAsAsked(std::shared_ptr<TrueHistory> history)
+      : DeferredChecker("UpdatesAsAsked"), history_(std::move(history)) {}
+  EventKinds interests() const override {
+    return EventKinds(EventKind::kInvoke, EventKind::kProbe);
+  }
+  void on_event(const TraceEvent& event) override;
+
+ private:
+  void judge_cart_write(const TraceEvent& event, const Deed& write);
+
+  std::shared_ptr<TrueHistory> history_;
+  HashMap<std::pair<NodeId, uint64_t>, Operation> invoked_;  // by client and number
+};
+
+}  // namespace seedbed::crdt
