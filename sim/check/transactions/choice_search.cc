@@ -12,6 +12,8 @@
 namespace seedbed {
 namespace {
 
+constexpr uint32_t kRanksOfBlock = 64;
+
 constexpr uint32_t negated(uint32_t literal) { return literal ^ 1; }
 
 }  // namespace
@@ -27,6 +29,8 @@ ChoiceSearch::ChoiceSearch(std::vector<uint32_t> rank, const std::vector<Arc>& a
       reason_(choices_.size(), kNone),
       activity_(choices_.size(), 0),
       marked_(choices_.size(), 0),
+      fitted_(choices_.size()),
+      moved_(rank_.size() / kRanksOfBlock + 1, 0),
       watched_(choices_.size() * 2),
       seen_(rank_.size(), 0),
       from_(rank_.size()),
@@ -44,6 +48,7 @@ void ChoiceSearch::add(Choice choice) {
   reason_.push_back(kNone);
   activity_.push_back(0);
   marked_.push_back(0);
+  fitted_.emplace_back();
   watched_.resize(choices_.size() * 2);
 }
 
@@ -131,8 +136,30 @@ bool ChoiceSearch::holds(Literal one) const {
 
 bool ChoiceSearch::must_be_made(uint32_t choice) {
   if (value_[choice] != kOpen) return false;
+  Fitted& fitted = fitted_[choice];
+  if (still_fits(fitted)) {
+    ++steps_;
+    return false;
+  }
   steps_ += choices_[choice].arcs[0].size();
-  return !fits(choice, 0) && !fits(choice, 1);
+  const uint8_t set = fits(choice, 0) ? 0 : 1;
+  if (set == 1 && !fits(choice, 1)) return true;
+  fitted = {.at = reorders_, .first_block = kNone};
+  for (const Arc& arc : choices_[choice].arcs[set]) {
+    fitted.first_block = std::min(fitted.first_block, rank_[arc.from] / kRanksOfBlock);
+    fitted.last_block = std::max(fitted.last_block, rank_[arc.to] / kRanksOfBlock);
+  }
+  return false;
+}
+
+// Spares most scans the arcs, which lie all over memory. A wide span is cheaper to look at again.
+bool ChoiceSearch::still_fits(const Fitted& fitted) const {
+  constexpr uint32_t kMostBlocks = 32;
+  if (fitted.at == 0 || fitted.last_block - fitted.first_block > kMostBlocks) return false;
+  for (uint32_t block = fitted.first_block; block <= fitted.last_block; ++block) {
+    if (moved_[block] > fitted.at) return false;
+  }
+  return true;
 }
 
 bool ChoiceSearch::fits(uint32_t choice, uint8_t set) const {
@@ -194,13 +221,15 @@ bool ChoiceSearch::leads_back(const Arc& arc, Literal by, std::vector<uint32_t>*
 
 // All on the circle, and whose order the choices were about that closed it.
 void ChoiceSearch::accuse(const Arc& arc) {
+  last_cycle_.clear();
   for (uint32_t node = arc.from; node != kNone; node = from_[node].first) {
-    guilty_[node] = true;
+    last_cycle_.push_back(node);
     const Literal by = from_[node].second;
     if (by == kNone || choices_[by / 2].arcs[0].empty()) continue;
     const Arc& about = choices_[by / 2].arcs[0].front();
-    guilty_[about.from] = guilty_[about.to] = true;
+    last_cycle_.insert(last_cycle_.end(), {about.from, about.to});
   }
+  for (const uint32_t node : last_cycle_) guilty_[node] = true;
 }
 
 std::vector<uint32_t> ChoiceSearch::guilty() const {
@@ -232,6 +261,8 @@ void ChoiceSearch::reorder(const Arc& arc, std::vector<uint32_t> ahead) {
   for (const uint32_t node : behind) ranks.push_back(rank_[node]);
   for (const uint32_t node : ahead) ranks.push_back(rank_[node]);
   std::sort(ranks.begin(), ranks.end());
+  ++reorders_;
+  for (const uint32_t rank : ranks) moved_[rank / kRanksOfBlock] = reorders_;
   size_t next = 0;
   for (const uint32_t node : behind) rank_[node] = ranks[next++];
   for (const uint32_t node : ahead) rank_[node] = ranks[next++];

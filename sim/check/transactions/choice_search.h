@@ -54,6 +54,9 @@ class ChoiceSearch {
   // After kImpossible: the nodes that it takes to see that. Without all others, there is still no
   // order.
   std::vector<uint32_t> guilty() const;
+  // After kImpossible: the nodes of the last cycle, near which the contradiction lies.
+  const std::vector<uint32_t>& last_cycle() const { return last_cycle_; }
+  size_t choices() const { return choices_.size(); }
 
  private:
   static constexpr uint32_t kNone = ~0u;
@@ -62,6 +65,14 @@ class ChoiceSearch {
   struct Edge {
     uint32_t to = 0;
     Literal by = kNone;  // kNone: it was there from the first
+  };
+
+  // When a set of a choice was last seen to fit, and between which blocks of ranks its nodes lay.
+  // It still fits if no node of those blocks has moved since.
+  struct Fitted {
+    uint32_t at = 0;  // a value of reorders_; 0: never
+    uint32_t first_block = 0;
+    uint32_t last_block = 0;
   };
 
   bool is_true(Literal one) const { return value_[one / 2] == one % 2; }
@@ -85,6 +96,7 @@ class ChoiceSearch {
   uint32_t level() const { return static_cast<uint32_t>(marks_.size()); }
   Literal next_literal();
   bool must_be_made(uint32_t choice);
+  bool still_fits(const Fitted& fitted) const;
   bool holds(Literal one) const;  // by what was chosen, and where that is open, by the order
   Literal unmet();                // that would meet a demand; kNone: all are met
   bool fits(uint32_t choice, uint8_t set) const;
@@ -101,6 +113,9 @@ class ChoiceSearch {
   std::priority_queue<std::pair<uint64_t, uint32_t>> next_;  // by activity; may be out of date
   std::vector<uint64_t> marked_;                             // in which conflict
   uint32_t scanned_ = 0;
+  std::vector<Fitted> fitted_;   // of each choice
+  std::vector<uint32_t> moved_;  // of each block of ranks: reorders_ when a node of it last moved
+  uint32_t reorders_ = 1;
   std::vector<Literal> trail_;
   std::vector<uint32_t> marks_;       // where each level begins in the trail
   std::vector<Arc> added_;            // in order
@@ -123,6 +138,7 @@ class ChoiceSearch {
   std::vector<std::pair<uint32_t, Literal>> from_;
   uint32_t walk_ = 0;
   std::vector<bool> guilty_;  // of each node: it lay on a circle
+  std::vector<uint32_t> last_cycle_;
 };
 
 }  // namespace seedbed

@@ -28,6 +28,9 @@ class OrderRepair {
   const std::vector<uint32_t>& rank() const { return search_.ranks(); }
   // After kImpossible: the moments that it takes to see that.
   std::vector<uint32_t> guilty() const { return search_.guilty(); }
+  const std::vector<uint32_t>& last_cycle() const { return search_.last_cycle(); }
+  // The pairs of writes whose order has been asked for.
+  size_t pairs() const { return search_.choices(); }
 
  private:
   // Asks for the order of the versions of which one is still read behind the other. False: there

@@ -1,8 +1,8 @@
 #include "sim/check/transactions/smallest_part.h"
 
 #include <algorithm>
-#include <map>
 #include <numeric>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -22,9 +22,10 @@ class Parts {
   explicit Parts(const History& history) : history_(history) {
     for (uint32_t i = 0; i < history.size(); ++i) {
       for (const Step& step : history.steps(history.entries()[i])) {
-        if (step.kind != StepKind::kRead) writers_[{step.key, step.value}].push_back(i);
+        if (step.kind != StepKind::kRead) writers_.emplace_back(step.key, step.value, i);
       }
     }
+    std::sort(writers_.begin(), writers_.end());
   }
 
   History part(const std::vector<size_t>& chosen) const {
@@ -48,12 +49,15 @@ class Parts {
   }
 
  private:
+  using Writer = std::tuple<ValueId, ValueId, uint32_t>;  // key, value and transaction
+
   bool is_explained(const Step& step, const std::vector<bool>& is_there) const {
     const auto known = [&](ValueId value) {
-      const auto writers = writers_.find({step.key, value});
-      return writers == writers_.end() ||
-             std::all_of(writers->second.begin(), writers->second.end(),
-                         [&](uint32_t writer) { return is_there[writer]; });
+      auto at = std::lower_bound(writers_.begin(), writers_.end(), Writer(step.key, value, 0));
+      for (; at != writers_.end() && *at <= Writer(step.key, value, ~0u); ++at) {
+        if (!is_there[std::get<2>(*at)]) return false;
+      }
+      return true;
     };
     const auto elements = history_.elements(step);
     return (step.found != Found::kValue || known(step.value)) &&
@@ -74,7 +78,7 @@ class Parts {
   }
 
   const History& history_;
-  std::map<std::pair<ValueId, ValueId>, std::vector<uint32_t>> writers_;  // of key and value
+  std::vector<Writer> writers_;  // sorted
 };
 
 bool has_no_order(const History& history, const LevelInfo& level, uint64_t max_steps) {
@@ -86,13 +90,39 @@ bool has_no_order(const History& history, const LevelInfo& level, uint64_t max_s
          outcome == WriteOrder::Outcome::kImpossible;
 }
 
+// The places in a history of `size` entries that are within `radius` of one of `suspects`.
+std::vector<size_t> neighbours(std::vector<uint32_t> suspects, size_t radius, size_t size) {
+  std::sort(suspects.begin(), suspects.end());
+  std::vector<size_t> near;
+  size_t next = 0;
+  for (const size_t suspect : suspects) {
+    next = std::max(next, suspect - std::min(suspect, radius));
+    for (; next < std::min(size, suspect + radius + 1); ++next) near.push_back(next);
+  }
+  return near;
+}
+
 }  // namespace
 
 History smallest_part(const History& history, const LevelInfo& level,
                       const std::vector<uint32_t>& guilty, uint64_t max_steps) {
+  return smallest_part(history, level, guilty, {}, max_steps);
+}
+
+History smallest_part(const History& history, const LevelInfo& level,
+                      const std::vector<uint32_t>& guilty, const std::vector<uint32_t>& suspects,
+                      uint64_t max_steps) {
   const Parts parts(history);
-  std::vector<size_t> chosen(guilty.begin(), guilty.end());
-  if (chosen.empty() || !has_no_order(parts.part(chosen), level, max_steps)) {
+  std::vector<size_t> chosen;
+  const auto suffices = [&](std::vector<size_t> some) {
+    if (some.empty() || !has_no_order(parts.part(some), level, max_steps)) return false;
+    chosen = std::move(some);
+    return true;
+  };
+  for (size_t radius = 0; radius * 8 < guilty.size(); radius = radius * 8 + 16) {
+    if (suffices(neighbours(suspects, radius, history.size()))) break;
+  }
+  if (chosen.empty() && !suffices({guilty.begin(), guilty.end()})) {
     chosen.resize(history.size());
     std::iota(chosen.begin(), chosen.end(), 0);
   }

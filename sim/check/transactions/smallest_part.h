@@ -16,4 +16,10 @@ namespace seedbed {
 History smallest_part(const History& history, const LevelInfo& level,
                       const std::vector<uint32_t>& guilty, uint64_t max_steps);
 
+// As above, but in a long history it first tries the transactions that began at about the same time
+// as one of `suspects`.
+History smallest_part(const History& history, const LevelInfo& level,
+                      const std::vector<uint32_t>& guilty, const std::vector<uint32_t>& suspects,
+                      uint64_t max_steps);
+
 }  // namespace seedbed

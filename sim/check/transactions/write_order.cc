@@ -11,6 +11,8 @@ namespace {
 // So many versions and reads are looked at together, to bound the memory that it takes.
 constexpr uint32_t kNumbersAtOnce = 2048;
 constexpr uint32_t kMostConcluded = 30'000;
+// What it takes to repair the first guess of a history that keeps the level, with a margin.
+constexpr uint64_t kRepairStepsOfWrite = 400;
 
 std::vector<uint32_t> ranks(const std::vector<uint32_t>& order) {
   std::vector<uint32_t> rank(order.size());
@@ -36,10 +38,12 @@ WriteOrder::WriteOrder(const Versions& versions, const OrderGraph& known, Streng
 }
 
 WriteOrder::Outcome WriteOrder::find_any(uint64_t max_steps) {
+  const uint64_t trial_steps =
+      std::clamp(kRepairStepsOfWrite * numbers_, max_steps / 20, max_steps);
   for (const Along along : {Along::kTime, Along::kSessions}) {
     if (along <= along_ || keys_.empty()) continue;
     WriteOrder more(versions_, known_, strength_, along);
-    if (more.find(max_steps / 20) != Outcome::kFound) continue;
+    if (more.find(trial_steps) != Outcome::kFound) continue;
     rank_ = std::move(more.rank_);
     return Outcome::kFound;
   }
@@ -63,6 +67,7 @@ WriteOrder::Outcome WriteOrder::find(uint64_t max_steps) {
       const uint32_t many = outcome == Outcome::kImpossible ? kNumbersAtOnce : kMostConcluded;
       if (outcome == Outcome::kFound || numbers_ > many) return outcome;
     }
+    if (!can_conclude(max_steps)) return Outcome::kGivenUp;
     if (conclude(graph, order)) {
       conclusions_.clear();
       for (const WrittenKey& key : keys_) write_down(key, rank);
@@ -79,9 +84,10 @@ WriteOrder::Outcome WriteOrder::find(uint64_t max_steps) {
 
 // Mostly little is wrong with the first guess, and there is no need to conclude anything.
 WriteOrder::Outcome WriteOrder::repair(const std::vector<uint32_t>& rank, uint64_t max_steps) {
-  const std::vector<Arc> arcs = all_arcs();
-  OrderRepair repair(keys_, rule_, rank, arcs);
-  switch (repair.run(max_steps)) {
+  OrderRepair repair(keys_, rule_, rank, known_arcs_);  // nothing has been concluded yet
+  const ChoiceSearch::Outcome outcome = repair.run(max_steps);
+  open_pairs_ = repair.pairs();
+  switch (outcome) {
     case ChoiceSearch::Outcome::kFound: rank_ = repair.rank(); return Outcome::kFound;
     case ChoiceSearch::Outcome::kGivenUp: return Outcome::kGivenUp;
     case ChoiceSearch::Outcome::kImpossible: break;
@@ -90,6 +96,9 @@ WriteOrder::Outcome WriteOrder::repair(const std::vector<uint32_t>& rank, uint64
     const uint32_t transaction = node / rule_.moments;
     const bool is_new = guilty_.empty() || guilty_.back() != transaction;
     if (transaction < known_.transactions() && is_new) guilty_.push_back(transaction);
+  }
+  for (const uint32_t node : repair.last_cycle()) {
+    if (node / rule_.moments < known_.transactions()) suspects_.push_back(node / rule_.moments);
   }
   return Outcome::kImpossible;
 }
@@ -154,6 +163,15 @@ std::vector<uint32_t> WriteOrder::in_order(const WrittenKey& key,
   std::sort(sorted.begin(), sorted.end(),
             [&](uint32_t a, uint32_t b) { return moment(a) < moment(b); });
   return sorted;
+}
+
+// A round of conclusions walks the whole graph for every kNumbersAtOnce versions and reads. That is
+// quadratic, so the bound on the search limits it, too.
+bool WriteOrder::can_conclude(uint64_t max_steps) const {
+  constexpr uint64_t kAlwaysAllowed = 200'000'000;
+  constexpr uint64_t kStepsOfNode = 3;
+  const uint64_t walks = numbers_ / kNumbersAtOnce + 1;
+  return walks * nodes_ * kStepsOfNode <= std::max(max_steps, kAlwaysAllowed);
 }
 
 bool WriteOrder::conclude(const MomentGraph& graph, const std::vector<uint32_t>& order) {

@@ -64,8 +64,11 @@ class WriteOrder {
 
   // After kImpossible: transactions that have no order by themselves; perhaps all.
   const std::vector<uint32_t>& guilty() const { return guilty_; }
+  // After kImpossible: a few transactions near which the contradiction lies; perhaps none.
+  const std::vector<uint32_t>& suspects() const { return suspects_; }
 
-  // Pairs of writes of which neither was known to come first, when the search began.
+  // Pairs of writes of which neither was known to come first, when the search began; or, if
+  // the search asked for pairs one by one, those that it asked for.
   uint64_t open_pairs() const { return open_pairs_; }
 
  private:
@@ -76,6 +79,7 @@ class WriteOrder {
                     const std::vector<uint32_t>& sorted, const std::vector<uint32_t>& rank) const;
   // Its versions, by the moments at which they were written.
   std::vector<uint32_t> in_order(const WrittenKey& key, const std::vector<uint32_t>& rank) const;
+  bool can_conclude(uint64_t max_steps) const;
   // True if something new followed.
   bool conclude(const MomentGraph& graph, const std::vector<uint32_t>& order);
   // About the versions and reads with so many numbers from `first` on.
@@ -102,6 +106,7 @@ class WriteOrder {
   std::vector<std::vector<Conclusion>> rounds_;
   std::vector<uint32_t> rank_;  // of each moment, when an order was found
   std::vector<uint32_t> guilty_;
+  std::vector<uint32_t> suspects_;
   uint64_t open_pairs_ = 0;
 };
 

@@ -16,38 +16,50 @@
 
 namespace seedbed {
 
-// Some of the versions of a key.
+// Some of the versions of a key. It takes no memory until one is added, so that a key with very
+// many versions costs little unless their order has to be concluded.
 class VersionSet {
  public:
-  explicit VersionSet(size_t versions) : words_((versions + 63) / 64) {}
+  explicit VersionSet(size_t versions) : size_((versions + 63) / 64) {}
 
-  bool has(size_t version) const { return (words_[version / 64] >> (version % 64) & 1) != 0; }
-  void add(size_t version) { words_[version / 64] |= uint64_t{1} << version % 64; }
+  bool has(size_t version) const {
+    return !words_.empty() && (words_[version / 64] >> (version % 64) & 1) != 0;
+  }
+  void add(size_t version) { add_bits(version, 1); }
   void add(const VersionSet& others) {
-    for (size_t i = 0; i < words_.size(); ++i) words_[i] |= others.words_[i];
+    words_.resize(size_);
+    for (size_t i = 0; i < others.words_.size(); ++i) words_[i] |= others.words_[i];
   }
   // Version `first + i` for each bit i, all below the next multiple of 64. True if one is new.
   bool add_bits(size_t first, uint64_t bits) {
+    words_.resize(size_);
     uint64_t& word = words_[first / 64];
     const uint64_t before = word;
     word |= bits << first % 64;
     return word != before;
   }
-  void remove(size_t version) { words_[version / 64] &= ~(uint64_t{1} << version % 64); }
+  void remove(size_t version) {
+    if (!words_.empty()) words_[version / 64] &= ~(uint64_t{1} << version % 64);
+  }
   void remove(const VersionSet& others) {
-    for (size_t i = 0; i < words_.size(); ++i) words_[i] &= ~others.words_[i];
+    for (size_t i = 0; i < common_words(others); ++i) words_[i] &= ~others.words_[i];
   }
   bool empty() const { return !meets(*this); }
   bool meets(const VersionSet& others) const {
-    for (size_t i = 0; i < words_.size(); ++i) {
+    for (size_t i = 0; i < common_words(others); ++i) {
       if ((words_[i] & others.words_[i]) != 0) return true;
     }
     return false;
   }
-  void clear() { std::fill(words_.begin(), words_.end(), 0); }
+  void clear() { words_.clear(); }
 
  private:
-  std::vector<uint64_t> words_;
+  size_t common_words(const VersionSet& others) const {
+    return std::min(words_.size(), others.words_.size());
+  }
+
+  size_t size_;                  // in words
+  std::vector<uint64_t> words_;  // none, or size_
 };
 
 struct WrittenKey {
