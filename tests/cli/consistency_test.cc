@@ -218,9 +218,15 @@ TEST(CheckIsolation, KnowsWhatAFileCannotTell) {
     }
   }
   shell.write("twice.edn", lines);
-  const Ran twice = shell.run("seedbed check twice.edn");
-  EXPECT_EQ(twice.code, 2);
-  EXPECT_TRUE(says(twice, "2 steps could not be judged")) << twice.out;
+  EXPECT_EQ(shell.run("seedbed check twice.edn").code, 0);
+  shell.write("deleted.edn",
+              "{:process 0 :type :ok :f :txn :value [[:w :x 1]]}\n"
+              "{:process 0 :type :ok :f :txn :value [[:delete :x]]}\n"
+              "{:process 0 :type :ok :f :txn :value [[:r :x nil]]}\n");
+  const Ran deleted = shell.run("seedbed check deleted.edn --certificate it.cert");
+  EXPECT_EQ(deleted.code, 2);
+  EXPECT_TRUE(says(deleted, "1 step or list element could not be judged")) << deleted.out;
+  EXPECT_TRUE(says(deleted, "not written")) << deleted.out;
   EXPECT_TRUE(says(shell.run("seedbed check plume.txt --consistency read-committed"),
                    "strong-session-monotonic-atomic-view of 2 transactions"));
 }
@@ -236,6 +242,100 @@ TEST(CheckIsolation, NamesWhatMayHaveBeenThereAtFirst) {
   EXPECT_EQ(zero.code, 1);
   EXPECT_TRUE(says(zero, "\"0\" was there at first: it passes with --initial 0")) << zero.out;
   EXPECT_EQ(shell.run("seedbed check zero.edn --initial 0").code, 0);
+}
+
+// Transactions that run one after the other: "process type steps", as in "0 ok [:w :a 1]".
+std::string serial(std::initializer_list<std::string> transactions) {
+  std::string text;
+  for (const std::string& one : transactions) {
+    const size_t steps = one.find('[');
+    for (const std::string& type : {std::string("invoke "), one.substr(2, steps - 2)}) {
+      text += "{:process " + one.substr(0, 1) + " :type :" + type + ":f :txn :value [" +
+              one.substr(steps) + "]}\n";
+    }
+  }
+  return text;
+}
+
+struct IsolationCase {
+  std::string history;
+  std::string level;
+  int code = 0;
+  std::string text;  // a part of the report
+};
+
+void expect_verdicts_and_certificates(const std::vector<IsolationCase>& cases) {
+  const Shell shell;
+  for (const IsolationCase& one : cases) {
+    shell.write("it.edn", one.history);
+    const Ran ran = shell.run("seedbed check it.edn --certificate c --consistency " + one.level);
+    EXPECT_EQ(ran.code, one.code) << one.history << ran.out << ran.err;
+    EXPECT_TRUE(says(ran, one.text)) << one.text << "\n" << ran.out;
+    const Ran verified = shell.run("seedbed check --verify c");
+    EXPECT_EQ(verified.code, 0) << one.history << verified.out;
+  }
+}
+
+TEST(CheckIsolation, FindsBadReadsBesideRepeatedValuesAndOwnWrites) {
+  const std::string hidden =
+      serial({"0 ok [:w :a 5]", "1 ok [:w :a 5]", "2 ok [:r :a 5]", "2 ok [:r :b 99]"});
+  expect_verdicts_and_certificates(
+      {{hidden, "strict-serializable", 1, "thin-air-read"},
+       {hidden, "read-uncommitted", 1, "thin-air-read"},
+       {serial({"0 fail [:w :a 20]", "1 ok [:w :a 30] [:r :a 20]"}), "read-committed", 1, "G1a"},
+       {serial(
+            {"0 ok [:append :a 1] [:append :a 2]", "1 ok [:append :a 3]", "2 ok [:r :a [2 1 3]]"}),
+        "strict-serializable", 1, "T2 found that 2 without that 1 before it"},
+       {serial({"0 ok [:w :a 1] [:r :b 4]", "0 ok [:r :a nil]", "1 info [:w :b 4]"}), "causal", 1,
+        "G-single-item-process"}});
+}
+
+TEST(CheckIsolation, CertifiesOwnWritesUnknownWritersAndAbortedElements) {
+  expect_verdicts_and_certificates(
+      {{serial({"0 ok [:w :a 1] [:w :b 1]", "1 ok [:w :a 2] [:r :a 2] [:r :b 1]"}), "causal", 0,
+        ""},
+       {serial({"0 info [:w :a 3]", "1 ok [:w :a 3] [:r :a 3]"}), "serializable", 0, ""},
+       {serial({"0 fail [:append :a 6]", "1 ok [:r :a [6]]"}), "read-uncommitted", 0, "G1a"},
+       {serial({"0 ok [:append :a 1] [:append :a 1]", "1 ok [:r :a [1 1]]"}), "serializable", 0,
+        ""},
+       {serial({"0 ok [:w :a 1]", "0 ok [:w :a nil]", "0 ok [:r :a nil]"}), "strict", 0, ""},
+       {serial({"0 ok [:r :a 0]", "1 info [:w :a 0]"}), "strict --initial 0", 0, ""}});
+}
+
+TEST(CheckIsolation, DescribesAnomaliesWithTheValuesOfTheFile) {
+  const std::string early = serial({"0 ok [:r :a 1]", "1 ok [:w :a 1]", "2 ok [:w :a 1]"});
+  const std::string before = "T1 at line 1 read :a=1, and returned before either write of 1 began";
+  expect_verdicts_and_certificates(
+      {{serial({"0 ok [:append :a 8] [:r :a nil]"}), "serializable", 1,
+        "T1 appended 8 to :a, and then found nothing"},
+       {serial({"0 ok [:append :a 10] [:append :a 30]", "1 ok [:append :a 20]",
+                "2 ok [:r :a [10 20 30]]"}),
+        "read-uncommitted", 1, "the 10 of T1 stands before the 20 of T2; in :a the 20 of T2"},
+       {early, "strict-serializable", 1, before},
+       {early, "strong-read-committed", 1, before}});
+}
+
+TEST(CheckIsolation, JudgesFilesWithoutInvocationsByEllesNames) {
+  const std::string skew =
+      "{:process 0 :type :ok :f :txn :value [[:append :a 1] [:append :b 1]]}\n"
+      "{:process 1 :type :ok :f :txn :value [[:r :a [1]] [:r :b nil]]}\n";
+  const std::string stale =
+      "{:process 0 :type :ok :f :txn :value [[:w :a 1]]}\n"
+      "{:process 0 :type :ok :f :txn :value [[:r :a nil]]}\n";
+  expect_verdicts_and_certificates({{skew, "snapshot-isolation", 1, "read skew"},
+                                    {skew, "read-committed", 0, ""},
+                                    {stale, "serializable", 0, ""},
+                                    {stale, "strong-session-serializable", 1, "-process"}});
+}
+
+TEST(CheckIsolation, AttributesAWrittenInitialValueAlikeWithAndWithoutAModel) {
+  const Shell shell;
+  shell.write("skew.txt",
+              "w(0,0,0,0)\nw(1,0,0,0)\nr(0,0,1,1)\nw(1,1,1,1)\nr(1,0,2,2)\nw(0,1,2,2)\n");
+  for (const std::string options : {"serializable", "sequential --model multi-register",
+                                    "serializable --model multi-register"}) {
+    EXPECT_EQ(shell.run("seedbed check skew.txt --consistency " + options).code, 1) << options;
+  }
 }
 
 // --- Levels of operations that are no transactions ---

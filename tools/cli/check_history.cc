@@ -303,7 +303,7 @@ WeakOpinion answer_levels(const HistoryFile& file, Reading& reading,
   const LevelInfo& asked = *level_asked(history, options.consistency);
   uint64_t steps = 0;
   auto [opinion, verdict, by_steps] = within(
-      options.effort, IsolationOptions().max_steps, context.terminal,
+      options.effort, default_isolation_steps(history), context.terminal,
       [&](uint64_t max_steps) {
         steps = max_steps;
         IsolationOptions bounds{.max_steps = max_steps};

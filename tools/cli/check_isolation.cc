@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/check/counterexample/contradiction.h"
 #include "sim/check/transactions/legal_reads.h"
 #include "sim/check/transactions/proof_text.h"
+#include "sim/check/transactions/written_again.h"
 
 namespace seedbed {
 namespace {
@@ -14,10 +17,21 @@ constexpr size_t kMostShownTransactions = 12;
 std::string levels_text(const IsolationVerdict& verdict) {
   const std::string kept = to_string(verdict.kept());
   const std::string broken = to_string(verdict.broken());
-  std::string text = kept.empty() ? "keeps none" : "keeps " + kept;
+  const bool none = verdict.of(IsolationLevel::kReadUncommitted) == LevelStatus::kBroken;
+  std::string text = none           ? "keeps none"
+                     : kept.empty() ? "none is known to be kept"
+                                    : "keeps " + kept;
   if (kept.find(',') == std::string::npos && !kept.empty()) text += ", and all that it implies";
   if (!broken.empty()) text += "; breaks " + broken + ", and all that imply it";
   return text;
+}
+
+// Each level of registers takes a search of its own.
+bool is_too_large_for_all_levels(const History& history) {
+  const std::vector<Step>& steps = history.parts().steps;
+  return history.size() > kLargeHistory &&
+         std::any_of(steps.begin(), steps.end(),
+                     [](const Step& step) { return step.kind == StepKind::kWrite; });
 }
 
 std::string transaction_text(const History& history, const Entry& entry) {
@@ -30,6 +44,11 @@ std::string transaction_text(const History& history, const Entry& entry) {
 }
 
 void add_reasons(Page* page, const ShownAnomaly& anomaly) {
+  if (anomaly.shown.empty() || anomaly.shown.front().tie.empty()) {
+    page->item("  because", anomaly.sentence);
+    for (const std::string& step : anomaly.proof) page->item("", step);
+    return;
+  }
   if (!anomaly.proof.empty()) {
     for (const std::string& step : anomaly.proof) {
       page->item(&step == &anomaly.proof.front() ? "  because" : "", step);
@@ -120,6 +139,7 @@ const LevelInfo* level_asked(const History& history, const std::optional<std::st
     level = find_level(*name);
   }
   if (level == nullptr || !sessions || level->along != Along::kNothing) return level;
+  if (name && has_returns_only(history) && *name != "linearizable") return level;  // as Elle has it
   // AWDIT, Plume and dbcop call this read committed.
   const Strength strength = level->strength == Strength::kReadCommitted
                                 ? Strength::kMonotonicAtomicView
@@ -133,7 +153,8 @@ const LevelInfo* level_asked(const History& history, const std::optional<std::st
 LevelsOpinion tell_levels(const History& history, const LevelInfo& asked, IsolationVerdict verdict,
                           const std::string& message, bool only) {
   WeakOpinion opinion;
-  const LevelStatus status = verdict.of(asked.level);
+  const bool refuted = verdict.against(asked.level) != nullptr;
+  const LevelStatus status = refuted ? LevelStatus::kBroken : verdict.of(asked.level);
   if (status == LevelStatus::kKept && message.empty()) {
     opinion.verdict = "pass";
     opinion.code = kExitExpected;
@@ -147,8 +168,13 @@ LevelsOpinion tell_levels(const History& history, const LevelInfo& asked, Isolat
                                           count_text(verdict.evaluated,
                                                      transactions ? "transaction" : "operation"),
                                           asked.promise));
-  if (!message.empty() && verdict.anomalies.empty()) opinion.page.item("because", message);
-  if (verdict.evaluated > 0 && !only) opinion.page.item("levels", levels_text(verdict));
+  if (!message.empty() && !refuted) opinion.page.item("because", message);
+  if (verdict.evaluated > 0 && !only) {
+    opinion.page.item("levels", levels_text(verdict));
+    if (status != LevelStatus::kKept && is_too_large_for_all_levels(history)) {
+      opinion.page.item("", "in a history of this size, --consistency LEVEL decides another level");
+    }
+  }
   for (const ShownAnomaly& anomaly : verdict.anomalies) {
     add_anomaly(&opinion.page, history, anomaly);
   }
@@ -157,7 +183,9 @@ LevelsOpinion tell_levels(const History& history, const LevelInfo& asked, Isolat
 
 LevelsOpinion judge_levels(const History& history, const LevelInfo& asked,
                            const IsolationOptions& options) {
-  IsolationVerdict verdict = judge_isolation(history, options);
+  IsolationOptions bounded = options;
+  if (!bounded.only && is_too_large_for_all_levels(history)) bounded.only = asked.level;
+  IsolationVerdict verdict = judge_isolation(history, bounded);
   find_legal_reads(history, &verdict);
   find_reasons(history, &verdict);
   std::string message;
@@ -166,9 +194,10 @@ LevelsOpinion judge_levels(const History& history, const LevelInfo& asked,
     message = "no transaction is known to have happened: nothing was judged";
   } else if (status == LevelStatus::kKept && verdict.left_out > 0) {
     message = fmt::format(
-        "nothing contradicts it, but {} could not be judged: they find an element that several "
-        "transactions appended, or do something else than to read, write and append",
-        count_text(verdict.left_out, "step"));
+        "nothing contradicts it, but {} could not be judged: steps other than reads, writes and "
+        "appends, or elements that too many transactions appended",
+        verdict.left_out == 1 ? "1 step or list element"
+                              : count_text(verdict.left_out) + " steps or list elements");
   } else if (status == LevelStatus::kBroken) {
     const ShownAnomaly* against = verdict.against(asked.level);
     if (against != nullptr) {

@@ -1,9 +1,12 @@
 #include "tools/cli/check_operations.h"
 
-#include <map>
+#include <algorithm>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "sim/check/transactions/translation.h"
+#include "sim/check/transactions/written_again.h"
 #include "tools/cli/check_verdict.h"
 
 namespace seedbed {
@@ -32,17 +35,19 @@ IsolationVerdict verdict_of(const WholeOrders& orders, const LevelInfo& asked) {
 
 // The first value of a register that was read before anybody began to write it.
 std::optional<std::string> read_too_early(const History& history) {
-  std::map<std::pair<ValueId, ValueId>, EventIndex> written;
+  std::vector<std::tuple<ValueId, ValueId, EventIndex>> written;  // key, value and invocation
   for (const Entry& entry : history.entries()) {
     for (const Step& step : history.steps(entry)) {
-      if (step.kind == StepKind::kWrite) written.try_emplace({step.key, step.value}, entry.invoked);
+      if (step.kind == StepKind::kWrite) written.emplace_back(step.key, step.value, entry.invoked);
     }
   }
+  std::sort(written.begin(), written.end());
   for (const Entry& entry : history.entries()) {
     for (const Step& step : history.steps(entry)) {
       if (!entry.ok() || step.kind != StepKind::kRead || step.found != Found::kValue) continue;
-      const auto writer = written.find({step.key, step.value});
-      if (writer == written.end() || writer->second > entry.returned) {
+      const auto first = std::lower_bound(written.begin(), written.end(),
+                                          std::tuple(step.key, step.value, EventIndex{}));
+      if (first == written.end() || *first > std::tuple(step.key, step.value, entry.returned)) {
         return std::string(history.text(step.value));
       }
     }
@@ -110,7 +115,9 @@ LevelsOpinion LevelQuestion::judge(const LevelInfo& asked, const IsolationOption
 WholeOrders LevelQuestion::whole_orders(const LevelInfo& asked,
                                         const IsolationOptions& options) const {
   if (is_in_time() || asked.along != Along::kTime) {
-    return judge_whole_orders(history_, *model_, asked, options.max_steps / 50);
+    const std::optional<History> attributed = with_attributed_reads(history_);
+    return judge_whole_orders(attributed ? *attributed : history_, *model_, asked,
+                              options.max_steps / 50);
   }
   return {.why = "the history does not say which operations ran at the same time"};
 }
@@ -128,6 +135,7 @@ std::optional<std::string> LevelQuestion::kept_if_first(const LevelInfo& asked,
                           object_ == ObjectKind::kRegister || object_ == ObjectKind::kKeyValue;
   const bool known = history_.parts().format.empty() || history_.convention().initial;
   if (!holds_text || known || by_model_ || !is_in_time()) return std::nullopt;
+  if (history_.size() > kLargeHistory) return std::nullopt;  // a hint is not worth a second search
   const std::optional<std::string> value = read_too_early(transactions());
   if (!value) return std::nullopt;
   History other = history_;

@@ -5,6 +5,7 @@
 
 #include "sim/check/counterexample/contradiction.h"
 #include "sim/check/counterexample/sequential_example.h"
+#include "sim/check/transactions/written_again.h"
 #include "tools/cli/check_verdict.h"
 #include "tools/cli/check_weaker.h"
 
@@ -148,6 +149,14 @@ WeakOpinion without_model(ObjectKind object) {
 
 WeakOpinion judge_sequential(const History& history, const Model* model, ObjectKind object) {
   if (model == nullptr) return without_model(object);
+  if (const std::optional<History> attributed = with_attributed_reads(history)) {
+    WeakOpinion opinion = judge_sequential(*attributed, model, object);
+    opinion.page.item("judged as",
+                      fmt::format("the initial value {} is also written; a read of it is "
+                                  "attributed to such a write, as the format's tools do",
+                                  *history.convention().initial));
+    return opinion;
+  }
   const SequentialOutcome outcome = check_sequential(history, *model);
   Judged judged{history, *model, outcome, std::nullopt};
   WeakOpinion opinion;

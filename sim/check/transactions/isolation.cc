@@ -3,9 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <span>
 #include <utility>
 
+#include "sim/check/transactions/append_assignments.h"
 #include "sim/check/transactions/circle.h"
 #include "sim/check/transactions/isolation_text.h"
 #include "sim/check/transactions/open_reads.h"
@@ -20,28 +21,22 @@ namespace {
 
 using Level = IsolationLevel;
 
-ShownAnomaly unorderable(const LevelInfo& level, std::string sentence) {
-  const AnomalyInfo& info = info_of(AnomalyKind::kUnorderable);
-  return {.kind = info.kind,
-          .name = std::string(info.name),
-          .gloss = std::string(info.gloss),
-          .sentence = std::move(sentence),
-          .refutes = level.level};
-}
-
 class Judge {
  public:
-  Judge(const History& history, const IsolationOptions& options)
+  // `assignment`: as for Versions.
+  Judge(const History& history, const IsolationOptions& options,
+        std::span<const uint32_t> assignment = {})
       : history_(history),
         options_(options),
-        versions_(versions_of(history, options.defect)),
+        versions_(versions_of(history, assignment, options.defect)),
         known_(order_of(history, versions_, options.defect)) {}
 
   IsolationVerdict judge();
 
  private:
-  static Versions versions_of(const History& history, const IsolationDefect& defect) {
-    Versions versions(history);
+  static Versions versions_of(const History& history, std::span<const uint32_t> assignment,
+                              const IsolationDefect& defect) {
+    Versions versions(history, assignment);
     if (defect.blind_to) versions.forget(*defect.blind_to);
     return versions;
   }
@@ -55,8 +50,11 @@ class Judge {
   void decide_one(const LevelInfo& level);
   void forget_time();
   void show_reads();
+  void show_early_reads();
+  void try_append_assignments();
+  void leave_undecided(std::string why);
   void explain(const LevelInfo& level);
-  void explain_part(const LevelInfo& level, const std::vector<uint32_t>& guilty);
+  void explain_part(const LevelInfo& level, const WriteOrder& writes);
   void show_known_circles();
   void show_concluded_circles(const OrderGraph& graph, const LevelInfo& level);
   void add(ShownAnomaly anomaly);
@@ -86,11 +84,13 @@ IsolationVerdict Judge::judge() {
   verdict_.left_out = versions_.foreign_steps() + versions_.ambiguous_elements();
   verdict_.levels.fill(LevelStatus::kUndecided);
   show_reads();
+  show_early_reads();
   if (options_.only) {
     decide_one(info_of(*options_.only));
   } else {
     decide_all();
   }
+  if (!versions_.repeated_elements().empty()) try_append_assignments();
   if (history_.order() != Order::kRealTime) forget_time();
   std::stable_sort(verdict_.anomalies.begin(), verdict_.anomalies.end(),
                    [](const ShownAnomaly& a, const ShownAnomaly& b) {
@@ -104,18 +104,56 @@ void Judge::forget_time() {
   for (const LevelInfo& level : isolation_levels()) {
     if (level.along != Along::kTime || of(level.level) == LevelStatus::kBroken) continue;
     of(level.level) = LevelStatus::kUndecided;
-    verdict_.why_undecided = "the history does not say which transactions ran at the same time";
+    if (options_.only == level.level) verdict_.why_undecided.clear();
+    leave_undecided("the history does not say which transactions ran at the same time");
   }
+}
+
+// Keeps the first reason, which is that of the strongest level.
+void Judge::leave_undecided(std::string why) {
+  if (verdict_.why_undecided.empty()) verdict_.why_undecided = std::move(why);
+}
+
+// So far, list elements that several transactions appended were left out. A level that seemed kept
+// is kept if some assignment of these elements to appends keeps it, and broken if none does.
+void Judge::try_append_assignments() {
+  std::vector<Level> open;
+  for (const LevelInfo& level : isolation_levels()) {
+    const bool asked = options_.only.value_or(level.level) == level.level;
+    const bool can_be_told = level.along != Along::kTime || history_.order() == Order::kRealTime;
+    if (asked && can_be_told && of(level.level) == LevelStatus::kKept) open.push_back(level.level);
+  }
+  if (open.empty()) return;
+  AppendAssignments assignments(history_, versions_, options_.max_steps);
+  std::optional<IsolationVerdict> likeliest;
+  bool is_certain = assignments.is_complete();
+  do {
+    IsolationVerdict one = Judge(history_, options_, assignments.current()).judge();
+    std::erase_if(open, [&](Level level) { return one.of(level) == LevelStatus::kKept; });
+    for (const Level level : open) is_certain = is_certain && one.against(level) != nullptr;
+    if (!likeliest) likeliest = std::move(one);
+  } while (!open.empty() && assignments.next());
+  if (!open.empty() && !is_certain) return;
+  verdict_.left_out = versions_.foreign_steps();
+  for (const Level level : weakest(open)) {
+    add(show_repeated_elements(history_, versions_, *likeliest->against(level), info_of(level)));
+  }
+  // What the level that was asked for implies, was not looked at.
+  if (!options_.only || open.empty()) return;
+  std::replace(verdict_.levels.begin(), verdict_.levels.end(), LevelStatus::kKept,
+               LevelStatus::kUndecided);
 }
 
 // The strongest first: who keeps it, keeps those that it implies.
 void Judge::decide_all() {
-  decide(info_of(Level::kStrictSerializable));
-  if (of(Level::kStrictSerializable) == LevelStatus::kKept) return;
+  const bool has_time = history_.order() == Order::kRealTime;
+  const Level top = has_time ? Level::kStrictSerializable : Level::kStrongSessionSerializable;
+  decide(info_of(top));
+  if (of(top) == LevelStatus::kKept) return;
   show_known_circles();
   std::vector<Level> open;
   for (const LevelInfo& level : isolation_levels()) {
-    if (level.level != Level::kStrictSerializable) open.push_back(level.level);
+    if (level.level != top && implies(top, level.level)) open.push_back(level.level);
   }
   while (true) {
     std::erase_if(open, [&](Level level) { return of(level) != LevelStatus::kUndecided; });
@@ -129,9 +167,11 @@ void Judge::decide_all() {
 // Where it is open what was read, stronger levels leave less to be searched, and most stores keep
 // them.
 void Judge::decide_one(const LevelInfo& level) {
+  if (of(level.level) == LevelStatus::kBroken) return;
   const bool open = !versions_.open_reads().empty();
   for (const Level stronger : {Level::kStrictSerializable, Level::kStrongSessionPrefix}) {
     if (!open || !implies(stronger, level.level)) continue;
+    if (stronger == level.level || of(stronger) == LevelStatus::kBroken) continue;
     const LevelInfo& info = info_of(stronger);
     WriteOrder writes(versions_, known_, info.strength, info.along);
     if (writes.find(options_.max_steps / 4) != WriteOrder::Outcome::kFound) continue;
@@ -156,8 +196,24 @@ void Judge::show_reads() {
   }
 }
 
+// Reads of a repeated value that returned before any of its writes began.
+void Judge::show_early_reads() {
+  std::optional<ShownAnomaly> first;
+  for (const Versions::OpenRead& read : versions_.open_reads()) {
+    const Entry& reader = history_.entries()[read.reader];
+    const auto sources = versions_.sources(read);
+    const bool early = std::all_of(sources.begin(), sources.end(), [&](uint32_t write) {
+      return precedes(reader, history_.entries()[versions_.writes()[write].writer]);
+    });
+    if (early && first) ++first->count;
+    if (early && !first) first = show_early_read(history_, versions_, read);
+  }
+  if (first) add(*std::move(first));
+}
+
 // Of those with one name, the one that refutes the weaker level is kept, and then the smaller one.
 void Judge::add(ShownAnomaly anomaly) {
+  set(anomaly.refutes, LevelStatus::kBroken);
   for (ShownAnomaly& known : verdict_.anomalies) {
     const bool alike =
         implies(known.refutes, anomaly.refutes) || implies(anomaly.refutes, known.refutes);
@@ -190,11 +246,13 @@ std::vector<Circle> Judge::by_name(std::vector<Circle> circles) {
   return kept;
 }
 
+// A broken level stays broken. As each anomaly breaks the levels that forbid it, no level is kept
+// beside such an anomaly.
 void Judge::set(Level level, LevelStatus status) {
   for (const LevelInfo& other : isolation_levels()) {
     const bool follows =
         status == LevelStatus::kKept ? implies(level, other.level) : implies(other.level, level);
-    if (follows) of(other.level) = status;
+    if (follows && of(other.level) != LevelStatus::kBroken) of(other.level) = status;
   }
 }
 
@@ -231,61 +289,68 @@ bool Judge::shows_circle(const CircleRule& rule) {
 
 // After all that is known was found to keep the level.
 LevelStatus Judge::by_open_reads(const LevelInfo& level) {
-  const LevelStatus status = judge_open_reads(history_, versions_, level, options_.max_steps);
-  const size_t reads = versions_.open_reads().size();
-  if (status == LevelStatus::kBroken) {
-    add(unorderable(level, fmt::format("{} reads found values that several transactions wrote, and "
-                                       "whichever of them each had found, something is wrong",
-                                       reads)));
-  } else if (status == LevelStatus::kUndecided) {
-    verdict_.why_undecided = fmt::format(
-        "{} reads found values that several transactions wrote, and the bound on the search ended "
-        "before it was known whose they can have been for {}",
-        reads, level.name);
+  const OpenReadsVerdict found = search_open_reads(history_, versions_, level, options_.max_steps);
+  if (found.status == LevelStatus::kBroken) {
+    add(show_open_reads(history_, versions_, found.culprits, level));
+  } else if (found.status == LevelStatus::kUndecided) {
+    leave_undecided(fmt::format(
+        "the bound on the search ended before it was known for {} which writes the reads of "
+        "repeated values had found; the number of such reads is {}",
+        level.name, versions_.open_reads().size()));
   }
-  return status;
+  return found.status;
 }
 
 LevelStatus Judge::by_order(const LevelInfo& level) {
   WriteOrder writes(versions_, known_, level.strength, level.along);
   switch (writes.find_any(options_.max_steps)) {
     case WriteOrder::Outcome::kFound: return LevelStatus::kKept;
-    case WriteOrder::Outcome::kContradiction: explain(level); return LevelStatus::kBroken;
-    case WriteOrder::Outcome::kImpossible:
-      explain_part(level, writes.guilty());
+    case WriteOrder::Outcome::kContradiction:
+      explain(level);
+      if (verdict_.against(level.level) == nullptr) explain_part(level, writes);
       return LevelStatus::kBroken;
+    case WriteOrder::Outcome::kImpossible: explain_part(level, writes); return LevelStatus::kBroken;
     case WriteOrder::Outcome::kGivenUp: break;
   }
-  verdict_.why_undecided = fmt::format(
-      "{} pairs of writes can be put into many orders, and the bound on the search ended "
-      "before one was found for {}",
-      writes.open_pairs(), level.name);
+  std::string why = fmt::format(
+      "the bound of {} steps ended the search before an order of the writes was found for {}",
+      options_.max_steps, level.name);
+  if (const uint64_t pairs = writes.open_pairs(); pairs > 1) {
+    why += fmt::format("; the order of at least {} pairs of writes was open", pairs);
+  }
+  if (const size_t reads = versions_.open_reads().size(); reads > 1) {
+    why += fmt::format("; {} reads found values that several transactions wrote", reads);
+  }
+  leave_undecided(std::move(why));
   return LevelStatus::kUndecided;
 }
 
 // A few transactions that have no order either: perhaps they contradict themselves at once.
-void Judge::explain_part(const LevelInfo& level, const std::vector<uint32_t>& guilty) {
-  const History part = smallest_part(history_, level, guilty, options_.max_steps);
-  std::map<uint64_t, uint32_t> places;
-  for (uint32_t i = 0; i < history_.size(); ++i) places[history_.entries()[i].id] = i;
-  const auto place = [&](uint32_t entry) { return places[part.entries()[entry].id]; };
+void Judge::explain_part(const LevelInfo& level, const WriteOrder& writes) {
+  const History part =
+      smallest_part(history_, level, writes.guilty(), writes.suspects(), options_.max_steps);
+  std::vector<uint32_t> places;  // of the entries of the part, which keep their order
+  for (uint32_t i = 0; places.size() < part.size(); ++i) {
+    if (history_.entries()[i].id == part.entries()[places.size()].id) places.push_back(i);
+  }
   if (part.size() < history_.size()) {
     IsolationVerdict verdict = judge_isolation(part, {.only = level.level});
     for (ShownAnomaly& anomaly : verdict.anomalies) {
-      for (ShownTransaction& one : anomaly.shown) one.entry = place(one.entry);
+      for (ShownTransaction& one : anomaly.shown) one.entry = places[one.entry];
       if (implies(level.level, anomaly.refutes)) add(std::move(anomaly));
     }
     if (verdict_.against(level.level) != nullptr) return;
   }
   ShownAnomaly anomaly = unorderable(
       level, fmt::format("no order of these {} transactions explains what they read", part.size()));
-  for (uint32_t i = 0; i < part.size(); ++i) anomaly.shown.push_back({.entry = place(i)});
+  for (uint32_t i = 0; i < part.size(); ++i) anomaly.shown.push_back({.entry = places[i]});
   add(std::move(anomaly));
 }
 
 // Looks for the weakest level that contradicts itself, so that it is told by its own circle.
 void Judge::explain(const LevelInfo& level) {
   show_known_circles();
+  if (history_.size() > kLargeHistory && verdict_.against(level.level) != nullptr) return;
   // A level that has an order does not contradict itself, nor does one that it implies. To find the
   // order of strong snapshots takes less than to draw all conclusions for each of those.
   const bool has_snapshots = level.strength == Strength::kSerializable &&
@@ -313,7 +378,6 @@ void Judge::show_known_circles() {
   CircleSearch search(history_, known_);
   for (const Circle& circle :
        by_name(search.find(Strength::kSerializable, Along::kNothing, Along::kTime))) {
-    set(refuted_by(circle), LevelStatus::kBroken);
     add(show(history_, versions_, circle));
   }
 }
@@ -393,6 +457,12 @@ const ShownAnomaly* IsolationVerdict::against(IsolationLevel level) const {
     if (implies(level, anomaly.refutes)) return &anomaly;
   }
   return nullptr;
+}
+
+uint64_t default_isolation_steps(const History& history) {
+  constexpr uint64_t kSearchStepsOfStep = 300;
+  const uint64_t steps = std::max(history.parts().steps.size(), history.size());
+  return std::max(IsolationOptions().max_steps, kSearchStepsOfStep * steps);
 }
 
 IsolationVerdict judge_isolation(const History& history, const IsolationOptions& options) {

@@ -63,7 +63,7 @@ struct IsolationVerdict {
   std::vector<ShownAnomaly> anomalies;  // the gravest first
   uint64_t evaluated = 0;               // transactions that ended ok
   std::string why_undecided;            // a sentence, if a level is undecided
-  // Elements that several transactions appended, and steps that are none of lists or registers:
+  // Steps that are none of lists or registers, and elements that too many transactions appended:
   // levels are kept as far as the others tell.
   uint64_t left_out = 0;
 
@@ -74,6 +74,12 @@ struct IsolationVerdict {
   // The anomaly that refutes the level; nullptr: none does.
   const ShownAnomaly* against(IsolationLevel level) const;
 };
+
+// Beyond so many transactions, each search for an order of register writes takes seconds.
+inline constexpr size_t kLargeHistory = 200'000;
+
+// A value for IsolationOptions::max_steps that grows with the history, and is at least the default.
+uint64_t default_isolation_steps(const History& history);
 
 IsolationVerdict judge_isolation(const History& history, const IsolationOptions& options = {});
 

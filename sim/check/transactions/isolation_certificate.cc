@@ -82,7 +82,11 @@ class Parser : private CertificateWords {
  private:
   void moment(IsolationCertificate* result) {
     const std::string_view what = word();
-    if (what != "reads" && what != "writes") fail("expected 'reads', 'writes' or 'end'");
+    if (what == "source") {
+      result->sources.push_back({.reader = number(), .step = number(), .writer = number()});
+      return;
+    }
+    if (what != "reads" && what != "writes") fail("expected 'reads', 'writes', 'source' or 'end'");
     result->order.push_back({.id = number(), .reads = what == "reads"});
   }
 
@@ -138,6 +142,9 @@ std::string to_text(const IsolationCertificate& certificate) {
                   to_string(certificate.level), certificate.kept ? "kept" : "broken");
   for (const IsolationCertificate::Moment& moment : certificate.order) {
     text += fmt::format("{} {}\n", moment.reads ? "reads" : "writes", moment.id);
+  }
+  for (const IsolationCertificate::Source& source : certificate.sources) {
+    text += fmt::format("source {} {} {}\n", source.reader, source.step, source.writer);
   }
   if (certificate.read) {
     text += fmt::format(

@@ -75,6 +75,14 @@ struct IsolationCertificate {
   std::optional<std::string> value;  // nullopt: nothing
   uint64_t one = 0, other = 0;       // who wrote, and who read it
   std::vector<ProofStep> steps;
+
+  // If a level below kPrefix is kept: whose write a read of a repeated value has found.
+  struct Source {
+    uint64_t reader = 0;
+    uint64_t step = 0;  // of the reader, from 0
+    uint64_t writer = 0;
+  };
+  std::vector<Source> sources;
 };
 
 // nullopt: the verdict is in doubt, or its proof would be too long. The certificate names no file

@@ -8,11 +8,13 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/check/transactions/isolation_certificate.h"
+#include "sim/check/transactions/written_again.h"
 
 namespace seedbed {
 
@@ -27,30 +29,38 @@ inline void demand(bool holds, const std::string& why) {
   if (!holds) throw Refused{why};
 }
 
+inline bool is_update(const Step& step) {
+  return step.kind == StepKind::kWrite || step.kind == StepKind::kAppend;
+}
+
+// What a read shows of the writes of other transactions.
+struct Observed {
+  enum class Kind : uint8_t {
+    kOwn,      // of a register: a value that the reader had written
+    kInitial,  // the state before any other transaction wrote
+    kValue,    // `value`; of a list, its last element that is not the reader's own
+  };
+
+  Kind kind = Kind::kInitial;
+  ValueId value = kNoValue;
+  // Who can have written `value`. Of a register: other transactions that did not fail, and wrote it
+  // last. Of a list: its only appender, if there is just one.
+  std::vector<uint32_t> sources;
+};
+
 // A history, as it can be looked up.
 class Facts {
  public:
-  explicit Facts(const History& history) : history_(history) {
-    for (uint32_t i = 0; i < history.size(); ++i) {
-      const Entry& entry = history.entries()[i];
-      by_id_[entry.id] = i;
-      for (const Step& step : history.steps(entry)) {
-        const bool writes = step.kind == StepKind::kWrite || step.kind == StepKind::kAppend;
-        if (writes && entry.outcome() != Outcome::kFail) writers_[{step.key, step.value}].insert(i);
-        if (step.kind == StepKind::kAppend) lists_.insert(step.key);
-      }
+  explicit Facts(const History& history) : history_(history), happened_(history.size()) {
+    if (const std::optional<std::string>& initial = history.convention().initial) {
+      initial_ = key(*initial);
     }
-    happened_.resize(history.size());
+    for (uint32_t i = 0; i < history.size(); ++i) index(i);
     for (uint32_t i = 0; i < history.size(); ++i) {
       if (!entry(i).ok()) continue;
-      happened_[i] = entry(i).is_transaction();
+      happened_[i] = true;
       for (const Step& step : steps(i)) {
-        if (step.kind != StepKind::kRead) continue;
-        // If nobody knows whether a transaction happened that may have been read, it can always
-        // have come last.
-        for (const ValueId value : found(step)) {
-          for (const uint32_t writer : sources(i, step.key, value)) happened_[writer] = true;
-        }
+        if (step.kind == StepKind::kRead) note_read(step);
       }
     }
   }
@@ -64,89 +74,144 @@ class Facts {
   std::span<const Step> steps(uint32_t one) const { return history_.steps(entry(one)); }
   size_t size() const { return history_.size(); }
   const History& history() const { return history_; }
+  // True if the transaction ended ok, or may have been read. One of unknown outcome can always be
+  // taken to have happened, after all others.
   bool happened(uint32_t one) const { return happened_[one]; }
   bool is_list(ValueId key) const { return lists_.contains(key); }
+  const std::set<ValueId>& lists() const { return lists_; }
   ValueId key(const std::string& text) const {
     return history_.parts().values.find(text).value_or(kNoValue);
   }
+  // True if transaction 0 stands for the initial value of the register (written_again.h).
+  bool has_beginning(ValueId key) const { return begun_.contains(key); }
+  // True if a register with this content may never have been written.
+  bool is_initial(const Content& found) const { return found.empty() || found[0] == initial_; }
 
-  // A value that is there at first, and that nobody wrote, is as good as none.
+  // What a read returned: the elements of a list, or the one value of a register.
   Content found(const Step& step) const {
-    if (step.found == Found::kCollection) {
-      const auto elements = history_.elements(step);
-      return {elements.begin(), elements.end()};
-    }
-    if (step.found != Found::kValue) return {};
-    const auto& initial = history_.convention().initial;
-    if (initial == history_.text(step.value) && !writers_.contains({step.key, step.value})) {
-      return {};
-    }
-    return {step.value};
+    if (step.found == Found::kValue) return {step.value};
+    const auto elements = history_.elements(step);
+    return {elements.begin(), elements.end()};
   }
-  // Whose write the reader can have found. Of a register that several wrote so, it is the last word
-  // of another one, if there is such.
-  std::vector<uint32_t> sources(uint32_t reader, ValueId key, ValueId value) const {
-    const auto found = writers_.find({key, value});
-    if (found == writers_.end()) return {};
-    std::vector<uint32_t> all(found->second.begin(), found->second.end());
-    if (all.size() == 1) return all;
-    if (is_list(key)) return {};
-    std::erase(all, reader);
-    std::vector<uint32_t> last_words = all;
-    std::erase_if(last_words, [&](uint32_t one) { return written(one, key).back() != value; });
-    return last_words.empty() ? std::vector{all.back()} : last_words;
+  // The first of the longest reads of a list, which gives the order of its appends.
+  Content longest(ValueId key) const {
+    const auto read = longest_.find(key);
+    return read == longest_.end() ? Content() : found(*read->second);
   }
-  // nullopt: nobody's, or one of several.
-  std::optional<uint32_t> source(uint32_t reader, ValueId key, ValueId value) const {
-    const std::vector<uint32_t> all = sources(reader, key, value);
-    return all.size() == 1 ? std::optional(all.front()) : std::nullopt;
+  // A transaction for each write of the value, in the order of the history; failed ones apart.
+  std::span<const uint32_t> writers(ValueId key, ValueId value) const {
+    return look_up(writers_, key, value);
+  }
+  std::span<const uint32_t> failed_writers(ValueId key, ValueId value) const {
+    return look_up(failed_writers_, key, value);
   }
   // nullopt: nobody, or several.
   std::optional<uint32_t> writer_of(ValueId key, ValueId value) const {
-    const auto found = writers_.find({key, value});
-    if (found == writers_.end() || found->second.size() != 1) return std::nullopt;
-    return *found->second.begin();
+    const std::span<const uint32_t> all = writers(key, value);
+    return all.empty() || all.front() != all.back() ? std::nullopt : std::optional(all.front());
   }
-  // What it wrote to the key, in order.
-  Content written(uint32_t one, ValueId key) const {
+  // What it wrote to the key, in order; only before the step `until`, if that is given.
+  Content written(uint32_t one, ValueId key, const Step* until = nullptr) const {
     Content values;
     for (const Step& step : steps(one)) {
-      const bool writes = step.kind == StepKind::kWrite || step.kind == StepKind::kAppend;
-      if (writes && step.key == key) values.push_back(step.value);
+      if (&step == until) break;
+      if (is_update(step) && step.key == key) values.push_back(step.value);
     }
     return values;
   }
-  // The last thing in what a read found that others wrote; nullopt: there was nothing.
-  std::optional<ValueId> last_of_others(uint32_t reader, const Step& step) const {
-    const Content values = found(step);
-    if (step.found == Found::kValue && finds_own(reader, step)) return std::nullopt;
-    for (size_t i = values.size(); i-- > 0;) {
-      if (writer_of(step.key, values[i]) != reader) return values[i];
-    }
-    return std::nullopt;
+
+  Observed observed(uint32_t reader, const Step& read) const {
+    return is_list(read.key) ? observed_list(reader, read) : observed_register(reader, read);
   }
 
  private:
-  // Whether a register holds what the transaction had written there last.
-  bool finds_own(uint32_t reader, const Step& read) const {
-    ValueId own = kNoValue;
-    for (const Step& step : steps(reader)) {
-      if (&step == &read) break;
-      if (step.kind == StepKind::kWrite && step.key == read.key) own = step.value;
+  using Writers = std::map<std::pair<ValueId, ValueId>, std::vector<uint32_t>>;
+
+  static std::span<const uint32_t> look_up(const Writers& writers, ValueId key, ValueId value) {
+    const auto found = writers.find({key, value});
+    return found == writers.end() ? std::span<const uint32_t>() : std::span(found->second);
+  }
+
+  void index(uint32_t one) {
+    by_id_[entry(one).id] = one;
+    Writers& writers = entry(one).outcome() == Outcome::kFail ? failed_writers_ : writers_;
+    const bool begins = one == 0 && seedbed::has_beginning(history_);
+    for (const Step& step : steps(one)) {
+      if (is_update(step)) writers[{step.key, step.value}].push_back(one);
+      if (step.kind == StepKind::kAppend || step.found == Found::kCollection) {
+        lists_.insert(step.key);
+      }
+      if (begins) begun_.insert(step.key);
     }
-    return own != kNoValue && own == read.value;
+  }
+
+  void note_read(const Step& step) {
+    for (const ValueId value : found(step)) {
+      for (const uint32_t writer : writers(step.key, value)) happened_[writer] = true;
+    }
+    if (!is_list(step.key)) return;
+    const Step*& longest = longest_.try_emplace(step.key, &step).first->second;
+    if (step.elements.count > longest->elements.count) longest = &step;
+  }
+
+  Observed observed_list(uint32_t reader, const Step& read) const {
+    const std::span<const ValueId> elements = history_.elements(read);
+    for (size_t i = elements.size(); i-- > 0;) {
+      const std::optional<uint32_t> writer = writer_of(read.key, elements[i]);
+      if (writer == reader) continue;
+      Observed last{.kind = Observed::Kind::kValue, .value = elements[i]};
+      if (writer) last.sources.push_back(*writer);
+      return last;
+    }
+    return {};
+  }
+
+  Observed observed_register(uint32_t reader, const Step& read) const {
+    if (read.found != Found::kValue) {
+      if (!has_beginning(read.key)) return {};
+      return {.kind = Observed::Kind::kValue, .value = written(0, read.key).back(), .sources = {0}};
+    }
+    const Content own = written(reader, read.key, &read);
+    if (std::find(own.begin(), own.end(), read.value) != own.end()) {
+      return {.kind = Observed::Kind::kOwn};
+    }
+    Observed seen{.kind = Observed::Kind::kValue, .value = read.value};
+    for (const uint32_t writer : writers(read.key, read.value)) {
+      const bool again = !seen.sources.empty() && seen.sources.back() == writer;
+      if (writer == reader || again || written(writer, read.key).back() != read.value) continue;
+      seen.sources.push_back(writer);
+    }
+    return seen.sources.empty() && read.value == initial_ ? Observed() : seen;
   }
 
   const History& history_;
+  ValueId initial_ = kNoValue;
   std::map<uint64_t, uint32_t> by_id_;
-  std::map<std::pair<ValueId, ValueId>, std::set<uint32_t>> writers_;  // that did not fail
+  Writers writers_;
+  Writers failed_writers_;
   std::set<ValueId> lists_;
+  std::set<ValueId> begun_;
+  std::map<ValueId, const Step*> longest_;
   std::vector<bool> happened_;
 };
+
+inline size_t count_of(std::span<const ValueId> values, ValueId value) {
+  return static_cast<size_t>(std::count(values.begin(), values.end(), value));
+}
+
+// True if `values` has fewer copies of some value than `wanted`.
+inline bool lacks_some(std::span<const ValueId> values, std::span<const ValueId> wanted) {
+  return std::any_of(wanted.begin(), wanted.end(), [&](ValueId value) {
+    return count_of(values, value) < count_of(wanted, value);
+  });
+}
 
 inline bool contains(const Content& values, ValueId value) {
   return std::find(values.begin(), values.end(), value) != values.end();
 }
+
+// True if a read of the key by `one` does not end with what `one` had written there.
+bool misses_own_write(const Facts& facts, uint32_t one, ValueId key);
 
 // Each throws Refused, or TooLarge. The number of transactions or edges that were looked at.
 uint64_t verify_read(const Facts& facts, const IsolationCertificate& certificate);

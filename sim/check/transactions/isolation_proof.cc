@@ -4,12 +4,16 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <tuple>
+#include <utility>
 
+#include "sim/check/transactions/append_assignments.h"
 #include "sim/check/transactions/case_proof.h"
 #include "sim/check/transactions/circle.h"
 #include "sim/check/transactions/isolation.h"
 #include "sim/check/transactions/isolation_certificate.h"
+#include "sim/check/transactions/open_reads.h"
 #include "sim/check/transactions/order_edges.h"
 #include "sim/check/transactions/smallest_part.h"
 #include "sim/check/transactions/versions.h"
@@ -23,26 +27,28 @@ constexpr size_t kMostSteps = 2000;
 
 class Prover {
  public:
-  Prover(const History& history, const LevelInfo& level, uint64_t max_steps)
+  Prover(const History& history, Versions versions, const LevelInfo& level, uint64_t max_steps)
       : history_(history),
         level_(level),
         max_steps_(max_steps),
-        versions_(history),
+        versions_(std::move(versions)),
         known_(known_order(history, versions_)) {
-    to_ = {.digest = digest_of(history),
-           .initial = history.convention().initial,
-           .level = level.level};
+    to_ = {.initial = history.convention().initial, .level = level.level};
   }
 
+  // The certificate has no digest yet.
   std::optional<IsolationCertificate> prove() {
     const bool proven =
         by_read() || (level_.strength >= Strength::kPrefix                ? by_order()
                       : level_.strength >= Strength::kMonotonicAtomicView ? by_visibility()
                                                                           : by_circle());
     if (!proven || to_.steps.size() > kMostSteps) return std::nullopt;
+    if (!to_.kept) return std::move(to_);
+    if (versions_.foreign_steps() > 0) return std::nullopt;
+    if (!versions_.repeated_elements().empty()) return prove_by_assignment();
     const bool by_reads =
         level_.strength > Strength::kReadUncommitted && level_.strength < Strength::kPrefix;
-    if (to_.kept && by_reads && !versions_.open_reads().empty()) return prove_by_stronger();
+    if (by_reads && !versions_.open_reads().empty()) return prove_by_sources();
     return std::move(to_);
   }
 
@@ -54,13 +60,94 @@ class Prover {
     return std::string(history_.text(versions_.keys()[number].name));
   }
 
+  std::optional<IsolationCertificate> prove_with(Versions versions) const {
+    return Prover(history_, std::move(versions), level_, max_steps_).prove();
+  }
+
+  // An order shows by itself which appends repeated elements stand for. There is no proof that no
+  // assignment keeps the level.
+  std::optional<IsolationCertificate> prove_by_assignment() const {
+    AppendAssignments assignments(history_, versions_, max_steps_);
+    do {
+      auto proof = prove_with(Versions(history_, assignments.current()));
+      if (proof && proof->kept) return proof;
+    } while (assignments.next());
+    return std::nullopt;
+  }
+
+  // --- Reads of repeated values, below kPrefix ---
+
+  std::optional<IsolationCertificate> prove_by_sources() {
+    const OpenReadsVerdict verdict = search_open_reads(history_, versions_, level_, max_steps_);
+    if (verdict.status == LevelStatus::kUndecided) return prove_by_stronger();
+    const std::span<const Versions::OpenRead> reads = versions_.open_reads();
+    if (verdict.status == LevelStatus::kBroken) {
+      to_.kept = false;
+      to_.order.clear();
+      if (!refute_sources(std::vector(reads.size(), Versions::kUnknown), verdict.culprits)) {
+        return std::nullopt;
+      }
+      return std::move(to_);
+    }
+    auto proof = prove_with(versions_.decided(verdict.found));
+    for (size_t i = 0; proof && i < reads.size(); ++i) {
+      const uint32_t first_step = history_.entries()[reads[i].reader].steps.first;
+      proof->sources.push_back({.reader = id(reads[i].reader),
+                                .step = reads[i].step - first_step,
+                                .writer = id(versions_.writes()[verdict.found[i]].writer)});
+    }
+    return proof;
+  }
+
+  // Adds a case for each source of the first of `culprits`, until the reads in `found` give a
+  // cycle. The last source needs no case: it is what remains.
+  bool refute_sources(std::vector<uint32_t> found, std::span<const uint32_t> culprits) {
+    const auto proof = prove_with(versions_.decided(found));
+    if (!proof || to_.steps.size() > kMostSteps) return false;
+    if (!proof->kept) {
+      to_.steps.insert(to_.steps.end(), proof->steps.begin(), proof->steps.end());
+      return true;
+    }
+    while (!culprits.empty() && found[culprits.front()] != Versions::kUnknown) {
+      culprits = culprits.subspan(1);
+    }
+    if (culprits.empty()) return false;
+    const Versions::OpenRead& read = versions_.open_reads()[culprits.front()];
+    const std::vector<uint32_t> alike = reads_like(read);
+    if (alike.size() > 1 && level_.strength == Strength::kMonotonicAtomicView) return false;
+    for (const uint32_t source : versions_.sources(read)) {
+      if (source != versions_.sources(read).back()) {
+        to_.steps.push_back({.key = key(read.key),
+                             .first = id(versions_.writes()[source].writer),
+                             .second = id(read.reader),
+                             .kind = ProofStep::Kind::kCaseRead});
+      }
+      for (const uint32_t one : alike) found[one] = source;
+      if (!refute_sources(found, culprits)) return false;
+    }
+    return true;
+  }
+
+  // The open reads of the same value by the same transaction, `read` among them.
+  std::vector<uint32_t> reads_like(const Versions::OpenRead& read) const {
+    std::vector<uint32_t> alike;
+    for (uint32_t i = 0; i < versions_.open_reads().size(); ++i) {
+      const Versions::OpenRead& other = versions_.open_reads()[i];
+      if (other.reader == read.reader &&
+          versions_.sources(other).front() == versions_.sources(read).front()) {
+        alike.push_back(i);
+      }
+    }
+    return alike;
+  }
+
   // What was read is open, and only an order says what it can have been. A certificate for a
   // stronger level is one for this level, too.
   std::optional<IsolationCertificate> prove_by_stronger() {
     for (const IsolationLevel stronger :
          {IsolationLevel::kStrictSerializable, IsolationLevel::kStrongSessionPrefix}) {
       if (!implies(stronger, level_.level)) continue;
-      auto proof = Prover(history_, info_of(stronger), max_steps_).prove();
+      auto proof = Prover(history_, versions_, info_of(stronger), max_steps_).prove();
       if (proof && proof->kept) return proof;
     }
     return std::nullopt;
@@ -151,7 +238,8 @@ class Prover {
     if (outcome == WriteOrder::Outcome::kContradiction && versions_.open_reads().empty()) {
       return contradict(writes, writes.rounds().size(), {}, nullptr);
     }
-    const History part = smallest_part(history_, level_, writes.guilty(), max_steps_);
+    const History part =
+        smallest_part(history_, level_, writes.guilty(), writes.suspects(), max_steps_);
     CaseProof proof(part, level_);
     if (!proof.find()) return false;
     to_.steps = proof.steps();
@@ -231,7 +319,9 @@ std::vector<ProvenEdge> proven(const Circle& circle, const History& history,
 
 std::optional<IsolationCertificate> prove_isolation(const History& history, IsolationLevel level,
                                                     uint64_t max_steps) {
-  return Prover(history, info_of(level), max_steps).prove();
+  auto certificate = Prover(history, Versions(history), info_of(level), max_steps).prove();
+  if (certificate) certificate->digest = digest_of(history);
+  return certificate;
 }
 
 }  // namespace seedbed

@@ -17,31 +17,17 @@ class WrongRead {
   bool is(AnomalyKind kind) const {
     if (!facts_.entry(other_).ok()) return false;
     switch (kind) {
-      case AnomalyKind::kThinAirRead:
-        return reads(other_, [&](const Step& step) {
-          return contains(facts_.found(step), value_) && wrote(value_).empty();
-        });
+      case AnomalyKind::kThinAirRead: return all_writes() == 0 && finds_more_than(0);
       case AnomalyKind::kDuplicateElements:
-        return reads(other_, [&](const Step& step) {
-          const Content found = facts_.found(step);
-          return static_cast<size_t>(std::count(found.begin(), found.end(), value_)) >
-                 std::max<size_t>(wrote(value_).size(), 1);
-        });
+        return facts_.is_list(key_) && finds_more_than(std::max<size_t>(all_writes(), 1));
       case AnomalyKind::kAbortedRead:
-        return reads(other_, [&](const Step& step) {
-          return contains(facts_.found(step), value_) && all_failed();
-        });
-      case AnomalyKind::kIntermediateRead:
-        return reads(other_, [&](const Step& step) {
-          const Content written = facts_.written(one_, key_);
-          return one_ != other_ && facts_.last_of_others(other_, step) == value_ &&
-                 facts_.writer_of(key_, value_) == one_ && contains(written, value_) &&
-                 written.back() != value_;
-        });
+        return !facts_.failed_writers(key_, value_).empty() &&
+               finds_more_than(facts_.writers(key_, value_).size());
+      case AnomalyKind::kIntermediateRead: return reads_intermediate();
       case AnomalyKind::kFutureRead: return reads_before_writing();
-      case AnomalyKind::kIncompatibleOrder: return disagree();
+      case AnomalyKind::kIncompatibleOrder: return disagree() || breaks_program_order();
       case AnomalyKind::kDirtyUpdate: return builds_on_failure();
-      case AnomalyKind::kOwnWriteMissed: return misses_itself();
+      case AnomalyKind::kOwnWriteMissed: return misses_own_write(facts_, other_, key_);
       case AnomalyKind::kInternal: return finds_two_states();
       case AnomalyKind::kLostUpdate: return both_overwrite();
       default: break;
@@ -58,32 +44,47 @@ class WrongRead {
     });
   }
 
-  // All who wrote the value, failed ones, too.
-  std::vector<uint32_t> wrote(ValueId value) const {
-    std::vector<uint32_t> writers;
-    for (uint32_t i = 0; i < facts_.size(); ++i) {
-      if (contains(facts_.written(i, key_), value)) writers.push_back(i);
-    }
-    return writers;
+  size_t all_writes() const {
+    return facts_.writers(key_, value_).size() + facts_.failed_writers(key_, value_).size();
   }
-  bool all_failed() const {
-    const std::vector<uint32_t> writers = wrote(value_);
-    return !writers.empty() && std::all_of(writers.begin(), writers.end(), [&](uint32_t one) {
-      return facts_.entry(one).outcome() == Outcome::kFail;
+  // Of a register: the read found the value, and neither a final write nor the initial state
+  // explains that.
+  bool is_unexplained(const Step& step) const {
+    const Observed seen = facts_.observed(other_, step);
+    return seen.kind == Observed::Kind::kValue && seen.value == value_ && seen.sources.empty();
+  }
+  bool finds_more_than(size_t copies) const {
+    return reads(other_, [&](const Step& step) {
+      return count_of(facts_.found(step), value_) > copies &&
+             (facts_.is_list(key_) || is_unexplained(step));
+    });
+  }
+
+  bool reads_intermediate() const {
+    const Content written = facts_.written(one_, key_);
+    if (one_ == other_ || !contains(written, value_)) return false;
+    return reads(other_, [&](const Step& step) {
+      if (!facts_.is_list(key_)) return is_unexplained(step);
+      const Content found = facts_.found(step);
+      const bool ends_early =
+          facts_.observed(other_, step).value == value_ && written.back() != value_;
+      return facts_.writer_of(key_, value_) == one_ && contains(found, value_) &&
+             (ends_early || lacks_some(found, written));
     });
   }
 
   bool reads_before_writing() const {
-    if (facts_.writer_of(key_, value_) != other_) return false;
-    for (const Step& step : facts_.steps(other_)) {
-      if (step.key != key_) continue;
-      if (step.kind != StepKind::kRead && step.value == value_) return false;
-      if (step.kind == StepKind::kRead && contains(facts_.found(step), value_)) return true;
-    }
-    return false;
+    const size_t all_own = count_of(facts_.written(other_, key_), value_);
+    return reads(other_, [&](const Step& step) {
+      const size_t later = all_own - count_of(facts_.written(other_, key_, &step), value_);
+      if (later == 0) return false;
+      if (!facts_.is_list(key_)) return is_unexplained(step);
+      return count_of(facts_.found(step), value_) > facts_.writers(key_, value_).size() - later;
+    });
   }
 
   bool disagree() const {
+    if (!facts_.is_list(key_) || !facts_.entry(one_).ok()) return false;
     return reads(one_, [&](const Step& a) {
       return reads(other_, [&](const Step& b) {
         const Content x = facts_.found(a);
@@ -94,8 +95,25 @@ class WrongRead {
     });
   }
 
+  // A list has an append of `one_` without all of its earlier appends before it.
+  bool breaks_program_order() const {
+    if (!facts_.is_list(key_) || facts_.writer_of(key_, value_) != one_) return false;
+    const Content written = facts_.written(one_, key_);
+    return reads(other_, [&](const Step& step) {
+      const Content found = facts_.found(step);
+      auto append = std::find(written.begin(), written.end(), value_);
+      auto element = std::find(found.begin(), found.end(), value_);
+      while (append != written.end() && element != found.end()) {
+        if (lacks_some({found.begin(), element}, {written.begin(), append})) return true;
+        append = std::find(append + 1, written.end(), value_);
+        element = std::find(element + 1, found.end(), value_);
+      }
+      return false;
+    });
+  }
+
   bool builds_on_failure() const {
-    if (!all_failed()) return false;
+    if (all_writes() == 0 || !facts_.writers(key_, value_).empty()) return false;
     for (uint32_t reader = 0; reader < facts_.size(); ++reader) {
       const bool shows = facts_.entry(reader).ok() && reads(reader, [&](const Step& step) {
                            const Content found = facts_.found(step);
@@ -109,52 +127,42 @@ class WrongRead {
     return false;
   }
 
-  // What a transaction must find after its own writes, and after what it had found.
-  bool misses_itself() const {
-    Content own;
-    for (const Step& step : facts_.steps(other_)) {
-      if (step.key != key_) continue;
-      if (step.kind != StepKind::kRead) {
-        if (!facts_.is_list(key_)) own.clear();
-        own.push_back(step.value);
-        continue;
-      }
-      const Content found = facts_.found(step);
-      const bool ends_so =
-          found.size() >= own.size() && std::equal(own.rbegin(), own.rend(), found.rbegin());
-      if (!ends_so) return true;
-    }
-    return false;
-  }
   bool finds_two_states() const {
+    const bool list = facts_.is_list(key_);
     std::optional<Content> state;
+    bool wrote = false;
     for (const Step& step : facts_.steps(other_)) {
       if (step.key != key_) continue;
       if (step.kind == StepKind::kRead) {
         const Content found = facts_.found(step);
-        if (state && *state != found) return true;
+        const bool initial = !list && !wrote && facts_.is_initial(found);
+        if (state && *state != found && !(initial && facts_.is_initial(*state))) return true;
         state = found;
-      } else if (state) {
-        if (!facts_.is_list(key_)) state->clear();
+      } else if (state && is_update(step)) {
+        if (!list) state->clear();
         state->push_back(step.value);
+        wrote = true;
       }
     }
     return false;
   }
 
   bool both_overwrite() const {
-    return one_ != other_ && found_and_overwrote(one_) && found_and_overwrote(other_);
+    const std::optional<Observed> a = overwritten_by(one_);
+    const std::optional<Observed> b = overwritten_by(other_);
+    if (one_ == other_ || !a || !b || a->kind != b->kind || a->value != value_) return false;
+    return a->kind == Observed::Kind::kInitial ||
+           (a->sources.size() == 1 && a->sources == b->sources);
   }
-  bool found_and_overwrote(uint32_t one) const {
-    if (!facts_.entry(one).ok()) return false;
-    bool found = false;
+  // What a transaction that writes the key had read there first.
+  std::optional<Observed> overwritten_by(uint32_t one) const {
+    if (!facts_.entry(one).ok() || facts_.written(one, key_).empty()) return std::nullopt;
     for (const Step& step : facts_.steps(one)) {
       if (step.key != key_) continue;
-      if (step.kind != StepKind::kRead) return found;
-      if (!found) found = facts_.last_of_others(one, step).value_or(kNoValue) == value_;
-      if (!found) return false;
+      if (step.kind == StepKind::kRead) return facts_.observed(one, step);
+      break;
     }
-    return false;
+    return std::nullopt;
   }
 
   const Facts& facts_;
@@ -165,6 +173,23 @@ class WrongRead {
 };
 
 }  // namespace
+
+bool misses_own_write(const Facts& facts, uint32_t one, ValueId key) {
+  Content own;
+  for (const Step& step : facts.steps(one)) {
+    if (step.key != key) continue;
+    if (is_update(step)) {
+      if (!facts.is_list(key)) own.clear();
+      own.push_back(step.value);
+    } else if (step.kind == StepKind::kRead) {
+      const Content found = facts.found(step);
+      if (found.size() < own.size() || !std::equal(own.rbegin(), own.rend(), found.rbegin())) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
 
 uint64_t verify_read(const Facts& facts, const IsolationCertificate& certificate) {
   const AnomalyKind kind = *certificate.read;

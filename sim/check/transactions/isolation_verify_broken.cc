@@ -55,13 +55,12 @@ class Refutation {
                       .key = facts_.key(step.key),
                       .first = facts_.transaction(step.first),
                       .second = facts_.transaction(step.second)};
-    // Below that, two reads of one transaction may find two states.
-    demand(!about_read || level_.strength >= Strength::kPrefix, "the level has no snapshots");
     for (const uint32_t one : {claim.first, claim.second}) {
       const bool writes = !facts_.written(one, claim.key).empty();
       demand(facts_.happened(one) && (writes || (about_read && one == claim.second)),
              fmt::format("{} did not write {}", facts_.entry(one).id, step.key));
     }
+    if (about_read) demand_one_source(claim);
     if (step.kind == ProofStep::Kind::kCase || step.kind == ProofStep::Kind::kCaseRead) {
       cases_.push_back({claim, known_});
       return suppose(claim);
@@ -76,12 +75,27 @@ class Refutation {
     exclude(contrary);
   }
 
+  // A claim is about all reads of one value by one transaction. These can be taken to have the same
+  // source, except where the order of reads matters.
+  void demand_one_source(const Claim& claim) const {
+    if (level_.strength != Strength::kMonotonicAtomicView) return;
+    const auto steps = facts_.steps(claim.second);
+    const auto reads = std::count_if(steps.begin(), steps.end(), [&](const Step& step) {
+      if (step.kind != StepKind::kRead || step.key != claim.key) return false;
+      const std::vector<uint32_t> sources = facts_.observed(claim.second, step).sources;
+      return std::find(sources.begin(), sources.end(), claim.first) != sources.end();
+    });
+    demand(reads <= 1, "two reads of one value may have different sources at this level");
+  }
+
   void suppose(const Claim& claim) {
     if (!claim.about_read) {
       known_.before.insert({claim.key, claim.first, claim.second});
       return;
     }
-    for (uint32_t other = 0; other < facts_.size(); ++other) {
+    const ValueId value = facts_.written(claim.first, claim.key).back();
+    for (const uint32_t other : facts_.writers(claim.key, value)) {
+      if (facts_.written(other, claim.key).back() != value) continue;
       if (other != claim.first) known_.unread.insert({claim.key, other, claim.second});
     }
   }
@@ -96,6 +110,7 @@ class Refutation {
   // By what was supposed or proven, or by what the store says.
   bool is_before(ValueId key, uint32_t from, uint32_t to) const {
     if (known_.before.contains({key, from, to})) return true;
+    if (from == 0 && facts_.has_beginning(key)) return !facts_.written(to, key).empty();
     const std::optional<uint64_t>& version = facts_.entry(from).version;
     const std::optional<uint64_t>& later = facts_.entry(to).version;
     const bool both_write = !facts_.written(from, key).empty() && !facts_.written(to, key).empty();
@@ -103,10 +118,10 @@ class Refutation {
   }
 
   // Whose write the reader found; nullopt: that is open.
-  std::optional<uint32_t> source(uint32_t reader, ValueId key, ValueId value) const {
-    std::vector<uint32_t> sources = facts_.sources(reader, key, value);
+  std::optional<uint32_t> source(uint32_t reader, const Step& read) const {
+    std::vector<uint32_t> sources = facts_.observed(reader, read).sources;
     std::erase_if(sources, [&](uint32_t one) {
-      return known_.unread.contains({key, one, reader});
+      return known_.unread.contains({read.key, one, reader});
     });
     return sources.size() == 1 ? std::optional(sources.front()) : std::nullopt;
   }
@@ -142,38 +157,19 @@ class Refutation {
     return false;
   }
 
-  // Somebody found what `from` had appended, and either what `to` appended stands behind it, or it
-  // was not there yet.
+  // The longest read has an append of `from`, and some append of `to` does not stand before it.
   bool wrote_before(ValueId key, uint32_t from, uint32_t to) const {
     if (is_before(key, from, to)) return true;
     if (!facts_.is_list(key)) return false;
-    const Content mine = facts_.written(from, key);
-    const Content its = facts_.written(to, key);
-    if (mine.empty() || its.empty()) return false;
-    return somebody_read(key, [&](const Content& found) {
-      const auto at = std::find(found.begin(), found.end(), mine.back());
-      return at != found.end() && std::find(found.begin(), at, its.back()) == at;
+    const Content found = facts_.longest(key);
+    const auto first = std::find_if(found.begin(), found.end(), [&](ValueId element) {
+      return facts_.writer_of(key, element) == from;
     });
-  }
-
-  template <class Holds>
-  bool somebody_read(ValueId key, Holds holds) const {
-    for (uint32_t i = 0; i < facts_.size(); ++i) {
-      if (!facts_.entry(i).ok()) continue;
-      for (const Step& step : facts_.steps(i)) {
-        if (step.kind == StepKind::kRead && step.key == key && holds(facts_.found(step))) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return first != found.end() && lacks_some({found.begin(), first}, facts_.written(to, key));
   }
 
   bool read_from(ValueId key, uint32_t from, uint32_t to) const {
-    return some_read(key, to, [&](const Step& step) {
-      const auto last = facts_.last_of_others(to, step);
-      return last && source(to, key, *last) == from;
-    });
+    return some_read(key, to, [&](const Step& step) { return source(to, step) == from; });
   }
 
   bool missed(ValueId key, uint32_t from, uint32_t to) const {
@@ -183,11 +179,10 @@ class Refutation {
   bool misses(const Step& step, uint32_t reader, uint32_t writer) const {
     const Content its = facts_.written(writer, step.key);
     if (its.empty()) return false;
-    const auto last = facts_.last_of_others(reader, step);
-    if (!last) return facts_.is_list(step.key) || facts_.found(step).empty();
-    if (facts_.is_list(step.key)) return !contains(facts_.found(step), its.front());
-    const auto from = source(reader, step.key, *last);
-    return from && is_before(step.key, *from, writer);
+    if (facts_.is_list(step.key)) return lacks_some(facts_.found(step), its);
+    if (facts_.observed(reader, step).kind == Observed::Kind::kInitial) return true;
+    const auto from = source(reader, step);
+    return from && from != writer && is_before(step.key, *from, writer);
   }
 
   template <class Holds>
@@ -241,10 +236,8 @@ class Refutation {
     bool seen = false;
     for (const Step& step : facts_.steps(reader)) {
       if (step.kind != StepKind::kRead) continue;
-      const auto last = facts_.last_of_others(reader, step);
-      const auto from = last ? facts_.source(reader, step.key, *last) : std::nullopt;
       if (seen && step.key == facts_.key(anti.key) && misses(step, reader, writer)) return true;
-      if (from == writer) seen = true;
+      if (source(reader, step) == writer) seen = true;
     }
     return false;
   }

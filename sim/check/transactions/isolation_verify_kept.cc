@@ -42,7 +42,7 @@ class Replayed {
              fmt::format("{} comes behind somebody who began after it", moment.id));
     }
     for (uint32_t i = 0; i < facts.size(); ++i) {
-      demand(!facts.happened(i) || wrote_at_[i] != kNever,
+      demand(!facts.entry(i).ok() || facts.steps(i).empty() || wrote_at_[i] != kNever,
              fmt::format("{} is missing", facts.entry(i).id));
     }
   }
@@ -65,20 +65,51 @@ class Replayed {
 struct Stored {
   uint32_t at = 0;
   ValueId value = kNoValue;
+  uint32_t writer = 0;
+  const Step* step = nullptr;
 };
 using Contents = std::map<ValueId, std::vector<Stored>>;
 
-// What a key held for somebody who saw all that was written before a moment.
-Content state(const Contents& store, ValueId key, uint32_t before, bool list) {
+// The writes of a key that precede a moment.
+std::span<const Stored> written_before(const Contents& store, ValueId key, uint32_t before) {
   const auto found = store.find(key);
   if (found == store.end()) return {};
-  Content values;
-  for (const Stored& version : found->second) {
-    if (version.at >= before) break;
-    if (!list) values.clear();
-    values.push_back(version.value);
+  const std::vector<Stored>& all = found->second;
+  return {all.begin(), std::partition_point(all.begin(), all.end(),
+                                            [&](const Stored& one) { return one.at < before; })};
+}
+
+// All writes of each key, in the order of the certificate.
+Contents contents_of(const Facts& facts, const Replayed& order) {
+  Contents store;
+  for (const Replayed::Write& write : order.writes()) {
+    const uint32_t one = write.transaction;
+    for (const Step& step : facts.steps(one)) {
+      if (!is_update(step)) continue;
+      std::vector<Stored>& stored = store[step.key];
+      demand(!stored.empty() || one == 0 || !facts.has_beginning(step.key),
+             fmt::format("{} writes before the beginning", facts.entry(one).id));
+      stored.push_back({order.wrote_at(one), step.value, one, &step});
+    }
   }
-  return values;
+  return store;
+}
+
+// An order says nothing about inserts, deletes and predicates. A transaction of unknown outcome has
+// a placeholder for each write that follows the beginning (written_again.h).
+void demand_known_steps(const Facts& facts) {
+  for (uint32_t one = 0; one < facts.size(); ++one) {
+    if (facts.entry(one).outcome() == Outcome::kFail) continue;
+    int64_t unknown = 0;
+    for (const Step& step : facts.steps(one)) {
+      if (!is_update(step) && step.kind != StepKind::kRead) ++unknown;
+      if (is_update(step) && !facts.entry(one).ok() && facts.has_beginning(step.key)) --unknown;
+      const bool as_register = step.kind == StepKind::kWrite || step.found == Found::kValue;
+      demand(!as_register || !facts.is_list(step.key), "a key is both a list and a register");
+    }
+    demand(unknown <= 0, fmt::format("{} does something else than to read, write and append",
+                                     facts.entry(one).id));
+  }
 }
 
 // Registers are written in the order that the store says.
@@ -97,33 +128,83 @@ void follow_versions(const Facts& facts, const Replayed& order) {
   }
 }
 
-void replay(const Facts& facts, const Replayed& order, const LevelInfo& level) {
-  Contents store;
+// Whether a read returns the state after `seen`, changed by the reader's `own` writes.
+bool finds(const Facts& facts, const Step& read, std::span<const Stored> seen, const Content& own) {
+  const Content found = facts.found(read);
+  if (facts.is_list(read.key)) {
+    Content expected;
+    for (const Stored& one : seen) expected.push_back(one.value);
+    expected.insert(expected.end(), own.begin(), own.end());
+    return found == expected;
+  }
+  if (!own.empty()) return found == Content{own.back()};
+  if (seen.empty()) return facts.is_initial(found);
+  if (found.empty()) return seen.back().writer == 0 && facts.has_beginning(read.key);
+  return found.front() == seen.back().value;
+}
+
+void replay(const Facts& facts, const Replayed& order, const Contents& store,
+            const LevelInfo& level) {
   for (const Replayed::Write& write : order.writes()) {
     const uint32_t one = write.transaction;
     std::map<ValueId, Content> own;
     for (const Step& step : facts.steps(one)) {
-      const bool list = facts.is_list(step.key);
-      if (step.kind != StepKind::kRead) {
-        if (!list) own[step.key].clear();
-        own[step.key].push_back(step.value);
-        const auto held = store.find(step.key);
-        demand(level.strength != Strength::kSnapshot || held == store.end() ||
-                   held->second.back().at < write.read_at,
-               fmt::format("somebody wrote the same while {} ran", facts.entry(one).id));
-        continue;
-      }
-      if (!facts.entry(one).ok()) continue;
-      Content expected = state(store, step.key, write.read_at, list);
-      const Content& mine = own[step.key];
-      if (!list && !mine.empty()) expected.clear();
-      expected.insert(expected.end(), mine.begin(), mine.end());
-      demand(facts.found(step) == expected,
+      const std::span<const Stored> seen = written_before(store, step.key, write.read_at);
+      const size_t before_commit = written_before(store, step.key, order.wrote_at(one)).size();
+      // Appends that were read stand right behind the snapshot.
+      const bool exclusive = is_update(step) ? level.strength == Strength::kSnapshot
+                                             : facts.is_list(step.key) && facts.entry(one).ok() &&
+                                                   !own[step.key].empty();
+      demand(!exclusive || seen.size() == before_commit,
+             fmt::format("somebody wrote the same while {} ran", facts.entry(one).id));
+      if (is_update(step)) own[step.key].push_back(step.value);
+      if (step.kind != StepKind::kRead || !facts.entry(one).ok()) continue;
+      demand(finds(facts, step, seen, own[step.key]),
              fmt::format("{} would have found something else", facts.entry(one).id));
     }
-    for (const auto& [key, values] : own) {
-      for (const ValueId value : values) store[key].push_back({order.wrote_at(one), value});
+  }
+}
+
+// Without its aborted elements, the longest read of a list has the appends of one transaction after
+// those of the other, in the order of the certificate.
+void demand_no_interleaving(const Facts& facts, ValueId key, std::span<const Stored> stored) {
+  std::map<ValueId, size_t> copies;
+  Content pending;  // of the transaction at hand: appends that the list has not shown yet
+  for (const ValueId element : facts.longest(key)) {
+    if (++copies[element] > facts.writers(key, element).size()) continue;
+    if (pending.empty() && !stored.empty()) {
+      pending = facts.written(stored.front().writer, key);
+      stored = stored.subspan(pending.size());
     }
+    const auto append = std::find(pending.begin(), pending.end(), element);
+    demand(append != pending.end(),
+           fmt::format("{} was found in another order", facts.history().text(key)));
+    pending.erase(append);
+  }
+}
+
+// Read uncommitted: whatever was read was written, and writes do not interleave.
+void demand_written(const Facts& facts, const Replayed& order, const Contents& store) {
+  for (uint32_t one = 0; one < facts.size(); ++one) {
+    for (const Step& step : facts.steps(one)) {
+      if (step.kind != StepKind::kRead || !facts.entry(one).ok()) continue;
+      const bool list = facts.is_list(step.key);
+      const Content found = facts.found(step);
+      if (!list && facts.is_initial(found)) continue;
+      std::map<ValueId, size_t> copies;
+      for (const ValueId value : found) {
+        demand(++copies[value] <= facts.writers(step.key, value).size() +
+                                      facts.failed_writers(step.key, value).size(),
+               fmt::format("{} found what nobody wrote", facts.entry(one).id));
+      }
+      const std::vector<uint32_t> sources = facts.observed(one, step).sources;
+      if (list || sources.size() != 1) continue;
+      demand(order.wrote_at(sources[0]) != Replayed::kNever,
+             fmt::format("{} is missing", facts.entry(sources[0]).id));
+    }
+  }
+  for (const ValueId key : facts.lists()) {
+    demand_no_interleaving(facts, key, written_before(store, key, Replayed::kNever));
   }
 }
 
@@ -131,46 +212,88 @@ void replay(const Facts& facts, const Replayed& order, const LevelInfo& level) {
 // whoever a reader had seen, had written nothing that it missed.
 class Visible {
  public:
-  Visible(const Facts& facts, const Replayed& order, const LevelInfo& level)
-      : facts_(facts), order_(order), level_(level) {}
+  Visible(const Facts& facts, const Replayed& order, const Contents& store,
+          const IsolationCertificate& certificate)
+      : facts_(facts),
+        order_(order),
+        store_(store),
+        level_(info_of(certificate.level)),
+        reads_(facts.size()) {
+    for (const IsolationCertificate::Source& source : certificate.sources) {
+      chosen_[{facts.transaction(source.reader), source.step}] = facts.transaction(source.writer);
+    }
+  }
 
-  uint64_t check() {
+  void check() {
     for (uint32_t one = 0; one < facts_.size(); ++one) {
-      if (!facts_.happened(one)) continue;
       for (const Step& step : facts_.steps(one)) {
-        if (step.kind != StepKind::kRead) {
-          writers_[step.key].push_back(one);
-        } else if (facts_.entry(one).ok()) {
-          read(one, step);
-        }
+        if (step.kind != StepKind::kRead || !facts_.entry(one).ok()) continue;
+        facts_.is_list(step.key) ? read_list(one, step) : read_register(one, step);
       }
     }
-    if (level_.strength >= Strength::kMonotonicAtomicView) {
-      for (uint32_t one = 0; one < facts_.size(); ++one) {
-        if (facts_.happened(one) && facts_.entry(one).ok()) see(one);
-      }
+    if (level_.strength < Strength::kMonotonicAtomicView) return;
+    for (uint32_t one = 0; one < facts_.size(); ++one) {
+      if (!facts_.entry(one).ok()) continue;
+      demand_own_writes(one);
+      if (!reads_[one].empty()) see(one);
     }
-    return order_.writes().size();
   }
 
  private:
-  void read(uint32_t one, const Step& step) {
-    if (facts_.is_list(step.key)) {
-      uint32_t last = 0;
-      for (const ValueId value : facts_.found(step)) {
-        const auto writer = facts_.source(one, step.key, value);
-        demand(writer && order_.wrote_at(*writer) >= last,
-               fmt::format("{} found a list in another order", facts_.entry(one).id));
-        last = order_.wrote_at(*writer);
-      }
+  struct Read {
+    ValueId key = kNoValue;
+    std::optional<uint32_t> from;  // nullopt: the initial state
+  };
+
+  std::span<const Stored> stored(ValueId key) const {
+    return written_before(store_, key, Replayed::kNever);
+  }
+  void demand_committed(bool holds, uint32_t reader) const {
+    if (holds) return;
+    throw Refused{fmt::format("{} found what was not there yet", facts_.entry(reader).id)};
+  }
+
+  void read_list(uint32_t one, const Step& step) {
+    const Content found = facts_.found(step);
+    const std::span<const Stored> all = stored(step.key);
+    const auto same = [](ValueId value, const Stored& append) { return value == append.value; };
+    demand(found.size() <= all.size() && std::equal(found.begin(), found.end(), all.begin(), same),
+           fmt::format("{} found a list in another order", facts_.entry(one).id));
+    size_t size = found.size();
+    for (; size > 0 && all[size - 1].writer == one; --size) {
+      demand_committed(all[size - 1].step < &step, one);
     }
-    if (level_.strength < Strength::kReadCommitted) return;
-    const auto found = facts_.last_of_others(one, step);
-    if (!found) return;
-    const auto writer = facts_.source(one, step.key, *found);
-    demand(writer && order_.wrote_at(*writer) < order_.wrote_at(one) &&
-               facts_.written(*writer, step.key).back() == *found,
-           fmt::format("{} found what was not there yet", facts_.entry(one).id));
+    if (level_.strength >= Strength::kMonotonicAtomicView) {
+      demand(found.size() - size == facts_.written(one, step.key, &step).size(),
+             fmt::format("{} misses its own write", facts_.entry(one).id));
+    }
+    Read& read = reads_[one].emplace_back(Read{.key = step.key});
+    if (size == 0) return;
+    read.from = all[size - 1].writer;
+    const bool is_final = size == all.size() || all[size].writer != read.from;
+    demand_committed(is_final && all[size - 1].at < order_.wrote_at(one), one);
+  }
+
+  void read_register(uint32_t one, const Step& step) {
+    const Observed seen = facts_.observed(one, step);
+    if (seen.kind == Observed::Kind::kOwn) return;
+    Read& read = reads_[one].emplace_back(Read{.key = step.key});
+    if (seen.kind == Observed::Kind::kInitial) return;
+    demand_committed(!seen.sources.empty(), one);
+    const auto chosen = chosen_.find({one, &step - facts_.steps(one).data()});
+    read.from = chosen == chosen_.end() ? seen.sources.front() : chosen->second;
+    demand_committed(std::count(seen.sources.begin(), seen.sources.end(), *read.from) == 1 &&
+                         order_.wrote_at(*read.from) < order_.wrote_at(one),
+                     one);
+  }
+
+  void demand_own_writes(uint32_t one) const {
+    std::set<ValueId> keys;
+    for (const Step& step : facts_.steps(one)) {
+      if (step.kind != StepKind::kWrite || !keys.insert(step.key).second) continue;
+      demand(!misses_own_write(facts_, one, step.key),
+             fmt::format("{} misses its own write", facts_.entry(one).id));
+    }
   }
 
   void see(uint32_t reader) {
@@ -188,42 +311,37 @@ class Visible {
         }
       }
     }
-    for (const Step& step : facts_.steps(reader)) {
-      if (step.kind != StepKind::kRead) continue;
-      const auto found = facts_.last_of_others(reader, step);
-      const auto from = found ? facts_.source(reader, step.key, *found) : std::nullopt;
-      for (const uint32_t writer : writers_[step.key]) {
+    for (const Read& read : reads_[reader]) {
+      for (const Stored& write : stored(read.key)) {
         if ((work_ += 1) > kMostWork) throw TooLarge();
-        const bool newer = !from || order_.wrote_at(writer) > order_.wrote_at(*from);
-        demand(writer == reader || !newer || !seen.contains(writer),
-               fmt::format("{} misses what {} wrote, and had seen it", facts_.entry(reader).id,
-                           facts_.entry(writer).id));
+        const bool newer = !read.from || write.at > order_.wrote_at(*read.from);
+        if (write.writer == reader || !newer || !seen.contains(write.writer)) continue;
+        throw Refused{fmt::format("{} misses what {} wrote, and had seen it",
+                                  facts_.entry(reader).id, facts_.entry(write.writer).id)};
       }
-      if (from) seen.insert(*from);
+      if (read.from) seen.insert(*read.from);
     }
   }
 
   // From whom it read, and what its client had done before.
   void look(uint32_t one, std::set<uint32_t>* seen) {
-    for (const Step& step : facts_.steps(one)) {
-      if (step.kind != StepKind::kRead || !facts_.entry(one).ok()) continue;
-      const auto found = facts_.last_of_others(one, step);
-      if (!found) continue;
-      if (const auto writer = facts_.source(one, step.key, *found)) seen->insert(*writer);
+    for (const Read& read : reads_[one]) {
+      if (read.from) seen->insert(*read.from);
     }
     if (level_.along < Along::kSessions) return;
     for (uint32_t other = 0; other < one; ++other) {
       if ((work_ += 1) > kMostWork) throw TooLarge();
       const Entry& entry = facts_.entry(other);
-      const bool before = entry.client == facts_.entry(one).client && entry.ok();
-      if (before && facts_.happened(other)) seen->insert(other);
+      if (entry.client == facts_.entry(one).client && entry.ok()) seen->insert(other);
     }
   }
 
   const Facts& facts_;
   const Replayed& order_;
+  const Contents& store_;
   const LevelInfo& level_;
-  std::map<ValueId, std::vector<uint32_t>> writers_;
+  std::map<std::pair<uint32_t, uint64_t>, uint32_t> chosen_;  // by reader and step: the source
+  std::vector<std::vector<Read>> reads_;                      // of each transaction, in order
   uint64_t work_ = 0;
 };
 
@@ -232,9 +350,16 @@ class Visible {
 uint64_t verify_order(const Facts& facts, const IsolationCertificate& certificate) {
   const LevelInfo& level = info_of(certificate.level);
   const Replayed order(facts, certificate);
+  demand_known_steps(facts);
   follow_versions(facts, order);
-  if (level.strength < Strength::kPrefix) return Visible(facts, order, level).check();
-  replay(facts, order, level);
+  const Contents store = contents_of(facts, order);
+  if (level.strength == Strength::kReadUncommitted) {
+    demand_written(facts, order, store);
+  } else if (level.strength < Strength::kPrefix) {
+    Visible(facts, order, store, certificate).check();
+  } else {
+    replay(facts, order, store, level);
+  }
   return order.writes().size();
 }
 

@@ -79,7 +79,8 @@ class LegalReads {
              .convention = history_.convention()};
     for (const uint32_t one : chosen_) {
       for (const Step& step : steps(one)) {
-        if (step.kind != StepKind::kRead) written_.insert({own(step.key), own(step.value)});
+        if (step.kind != StepKind::kWrite && step.kind != StepKind::kAppend) continue;
+        written_.insert({own(step.key), own(step.value)});
       }
     }
     for (const uint32_t one : chosen_) {

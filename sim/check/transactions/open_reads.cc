@@ -1,6 +1,8 @@
 #include "sim/check/transactions/open_reads.h"
 
 #include <algorithm>
+#include <numeric>
+#include <utility>
 #include <vector>
 
 #include "sim/check/transactions/order_edges.h"
@@ -22,31 +24,56 @@ class OpenReads {
     }
   }
 
-  LevelStatus judge() {
+  OpenReadsVerdict judge() {
     std::vector<uint32_t> found;
     for (const auto& sources : sources_) found.push_back(sources.front());
-    if (is_kept(found)) return LevelStatus::kKept;
-    std::vector<size_t> next(sources_.size(), 0);  // of each read: the source to try
-    found.clear();
-    while (true) {
-      if (steps_ > max_steps_) return LevelStatus::kUndecided;
-      size_t& source = next[found.size()];
-      if (source == sources_[found.size()].size()) {  // none is left
-        source = 0;
-        if (found.empty()) return LevelStatus::kBroken;
-        found.pop_back();
-        continue;
-      }
-      found.push_back(sources_[found.size()][source++]);
-      if (!is_kept(found)) {
-        found.pop_back();
-      } else if (found.size() == sources_.size()) {
-        return LevelStatus::kKept;
+    if (is_kept(found)) return {.status = LevelStatus::kKept, .found = std::move(found)};
+    std::vector<uint32_t> all(sources_.size());
+    std::iota(all.begin(), all.end(), 0);
+    OpenReadsVerdict verdict = search(all);
+    // The last culprit is the read at which the search failed. Each of the others may be needless.
+    for (size_t i = 0; i + 1 < verdict.culprits.size() && steps_ <= max_steps_;) {
+      std::vector<uint32_t> rest = verdict.culprits;
+      rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(i));
+      OpenReadsVerdict smaller = search(rest);
+      if (smaller.status == LevelStatus::kBroken) {
+        verdict = std::move(smaller);
+      } else {
+        ++i;
       }
     }
+    return verdict;
   }
 
  private:
+  // Looks for sources of `reads`, and leaves the other open reads out.
+  OpenReadsVerdict search(std::vector<uint32_t> reads) {
+    std::vector<uint32_t> found(sources_.size(), Versions::kUnknown);
+    std::vector<size_t> next(reads.size(), 0);  // of each read: the source to try
+    size_t depth = 0;
+    size_t failed = 0;  // the search has failed at no depth from this one on
+    while (depth < reads.size()) {
+      if (steps_ > max_steps_) return {};
+      const uint32_t read = reads[depth];
+      if (next[depth] < sources_[read].size()) {
+        found[read] = sources_[read][next[depth]++];
+        if (is_kept(found)) ++depth;
+        continue;
+      }
+      if (depth >= failed && depth > 0 && search({read}).status == LevelStatus::kBroken) {
+        return {.status = LevelStatus::kBroken, .culprits = {read}};
+      }
+      failed = std::max(failed, depth + 1);
+      if (depth == 0) {
+        reads.resize(failed);
+        return {.status = LevelStatus::kBroken, .culprits = std::move(reads)};
+      }
+      found[read] = Versions::kUnknown;
+      next[depth--] = 0;
+    }
+    return {.status = LevelStatus::kKept, .found = std::move(found)};
+  }
+
   // The last that was written before the read, then the others.
   std::vector<uint32_t> by_likelihood(const Versions::OpenRead& read) const {
     const auto sources = versions_.sources(read);
@@ -87,6 +114,11 @@ class OpenReads {
 
 LevelStatus judge_open_reads(const History& history, const Versions& versions,
                              const LevelInfo& level, uint64_t max_steps) {
+  return search_open_reads(history, versions, level, max_steps).status;
+}
+
+OpenReadsVerdict search_open_reads(const History& history, const Versions& versions,
+                                   const LevelInfo& level, uint64_t max_steps) {
   return OpenReads(history, versions, level, max_steps).judge();
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "sim/check/transactions/isolation.h"
 #include "sim/check/transactions/versions.h"
@@ -14,5 +15,17 @@ namespace seedbed {
 // the level is broken already: more reads never mend it. kUndecided: `max_steps` were looked at.
 LevelStatus judge_open_reads(const History& history, const Versions& versions,
                              const LevelInfo& level, uint64_t max_steps);
+
+struct OpenReadsVerdict {
+  LevelStatus status = LevelStatus::kUndecided;
+  // If the level is kept: the source of each open read, for Versions::decided().
+  std::vector<uint32_t> found;
+  // If it is broken: a few places in Versions::open_reads() that have no valid sources together.
+  std::vector<uint32_t> culprits;
+};
+
+// As judge_open_reads(), with the evidence for the verdict.
+OpenReadsVerdict search_open_reads(const History& history, const Versions& versions,
+                                   const LevelInfo& level, uint64_t max_steps);
 
 }  // namespace seedbed

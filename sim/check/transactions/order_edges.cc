@@ -49,6 +49,11 @@ void add_key(const Versions& versions, uint32_t number, OrderGraph* graph) {
       graph->add(ordered.back(), {later, EdgeKind::kWrite, number});
     }
   }
+  if (key.beginning != Versions::kInitial) {
+    const uint32_t beginning = versions.writes()[key.beginning].writer;
+    for (const uint32_t later : written.later)
+      graph->add(beginning, {later, EdgeKind::kWrite, number});
+  }
   Transactions last_readers;  // who did not find what was written later
   for (const Versions::Read& read : versions.reads(key)) {
     size_t next = 0;  // in ordered

@@ -93,7 +93,9 @@ ProofText tell_proof(const History& history, const ShownAnomaly& anomaly,
         anomaly.shown.begin(), anomaly.shown.end(),
         [&](const ShownTransaction& one) { return history.entries()[one.entry].id == edge.from; });
   });
-  return same ? ProofTeller(history, anomaly).tell(certificate) : ProofText();
+  const bool has_circle = !anomaly.shown.empty() && !anomaly.shown.front().edge.empty();
+  const bool fits = has_circle ? same : anomaly.kind == AnomalyKind::kUnorderable;
+  return fits ? ProofTeller(history, anomaly).tell(certificate) : ProofText();
 }
 
 void find_reasons(const History& history, IsolationVerdict* verdict) {

@@ -13,23 +13,19 @@ bool begins_with(Elements elements, Elements first) {
          std::equal(first.begin(), first.end(), elements.begin());
 }
 
-bool has_twice(Elements elements) {
-  std::vector<ValueId> sorted(elements.begin(), elements.end());
-  std::sort(sorted.begin(), sorted.end());
-  return std::adjacent_find(sorted.begin(), sorted.end()) != sorted.end();
-}
-
 }  // namespace
 
 void VersionReader::read_list(uint32_t key) {
   const Range asks = asks_[key];
   if (asks.count == 0) return;
   const Ask longest = this->longest(asks);
+  find_appends(key, longest, &at_);
   order_writes(key, longest);
+  check_program_order(key, longest);
   for (uint32_t i = asks.first; i < asks.first + asks.count; ++i) {
     read_elements(key, asked_[i], longest);
   }
-  look_for_future_reads(key);
+  look_for_future_reads(key, longest);
 }
 
 // The first of them.
@@ -40,31 +36,71 @@ VersionReader::Ask VersionReader::longest(Range asks) const {
   });
 }
 
+// The n-th occurrence of a value in the list stands for its n-th append, failed ones last.
+void VersionReader::find_appends(uint32_t key, const Ask& ask, std::vector<uint32_t>* appends) {
+  appends->clear();
+  occurrences_.resize(to_.writes_.size());
+  for (const ValueId element : elements(ask.step)) {
+    const Range same = writes_of(to_.keys_[key], element);
+    uint32_t& write = appends->emplace_back(kNoAppend);
+    if (same.count == 0) {
+      add(AnomalyKind::kThinAirRead, key, element, ask.reader, ask.reader);
+      continue;
+    }
+    Occurrences& seen = occurrences_[same.first];
+    if (seen.step != ask.step) seen = {.step = ask.step};
+    if (seen.count == same.count) {
+      add(AnomalyKind::kDuplicateElements, key, element, to_.writes_[same.first].writer, ask.reader,
+          ask.step);
+      continue;
+    }
+    write = same.first + seen.count++;
+    if (!assignment_.empty()) write = assignment_[write];
+    const uint32_t writer = to_.writes_[write].writer;
+    if (has_failed(writer)) add(AnomalyKind::kAbortedRead, key, element, writer, ask.reader);
+  }
+}
+
+// True if several transactions that did not fail appended the value of `write`, which is the next
+// element of the longest read. Counts it then.
+bool VersionReader::is_ambiguous(uint32_t key, uint32_t write) {
+  if (!assignment_.empty()) return false;
+  std::vector<Write>& writes = to_.writes_;
+  const auto end = writes.begin() + to_.keys_[key].writes.first + to_.keys_[key].writes.count;
+  const auto first = writes.begin() + write;
+  if (!first->unclear) {
+    const auto others = std::find_if(first, end, [&](const Write& one) {
+      return one.value != first->value || has_failed(one.writer);
+    });
+    if (std::prev(others)->writer == first->writer) return false;
+    for (auto at = first; at != others; ++at) at->unclear = true;
+    const auto count = static_cast<uint32_t>(others - first);
+    to_.repeated_.push_back({.key = key,
+                             .appends = {write, count},
+                             .found = std::min(occurrences_[write].count, count)});
+  }
+  ++to_.ambiguous_;
+  return true;
+}
+
 // Those that were read come first, as they were found.
 void VersionReader::order_writes(uint32_t key, const Ask& longest) {
   Key& held = to_.keys_[key];
   uint32_t* order = to_.order_.data() + held.writes.first;
   uint32_t aborted = kNone;
-  at_.clear();
-  for (const ValueId element : elements(longest.step)) {
-    const uint32_t write = writer_of(held, element);
-    at_.push_back(write);
-    if (write == Versions::kInitial) {
-      add(AnomalyKind::kThinAirRead, key, element, longest.reader, longest.reader);
-    } else if (write == Versions::kUnknown) {
-      ++to_.ambiguous_;
-      for (uint32_t i = held.writes.first; i < held.writes.first + held.writes.count; ++i) {
-        to_.writes_[i].unclear = to_.writes_[i].unclear || to_.writes_[i].value == element;
-      }
-    } else if (to_.place_[write] != Versions::kUnknown) {
-      add(AnomalyKind::kDuplicateElements, key, element, to_.writes_[write].writer, longest.reader);
-    } else if (!found(write, longest.reader, key)) {
+  for (uint32_t& write : at_) {
+    if (write == kNoAppend) continue;
+    const uint32_t writer = to_.writes_[write].writer;
+    if (has_failed(writer)) {
       aborted = write;
+      write = kNoAppend;
+    } else if (is_ambiguous(key, write)) {
+      write = Versions::kUnknown;
     } else {
-      const uint32_t writer = to_.writes_[write].writer;
+      to_.happened_[writer] = 1;
       if (aborted != kNone && entry(writer).ok()) {
         add(AnomalyKind::kDirtyUpdate, key, to_.writes_[aborted].value, to_.writes_[aborted].writer,
-            writer);
+            writer, longest.step);
         aborted = kNone;
       }
       to_.place_[write] = held.ordered;
@@ -78,64 +114,83 @@ void VersionReader::order_writes(uint32_t key, const Ask& longest) {
   for (uint32_t i = held.ordered; i < held.writes.count; ++i) to_.place_[order[i]] = i;
 }
 
+// The appends of one transaction must appear in the order in which it made them, with no gap.
+void VersionReader::check_program_order(uint32_t key, const Ask& longest) {
+  const Key& held = to_.keys_[key];
+  for (const uint32_t write : to_.order(held).first(held.ordered)) {
+    const Write& written = to_.writes_[write];
+    const uint32_t step = own_write_[written.step];
+    if (step == kNone) continue;
+    uint32_t earlier = writes_of(held, history_.parts().steps[step].value).first;
+    while (to_.writes_[earlier].step != step) ++earlier;
+    if (to_.writes_[earlier].unclear || to_.place_[earlier] < to_.place_[write]) continue;
+    add(AnomalyKind::kIncompatibleOrder, key, written.value, written.writer, longest.reader,
+        written.step);
+  }
+}
+
 void VersionReader::read_elements(uint32_t key, const Ask& ask, const Ask& longest) {
   const Elements found = elements(ask.step);
-  if (!knows_itself(key, ask)) return;
-  if (!begins_with(elements(longest.step), found)) {
-    const AnomalyKind kind =
-        has_twice(found) ? AnomalyKind::kDuplicateElements : AnomalyKind::kIncompatibleOrder;
-    return add(kind, key, found.back(), longest.reader, ask.reader);
+  const bool compatible = begins_with(elements(longest.step), found);
+  check_own_appends(key, ask, compatible);
+  if (!compatible) {
+    std::vector<uint32_t> appends;
+    find_appends(key, ask, &appends);  // for the elements that no valid append explains
+    return add(AnomalyKind::kIncompatibleOrder, key, found.back(), longest.reader, ask.reader);
   }
-  // Of what others appended, the last that is known.
-  size_t others = found.size() - std::min<size_t>(found.size(), own_[ask.step]);
+  // The last element that another transaction appended.
   uint32_t last = Versions::kInitial;
-  while (others > 0) {
-    const uint32_t write = at_[--others];
-    if (write == Versions::kInitial || write == Versions::kUnknown) continue;
-    const Write& written = to_.writes_[write];
-    if (entry(written.writer).outcome() == Outcome::kFail) continue;
-    if (written.writer == ask.reader) continue;
-    last = write;
-    if (!written.last && others + 1 + own_[ask.step] == found.size()) {
-      add(AnomalyKind::kIntermediateRead, key, written.value, written.writer, ask.reader);
-    }
-    break;
+  for (size_t i = found.size(); i-- > 0 && last == Versions::kInitial;) {
+    if (at_[i] == Versions::kUnknown) return;
+    if (at_[i] != kNoAppend && to_.writes_[at_[i]].writer != ask.reader) last = at_[i];
+  }
+  if (last != Versions::kInitial && !to_.writes_[last].last) {
+    const Write& written = to_.writes_[last];
+    add(AnomalyKind::kIntermediateRead, key, written.value, written.writer, ask.reader);
   }
   to_.reads_.push_back({.reader = ask.reader, .step = ask.step, .found = last});
 }
 
-// Whether a transaction finds what it has appended itself, at the end; and whether that stands
-// behind what it had found before.
-bool VersionReader::knows_itself(uint32_t key, const Ask& ask) {
+// The list must end with all that the reader has appended, and extend its previous read by nothing
+// else. `compatible`: the list is a prefix of the longest read, so that at_ applies to it.
+void VersionReader::check_own_appends(uint32_t key, const Ask& ask, bool compatible) {
   const std::vector<Step>& steps = history_.parts().steps;
-  Elements found = elements(ask.step);
-  uint32_t before = previous_[ask.step];
-  for (; before != kNone && steps[before].kind == StepKind::kAppend; before = previous_[before]) {
-    if (found.empty() || found.back() != steps[before].value) {
-      add(AnomalyKind::kOwnWriteMissed, key, steps[before].value, ask.reader, ask.reader);
-      return false;
+  const Elements found = elements(ask.step);
+  size_t size = found.size();
+  for (uint32_t own = own_write_[ask.step]; own != kNone; own = own_write_[own]) {
+    bool there = size > 0 && found[--size] == steps[own].value;
+    if (there && compatible && !assignment_.empty() && at_[size] != kNoAppend) {
+      there = to_.writes_[at_[size]].step == own;
     }
-    found = found.first(found.size() - 1);
+    if (there) continue;
+    return add(AnomalyKind::kOwnWriteMissed, key, steps[own].value, ask.reader, ask.reader,
+               ask.step);
   }
-  if (before == kNone) return true;
+  size = found.size();
+  uint32_t before = ask.before;
+  for (; before != kNone && steps[before].kind == StepKind::kAppend; before = previous_[before]) {
+    --size;
+  }
+  if (before == kNone) return;
   const Elements known = elements(before);
-  if (found.size() != known.size() || !begins_with(found, known)) {
-    add(AnomalyKind::kInternal, key, found.empty() ? kNoValue : found.back(), ask.reader,
-        ask.reader);
-  }
-  return true;
+  if (size == known.size() && begins_with(found, known)) return;
+  add(AnomalyKind::kInternal, key, size == 0 ? kNoValue : found[size - 1], ask.reader, ask.reader,
+      ask.step);
 }
 
 // Of what a transaction appended after it had found it.
-void VersionReader::look_for_future_reads(uint32_t key) {
-  const Key& held = to_.keys_[key];
-  for (const uint32_t write : to_.order(held).first(held.ordered)) {
-    const Write& written = to_.writes_[write];
-    const uint32_t before = previous_[written.step];
-    if (before == kNone || history_.parts().steps[before].kind != StepKind::kRead) continue;
-    const Elements found = elements(before);
-    if (std::find(found.rbegin(), found.rend(), written.value) == found.rend()) continue;
-    add(AnomalyKind::kFutureRead, key, written.value, written.writer, written.writer);
+void VersionReader::look_for_future_reads(uint32_t key, const Ask& longest) {
+  for (size_t i = 0; i < at_.size(); ++i) {
+    if (at_[i] == kNoAppend || at_[i] == Versions::kUnknown) continue;
+    const Write& written = to_.writes_[at_[i]];
+    if (!entry(written.writer).ok()) continue;
+    for (uint32_t read = previous_[written.step]; read != own_write_[written.step];
+         read = previous_[read]) {
+      const Elements found = elements(read);
+      if (found.size() <= i || !begins_with(elements(longest.step), found)) continue;
+      add(AnomalyKind::kFutureRead, key, written.value, written.writer, written.writer);
+      break;
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 // VersionReader: makes Versions of a history. Private to versions.cc and version_*.cc.
 #pragma once
 
+#include <span>
 #include <vector>
 
 #include "sim/check/transactions/versions.h"
@@ -9,11 +10,12 @@ namespace seedbed {
 
 class VersionReader {
  public:
-  VersionReader(const History& history, Versions* versions);
+  VersionReader(const History& history, std::span<const uint32_t> assignment, Versions* versions);
   void read();
 
  private:
   static constexpr uint32_t kNone = ~0u;
+  static constexpr uint32_t kNoAppend = ~0u;  // of an element that no valid append explains
 
   using Key = Versions::Key;
   using Write = Versions::Write;
@@ -24,7 +26,6 @@ class VersionReader {
     uint32_t step = kNone;        // the last on this key
     uint32_t first_read = kNone;  // if the first on this key was a read
     uint32_t write = kNone;       // the last, in writes
-    uint32_t written = 0;         // how often
   };
   struct Ask {
     uint32_t reader = 0;
@@ -33,24 +34,34 @@ class VersionReader {
     ValueId value = kNoValue;  // what a register gave
   };
 
+  struct Occurrences {  // of one value, in the list that a step read
+    uint32_t step = kNone;
+    uint32_t count = 0;
+  };
+
   void number_keys();
   void lay_out();
   void look_at(uint32_t transaction);
   void write(uint32_t transaction, uint32_t step, uint32_t key);
   void sort_writes();
+  void find_beginning();
 
   void read_register(uint32_t key);
+  bool is_initial(ValueId value) const;
+  void check_internal(uint32_t key, const Ask& ask);
+  bool finds_own(const Ask& ask) const;
   void read_value(uint32_t key, const Ask& ask);
-  bool finds_own(uint32_t step, ValueId value) const;
-  // Whose write it found. kUnknown: that is open.
-  uint32_t source_of(uint32_t key, const Ask& ask, ValueId value);
+  void report_bad_read(uint32_t key, const Ask& ask, Range same);
 
   void read_list(uint32_t key);
   Ask longest(Range asks) const;
+  void find_appends(uint32_t key, const Ask& ask, std::vector<uint32_t>* appends);
+  bool is_ambiguous(uint32_t key, uint32_t write);
   void order_writes(uint32_t key, const Ask& longest);
+  void check_program_order(uint32_t key, const Ask& longest);
   void read_elements(uint32_t key, const Ask& ask, const Ask& longest);
-  bool knows_itself(uint32_t key, const Ask& ask);
-  void look_for_future_reads(uint32_t key);
+  void check_own_appends(uint32_t key, const Ask& ask, bool compatible);
+  void look_for_future_reads(uint32_t key, const Ask& longest);
 
   void look_for_lost_updates(uint32_t key);
 
@@ -59,27 +70,31 @@ class VersionReader {
   std::span<const ValueId> elements(uint32_t step) const {
     return history_.elements(history_.parts().steps[step]);
   }
-  // Its place; kUnknown if several wrote it, kInitial if nobody did.
-  uint32_t writer_of(const Key& key, ValueId value) const;
-  // Somebody who ended ok has read it. False: its transaction had failed.
-  bool found(uint32_t write, uint32_t reader, uint32_t key);
-  void add(AnomalyKind kind, uint32_t key, ValueId value, uint32_t one, uint32_t other) {
-    to_.anomalies_.push_back({kind, key, value, one, other});
+  // The places of all writes of `value` to `key`.
+  Range writes_of(const Key& key, ValueId value) const;
+  void add(AnomalyKind kind, uint32_t key, ValueId value, uint32_t one, uint32_t other,
+           uint32_t step = Versions::kUnknown) {
+    to_.anomalies_.push_back({kind, key, value, one, other, step});
   }
 
   const History& history_;
+  std::span<const uint32_t> assignment_;
   Versions& to_;
+  ValueId initial_ = kNoValue;  // of registers, by the convention
 
-  std::vector<uint8_t> failed_;     // of each transaction
-  std::vector<uint32_t> number_;    // of a key, by ValueId
-  std::vector<uint32_t> previous_;  // of a step: the one before it on the same key
-  std::vector<uint32_t> own_;       // and how often its transaction had written to the key before
-  std::vector<bool> overwritten_;   // a first read, whose transaction writes the key later
-  std::vector<Ask> asked_;          // reads, by key
-  std::vector<Range> asks_;         // of each key
+  std::vector<uint8_t> failed_;      // of each transaction
+  std::vector<uint32_t> number_;     // of a key, by ValueId
+  std::vector<uint32_t> previous_;   // of a step: the one before it on the same key
+  std::vector<uint32_t> own_write_;  // and the last of those that wrote
+  std::vector<bool> overwritten_;    // a first read, whose transaction writes the key later
+  std::vector<Ask> asked_;           // reads, by key
+  std::vector<Range> asks_;          // of each key
   std::vector<Seen> seen_;
-  std::vector<bool> registers_;  // keys that are written as registers
-  std::vector<uint32_t> at_;     // of a list: the write of each element of the longest read
+  std::vector<bool> registers_;    // keys that are written as registers
+  std::vector<bool> unsupported_;  // by ValueId: keys that are inserted or deleted
+  // Of a list: the write of each element of the longest read, kNoAppend, or kUnknown if ambiguous.
+  std::vector<uint32_t> at_;
+  std::vector<Occurrences> occurrences_;  // by the first write of a value
 };
 
 }  // namespace seedbed

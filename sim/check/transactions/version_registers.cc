@@ -8,77 +8,81 @@ namespace seedbed {
 
 void VersionReader::read_register(uint32_t key) {
   const Range asks = asks_[key];
-  for (uint32_t i = asks.first; i < asks.first + asks.count; ++i) read_value(key, asked_[i]);
+  for (uint32_t i = asks.first; i < asks.first + asks.count; ++i) {
+    const Ask& ask = asked_[i];
+    check_internal(key, ask);
+    if (!finds_own(ask)) read_value(key, ask);
+  }
 }
 
-// Of several, those that could be found: the last word of another transaction that did not fail.
-// Their transactions are taken to have happened: one whose end nobody knows can always come last.
-uint32_t VersionReader::source_of(uint32_t key, const Ask& ask, ValueId value) {
+bool VersionReader::is_initial(ValueId value) const {
+  return value == kNoValue || value == initial_;
+}
+
+// Compares a read with the transaction's last write of the key, or else with its previous read.
+void VersionReader::check_internal(uint32_t key, const Ask& ask) {
+  if (ask.before == kNone) return;
+  const std::vector<Step>& steps = history_.parts().steps;
+  if (const uint32_t own = own_write_[ask.step]; own != kNone) {
+    if (steps[own].value == ask.value) return;
+    return add(AnomalyKind::kOwnWriteMissed, key, ask.value, ask.reader, ask.reader, ask.step);
+  }
+  const Step& before = steps[ask.before];
+  const ValueId known = before.found == Found::kValue ? before.value : kNoValue;
+  if (known == ask.value || (is_initial(known) && is_initial(ask.value))) return;
+  add(AnomalyKind::kInternal, key, ask.value, ask.reader, ask.reader, ask.step);
+}
+
+// True if the reader itself had written the value. The read then says nothing about others.
+bool VersionReader::finds_own(const Ask& ask) const {
+  for (uint32_t own = own_write_[ask.step]; own != kNone; own = own_write_[own]) {
+    if (history_.parts().steps[own].value == ask.value) return true;
+  }
+  return false;
+}
+
+// A read may return the final write of any other transaction that did not fail. All of these are
+// taken to have happened: a transaction of unknown outcome can always come last.
+void VersionReader::read_value(uint32_t key, const Ask& ask) {
   const Key& held = to_.keys_[key];
-  const uint32_t only = writer_of(held, value);
-  if (only != Versions::kUnknown) return only;
-  const auto writes = to_.writes(held);
-  const auto first = std::lower_bound(writes.begin(), writes.end(), value,
-                                      [](const Write& a, ValueId b) { return a.value < b; });
+  const auto take = [&](uint32_t write) { to_.reads_.push_back({ask.reader, ask.step, write}); };
+  if (ask.value == kNoValue) return take(held.beginning);
+  const Range same = writes_of(held, ask.value);
   const auto begin = static_cast<uint32_t>(to_.sources_.size());
-  uint32_t last = Versions::kInitial;  // of those that did not fail
-  for (auto at = first; at != writes.end() && at->value == value; ++at) {
-    if (has_failed(at->writer) || at->writer == ask.reader) continue;
-    last = held.writes.first + static_cast<uint32_t>(at - writes.begin());
-    if (at->last) to_.sources_.push_back(last);
+  for (uint32_t i = same.first; i < same.first + same.count; ++i) {
+    const Write& write = to_.writes_[i];
+    if (!write.last || has_failed(write.writer) || write.writer == ask.reader) continue;
+    to_.sources_.push_back(i);
+    to_.happened_[write.writer] = 1;
   }
   const uint32_t count = static_cast<uint32_t>(to_.sources_.size()) - begin;
   if (count > 1) {
-    for (const uint32_t source : std::span(to_.sources_).subspan(begin)) {
-      to_.happened_[to_.writes_[source].writer] = 1;
-    }
     to_.open_reads_.push_back({key, ask.reader, ask.step, {begin, count}});
-    return Versions::kUnknown;
-  }
-  if (count == 1) last = to_.sources_.back();
-  to_.sources_.resize(begin);
-  return last;
-}
-
-// Whether that is what its transaction wrote to the key last.
-bool VersionReader::finds_own(uint32_t step, ValueId value) const {
-  if (own_[step] == 0) return false;
-  const std::vector<Step>& steps = history_.parts().steps;
-  while (steps[step].kind == StepKind::kRead) step = previous_[step];
-  return steps[step].value == value;
-}
-
-void VersionReader::read_value(uint32_t key, const Ask& ask) {
-  const ValueId value = ask.value;
-  if (ask.before != kNone) {
-    const Step& known = history_.parts().steps[ask.before];
-    const bool wrote = known.kind == StepKind::kWrite;
-    const ValueId expected = wrote || known.found == Found::kValue ? known.value : kNoValue;
-    if (value != expected) {
-      add(wrote ? AnomalyKind::kOwnWriteMissed : AnomalyKind::kInternal, key, value, ask.reader,
-          ask.reader);
-    }
-    if (wrote || finds_own(ask.step, value)) return;
-  }
-  const uint32_t write = value == kNoValue ? Versions::kInitial : source_of(key, ask, value);
-  if (write == Versions::kUnknown) return;
-  if (write == Versions::kInitial) {
-    const std::optional<std::string>& initial = history_.convention().initial;
-    if (value != kNoValue && initial != history_.text(value)) {
-      return add(AnomalyKind::kThinAirRead, key, value, ask.reader, ask.reader);
-    }
+  } else if (count == 1) {
+    take(to_.sources_.back());
+    to_.sources_.pop_back();
+  } else if (is_initial(ask.value)) {
+    take(Versions::kInitial);
   } else {
-    const Write& written = to_.writes_[write];
-    if (written.writer == ask.reader) {
-      if (written.step < ask.step) return;
-      return add(AnomalyKind::kFutureRead, key, value, ask.reader, ask.reader);
-    }
-    if (!found(write, ask.reader, key)) return;
-    if (!written.last) {
-      add(AnomalyKind::kIntermediateRead, key, value, written.writer, ask.reader);
-    }
+    report_bad_read(key, ask, same);
   }
-  to_.reads_.push_back({.reader = ask.reader, .step = ask.step, .found = write});
+}
+
+// No final write explains the read. `same` has the writes of its value, failed ones last.
+void VersionReader::report_bad_read(uint32_t key, const Ask& ask, Range same) {
+  if (same.count == 0) {
+    return add(AnomalyKind::kThinAirRead, key, ask.value, ask.reader, ask.reader);
+  }
+  for (uint32_t i = same.first; i < same.first + same.count; ++i) {
+    const uint32_t writer = to_.writes_[i].writer;
+    if (writer == ask.reader || has_failed(writer)) continue;
+    to_.happened_[writer] = 1;
+    to_.reads_.push_back({.reader = ask.reader, .step = ask.step, .found = i});
+    return add(AnomalyKind::kIntermediateRead, key, ask.value, writer, ask.reader);
+  }
+  const uint32_t writer = to_.writes_[same.first].writer;
+  add(writer == ask.reader ? AnomalyKind::kFutureRead : AnomalyKind::kAbortedRead, key, ask.value,
+      writer, ask.reader);
 }
 
 }  // namespace seedbed

@@ -1,11 +1,14 @@
 // Invariants
-// 1. The writes of a key are sorted by value, then by step; order_ has their places.
+// 1. The writes of a key are sorted by value, then failed ones last, then by step; order_ has their
+//    places.
 // 2. The reads of a key are in the order of the history; the open ones are sorted by key, too.
 #include "sim/check/transactions/versions.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/check/transactions/version_reader.h"
+#include "sim/check/transactions/written_again.h"
 
 namespace seedbed {
 namespace {
@@ -16,7 +19,11 @@ bool changes(const Step& step) {
 
 }  // namespace
 
-Versions::Versions(const History& history) { VersionReader(history, this).read(); }
+Versions::Versions(const History& history) : Versions(history, {}) {}
+
+Versions::Versions(const History& history, std::span<const uint32_t> assignment) {
+  VersionReader(history, assignment, this).read();
+}
 
 Versions Versions::decided(std::span<const uint32_t> found) const {
   Versions decided = *this;
@@ -30,7 +37,7 @@ Versions Versions::decided(std::span<const uint32_t> found) const {
     decided.reads_.insert(decided.reads_.end(), known.begin(), known.end());
     for (; next < found.size() && open_reads_[next].key == number; ++next) {
       const OpenRead& read = open_reads_[next];
-      decided.reads_.push_back({read.reader, read.step, found[next]});
+      if (found[next] != kUnknown) decided.reads_.push_back({read.reader, read.step, found[next]});
     }
     std::sort(decided.reads_.begin() + key.reads.first, decided.reads_.end(),
               [](const Read& a, const Read& b) { return a.step < b.step; });
@@ -39,8 +46,13 @@ Versions Versions::decided(std::span<const uint32_t> found) const {
   return decided;
 }
 
-VersionReader::VersionReader(const History& history, Versions* versions)
-    : history_(history), to_(*versions) {}
+VersionReader::VersionReader(const History& history, std::span<const uint32_t> assignment,
+                             Versions* versions)
+    : history_(history), assignment_(assignment), to_(*versions) {
+  if (const std::optional<std::string>& initial = history.convention().initial) {
+    initial_ = history.parts().values.find(*initial).value_or(kNoValue);
+  }
+}
 
 void VersionReader::read() {
   number_keys();
@@ -52,9 +64,11 @@ void VersionReader::read() {
     for (const Entry& entry : history_.entries()) to_.stored_as_.push_back(entry.version);
   }
   sort_writes();
+  if (has_beginning(history_)) find_beginning();
   for (uint32_t key = 0; key < to_.keys_.size(); ++key) {
     Key& held = to_.keys_[key];
     held.reads.first = static_cast<uint32_t>(to_.reads_.size());
+    if (unsupported_[number(held.name)]) continue;  // no read of it can be explained
     if (held.list && registers_[key]) {
       ++to_.foreign_;  // both a list and a register
     } else if (held.list) {
@@ -71,10 +85,12 @@ void VersionReader::read() {
 void VersionReader::number_keys() {
   const std::vector<Step>& steps = history_.parts().steps;
   number_.assign(history_.parts().values.size(), kNone);
+  unsupported_.assign(number_.size(), false);
   for (const Step& step : steps) {
     const bool reads = step.kind == StepKind::kRead;
     if (!reads && !changes(step)) {
       ++to_.foreign_;
+      if (step.kind != StepKind::kPredicateRead) unsupported_[seedbed::number(step.key)] = true;
       continue;
     }
     uint32_t& number = number_[seedbed::number(step.key)];
@@ -105,7 +121,7 @@ void VersionReader::lay_out() {
   }
   const size_t steps = history_.parts().steps.size();
   previous_.assign(steps, kNone);
-  own_.assign(steps, 0);
+  own_write_.assign(steps, kNone);
   overwritten_.assign(steps, false);
   to_.writes_.resize(writes);
   to_.reads_.reserve(reads);
@@ -135,7 +151,7 @@ void VersionReader::look_at(uint32_t transaction) {
       seen = {.transaction = transaction, .first_read = reads ? i : kNone};
     }
     previous_[i] = seen.step;
-    own_[i] = seen.written;
+    if (seen.write != kNone) own_write_[i] = to_.writes_[seen.write].step;
     seen.step = i;
     if (!reads) {
       write(transaction, i, key);
@@ -155,14 +171,14 @@ void VersionReader::write(uint32_t transaction, uint32_t step, uint32_t key) {
   if (seen.write != kNone) to_.writes_[seen.write].last = false;
   Range& writes = to_.keys_[key].writes;
   seen.write = writes.first + writes.count++;
-  ++seen.written;
   to_.writes_[seen.write] = {
       .value = history_.parts().steps[step].value, .writer = transaction, .step = step};
 }
 
 void VersionReader::sort_writes() {
-  const auto before = [](const Write& a, const Write& b) {
-    return a.value != b.value ? a.value < b.value : a.step < b.step;
+  const auto before = [&](const Write& a, const Write& b) {
+    if (a.value != b.value) return a.value < b.value;
+    return std::pair(has_failed(a.writer), a.step) < std::pair(has_failed(b.writer), b.step);
   };
   std::vector<Write>& writes = to_.writes_;
   for (const Key& key : to_.keys_) {
@@ -175,30 +191,30 @@ void VersionReader::sort_writes() {
   to_.place_.assign(writes.size(), Versions::kUnknown);
 }
 
-uint32_t VersionReader::writer_of(const Key& key, ValueId value) const {
-  const auto writes = to_.writes(key);
-  const auto found = std::lower_bound(writes.begin(), writes.end(), value,
-                                      [](const Write& a, ValueId b) { return a.value < b; });
-  if (found == writes.end() || found->value != value) return Versions::kInitial;
-  // What failed may have been tried again, and what one transaction writes twice it wrote last.
-  auto best = found;
-  for (auto at = found + 1; at != writes.end() && at->value == value; ++at) {
-    const bool was = !has_failed(best->writer);
-    const bool is = !has_failed(at->writer);
-    if (was && is && at->writer != best->writer) return Versions::kUnknown;
-    if (is || !was) best = at;
+// A transaction of unknown outcome has a placeholder step for each write that follows the
+// beginning. Key::beginning says the same, so these steps are not left out.
+void VersionReader::find_beginning() {
+  for (Key& key : to_.keys_) {
+    uint64_t placeholders = 0;
+    for (uint32_t i = key.writes.first; i < key.writes.first + key.writes.count; ++i) {
+      const uint32_t writer = to_.writes_[i].writer;
+      if (writer == 0) key.beginning = i;
+      if (entry(writer).outcome() == Outcome::kInfo) ++placeholders;
+    }
+    if (key.beginning != Versions::kInitial) to_.foreign_ -= std::min(to_.foreign_, placeholders);
   }
-  return key.writes.first + static_cast<uint32_t>(best - writes.begin());
 }
 
-bool VersionReader::found(uint32_t write, uint32_t reader, uint32_t key) {
-  const Write& written = to_.writes_[write];
-  if (has_failed(written.writer)) {
-    add(AnomalyKind::kAbortedRead, key, written.value, written.writer, reader);
-    return false;
-  }
-  to_.happened_[written.writer] = 1;
-  return true;
+Range VersionReader::writes_of(const Key& key, ValueId value) const {
+  const auto writes = to_.writes(key);
+  const auto first = std::lower_bound(writes.begin(), writes.end(), value,
+                                      [](const Write& a, ValueId b) { return a.value < b; });
+  const auto same = [&](const Write& write) { return write.value == value; };
+  auto end = first;
+  if (end != writes.end() && same(*end)) ++end;  // mostly there is just one
+  if (end != writes.end() && same(*end)) end = std::partition_point(end, writes.end(), same);
+  return {.first = key.writes.first + static_cast<uint32_t>(first - writes.begin()),
+          .count = static_cast<uint32_t>(end - first)};
 }
 
 void VersionReader::look_for_lost_updates(uint32_t key) {

@@ -58,6 +58,14 @@ class Versions {
     Range writes;
     Range reads;           // that looked at what others had written
     uint32_t ordered = 0;  // of a list: of so many writes the order is known
+    // Of a register: the write that stands for its initial value (written_again.h), or kInitial.
+    uint32_t beginning = kInitial;
+  };
+  // A list element that several transactions appended.
+  struct RepeatedElement {
+    uint32_t key = 0;
+    Range appends;       // places in writes(), of transactions that did not fail
+    uint32_t found = 0;  // how many of these the longest read has
   };
   // What is wrong whatever the order of transactions.
   struct Anomaly {
@@ -67,9 +75,15 @@ class Versions {
     // Whose fault it is first, who shows it last.
     uint32_t one = 0;
     uint32_t other = 0;
+    // The read of kOwnWriteMissed, kInternal and kDuplicateElements. Of kIncompatibleOrder, the
+    // append of `one` that was found ahead of its previous one, or kUnknown if two reads disagree.
+    uint32_t step = kUnknown;
   };
 
   explicit Versions(const History& history);
+  // Leaves no list element ambiguous: the n-th occurrence of a RepeatedElement in a list is the
+  // write `assignment[appends.first + n]`. Elsewhere `assignment[i]` is i.
+  Versions(const History& history, std::span<const uint32_t> assignment);
 
   const std::vector<Key>& keys() const { return keys_; }
   std::span<const Write> writes() const { return writes_; }
@@ -90,7 +104,7 @@ class Versions {
     return std::span(sources_).subspan(read.sources.first, read.sources.count);
   }
   // The same, if each of the first open reads had found that one of its sources. The others are
-  // left out.
+  // left out, as are those with kUnknown.
   Versions decided(std::span<const uint32_t> found) const;
   // Where a write stands in the order of its key.
   uint32_t place(uint32_t write) const { return place_[write]; }
@@ -117,6 +131,7 @@ class Versions {
   uint64_t foreign_steps() const { return foreign_; }
   // Elements of lists that several transactions appended: it is not known whose they are.
   uint64_t ambiguous_elements() const { return ambiguous_; }
+  std::span<const RepeatedElement> repeated_elements() const { return repeated_; }
 
  private:
   friend class VersionReader;
@@ -136,6 +151,7 @@ class Versions {
   uint64_t committed_ = 0;
   uint64_t foreign_ = 0;
   uint64_t ambiguous_ = 0;
+  std::vector<RepeatedElement> repeated_;
 };
 
 }  // namespace seedbed

@@ -3,11 +3,30 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/transactions/versions.h"
+
 namespace seedbed {
 namespace {
 
 constexpr std::string_view kMark = "(beginning)";
 constexpr std::string_view kOver = "over";
+constexpr std::string_view kNilText = "nil";
+constexpr NodeId kBeginningClient{~0u};
+
+bool attributes_initial_reads(const History& history) {
+  return history.order() == Order::kSessions && !has_returns_only(history);
+}
+
+// The keys to which `text` is written.
+std::set<ValueId> keys_written(const History& history, std::string_view text) {
+  std::set<ValueId> keys;
+  const std::optional<ValueId> value = history.parts().values.find(text);
+  if (!value) return keys;
+  for (const Step& step : history.parts().steps) {
+    if (step.kind == StepKind::kWrite && step.value == *value) keys.insert(step.key);
+  }
+  return keys;
+}
 
 }  // namespace
 
@@ -25,7 +44,7 @@ void Beginning::come_after(const Entry& entry, const std::string& name) {
 
 void Beginning::add(std::string_view initial) {
   if (empty()) return;
-  Entry first{.client = NodeId{~0u}};
+  Entry first{.client = kBeginningClient};
   for (Entry& entry : parts_.entries) {
     first.id = std::max(first.id, entry.id + 1);
     entry.invoked = EventIndex{number(entry.invoked) + 2};
@@ -46,16 +65,30 @@ void Beginning::add(std::string_view initial) {
   parts_.entries.insert(parts_.entries.begin(), std::move(first));
 }
 
+bool has_beginning(const History& history) {
+  if (history.empty() || history.entries().front().client != kBeginningClient) return false;
+  const std::span<const Step> steps = history.steps(history.entries().front());
+  return !steps.empty() && history.text(steps.front().key) == kMark;
+}
+
+bool has_returns_only(const History& history) {
+  if (history.order() != Order::kSessions || history.empty()) return false;
+  const Entry& last = history.entries().back();
+  return last.place != 0 && last.returned_place == last.place;
+}
+
 std::optional<History> with_beginning(const History& transactions) {
-  const std::optional<std::string>& initial = transactions.convention().initial;
-  if (!initial || transactions.order() != Order::kRealTime) return std::nullopt;
+  const std::optional<std::string>& given = transactions.convention().initial;
+  // In a file, a write of nil makes a register empty again. In a run, "nil" is a value.
+  if (attributes_initial_reads(transactions) || (!given && transactions.parts().format.empty())) {
+    return std::nullopt;
+  }
+  const std::string initial = given.value_or(std::string(kNilText));
+  const std::set<ValueId> keys = keys_written(transactions, initial);
+  if (keys.empty()) return std::nullopt;
   HistoryParts parts = transactions.parts();
   Beginning beginning(&parts);
-  for (const Step& step : transactions.parts().steps) {
-    const bool again = step.kind == StepKind::kWrite && transactions.text(step.value) == *initial;
-    if (again) beginning.returns(std::string(transactions.text(step.key)));
-  }
-  if (beginning.empty()) return std::nullopt;
+  for (const ValueId key : keys) beginning.returns(std::string(transactions.text(key)));
   parts.steps.clear();
   for (Entry& entry : parts.entries) {
     const auto first = static_cast<uint32_t>(parts.steps.size());
@@ -64,10 +97,33 @@ std::optional<History> with_beginning(const History& transactions) {
       const bool writes = step.kind == StepKind::kWrite && entry.outcome() != Outcome::kFail;
       if (writes) beginning.come_after(entry, std::string(transactions.text(step.key)));
     }
-    parts.steps.insert(parts.steps.end(), steps.begin(), steps.end());
+    for (Step step : steps) {
+      if (!given && step.found == Found::kNothing && keys.contains(step.key)) {
+        step.found = Found::kValue;
+        step.value = parts.values.intern(kNilText);
+      }
+      parts.steps.push_back(step);
+    }
     entry.steps = {first, static_cast<uint32_t>(parts.steps.size()) - first};
   }
-  beginning.add(*initial);
+  beginning.add(initial);
+  return History(std::move(parts));
+}
+
+std::optional<History> with_attributed_reads(const History& transactions) {
+  const std::optional<std::string>& initial = transactions.convention().initial;
+  if (!initial || !attributes_initial_reads(transactions)) return std::nullopt;
+  if (keys_written(transactions, *initial).empty()) return std::nullopt;
+  HistoryParts parts = transactions.parts();
+  parts.convention.initial.reset();
+  const Versions versions(transactions);
+  for (const Versions::Key& key : versions.keys()) {
+    for (const Versions::Read& read : versions.reads(key)) {
+      if (key.list || read.found != Versions::kInitial) continue;
+      parts.steps[read.step].found = Found::kNothing;
+      parts.steps[read.step].value = kNoValue;
+    }
+  }
   return History(std::move(parts));
 }
 

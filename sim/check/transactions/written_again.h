@@ -26,8 +26,8 @@ class Beginning {
   bool has(const std::string& name) const { return names_.count(name) > 0; }
   bool empty() const { return names_.empty(); }
 
-  // Appends a step, if the object comes back. Nobody knows what a transaction of unknown outcome
-  // has read: then the step is one that no level understands.
+  // Appends a step, if the object comes back. A transaction of unknown outcome reads nothing, and
+  // gets a placeholder: the digests of stored certificates include it.
   void come_after(const Entry& entry, const std::string& name);
   // Inserts the transaction, and moves all events, if there is such an object.
   void add(std::string_view initial);
@@ -37,9 +37,21 @@ class Beginning {
   std::set<std::string> names_;
 };
 
+// True if the first transaction of `history` was inserted by Beginning::add().
+bool has_beginning(const History& history);
+
+// True of a Jepsen file without invocations. It has session order only, like the files of Plume or
+// dbcop, but follows the conventions of Elle.
+bool has_returns_only(const History& history);
+
 // Transactions on registers that are written what they hold at first, which the convention says.
-// nullopt: there are none, or the history knows only the order of sessions: tools that write such
-// files take a value that was written for what was read.
+// nullopt: there are none, or the file is of a tool that records sessions only: such tools take a
+// value that was written for what was read.
 std::optional<History> with_beginning(const History& transactions);
+
+// For a file of such a tool: the same transactions without an initial value, in which a read that
+// no write explains has found nothing. A model then attributes reads as isolation levels do.
+// nullopt: it is another kind of history, or the initial value is never written.
+std::optional<History> with_attributed_reads(const History& transactions);
 
 }  // namespace seedbed

@@ -68,7 +68,9 @@ TEST(IsolationOfRegisters, HoldsOneAfterTheOther) {
 }
 
 TEST(IsolationOfRegisters, NamesReadsThatAreWrongByThemselves) {
-  EXPECT_EQ(Transactions().ok(0, 10, {write("x", "1"), read("x", "2")}).anomaly(), "internal");
+  EXPECT_EQ(Transactions().ok(0, 10, {write("x", "1"), read("x", std::nullopt)}).anomaly(),
+            "internal");
+  EXPECT_EQ(Transactions().ok(0, 10, {write("x", "1"), read("x", "2")}).anomaly(), "thin-air-read");
   EXPECT_EQ(Transactions().ok(0, 10, {read("x", "2")}).anomaly(), "thin-air-read");
   EXPECT_EQ(Transactions().failed(0, 10, {write("x", "1")}).ok(0, 10, {read("x", "1")}).anomaly(),
             "G1a");

@@ -195,6 +195,28 @@ TEST(Isolation, AcceptsWhatASerialStoreDoes) {
   }
 }
 
+TEST(Isolation, DefaultBoundGrowsWithTheHistory) {
+  HistoryParts parts;
+  EXPECT_EQ(default_isolation_steps(History(parts)), IsolationOptions().max_steps);
+  parts.steps.resize(2'500'000);
+  EXPECT_GT(default_isolation_steps(History(parts)), 3 * IsolationOptions().max_steps);
+}
+
+TEST(Isolation, CountsThePairsThatWereOpenWhenTheBoundEnded) {
+  HistoryParts parts = toy_history({.lists = false, .transactions = 40'000}).parts();
+  // All return late, so that the order of the returns is a bad first guess.
+  Random random(1);
+  for (Entry& entry : parts.entries) {
+    entry.returned = EventIndex{number(entry.returned) + random.below(20)};
+  }
+  const IsolationVerdict verdict = judge_isolation(
+      History(std::move(parts)), {.only = IsolationLevel::kStrictSerializable, .max_steps = 10});
+  ASSERT_EQ(verdict.of(IsolationLevel::kStrictSerializable), LevelStatus::kUndecided);
+  const size_t count = verdict.why_undecided.find("at least ");
+  ASSERT_NE(count, std::string::npos) << verdict.why_undecided;
+  EXPECT_GT(std::stoul(verdict.why_undecided.substr(count + 9)), 1000u);
+}
+
 TEST(IsolationLevels, ImplyEachOther) {
   using Level = IsolationLevel;
   EXPECT_TRUE(implies(Level::kStrictSerializable, Level::kCausal));
