@@ -3,16 +3,16 @@
 // 2. after_ and before_ have the arcs from the first, then those of added_, in its order.
 // 3. Each clause is watched by its first two literals. If one of these is false, the other is true,
 //    or the clause is about to be visited.
+// 4. An open choice before scanned_ has a set that fits the ranks, or it is in stale_.
 #include "sim/check/transactions/choice_search.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/core/check.h"
 
 namespace seedbed {
 namespace {
-
-constexpr uint32_t kRanksOfBlock = 64;
 
 constexpr uint32_t negated(uint32_t literal) { return literal ^ 1; }
 
@@ -29,8 +29,7 @@ ChoiceSearch::ChoiceSearch(std::vector<uint32_t> rank, const std::vector<Arc>& a
       reason_(choices_.size(), kNone),
       activity_(choices_.size(), 0),
       marked_(choices_.size(), 0),
-      fitted_(choices_.size()),
-      moved_(rank_.size() / kRanksOfBlock + 1, 0),
+      first_use_(rank_.size(), kNone),
       watched_(choices_.size() * 2),
       seen_(rank_.size(), 0),
       from_(rank_.size()),
@@ -48,7 +47,6 @@ void ChoiceSearch::add(Choice choice) {
   reason_.push_back(kNone);
   activity_.push_back(0);
   marked_.push_back(0);
-  fitted_.emplace_back();
   watched_.resize(choices_.size() * 2);
 }
 
@@ -101,9 +99,15 @@ ChoiceSearch::Literal ChoiceSearch::next_literal() {
       return made(choice, choices_[choice].first);
     }
   }
-  for (size_t i = 0; i < choices_.size(); ++i) {
-    if (++scanned_ >= choices_.size()) scanned_ = 0;
-    if (must_be_made(scanned_)) return made(scanned_, choices_[scanned_].first);
+  while (!stale_.empty() || scanned_ < choices_.size()) {
+    if (stale_.empty()) {
+      note_uses(scanned_);
+      stale_.push_back(scanned_++);
+    }
+    const uint32_t choice = stale_.back();
+    stale_.pop_back();
+    is_stale_[choice] = false;
+    if (must_be_made(choice)) return made(choice, choices_[choice].first);
   }
   return unmet();
 }
@@ -136,30 +140,28 @@ bool ChoiceSearch::holds(Literal one) const {
 
 bool ChoiceSearch::must_be_made(uint32_t choice) {
   if (value_[choice] != kOpen) return false;
-  Fitted& fitted = fitted_[choice];
-  if (still_fits(fitted)) {
-    ++steps_;
-    return false;
-  }
   steps_ += choices_[choice].arcs[0].size();
-  const uint8_t set = fits(choice, 0) ? 0 : 1;
-  if (set == 1 && !fits(choice, 1)) return true;
-  fitted = {.at = reorders_, .first_block = kNone};
-  for (const Arc& arc : choices_[choice].arcs[set]) {
-    fitted.first_block = std::min(fitted.first_block, rank_[arc.from] / kRanksOfBlock);
-    fitted.last_block = std::max(fitted.last_block, rank_[arc.to] / kRanksOfBlock);
-  }
-  return false;
+  return !fits(choice, 0) && !fits(choice, 1);
 }
 
-// Spares most scans the arcs, which lie all over memory. A wide span is cheaper to look at again.
-bool ChoiceSearch::still_fits(const Fitted& fitted) const {
-  constexpr uint32_t kMostBlocks = 32;
-  if (fitted.at == 0 || fitted.last_block - fitted.first_block > kMostBlocks) return false;
-  for (uint32_t block = fitted.first_block; block <= fitted.last_block; ++block) {
-    if (moved_[block] > fitted.at) return false;
+void ChoiceSearch::note_uses(uint32_t choice) {
+  is_stale_.push_back(false);
+  for (const std::vector<Arc>& arcs : choices_[choice].arcs) {
+    for (const Arc& arc : arcs) {
+      for (const uint32_t node : {arc.from, arc.to}) {
+        uint32_t& first = first_use_[node];
+        if (first != kNone && uses_[first].choice == choice) continue;
+        uses_.push_back({choice, first});
+        first = static_cast<uint32_t>(uses_.size() - 1);
+      }
+    }
   }
-  return true;
+}
+
+void ChoiceSearch::look_again(uint32_t choice) {
+  if (choice >= scanned_ || is_stale_[choice] || value_[choice] != kOpen) return;
+  is_stale_[choice] = true;
+  stale_.push_back(choice);
 }
 
 bool ChoiceSearch::fits(uint32_t choice, uint8_t set) const {
@@ -261,11 +263,15 @@ void ChoiceSearch::reorder(const Arc& arc, std::vector<uint32_t> ahead) {
   for (const uint32_t node : behind) ranks.push_back(rank_[node]);
   for (const uint32_t node : ahead) ranks.push_back(rank_[node]);
   std::sort(ranks.begin(), ranks.end());
-  ++reorders_;
-  for (const uint32_t rank : ranks) moved_[rank / kRanksOfBlock] = reorders_;
-  size_t next = 0;
-  for (const uint32_t node : behind) rank_[node] = ranks[next++];
-  for (const uint32_t node : ahead) rank_[node] = ranks[next++];
+  behind.insert(behind.end(), ahead.begin(), ahead.end());
+  for (size_t i = 0; i < behind.size(); ++i) {
+    const uint32_t node = behind[i];
+    if (std::exchange(rank_[node], ranks[i]) == ranks[i]) continue;
+    for (uint32_t use = first_use_[node]; use != kNone; use = uses_[use].next) {
+      ++steps_;
+      look_again(uses_[use].choice);
+    }
+  }
 }
 
 bool ChoiceSearch::propagate() {
@@ -351,6 +357,7 @@ void ChoiceSearch::undo(uint32_t level) {
     value_[choice] = kOpen;
     if (activity_[choice] > 0) next_.emplace(activity_[choice], ~choice);
   }
+  look_again(trail_.back() / 2);  // the arcs of the others were all added, so they fit
   trail_.resize(mark);
   added_from_.resize(mark);
   marks_.resize(level);

@@ -67,12 +67,10 @@ class ChoiceSearch {
     Literal by = kNone;  // kNone: it was there from the first
   };
 
-  // When a set of a choice was last seen to fit, and between which blocks of ranks its nodes lay.
-  // It still fits if no node of those blocks has moved since.
-  struct Fitted {
-    uint32_t at = 0;  // a value of reorders_; 0: never
-    uint32_t first_block = 0;
-    uint32_t last_block = 0;
+  // An entry in the list of the choices that have an arc at a node.
+  struct Use {
+    uint32_t choice = 0;
+    uint32_t next = kNone;  // in uses_
   };
 
   bool is_true(Literal one) const { return value_[one / 2] == one % 2; }
@@ -96,7 +94,8 @@ class ChoiceSearch {
   uint32_t level() const { return static_cast<uint32_t>(marks_.size()); }
   Literal next_literal();
   bool must_be_made(uint32_t choice);
-  bool still_fits(const Fitted& fitted) const;
+  void note_uses(uint32_t choice);
+  void look_again(uint32_t choice);
   bool holds(Literal one) const;  // by what was chosen, and where that is open, by the order
   Literal unmet();                // that would meet a demand; kNone: all are met
   bool fits(uint32_t choice, uint8_t set) const;
@@ -112,10 +111,11 @@ class ChoiceSearch {
   std::vector<uint64_t> activity_;
   std::priority_queue<std::pair<uint64_t, uint32_t>> next_;  // by activity; may be out of date
   std::vector<uint64_t> marked_;                             // in which conflict
-  uint32_t scanned_ = 0;
-  std::vector<Fitted> fitted_;   // of each choice
-  std::vector<uint32_t> moved_;  // of each block of ranks: reorders_ when a node of it last moved
-  uint32_t reorders_ = 1;
+  uint32_t scanned_ = 0;             // the choices from this one on have not been looked at yet
+  std::vector<uint32_t> first_use_;  // of each node, in uses_
+  std::vector<Use> uses_;            // of the choices before scanned_
+  std::vector<uint32_t> stale_;      // choices to look at again, as one of their nodes has moved
+  std::vector<bool> is_stale_;
   std::vector<Literal> trail_;
   std::vector<uint32_t> marks_;       // where each level begins in the trail
   std::vector<Arc> added_;            // in order
