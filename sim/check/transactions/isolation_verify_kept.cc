@@ -79,15 +79,17 @@ std::span<const Stored> written_before(const Contents& store, ValueId key, uint3
                                             [&](const Stored& one) { return one.at < before; })};
 }
 
-// All writes of each key, in the order of the certificate.
-Contents contents_of(const Facts& facts, const Replayed& order) {
+// All writes of each key, in the order of the certificate. Up to read committed, no read depends
+// on where the beginning stands among the writes of a register.
+Contents contents_of(const Facts& facts, const Replayed& order, const LevelInfo& level) {
+  const bool any_order = level.strength <= Strength::kReadCommitted;
   Contents store;
   for (const Replayed::Write& write : order.writes()) {
     const uint32_t one = write.transaction;
     for (const Step& step : facts.steps(one)) {
       if (!is_update(step)) continue;
       std::vector<Stored>& stored = store[step.key];
-      demand(!stored.empty() || one == 0 || !facts.has_beginning(step.key),
+      demand(any_order || !stored.empty() || one == 0 || !facts.has_beginning(step.key),
              fmt::format("{} writes before the beginning", facts.entry(one).id));
       stored.push_back({order.wrote_at(one), step.value, one, &step});
     }
@@ -352,7 +354,7 @@ uint64_t verify_order(const Facts& facts, const IsolationCertificate& certificat
   const Replayed order(facts, certificate);
   demand_known_steps(facts);
   follow_versions(facts, order);
-  const Contents store = contents_of(facts, order);
+  const Contents store = contents_of(facts, order, level);
   if (level.strength == Strength::kReadUncommitted) {
     demand_written(facts, order, store);
   } else if (level.strength < Strength::kPrefix) {

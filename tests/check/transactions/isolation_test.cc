@@ -5,6 +5,7 @@
 
 #include "sim/check/transactions/isolation_certificate.h"
 #include "sim/check/transactions/legal_reads.h"
+#include "sim/check/transactions/written_again.h"
 #include "tests/check/how_many.h"
 #include "tests/check/transactions/all_orders.h"
 #include "tests/check/transactions/toy_store.h"
@@ -127,6 +128,20 @@ TEST(IsolationCertificates, AreRefusedIfAnythingIsWrong) {
     ++refused;
   }
   EXPECT_GT(refused, 150u);
+}
+
+// Stored certificates have such orders.
+TEST(IsolationCertificates, MayPutTheBeginningLastAtReadUncommitted) {
+  HistoryParts parts =
+      toy_history({.lists = false, .transactions = 10, .keys = 1, .values = 1}).parts();
+  parts.convention.initial = "0";
+  const std::optional<History> history = with_beginning(History(std::move(parts)));
+  ASSERT_TRUE(history);
+  IsolationCertificate certificate = *prove_isolation(*history, IsolationLevel::kReadUncommitted);
+  const uint64_t beginning = history->entries().front().id;
+  std::erase_if(certificate.order, [&](const auto& moment) { return moment.id == beginning; });
+  certificate.order.push_back({.id = beginning});
+  EXPECT_EQ(verify(certificate, *history).status, VerifyStatus::kTrue);
 }
 
 // --- What would have been legal ---
