@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 
 #include "protocols/crdt/checks/carts.h"
@@ -21,6 +22,7 @@
 #include "sim/check/replicas/availability.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/defaults.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 
@@ -82,6 +84,17 @@ bool survives_wipes(const Setup& setup) {
     has_wipes = true;
   }
   return has_wipes;
+}
+
+std::optional<Objection> objection_to(const Setup& setup) {
+  if (setup.scenario == nullptr || setup.servers.size() < 2) return std::nullopt;
+  const int interval = setup.options_as<wire::Options>().gossip_interval_ms();
+  const int settle = VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms);
+  if (interval <= std::max(settle, default_options().gossip_interval_ms())) return std::nullopt;
+  return Objection{.field = "options.gossip_interval_ms",
+                   .what = fmt::format("replicas that gossip every {} ms cannot converge within "
+                                       "limits.settle_ms = {}",
+                                       interval, settle)};
 }
 
 bool clocks_differ(const Setup& setup) {
@@ -294,6 +307,7 @@ ProtocolSpec spec() {
                     .summary = "sets, maps, registers and counters that merge (CRDT)"};
   spec.default_options = &default_options();
   spec.options = option_specs();
+  spec.objects_to = objection_to;
   spec.workloads = {"objects", "editing", "carts"};
   spec.survives = [](const Setup& setup) {
     const auto servers = static_cast<uint32_t>(setup.servers.size());

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 #include <iterator>
 #include <optional>
@@ -18,7 +19,9 @@
 #include "sim/check/replicas/coherence.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/check/transactions/bank.h"
+#include "sim/run/defaults.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::crdt_counter {
 namespace {
@@ -192,8 +195,17 @@ std::unique_ptr<Checker> available(const Setup& setup) {
 }
 
 std::optional<Objection> objection_to(const Setup& setup) {
-  if (setup.workload != "bank" || setup.start_version != "1") return std::nullopt;
-  return Objection{.field = "start_version", .what = "version 1 cannot serve the workload bank"};
+  if (setup.workload == "bank" && setup.start_version == "1") {
+    return Objection{.field = "start_version", .what = "version 1 cannot serve the workload bank"};
+  }
+  if (setup.scenario == nullptr || setup.servers.size() < 2) return std::nullopt;
+  const int interval = setup.options_as<Options>().gossip_interval_ms();
+  const int settle = VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms);
+  if (interval <= std::max(settle, default_options().gossip_interval_ms())) return std::nullopt;
+  return Objection{.field = "options.gossip_interval_ms",
+                   .what = fmt::format("replicas that gossip every {} ms cannot converge within "
+                                       "limits.settle_ms = {}",
+                                       interval, settle)};
 }
 
 std::vector<CheckSpec> checks() {
