@@ -125,14 +125,18 @@ Response RaftClient::attempt(const Operation& what, uint64_t operation) {
     if (way != wire::READS_LOG) return query(what.key, way == wire::READS_ANYWHERE, deadline);
     env_.reached("query through the log");
   }
+  // An operation of an earlier session cannot be repeated. Its attempts send nothing, so they must
+  // not count as use of the present session: that would hold back the session's keep-alives.
+  const auto is_of_earlier_session = [&] {
+    return operation <= last_sent_ && operation < first_in_session_;
+  };
+  if (is_of_earlier_session()) return Response::info("session expired");
   const uint64_t session = open_session(deadline);
   if (session == 0) {
     return operation <= last_sent_ ? Response::info("session expired")
                                    : Response::fail("not sent: no session yet");
   }
-  if (operation <= last_sent_ && operation < first_in_session_) {
-    return Response::info("session expired");
-  }
+  if (is_of_earlier_session()) return Response::info("session expired");
   last_sent_ = std::max(last_sent_, operation);
   // Operations come one after the other, and one that was given up is never repeated.
   const auto answer = connection_.execute(Request{.session = session,
