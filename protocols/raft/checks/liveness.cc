@@ -58,7 +58,9 @@ class ProgressCheck final : public Checker {
     CheckResult result = clients_.result();
     if (result.status != CheckStatus::kLiveness && healed_at_ && out_of_time_) {
       result.status = CheckStatus::kLiveness;
-      result.message = "some were served, and clients had not finished when the time was over";
+      result.message =
+          "clients got some answers after the faults were over, but could not finish their "
+          "operations in time";
       result.event = end_event_;
       result.facts.push_back(first_that_waits());
       result.contrast = {.actual = "clients wait",
@@ -165,6 +167,7 @@ class StableLeader final : public Checker {
       conclude(CheckStatus::kInconclusive, "the run ended before the leader had proved stable");
       return;
     }
+    if (deposed_) return;  // reported already; followers cannot be measured against it
     for (const NodeId server : servers_) judge_applied(server);
   }
 
@@ -249,6 +252,7 @@ class StableLeader final : public Checker {
     const bool deposed =
         event.node == leader_ && change.role() != static_cast<uint32_t>(Role::kLeader);
     const bool member = standstill_.configuration_of(*leader_).is_member(event.node);
+    deposed_ = deposed_ || deposed;
     if (!deposed && (!member || before.term == change.term())) return;
     not_stable(event, deposed
                           ? fmt::format("n{} had a majority, and leads no more", number(event.node))
@@ -308,6 +312,7 @@ class StableLeader final : public Checker {
   bool healed_ = false;
   bool asked_ = false;  // clients have, after the faults
   bool judged_ = false;
+  bool deposed_ = false;  // `leader_` has lost its leadership
   bool completed_ = false;
   Time healed_at_{};
   Time end_{};

@@ -279,23 +279,33 @@ class TermBegins final : public Checker {
   bool needs(Topic topic) const override { return is_about<wire::AppendEntries>(topic); }
   void on_event(const TraceEvent& event) override {
     const auto* append = payload_as<wire::AppendEntries>(event);
-    if (append == nullptr || append->term() <= begun_) return;
-    begun_ = append->term();
-    evaluated();
+    if (append == nullptr || append->term() < begun_) return;
     const int entries = append->entries_size();
     const uint64_t last = entries > 0 ? append->entries(entries - 1).term() : append->prev().term();
-    if (last == append->term()) return;
+    if (append->term() > begun_) {
+      begun_ = append->term();
+      evaluated();
+      first_send_ = fact(event, "sends its first AppendEntries of that term");
+    }
+    // A leader that was slow to take its first step sends a heartbeat that is due, and then its
+    // entry, at the same instant.
+    if (!first_send_) return;
+    if (event.time == first_send_->time) {
+      if (last == append->term()) first_send_.reset();
+      return;
+    }
     violate(event,
-            fmt::format("{} leads term {}, and has no entry of it to send", server_name(event.node),
-                        append->term()),
-            {fact(event, "sends its first AppendEntries of that term")},
-            {.actual = fmt::format("its last entry is of term {}", last),
+            fmt::format("{} began to lead term {} without an entry of that term",
+                        server_name(event.node), append->term()),
+            {*first_send_},
+            {.actual = "its log ends with an entry of an earlier term",
              .expected =
                  fmt::format("an entry of term {}, with which the leader begins", append->term())});
   }
 
  private:
-  uint64_t begun_ = 0;  // the latest term of which anything was sent
+  uint64_t begun_ = 0;              // the latest term of which anything was sent
+  std::optional<Fact> first_send_;  // of that term, until an entry of the term has been sent
 };
 
 }  // namespace

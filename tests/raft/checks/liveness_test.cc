@@ -320,6 +320,23 @@ TEST(StableLeader, IsInconclusiveIfTheRunEndsTooEarly) {
 
 // --- RAFT-L1 ---
 
+// The leader n1 is deposed where RAFT-L1 allows it, and its neighbour n2 falls behind.
+TEST(StableLeader, DoesNotMeasureFollowersAgainstALeaderThatWasDeposed) {
+  Story story = led_by_one();
+  story.cut(1, 3);
+  story.cut(1, 4);
+  story.cut(2, 4);
+  story.cut(2, 5);
+  story.cut(3, 5);
+  story.at(5s);
+  story.lead(4, 3, {1, 3, 5});
+  for (const uint32_t node : {1, 3, 4, 5}) story.apply(node, 2);
+  story.at(14s);
+  story.end();
+  const CheckResult result = story.stable({.pre_vote = false, .check_quorum = false});
+  EXPECT_EQ(result.status, CheckStatus::kExpectedWeakness) << result.message;
+}
+
 TEST(Standstill, IsNoneIfAllLinksAreThere) {
   Story story;
   story.write(2, 1);

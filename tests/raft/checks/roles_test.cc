@@ -70,6 +70,7 @@ class Server {
     ++incarnation_;
   }
   void suffer(std::string_view fault) { add({.kind = EventKind::kFaultBegin, .name = fault}); }
+  void wait(Duration duration) { now_ += duration; }
   void start() { add({.kind = EventKind::kStart}); }
   void write(const Write& write) {
     for (const TraceEvent& event : disk_.append(write)) add(event);
@@ -101,11 +102,13 @@ class Server {
   void add(TraceEvent event) {
     event.index = EventIndex{events_.size() + 1};
     event.node = kServer;
+    event.time = now_;
     if (event.kind != EventKind::kDurable) event.id = incarnation_;
     events_.push_back(event);
   }
 
   uint64_t incarnation_ = 1;
+  Time now_{};
   DiskEvents disk_{kServer};
   std::vector<std::unique_ptr<google::protobuf::Message>> payloads_;
   std::vector<TraceEvent> events_;
@@ -295,10 +298,23 @@ TEST(TermBegins, NoticesALeaderWithoutAnEntryOfItsOwn) {
   server.send_entry(4, 2);
   server.send_heartbeat(2);
   server.send_heartbeat(3, 3);  // it was alone until now
+  server.wait(50ms);
+  server.send_heartbeat(3, 3);
   EXPECT_EQ(server.judge(make_term_begins()).status, CheckStatus::kPass);
   server.send_heartbeat(4, 3);
+  server.wait(50ms);
+  server.send_entry(6, 4);
   EXPECT_EQ(server.judge(make_term_begins()).message,
-            "n1 leads term 4, and has no entry of it to send");
+            "n1 began to lead term 4 without an entry of that term");
+}
+
+TEST(TermBegins, PassesAHeartbeatThatLeavesJustBeforeTheFirstEntry) {
+  Server server;
+  server.send_heartbeat(2, 1);
+  server.send_entry(4, 2);
+  server.wait(50ms);
+  server.send_heartbeat(2, 1);
+  EXPECT_EQ(server.judge(make_term_begins()).status, CheckStatus::kPass);
 }
 
 TEST(TransferQuiet, EndsWithTheLeadership) {
