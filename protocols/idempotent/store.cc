@@ -88,7 +88,7 @@ std::string Store::data() const {
   for (const auto& [client, answer] : answers_) {
     out.u64(client);
     out.u64(answer.sequence);
-    out.u8(static_cast<uint8_t>(answer.status));
+    out.u8(static_cast<uint8_t>(rules_.saves_status ? answer.status : Status::kDone));
   }
   return out.take();
 }

@@ -56,10 +56,17 @@ struct Outcome {
 struct Rules {
   bool overwrites = true;          // a write is carried out also if its key has a value
   bool answers_from_table = true;  // an operation that stands in the table is not executed again
+  bool saves_status = true;        // data() includes the status of each answer in the table
 };
 
 class Store {
  public:
+  // The last operation of a client.
+  struct Answer {
+    uint64_t sequence = 0;
+    Status status = Status::kDone;
+  };
+
   explicit Store(const Rules& rules = {}) : rules_(rules) {}
 
   Outcome apply(const Command& command);
@@ -69,6 +76,10 @@ class Store {
   // How the client's operation was answered; nothing if it is not its last.
   std::optional<Status> answered(uint64_t client, uint64_t sequence) const;
 
+  // The state as it is in memory, for descriptions that must not go through data().
+  const std::map<std::string, std::string>& values() const { return values_; }
+  const std::map<uint64_t, Answer>& answers() const { return answers_; }  // by client
+
   // Data and table, as bytes; equal states have equal bytes.
   std::string data() const;
   uint64_t hash() const;
@@ -76,10 +87,6 @@ class Store {
   bool restore(std::string_view data);
 
  private:
-  struct Answer {
-    uint64_t sequence = 0;
-    Status status = Status::kDone;
-  };
   Status execute(const Command& command);
 
   Rules rules_;

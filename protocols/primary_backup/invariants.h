@@ -20,8 +20,8 @@ using Disks = std::shared_ptr<ReplicaDisks>;
 // Evaluates acknowledged writes.
 //
 // An asynchronous primary promises less. If it is replaced, the tail of what it acknowledged is
-// lost: that is the weakness WAL-W1. It is recognised by this: no other disk had the write when the
-// next reign began. Anything else that is lost is a violation there too.
+// lost: that is the weakness WAL-W1. It is recognised by this: no entry of the write was ever on a
+// second disk (is_committed). Anything else that is lost is a violation there too.
 //
 // So does one whose patience ends. What it acknowledges without its backups may be lost in the same
 // way: WAL-W2. That is recognised by this: the write stood on a disk for as long as the patience
@@ -31,7 +31,8 @@ std::unique_ptr<Checker> make_durability(Disks disks, const AckPolicy& policy);
 
 // Whatever a replica applies, every later primary has, whichever replicas it fences: no log without
 // the entry is the best of enough. Copies alone do not tell: an entry of an earlier epoch may stand
-// on many disks and yet give way to another (Ongaro, "Consensus", 2014, section 3.6.2). For
+// on many disks and yet give way to another (Ongaro, "Consensus", 2014, section 3.6.2). So
+// a primary must also commit nothing before an entry of its own epoch is on enough disks. For
 // policies that keep all that is acknowledged. Evaluates entries when they are applied first.
 std::unique_ptr<Checker> make_applied_stays(Disks disks, const AckPolicy& policy);
 
@@ -50,6 +51,10 @@ struct Leased {
   int64_t drift_ppm = 0;   // how wrong the rate of a clock may be
 };
 std::unique_ptr<Checker> make_lease_exclusion(const Leased& leased);
+
+// Replicas that have applied the same entries have the same state. A violation names a key and its
+// two values. Evaluates states.
+std::unique_ptr<Checker> make_coherent(Disks disks);
 
 // Logs that share an entry are identical up to it. Evaluates entries.
 std::unique_ptr<Checker> make_replica_prefix(Disks disks);

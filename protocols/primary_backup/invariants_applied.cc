@@ -1,7 +1,9 @@
 // AppliedStays: nothing is applied that a later primary may lack.
 #include <fmt/format.h>
 
-#include <string>
+#include <algorithm>
+#include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -22,11 +24,13 @@ class AppliedStays final : public Checker {
   }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
+    follow_epochs(event);
     const auto* applied = payload_as<wire::Applied>(event);
     if (applied == nullptr) return;
     const EntryId id = from_wire(applied->id());
     if (!seen_.insert({id.index, id.epoch})) return;
     evaluated();
+    note_early_commit(event, id);
     if (outlives_all(disks_->ends_for(id), policy_.fences())) return;
     violate(event,
             fmt::format("n{} applied entry {} of epoch {}, which a later primary may lack",
@@ -36,7 +40,40 @@ class AppliedStays final : public Checker {
              .expected = "on so many that no replica without it can become primary" + rival(id)});
   }
 
+  // An early commit is reported only now, so that the run goes on: if it endangers the entry,
+  // on_event() shows how, which tells more.
+  void finish() override {
+    if (!early_commit_) return;
+    conclude(CheckStatus::kViolation,
+             fmt::format("n{} {}", number(early_commit_->node), early_commit_->text),
+             {*early_commit_}, early_commit_->event,
+             {.actual = "an entry of an earlier epoch is committed by counting its copies",
+              .expected = "it is committed together with the first entry of the primary's epoch"});
+  }
+
  private:
+  void follow_epochs(const TraceEvent& event) {
+    if (event.kind == EventKind::kDurable) {
+      Epoch& stored = latest_stored_[event.node];
+      stored = std::max(stored, disks_->last(event.node).epoch);
+    } else if (const auto* change = payload_as<wire::RoleChanged>(event)) {
+      if (change->primary()) reigns_[event.node] = Epoch{change->epoch()};
+    }
+  }
+
+  // The first replica that applies an entry is the primary that has committed it.
+  void note_early_commit(const TraceEvent& event, const EntryId& id) {
+    const Epoch reign = reigns_[event.node];
+    if (early_commit_ || id.epoch >= reign) return;
+    const auto copies = std::count_if(latest_stored_.begin(), latest_stored_.end(),
+                                      [&](const auto& stored) { return stored.second >= reign; });
+    if (static_cast<size_t>(copies) >= policy_.copies()) return;
+    early_commit_ =
+        fact(event, fmt::format("committed entry {} of epoch {} before an entry of its "
+                                "own epoch {} was on {} disks",
+                                id.index, number(id.epoch), number(reign), policy_.copies()));
+  }
+
   // Whoever has the best log of those without it. Epochs count before lengths.
   std::string rival(const EntryId& id) const {
     const LogEnd* best = nullptr;
@@ -61,6 +98,9 @@ class AppliedStays final : public Checker {
   Disks disks_;
   AckPolicy policy_;
   HashSet<std::pair<Index, Epoch>> seen_;
+  std::map<NodeId, Epoch> reigns_;         // the latest epoch in which each replica was primary
+  std::map<NodeId, Epoch> latest_stored_;  // the latest epoch of an entry that each disk has held
+  std::optional<Fact> early_commit_;       // the first one
 };
 
 }  // namespace

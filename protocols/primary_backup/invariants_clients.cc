@@ -46,8 +46,8 @@ class ReadsYourWrites final : public Checker {
   }
 
   struct Known {
-    std::string read;  // the longest value that it has read
-    std::vector<std::string> appended;
+    std::string read;                   // the longest value that it has read
+    std::vector<std::string> appended;  // since then
   };
 
   // A client does one thing after the other, and the history has them in that order.
@@ -67,7 +67,8 @@ class ReadsYourWrites final : public Checker {
     if (!value.starts_with(known.read)) lacking = known.read;
     if (!lacking.empty()) {
       conclude(CheckStatus::kViolation,
-               fmt::format("client {} read {} without {}, of which it had been told",
+               fmt::format("client {} read a value of {} that lacks {}, which the same client had "
+                           "written or read before",
                            number(entry.client), entry.operation.key, in_quotes(lacking)),
                {{.event = entry.returned,
                  .time = entry.returned_at,
@@ -79,6 +80,7 @@ class ReadsYourWrites final : public Checker {
                                         in_quotes(lacking))});
     }
     known.read = std::move(value);
+    known.appended.clear();  // the next value must begin with this one, which contains them
   }
 
   std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();

@@ -26,6 +26,15 @@ bool outlives_all(const std::vector<LogEnd>& logs, size_t fences) {
   return static_cast<size_t>(no_better) < fences;
 }
 
+bool is_committed(const std::vector<LogEnd>& logs, size_t copies) {
+  return std::any_of(logs.begin(), logs.end(), [&](const LogEnd& one) {
+    const auto alike = std::count_if(logs.begin(), logs.end(), [&](const LogEnd& other) {
+      return other.holds && other.last.epoch == one.last.epoch;
+    });
+    return static_cast<size_t>(alike) >= copies;
+  });
+}
+
 ReplicaDisks::ReplicaDisks(const std::vector<NodeId>& replicas) {
   for (const NodeId node : replicas) disks_.emplace_back().node = node;
 }
@@ -84,10 +93,9 @@ void ReplicaDisks::add(Disk& disk, const LogEntry& entry) {
   ++compared_;
   const Epoch previous = disk.history.empty() ? Epoch{} : disk.history.back();
   disk.history.push_back(entry.id.epoch);
-  const uint64_t content = hash_bytes(entry.command);
   const auto [place, fresh] =
       entries_.try_emplace({entry.id.index, entry.id.epoch}, Known{.previous = previous,
-                                                                   .content = content,
+                                                                   .command = entry.command,
                                                                    .first_on = disk.node,
                                                                    .since = now_,
                                                                    .event = seen_});
@@ -97,11 +105,12 @@ void ReplicaDisks::add(Disk& disk, const LogEntry& entry) {
     if (command && command->function != Function::kNothing) {
       operations_[operation_key(command->client, command->sequence)].push_back(entry.id);
     }
-  } else if (contradiction_.empty() && (known.previous != previous || known.content != content)) {
-    contradiction_ =
-        fmt::format("n{} and n{} both hold entry {} of epoch {}, but not the same {}",
-                    number(known.first_on), number(disk.node), entry.id.index,
-                    number(entry.id.epoch), known.content != content ? "one" : "before it");
+  } else if (contradiction_.empty() &&
+             (known.previous != previous || known.command != entry.command)) {
+    contradiction_ = fmt::format(
+        "n{} and n{} both hold entry {} of epoch {}, but {}", number(known.first_on),
+        number(disk.node), entry.id.index, number(entry.id.epoch),
+        known.command != entry.command ? "with different commands" : "after different entries");
     contradicting_ = {
         {known.event, known.since, known.first_on, in_words(known.first_on, entry.id)},
         {seen_, now_, disk.node, in_words(entry)}};
@@ -186,6 +195,11 @@ std::vector<ReplicaDisks::Kept> ReplicaDisks::entries_of(uint64_t operation) con
     kept.push_back({.id = id, .since = entries_.at({id.index, id.epoch}).since});
   }
   return kept;
+}
+
+std::string ReplicaDisks::command_of(const EntryId& id) const {
+  const auto known = entries_.find({id.index, id.epoch});
+  return known == entries_.end() ? std::string() : known->second.command;
 }
 
 std::vector<NodeId> ReplicaDisks::holders(uint64_t operation) const {

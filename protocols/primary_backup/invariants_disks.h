@@ -42,6 +42,10 @@ struct LogEnd {
 // Whether the best of any `fences` of these logs has the entry: then every later primary has it.
 bool outlives_all(const std::vector<LogEnd>& logs, size_t fences);
 
+// Whether `copies` of these logs have the entry and end in the same epoch. Then the entry is in the
+// log of every later primary, whatever is still on its way to the other disks.
+bool is_committed(const std::vector<LogEnd>& logs, size_t copies);
+
 class ReplicaDisks {
  public:
   explicit ReplicaDisks(const std::vector<NodeId>& replicas);
@@ -65,6 +69,9 @@ class ReplicaDisks {
   };
   std::vector<Kept> entries_of(uint64_t operation) const;
 
+  // The command of that entry; empty if no disk ever held the entry.
+  std::string command_of(const EntryId& id) const;
+
   // A sentence, once a log was found that contradicts another.
   const std::string& contradiction() const { return contradiction_; }
   // The two entries that contradict each other, with when they were written.
@@ -83,7 +90,7 @@ class ReplicaDisks {
   };
   struct Known {
     Epoch previous{};  // of the entry before it
-    uint64_t content = 0;
+    std::string command;
     NodeId first_on{};
     Time since{};
     EventIndex event{};

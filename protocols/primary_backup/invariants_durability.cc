@@ -53,6 +53,7 @@ class Durability final : public Checker {
   void look_after_hopes();
   bool waited_in_vain(const TraceEvent& event, uint64_t operation) const;
   bool was_left_behind(uint64_t operation) const;
+  bool is_replicated(uint64_t operation) const;
   std::string on_disks(uint64_t operation) const;
 
   Disks disks_;
@@ -60,7 +61,7 @@ class Durability final : public Checker {
   Epoch latest_{};
   NodeId primary_{};  // of that epoch
   std::vector<Acknowledged> acknowledged_;
-  std::set<uint64_t> hopes_;  // acknowledged after the patience, and not on enough disks since
+  std::set<uint64_t> hopes_;  // acknowledged without backups, and not replicated since
   std::set<uint64_t> lost_;   // by a weakness
   std::string weakness_;
   std::vector<Fact> weakness_facts_;
@@ -86,15 +87,15 @@ void Durability::acknowledge(const TraceEvent& event) {
                                                    event.id % kNumbersPerClient))};
   const size_t copies = disks_->holders(operation).size();
   const bool few = copies < policy_.copies() && lost_.count(operation) == 0;
-  const bool may_hope =
-      waited_in_vain(event, operation) && (copies > 0 || was_left_behind(operation));
-  if (few && may_hope) {
-    hopes_.insert(operation);
+  const bool without_backups =
+      !policy_.keeps_all() && (policy_.asynchronous() || waited_in_vain(event, operation));
+  if (without_backups && (copies > 0 || was_left_behind(operation))) {
+    if (!is_replicated(operation)) hopes_.insert(operation);
   } else if (few) {
     violate(
         event,
-        fmt::format("operation {} of client {} was acknowledged with {} copies on disk; "
-                    "{} are promised",
+        fmt::format("operation {} of client {} was acknowledged when it was on {} of the disks; "
+                    "the policy requires {}",
                     event.id % kNumbersPerClient, number(event.node), copies, policy_.copies()),
         {one.fact, fact(event, "it is then on the disks of" + on_disks(operation))},
         {.actual = fmt::format("on the disks of{} when it is acknowledged", on_disks(operation)),
@@ -103,10 +104,16 @@ void Durability::acknowledge(const TraceEvent& event) {
   acknowledged_.push_back(std::move(one));
 }
 
-// Of those that were acknowledged for want of patience, some come to stand where they should.
+// A write that was acknowledged without backups has no excuse once it has reached them.
 void Durability::look_after_hopes() {
-  std::erase_if(hopes_, [&](uint64_t operation) {
-    return disks_->holders(operation).size() >= policy_.copies();
+  std::erase_if(hopes_, [&](uint64_t operation) { return is_replicated(operation); });
+}
+
+// Retries can turn a write into several entries, whose copies do not add up.
+bool Durability::is_replicated(uint64_t operation) const {
+  const auto entries = disks_->entries_of(operation);
+  return std::any_of(entries.begin(), entries.end(), [&](const ReplicaDisks::Kept& entry) {
+    return is_committed(disks_->ends_for(entry.id), policy_.promises() + 1);
   });
 }
 
@@ -121,7 +128,7 @@ bool Durability::waited_in_vain(const TraceEvent& event, uint64_t operation) con
 // A later reign than that in which it was written has begun without it.
 bool Durability::was_left_behind(uint64_t operation) const {
   const auto entries = disks_->entries_of(operation);
-  return !disks_->holds(primary_, operation) &&
+  return !entries.empty() && !disks_->holds(primary_, operation) &&
          std::all_of(entries.begin(), entries.end(),
                      [&](const ReplicaDisks::Kept& entry) { return entry.id.epoch < latest_; });
 }
@@ -138,16 +145,14 @@ void Durability::begin_reign(const TraceEvent& event, Epoch epoch) {
 }
 
 void Durability::lose(const TraceEvent& event, Epoch epoch, const Acknowledged& one) {
-  const std::vector<NodeId> holders = disks_->holders(one.operation);
   std::string message = fmt::format(
-      "n{} became primary of epoch {} without an acknowledged write; it is on the disks of{}",
+      "n{} became primary of epoch {} without an acknowledged write; the write is on the disks "
+      "of{}",
       number(event.node), number(epoch), on_disks(one.operation));
   std::vector<Fact> facts{one.fact,
                           fact(event, fmt::format("becomes primary of epoch {}; its log ends at {}",
                                                   number(epoch), disks_->last(event.node).index))};
-  // Only the disk of whoever acknowledged it has it: it came after the last that a backup heard.
-  const bool tail = policy_.asynchronous() && holders.size() <= 1;
-  if (tail || hopes_.count(one.operation) != 0) {
+  if (hopes_.count(one.operation) != 0) {
     excuse(event, one.operation, std::move(message), std::move(facts));
   } else {
     violate(event, std::move(message), std::move(facts),
@@ -182,7 +187,8 @@ void Durability::finish() {
       continue;
     }
     conclude(CheckStatus::kViolation,
-             fmt::format("in the end an acknowledged write stands on {} disks; {} are promised",
+             fmt::format("at the end of the run, an acknowledged write is on {} of the disks; the "
+                         "policy requires {}",
                          copies, policy_.copies()),
              {one.fact}, last_,
              {.actual = fmt::format("on the disks of{}", on_disks(one.operation)),

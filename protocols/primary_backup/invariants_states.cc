@@ -42,17 +42,17 @@ class AppliedAtomic final : public Checker {
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (const auto* applied = payload_as<wire::Applied>(event)) {
-      judge(event, from_wire(applied->id()), applied->state_hash(), "comes to another state");
+      judge(event, from_wire(applied->id()), applied->state_hash(), "computed");
     } else if (const auto* restored = payload_as<wire::Restored>(event)) {
-      judge(event, from_wire(restored->id()), restored->state_hash(), "begins with another state");
+      judge(event, from_wire(restored->id()), restored->state_hash(), "restored");
     } else if (const auto* standing = payload_as<wire::Standing>(event)) {
-      judge(event, from_wire(standing->id()), standing->state_hash(), "stands in another state");
+      judge(event, from_wire(standing->id()), standing->state_hash(), "holds");
     } else if (event.kind == EventKind::kDurable) {
       const StateOnDisk state = disks_->state(event.node);
       uint64_t& seen = seen_[event.node];
       if (state.number == 0 || state.number == seen) return;
       seen = state.number;
-      judge(event, state.applied, state.hash, "has another state on its disk");
+      judge(event, state.applied, state.hash, "wrote to its disk");
     }
   }
 
@@ -63,7 +63,7 @@ class AppliedAtomic final : public Checker {
   };
 
   // Whoever is first says what the state behind an entry is.
-  void judge(const TraceEvent& event, const EntryId& id, uint64_t hash, std::string_view differs) {
+  void judge(const TraceEvent& event, const EntryId& id, uint64_t hash, std::string_view verb) {
     if (id.index == 0) return;
     evaluated();
     const auto [place, fresh] =
@@ -71,20 +71,22 @@ class AppliedAtomic final : public Checker {
     First& first = place->second;
     if (fresh) first.fact = fact(event, fmt::format("has applied all through {}", id.index));
     if (first.hash == hash) return;
-    violate(event,
-            fmt::format("n{} {} behind entry {} of epoch {} than n{} had", number(event.node),
-                        differs, id.index, number(id.epoch), number(first.fact.node)),
-            {first.fact, fact(event, fmt::format("{} behind {}", differs, id.index))},
-            {.actual = in_words(hash, id.index),
-             .expected = fmt::format(
-                 "the data behind entry {}: data and applied index change together", id.index)});
+    violate(
+        event,
+        fmt::format("n{} {} a state for entry {} of epoch {} that differs from the state that n{} "
+                    "had after that entry",
+                    number(event.node), verb, id.index, number(id.epoch), number(first.fact.node)),
+        {first.fact, fact(event, fmt::format("{} another state for entry {}", verb, id.index))},
+        {.actual = in_words(hash, id.index),
+         .expected = fmt::format("the data after entry {}: data and applied index change together",
+                                 id.index)});
   }
 
   // It may be the state behind another entry.
   std::string in_words(uint64_t hash, Index index) const {
     for (const auto& [id, first] : states_) {
       if (first.hash != hash) continue;
-      return fmt::format("the data behind entry {}, with {} as the applied index", id.first, index);
+      return fmt::format("the data after entry {}, with {} as the applied index", id.first, index);
     }
     return fmt::format("data that nobody else had, with {} as the applied index", index);
   }

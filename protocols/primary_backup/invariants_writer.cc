@@ -116,8 +116,8 @@ void OneWriter::confirms(const TraceEvent& event, Epoch epoch) {
   if (newest == epoch) return;
   violate(
       event,
-      fmt::format("n{} follows epoch {}, but its disk says {}", number(event.node), number(epoch),
-                  number(newest)),
+      fmt::format("n{} accepted a request of epoch {}, but the latest epoch on its disk is {}",
+                  number(event.node), number(epoch), number(newest)),
       {fact(event, fmt::format("confirms to n{} in epoch {}; epoch {} stands on its disk",
                                number(event.peer), number(epoch), number(newest)))},
       {.actual = fmt::format("n{} accepts what n{} sends as primary of epoch {}",
@@ -170,7 +170,8 @@ class LeaseExclusion final : public Checker {
     const Fact answer = fact(event, fmt::format("answers in the name of epoch {}", number(epoch)));
     if (epoch < latest_) {
       violate(event,
-              fmt::format("n{} answered as the primary of epoch {} while n{} was that of epoch {}",
+              fmt::format("n{} answered a read as the primary of epoch {} after n{} had become the "
+                          "primary of epoch {}",
                           number(event.node), number(epoch), number(reign_.node), number(latest_)),
               {reign_, answer},
               {.actual = fmt::format("n{} answers a read as primary of epoch {}",
@@ -187,8 +188,8 @@ class LeaseExclusion final : public Checker {
     }
     if (bound >= leased_.promises) return;
     violate(event,
-            fmt::format("n{} answered as the primary of epoch {}, and {} backups were bound to it; "
-                        "its lease takes {}",
+            fmt::format("n{} answered a read as the primary of epoch {} without a valid lease: {} "
+                        "backups had an unexpired promise to it, and a lease needs {}",
                         number(event.node), number(epoch), bound, leased_.promises),
             promises_and(answer),
             {.actual = fmt::format("{} backups are bound to it", bound),

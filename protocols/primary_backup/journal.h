@@ -43,6 +43,8 @@ class Journal {
   // Blocks until the log is durable through there.
   void await(storage::Lsn end) { wal_.await(end); }
   storage::Lsn end() const { return wal_.end(); }
+  // True if records were added since the last commit().
+  bool has_uncommitted() const { return !batch_.empty(); }
 
   // Blocks until `image`, which is what the log amounts to at `end`, a durable place, has taken the
   // place of all records up to there. False if there was no room for it.

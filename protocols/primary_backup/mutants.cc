@@ -51,6 +51,9 @@ constexpr std::array kMutants = {
     MutantInfo{Mutant::kCountsEarlier, "primary_backup.counts-earlier-epoch",
                "A primary commits entries of earlier epochs once they stand on enough disks.",
                "AppliedStays", "D. Ongaro: Consensus. 2014, section 3.6.2"},
+    MutantInfo{Mutant::kCheckpointWithoutStatus, "primary_backup.checkpoint-without-status",
+               "A checkpoint stores the last operation of each client, but not its result.",
+               "Recovered", "D. Ongaro: Consensus. 2014, section 6.3"},
 };
 
 }  // namespace

@@ -5,6 +5,8 @@
 //   3. The log behind what is applied may change only by the word of the newest epoch's owner.
 #include "protocols/primary_backup/replica.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -42,6 +44,10 @@ void Replica::start() {
   if (!image) env_.fail_stop("the disk failed");
   if (journal_.was_torn()) env_.reached("primary_backup.torn_tail_recovered");
   restore(*std::move(image));
+  report_store(StateOrigin::kRecovered);
+  const DescribeState describe = [this](StateFields& fields) { describe_log(fields); };
+  env_.report_state(StateOrigin::kRecovered, describe);
+  env_.report_state_at_crash(describe);
   // It may have promised a primary to follow nobody else, and have forgotten it.
   heard_ = env_.now();
   promise();
@@ -65,6 +71,18 @@ void Replica::restore(Image image) {
   to_wire(store_.applied(), restored.mutable_id());
   restored.set_state_hash(store_.hash());
   env_.probe(restored);
+}
+
+void Replica::report_store(StateOrigin origin) {
+  env_.report_state(origin, [this](StateFields& fields) { store_.describe(fields); });
+}
+
+void Replica::describe_log(StateFields& fields) const {
+  if (journal_.has_uncommitted()) return;  // the memory is ahead of the journal's last record
+  fields.at("log", journal_.end());
+  fields.add("the promised epoch", static_cast<int64_t>(number(promised_)));
+  fields.add("the last entry",
+             fmt::format("{} of epoch {}", log_.last().index, number(log_.last().epoch)));
 }
 
 void Replica::serve() {
@@ -184,6 +202,10 @@ void Replica::apply_committed() {
     const std::optional<Command> command = decode_command(entry.command);
     INVARIANT(command.has_value(), "entry {} of the log is no command", entry.id.index);
     const Outcome outcome = store_.apply(entry.id, *command);
+    if (outcome.executed) {
+      env_.report_state(StateOrigin::kLive,
+                        [&](StateFields& fields) { store_.describe_change(*command, fields); });
+    }
     wire::Applied applied;
     to_wire(entry.id, applied.mutable_id());
     applied.set_state_hash(store_.hash());
@@ -225,6 +247,7 @@ void Replica::keep_checkpointing() {
     while (store_.applied().index < checkpointed_ + options_.checkpoint_every) changed_.wait();
     const Lsn end = journal_.end();
     Image image = image_now();
+    report_store(StateOrigin::kLive);
     journal_.await(end);
     image.applied = options_.rules.index_of_checkpoint(image.applied, store_.applied());
     if (!journal_.checkpoint(end, image)) {

@@ -82,6 +82,9 @@ class Replica final : public Process {
 
   // replica.cc: what all roles have in common.
   void restore(Image image);
+  // Describe the state from memory, for the check Recovered.
+  void report_store(StateOrigin origin);
+  void describe_log(StateFields& fields) const;
   void serve();
   Result<wire::Write::Response> on_write(const wire::Write::Request& request);
   Result<wire::Read::Response> on_read(const wire::Read::Request& request);

@@ -121,6 +121,7 @@ void Replica::install(const EntryId& id, const std::string& data) {
   if (id.index < store_.applied().index) env_.reached("primary_backup.acknowledged_tail_dropped");
   journal_.add(Installed{.id = id, .data = data});
   INVARIANT(store_.restore(id, data), "the snapshot at {} cannot be read", id.index);
+  report_store(StateOrigin::kLive);
   log_ = Log(id);
   commit_ = id.index;
   checkpointed_ = std::min(checkpointed_, id.index);

@@ -61,6 +61,11 @@ bool Rules::answers_from_table(bool stands_there) const {
   return stands_there && mutant_ != Mutant::kNoTable;
 }
 
+bool Rules::saves_status() const {
+  // After a restart, the retry of a compare-and-set that failed is answered with success.
+  return mutant_ != Mutant::kCheckpointWithoutStatus;
+}
+
 bool Rules::has_seen(Index applied, Index token) const {
   // "Any replica will do": the client's last write is not there yet.
   return applied >= token || mutant_ == Mutant::kNoToken;

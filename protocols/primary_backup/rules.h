@@ -26,7 +26,7 @@ struct AckPolicy {
 
   bool asynchronous() const { return backups == 0; }
   // Whether all that is acknowledged outlives its primary.
-  bool keeps_all() const { return !asynchronous() && patience == Duration(); }
+  bool keeps_all() const { return replicas == 1 || (!asynchronous() && patience == Duration()); }
   // How many replicas must have promised to follow only the owner of a new epoch, itself included.
   size_t fences() const { return replicas - promises(); }
   // How many backups must have promised to follow nobody else, for a primary to be the only one.
@@ -71,6 +71,9 @@ class Rules {
 
   // Whether an operation is answered from the table, given whether it stands there.
   bool answers_from_table(bool stands_there) const;
+
+  // Whether a checkpoint or snapshot holds the result of each client's last operation.
+  bool saves_status() const;
 
   // Whether a replica that has applied so much may answer a client that has seen `token`.
   bool has_seen(Index applied, Index token) const;

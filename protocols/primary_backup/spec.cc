@@ -4,41 +4,25 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 
 #include "protocols/primary_backup/client.h"
 #include "protocols/primary_backup/invariants.h"
 #include "protocols/primary_backup/replica.h"
+#include "protocols/primary_backup/spec_options.h"
 #include "protocols/primary_backup/words.h"
 #include "protocols/raft/server/replica.h"
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/model/model.h"
 #include "sim/check/payload.h"
-#include "sim/check/replicas/coherence.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/check/replicas/progress.h"
+#include "sim/run/recovery_check.h"
 
 namespace seedbed::primary_backup {
 namespace {
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
-
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_authority(3);
-    defaults.set_semi_sync(1);
-    defaults.set_staleness_ms(500);
-    defaults.set_lease_ms(300);
-    defaults.set_heartbeat_ms(60);
-    defaults.set_request_timeout_ms(400);
-    defaults.set_checkpoint_every(48);
-    defaults.set_retained_entries(24);
-    defaults.set_drift_ppm(1000);
-    defaults.set_entries_per_message(64);
-    return defaults;
-  }();
-  return options;
-}
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
 
@@ -93,7 +77,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   replica.staleness = ms(options.staleness_ms());
   replica.checkpoint_every = static_cast<Index>(options.checkpoint_every());
   replica.retained_entries = static_cast<Index>(options.retained_entries());
-  replica.entries_per_message = static_cast<size_t>(std::max(1, options.entries_per_message()));
+  replica.entries_per_message = static_cast<size_t>(options.entries_per_message());
   replica.rules = Rules(find_mutant(setup.mutant).value_or(Mutant::kNone));
   return std::make_unique<Replica>(env, std::move(replica));
 }
@@ -125,11 +109,24 @@ AckPolicy promised_policy(const Setup& setup) {
   return policy;
 }
 
-// A log is a single source.
-void views_of(const TraceEvent& event, ReplicaViews* to) {
-  const auto* applied = payload_as<wire::Applied>(event);
-  if (applied == nullptr) return;
-  to->push_back({.version = {{0, applied->id().index()}}, .value = applied->state_hash()});
+std::optional<Objection> objects_to(const Setup& setup) {
+  if (!setup.servers.empty() && is_authority(setup, setup.servers.back())) {
+    return Objection{"options.authority",
+                     fmt::format("options.authority = {} leaves none of the {} servers to be a "
+                                 "replica; servers must be greater",
+                                 options_of(setup).authority(), setup.servers.size())};
+  }
+  if (reads_are(setup, wire::TOKEN) && keeps_all(setup) && setup.workload != "append") {
+    return Objection{"options.reads",
+                     "options.reads = TOKEN needs the workload append, whose values show which "
+                     "writes a read has seen"};
+  }
+  return std::nullopt;
+}
+
+// The authority and the replicas each need at least one server.
+bool needs_server(const Setup& setup, NodeId server) {
+  return servers_of(setup, is_authority(setup, server)).size() == 1;
 }
 
 std::vector<CheckSpec> checks_of_replicas() {
@@ -139,13 +136,15 @@ std::vector<CheckSpec> checks_of_replicas() {
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!keeps_all(setup)) return nullptr;  // what is lost, is applied again otherwise
-         return std::make_unique<CoherenceChecker>("Coherent", Coherence{.views = views_of});
+         return make_coherent(disks_of(setup));
        }},
       {"ReplicasAgree", "once the faults are over, all replicas converge to the same state",
        Evidence::kWorld,
-       [](const Setup&) {
+       [](const Setup& setup) -> std::unique_ptr<Checker> {
+         if (policy_of(setup).replicas == 1) return nullptr;
          return std::make_unique<ConvergenceChecker>("ReplicasAgree", digest_of);
        }},
+      recovery_check(),
   };
 }
 
@@ -282,6 +281,9 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "primary_backup",
                     .summary = "key-value store with primary, backups and failover"};
   spec.default_options = &default_options();
+  spec.options = option_specs();
+  spec.objects_to = objects_to;
+  spec.needs_server = needs_server;
   spec.workloads = {"register", "lookup", "append"};
   spec.survives = survives;
   spec.make_process = make_process;

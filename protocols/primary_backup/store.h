@@ -14,6 +14,7 @@
 #include "protocols/idempotent/store.h"
 #include "protocols/primary_backup/rules.h"
 #include "protocols/primary_backup/types.h"
+#include "sim/world/state_fields.h"
 
 namespace seedbed::primary_backup {
 
@@ -43,6 +44,11 @@ class Store {
 
   // False, and nothing changes, if no store has made these bytes.
   bool restore(const EntryId& applied, std::string_view data);
+
+  // Describes the whole state from memory, for the check Recovered.
+  void describe(StateFields& fields) const;
+  // Describes the key that `command`, the last one applied, writes. Reports of divergence use this.
+  void describe_change(const Command& command, StateFields& fields) const;
 
  private:
   idempotent::Store state_;

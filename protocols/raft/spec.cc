@@ -2,14 +2,19 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <iterator>
 
 #include "protocols/raft/checks/coverage.h"
+#include "protocols/raft/checks/divergence.h"
+#include "protocols/raft/checks/due_state.h"
 #include "protocols/raft/checks/invariants.h"
 #include "protocols/raft/client/client.h"
 #include "protocols/raft/raft.pb.h"
 #include "protocols/raft/server/occasion_table.h"
 #include "protocols/raft/server/replica.h"
+#include "protocols/raft/spec_options.h"
 #include "protocols/raft/spec_transactions.h"
 #include "protocols/raft/words.h"
 #include "sim/check/linear/linearizability_checker.h"
@@ -17,25 +22,13 @@
 #include "sim/check/payload.h"
 #include "sim/check/replicas/coherence.h"
 #include "sim/check/transactions/lists.h"
+#include "sim/run/recovery_check.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::raft {
 namespace {
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
-
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_election_timeout_ms(150);
-    defaults.set_heartbeat_interval_ms(50);
-    defaults.set_request_timeout_ms(400);
-    defaults.set_max_batch_bytes(64 << 10);
-    defaults.set_max_inflight(64);
-    defaults.set_snapshot_chunk_bytes(16 << 10);
-    return defaults;
-  }();
-  return options;
-}
 
 // Who begins the cluster.
 std::vector<NodeId> founders(const Setup& setup) {
@@ -43,6 +36,13 @@ std::vector<NodeId> founders(const Setup& setup) {
   std::vector<NodeId> servers = setup.servers;
   if (count > 0 && count < servers.size()) servers.resize(count);
   return servers;
+}
+
+// True if removing `server` would make a founder of a server that is to join later.
+bool is_needed_founder(const Setup& setup, NodeId server) {
+  const std::vector<NodeId> first = founders(setup);
+  return first.size() < setup.servers.size() &&
+         std::find(first.begin(), first.end(), server) != first.end();
 }
 
 // So many of them may be lost, at any time.
@@ -169,6 +169,34 @@ void views_of(const TraceEvent& event, ReplicaViews* to) {
   to->push_back({.version = {{0, applied->entry().index()}}, .value = applied->state_hash()});
 }
 
+// `checker` compares hashes of states; its violations then name a key and both values.
+std::unique_ptr<Checker> with_key_values(std::unique_ptr<Checker> checker, const Setup& setup) {
+  const std::shared_ptr<ServerLogs> logs = disks_of(setup);
+  const KvLimits limits = kv_limits(setup.options_as<wire::Options>());
+  const auto follow = [logs](const TraceEvent& event) -> std::optional<HashedState> {
+    if (event.kind == EventKind::kDurable) logs->follow(event);
+    if (const auto* applied = payload_as<wire::Applied>(event)) {
+      return HashedState{.index = applied->entry().index(), .hash = applied->state_hash()};
+    }
+    const auto* restored = payload_as<wire::Restored>(event);
+    if (restored == nullptr) return std::nullopt;
+    return HashedState{.index = restored->last().index(), .hash = restored->state_hash()};
+  };
+  const auto rebuild = [logs, limits](const HashedState& state, StateFields& fields) {
+    const auto due = due_state(logs->contents(), state.index, state.hash, limits);
+    if (!due || due->machine.state_hash() != state.hash) return false;
+    due->machine.describe(fields);
+    return true;
+  };
+  return name_differing_key(std::move(checker), {.follow = follow, .rebuild = rebuild});
+}
+
+// True if clients ask read-only queries that bypass the log.
+bool has_queries(const Setup& setup) {
+  const bool commands_only = has_transactions(setup) && !is_optimistic(setup);
+  return setup.options_as<wire::Options>().reads() != wire::READS_LOG && !commands_only;
+}
+
 // Of elections and the log.
 std::vector<CheckSpec> checks_of_the_log() {
   return {
@@ -245,18 +273,14 @@ std::vector<CheckSpec> checks_of_members_and_queries() {
       {"QueryIndex",
        "a read-only query sees everything that was committed when it arrived (ReadIndex)",
        Evidence::kWorld,
-       [](const Setup& setup) {
-         const bool queries = setup.options_as<wire::Options>().reads() != wire::READS_LOG;
-         return queries ? make_query_index() : nullptr;
-       }},
+       [](const Setup& setup) { return has_queries(setup) ? make_query_index() : nullptr; }},
       {"QueryConfirmed",
        "without a lease, a query is answered only after a round of heartbeats that began after it "
        "arrived",
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          const auto& options = setup.options_as<wire::Options>();
-         const bool beside_the_log = options.reads() != wire::READS_LOG;
-         if (!beside_the_log || lease_terms(options)) return nullptr;
+         if (!has_queries(setup) || lease_terms(options)) return nullptr;
          return make_query_confirmed(founders(setup), promises_of(setup));
        }},
       {"PromiseKept", "a voter that has promised a lease votes for nobody before it expires",
@@ -270,16 +294,17 @@ std::vector<CheckSpec> checks_of_members_and_queries() {
        }},
       {"LeaseBacked", "a leader's lease expires before the promises of its voters do",
        Evidence::kWorld,
-       [](const Setup& setup) {
+       [](const Setup& setup) -> std::unique_ptr<Checker> {
          const auto terms = lease_terms(setup.options_as<wire::Options>());
-         return terms ? make_lease_backed(*terms, founders(setup), promises_of(setup)) : nullptr;
+         if (!terms || !has_queries(setup)) return nullptr;
+         return make_lease_backed(*terms, founders(setup), promises_of(setup));
        }},
       {"LeaseExclusion",
        "while a leader answers reads under its lease, there is no leader of a later term",
        Evidence::kWorld,
        [](const Setup& setup) {
          const bool leases = setup.options_as<wire::Options>().has_lease_drift_ppm();
-         return leases ? make_lease_exclusion() : nullptr;
+         return leases && has_queries(setup) ? make_lease_exclusion() : nullptr;
        }},
       {"DeterministicApply",
        "applying an entry is deterministic: every server gets the same result", Evidence::kWorld,
@@ -293,12 +318,14 @@ std::vector<CheckSpec> checks_of_members_and_queries() {
 std::vector<CheckSpec> checks_of_the_machine() {
   return {
       {"StateMachineSafety", "all servers apply the same entries in the same order",
-       Evidence::kWorld, [](const Setup&) { return make_state_machine_safety(); }},
+       Evidence::kWorld,
+       [](const Setup& setup) { return with_key_values(make_state_machine_safety(), setup); }},
       {"Coherent",
        "servers that have applied the same entries have the same state, at every moment",
        Evidence::kWorld,
-       [](const Setup&) {
-         return std::make_unique<CoherenceChecker>("Coherent", Coherence{.views = views_of});
+       [](const Setup& setup) {
+         return with_key_values(
+             std::make_unique<CoherenceChecker>("Coherent", Coherence{.views = views_of}), setup);
        }},
       {"LogTime", "timestamps in the log advance no faster than the clocks of the leaders",
        Evidence::kWorld,
@@ -352,14 +379,53 @@ std::vector<CheckSpec> checks_of_the_machine() {
   };
 }
 
+// Of scenarios with check_recovery, which pay for a closer look at the state of each server.
+std::vector<CheckSpec> checks_of_state() {
+  const auto enabled = [](const Setup& setup) {
+    return setup.scenario != nullptr && setup.scenario->check_recovery();
+  };
+  return {
+      recovery_check(),
+      {"LogRecovered", "a server restarts with the term, vote, log and snapshot on its disk",
+       Evidence::kWorld,
+       [enabled](const Setup& setup) {
+         return enabled(setup) ? make_log_recovered(disks_of(setup)) : nullptr;
+       }},
+      {"ResultsFollowRules",
+       "a request is executed or refused as the rules for sessions and value sizes say",
+       Evidence::kWorld,
+       [enabled](const Setup& setup) -> std::unique_ptr<Checker> {
+         if (!enabled(setup)) return nullptr;
+         return make_results_follow_rules(kv_limits(setup.options_as<wire::Options>()),
+                                          founding_version(setup));
+       }},
+  };
+}
+
+// These checks read messages between servers. With one server they would have nothing to evaluate,
+// and make every run inconclusive.
+void require_peers(std::vector<CheckSpec>& specs) {
+  constexpr std::array<std::string_view, 9> kNeedPeers{
+      "VoteOnce",    "VoteDurable", "TermBegins",   "AckDurable",        "QueryConfirmed",
+      "PromiseKept", "LogTime",     "SessionLasts", "ResultsFollowRules"};
+  for (CheckSpec& spec : specs) {
+    if (std::find(kNeedPeers.begin(), kNeedPeers.end(), spec.name) == kNeedPeers.end()) continue;
+    spec.make = [make = std::move(spec.make)](const Setup& setup) {
+      const bool alone = setup.scenario != nullptr && setup.scenario->servers() == 1;
+      return alone ? nullptr : make(setup);
+    };
+  }
+}
+
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs = checks_of_the_log();
-  for (std::vector<CheckSpec> more :
-       {checks_of_members_and_queries(), checks_of_the_machine(), checks_of_transactions()}) {
+  for (std::vector<CheckSpec> more : {checks_of_members_and_queries(), checks_of_the_machine(),
+                                      checks_of_transactions(), checks_of_state()}) {
     specs.insert(specs.end(), std::make_move_iterator(more.begin()),
                  std::make_move_iterator(more.end()));
   }
   rest_on_assumptions(specs);
+  require_peers(specs);
   return specs;
 }
 
@@ -448,6 +514,9 @@ ProtocolSpec spec() {
   spec.name = "raft";
   spec.summary = "consensus: a replicated log under a key-value store";
   spec.default_options = &default_options();
+  spec.options = option_specs();
+  spec.objects_to = objection_to;
+  spec.needs_server = is_needed_founder;
   spec.workloads = {"register",  "lookup", "append", "list_append",
                     "registers", "bank",   "books",  "orders"};
   spec.survives = [](const Setup& setup) {

@@ -19,7 +19,8 @@ std::unique_ptr<Checker> check(const Setup& setup, std::string_view workload,
                                std::string_view name) {
   if (setup.workload != workload) return nullptr;
   auto checker = std::make_unique<T>(std::string(name));
-  if (guard_of(setup) != wire::GUARD_NONE) return checker;
+  // A transaction that is a single command needs no guard, and has no excuse without one.
+  if (guard_of(setup) != wire::GUARD_NONE || !is_optimistic(setup)) return checker;
   return make_overlap_excused("RAFT-W1", "nobody looks whether what was read still stands",
                               std::move(checker));
 }

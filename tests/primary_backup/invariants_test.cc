@@ -78,6 +78,15 @@ TEST(AppliedStays, WantsEnoughLogsThatNoneWithoutTheEntryBeats) {
   EXPECT_TRUE(outlives_all({has, has}, 1));
 }
 
+TEST(Durability, CountsOnlyCopiesInLogsThatEndInTheSameEpoch) {
+  const auto log = [](uint64_t epoch, bool holds) {
+    return LogEnd{.last = {.index = 9, .epoch = Epoch{epoch}}, .holds = holds};
+  };
+  EXPECT_TRUE(is_committed({log(2, true), log(2, true), log(1, false)}, 2));
+  EXPECT_FALSE(is_committed({log(2, true), log(2, false), log(2, false)}, 2));
+  EXPECT_FALSE(is_committed({log(2, true), log(4, true), log(3, false)}, 2));
+}
+
 TEST(ExactlyOnce, CountsExecutionsOfEachReplica) {
   Stage good(make_exactly_once(true));
   good.show(EventKind::kProbe, 4, applied(1, 11, 1));

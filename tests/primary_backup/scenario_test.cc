@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <regex>
 
 #include "protocols/primary_backup/spec.h"
 #include "tests/storm.h"
@@ -91,13 +92,43 @@ TEST_F(ScenarioTest, ThePatienceDoesNotAbsorbWhatABugLoses) {
   }
 }
 
+TEST_F(ScenarioTest, OnlyRecoveredSeesAFieldThatTheEncoderOmits) {
+  const Scenario scenario =
+      storm({"check_recovery=true", "workload.kind=register", "options.checkpoint_every=8"});
+  expect_passes(scenario, 3);
+  EXPECT_GT(broken(with("primary_backup.checkpoint-without-status", scenario), "Recovered", kSeeds),
+            0u);
+}
+
+TEST_F(ScenarioTest, CoherentNamesTheKeyAndBothValues) {
+  ProtocolSpec alone = protocols[0];
+  std::erase_if(alone.checks, [](const CheckSpec& spec) { return spec.name != "Coherent"; });
+  Scenario scenario = with("primary_backup.ch01-ignore-backups", storm());
+  scenario.protocol = &alone;
+  std::string message;
+  for (uint64_t seed = 1; seed <= kSeeds && message.empty(); ++seed) {
+    const CheckResult result = runner.run(scenario, seed).checks.at(0);
+    if (result.status == CheckStatus::kViolation) message = result.message;
+  }
+  const std::regex expected(R"(after entry \d+, key "k\d" is .+ on n\d but .+ on n\d)");
+  EXPECT_TRUE(std::regex_match(message, expected)) << message;
+}
+
+TEST_F(ScenarioTest, ALoneReplicaGetsAVerdict) { expect_passes(storm({"servers=4"}), 2); }
+
+TEST_F(ScenarioTest, RefusesOptionsThatCannotWork) {
+  EXPECT_THROW(storm({"options.checkpoint_every=0"}), ConfigError);
+  EXPECT_THROW(storm({"options.authority=6"}), ConfigError);
+  EXPECT_THROW(storm({"options.reads=TOKEN", "workload.kind=register"}), ConfigError);
+}
+
 TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
     // These need another workload, other reads, other disks or two rivals: tests/mutants.
     if (mutant.name == "primary_backup.counts-earlier-epoch") continue;
     if (mutant.name == "primary_backup.ch01-read-deposed") continue;
     if (mutant.name == "primary_backup.resume-epoch") continue;
-    if (mutant.caught_by == "LeaseExclusion") continue;
+    if (mutant.caught_by == "LeaseExclusion" || mutant.caught_by == "Recovered") continue;
     if (mutant.caught_by == "ReadsYourWrites" || mutant.caught_by == "BoundedStaleness") continue;
     const Scenario wrong = with(mutant.name, storm_under("QUORUM"));
     EXPECT_GT(broken(wrong, mutant.caught_by, kSeeds, 2), 1u) << mutant.name;

@@ -2,6 +2,8 @@
 // seed.
 #include <gtest/gtest.h>
 
+#include <regex>
+
 #include "protocols/raft/core/mutants.h"
 #include "protocols/raft/spec.h"
 #include "tests/storm.h"
@@ -99,6 +101,61 @@ TEST_F(RaftScenario, MutantsAreCaughtInAStormByTheCheckThatNamesThem) {
     EXPECT_GT(violations, 15u) << mutant.name;
     EXPECT_GT(caught, 0u) << mutant.name;  // the core's own assertions may be faster
   }
+}
+
+// The result of `check` in the first seed that violates it, when no other check runs.
+CheckResult first_violation(Runner& runner, Scenario scenario, std::string_view check) {
+  ProtocolSpec alone = *scenario.protocol;
+  std::erase_if(alone.checks, [&](const CheckSpec& spec) { return spec.name != check; });
+  scenario.protocol = &alone;
+  for (uint64_t seed = 1; seed <= 30; ++seed) {
+    const CheckResult result = runner.run(scenario, seed).checks.at(0);
+    if (result.status == CheckStatus::kViolation) return result;
+  }
+  return {};
+}
+
+TEST_F(RaftScenario, RecoveredNamesAFieldThatASnapshotOmits) {
+  const Scenario scenario = storm({"check_recovery=true", "options.snapshot_entries=5"});
+  expect_passes(scenario, 5);
+  const std::string message =
+      first_violation(runner, with("raft.rsm-b05-sessions-left-out", scenario), "Recovered")
+          .message;
+  EXPECT_TRUE(std::regex_search(message, std::regex("session \\d+ was .* and is absent")))
+      << message;
+}
+
+TEST_F(RaftScenario, LogRecoveredNoticesAnEntryThatRecoveryDrops) {
+  const Scenario scenario = with("raft.b21-last-entry-dropped", storm({"check_recovery=true"}));
+  EXPECT_NE(first_violation(runner, scenario, "LogRecovered").message.find("last log index"),
+            std::string::npos);
+}
+
+TEST_F(RaftScenario, ResultsFollowRulesNoticesARequestThatIsExecutedTwice) {
+  const Scenario scenario = with("raft.no-session-check", storm({"check_recovery=true"}));
+  EXPECT_NE(first_violation(runner, scenario, "ResultsFollowRules").message.find("not executed"),
+            std::string::npos);
+}
+
+TEST_F(RaftScenario, ALoneServerGetsAVerdict) {
+  expect_passes(storm({"servers=1", "check_recovery=true", "options.reads=READS_MIXED"}), 2);
+}
+
+TEST_F(RaftScenario, RefusesOptionsThatCannotWork) {
+  EXPECT_THROW(storm({"options.election_timeout_ms=0"}), ConfigError);
+  EXPECT_THROW(storm({"options.snapshot_chunk_bytes=0"}), ConfigError);
+  EXPECT_THROW(storm({"options.lease_drift_ppm=0", "options.no_check_quorum=true"}), ConfigError);
+  EXPECT_THROW(storm({"workload.kind=books", "options.guard=GUARD_COMMAND"}), ConfigError);
+  EXPECT_THROW(storm({"workload.kind=bank", "start_version=1", "options.keep_version=true"}),
+               ConfigError);
+}
+
+// A transaction on lists is one command, so RAFT-W1 cannot explain what goes wrong with it.
+TEST_F(RaftScenario, TheLackOfAGuardExcusesNothingInSingleCommands) {
+  const Scenario scenario = with("raft.no-session-check",
+                                 storm({"workload.kind=list_append", "options.guard=GUARD_NONE"}));
+  EXPECT_EQ(first_violation(runner, scenario, "StrictSerializable").status,
+            CheckStatus::kViolation);
 }
 
 TEST_F(RaftScenario, EveryMutantNamesAnExistingCheck) {

@@ -114,8 +114,9 @@ class DeterministicApply final : public Checker {
     if ((state && result) || !diverged_.insert(event.node).second) return;
     const uint64_t index = applied->entry().index();
     violate(event,
-            fmt::format("what index {} does on n{} depends on something beside the log", index,
-                        seedbed::number(event.node)),
+            fmt::format("applying entry {} on n{} is not deterministic: a second state machine "
+                        "with the same log came to another outcome",
+                        index, seedbed::number(event.node)),
             {fact(event, fmt::format("applies entry {}", index)),
              fact(event, fmt::format("a copy of its state machine, with another clock and other "
                                      "hash tables, applies the same log and comes to another {}",

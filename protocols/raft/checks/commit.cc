@@ -54,7 +54,7 @@ class CommitQuorumDurable final : public Checker {
     std::string on;
     for (const NodeId node : holders) on += fmt::format(" n{}", seedbed::number(node));
     violate(event,
-            fmt::format("n{} took {} for committed, which the disks of no quorum of {} hold",
+            fmt::format("n{} committed {} before it was on the disks of a majority of {}",
                         seedbed::number(event.node), in_words(entry), to_string(configuration)),
             facts_about(event, entry, configuration),
             {.actual = fmt::format("{} is on the disks of{}", in_words(entry),
@@ -94,13 +94,14 @@ class CommitQuorumDurable final : public Checker {
   void compare(const TraceEvent& event, EntryId entry) {
     const Term known = committed_[entry.index - 1];
     if (known == Term{} || known == entry.term) return;
-    violate(event,
-            fmt::format("n{} took {} for committed, where the entry of term {} was",
-                        seedbed::number(event.node), in_words(entry), number(known)),
-            {fact(event, fmt::format("takes {} for committed", in_words(entry)))},
-            {.actual = in_words(entry),
-             .expected = fmt::format("index {} of term {}, which a quorum has", entry.index,
-                                     number(known))});
+    violate(
+        event,
+        fmt::format("n{} committed {}, but an entry of term {} was already committed at that index",
+                    seedbed::number(event.node), in_words(entry), number(known)),
+        {fact(event, fmt::format("commits {}", in_words(entry)))},
+        {.actual = in_words(entry),
+         .expected =
+             fmt::format("index {} of term {}, which a quorum has", entry.index, number(known))});
   }
 
   std::shared_ptr<ServerLogs> logs_;
@@ -120,7 +121,8 @@ class CommitTermRule final : public Checker {
     evaluated();
     if (advance->through().term() == advance->term()) return;
     violate(event,
-            fmt::format("n{} leads term {} and committed {} by counting copies",
+            fmt::format("n{}, the leader of term {}, committed {} by counting its copies, which is "
+                        "safe only for entries of the leader's own term",
                         seedbed::number(event.node), advance->term(),
                         in_words(from_wire(advance->through()))),
             {fact(event, fmt::format("as leader of term {} commits through {}", advance->term(),

@@ -112,4 +112,12 @@ std::unique_ptr<Checker> make_acknowledged_is_durable(std::shared_ptr<ServerLogs
 // agreement.cc. `grace`: how long everybody has to apply what somebody did (due_entries.h).
 std::unique_ptr<Checker> make_replicas_agree(const std::vector<NodeId>& founders, Duration grace);
 
+// A server starts with the term, vote, log and snapshot that are on its disk. Needs check_recovery.
+// Evaluates starts.
+std::unique_ptr<Checker> make_log_recovered(std::shared_ptr<ServerLogs> logs);
+
+// Requests are executed and refused as KvModel predicts (kv_model.h). `founded` is the version with
+// which the cluster began. Evaluates entries.
+std::unique_ptr<Checker> make_results_follow_rules(const KvLimits& limits, KvVersion founded);
+
 }  // namespace seedbed::raft

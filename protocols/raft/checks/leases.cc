@@ -96,8 +96,8 @@ class PromiseKept final : public Checker {
     if (term <= promise->term || event.time >= promise->since + lasts_) return;
     violate(
         event,
-        fmt::format("n{} votes for n{} in term {}, although a lease of term {} may rest on what "
-                    "it answered",
+        fmt::format("n{} votes for n{} in term {}, although it promised the leader of term {} not "
+                    "to vote while that leader's lease lasts",
                     seedbed::number(event.node), seedbed::number(candidate), term, promise->term),
         {promise->fact(),
          fact(event, fmt::format("votes for n{} in term {}", seedbed::number(candidate), term))},

@@ -181,16 +181,18 @@ class AckDurable final : public Checker {
     evaluated();
     const std::optional<Term> held = disk.term_at(ack.match());
     if (expected != 0 && held == Term{expected}) return;
-    const std::string what = held ? fmt::format("term {}", number(*held)) : std::string("nothing");
+    const std::string what =
+        held ? fmt::format("an entry of term {}", number(*held)) : std::string("no entry");
+    const std::string leader_has = expected == 0
+                                       ? "the leader has no such entry"
+                                       : fmt::format("the leader's entry is of term {}", expected);
     violate(event,
-            fmt::format("n{} acknowledged the log of term {} through index {}, where its disk "
-                        "holds {}{}",
-                        seedbed::number(event.node), ack.term(), ack.match(), what,
-                        expected == 0 ? " and the leader nothing"
-                                      : fmt::format(" and the leader term {}", expected)),
+            fmt::format("n{} told the leader of term {} that it had stored the log through index "
+                        "{}, but its disk has {} at that index ({})",
+                        seedbed::number(event.node), ack.term(), ack.match(), what, leader_has),
             facts_about(event, ack),
             {.actual = fmt::format("{} at index {} of its disk", what, ack.match()),
-             .expected = expected == 0 ? "no acknowledgement of what the leader has not"
+             .expected = expected == 0 ? "no acknowledgement beyond the leader's log"
                                        : fmt::format("entry {} of term {}, as the leader has it",
                                                      ack.match(), expected),
              .decided = logs_->loss_of(event.node, ack.match())});

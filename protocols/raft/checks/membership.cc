@@ -251,16 +251,29 @@ class ConfigSteps final : public Checker {
       if (leads) evaluated();
       servers_[event.node].leads = leads ? role->term() : 0;
     } else if (const auto* advance = payload_as<wire::CommitAdvanced>(event)) {
-      servers_[event.node].commit = advance->through().index();
+      servers_[event.node].commit = from_wire(advance->through());
     } else if (const auto* change = payload_as<wire::ConfigurationChanged>(event)) {
       follow(event, from_wire(change->at()), from_wire(change->configuration()));
     }
   }
 
+  // A premature change is reported only now, so that the run goes on: if the change does damage,
+  // ConfigOverlap shows it, which tells more.
+  void finish() override {
+    if (!premature_) return;
+    conclude(CheckStatus::kViolation,
+             fmt::format("n{} changed the membership before it had committed an entry of its own "
+                         "term",
+                         number(premature_->node)),
+             {*premature_}, premature_->event,
+             {.actual = "a new configuration while the last committed entry is of an earlier term",
+              .expected = "no change yet: an earlier leader's change may still be committed"});
+  }
+
  private:
   struct Server {
     uint64_t leads = 0;  // which term; 0: it does not
-    LogIndex commit = 0;
+    EntryId commit;
     EntryId at;  // what it goes by
     std::optional<Configuration> configuration;
   };
@@ -275,8 +288,13 @@ class ConfigSteps final : public Checker {
 
   void judge(const TraceEvent& event, const Server& leader, const Configuration& next) {
     const Configuration& before = leader.configuration.value_or(founders_);
-    const std::string wrong =
-        leader.commit < leader.at.index ? "which is not committed" : wrong_step(before, next);
+    const std::string wrong = leader.commit.index < leader.at.index
+                                  ? "although the latter is not yet committed"
+                                  : wrong_step(before, next);
+    if (number(leader.commit.term) != leader.leads && !premature_) {
+      premature_ = fact(event, fmt::format("appends configuration {} as the leader of term {}",
+                                           to_string(next), leader.leads));
+    }
     if (wrong.empty()) return;
     violate(event,
             fmt::format("n{} goes on to configuration {} from {}, {}", number(event.node),
@@ -288,6 +306,7 @@ class ConfigSteps final : public Checker {
 
   Configuration founders_;
   HashMap<NodeId, Server> servers_;  // those that are up
+  std::optional<Fact> premature_;    // the first change before a commit in the leader's term
 };
 
 }  // namespace

@@ -61,8 +61,9 @@ class SnapshotOK final : public Checker {
     evaluated();
     if (!log.is_whole()) {
       say(event,
-          fmt::format("goes on behind {}, but its snapshot ends at {}", log.base().index,
-                      log.snapshot().index),
+          fmt::format("does not connect to its snapshot: the snapshot covers the entries through "
+                      "{}, and the log starts after entry {} and ends at entry {}",
+                      log.snapshot().index, log.base().index, log.last().index),
           {.actual = fmt::format("a snapshot through {}, and a log from {} on",
                                  log.snapshot().index, log.base().index + 1),
            .expected = "a log that goes on where the snapshot ends, at each moment"});
@@ -74,7 +75,7 @@ class SnapshotOK final : public Checker {
     }
     if (disk.committed > log.last().index) {
       say(event,
-          fmt::format("ends at {}, but it had the entries through {}, which are committed",
+          fmt::format("has lost committed entries: it ends at index {}, and once reached index {}",
                       log.last().index, disk.committed),
           {.actual = fmt::format("the last entry is {}", log.last().index),
            .expected = fmt::format("{}: what is committed stays on the disk", disk.committed)});
@@ -96,13 +97,13 @@ class SnapshotOK final : public Checker {
     }
     KvStateMachine machine{KvRules(), KvLimits()};
     if (!machine.restore(log.snapshot_state())) {
-      say(event, fmt::format("has a snapshot through {} that is none", last.index),
+      say(event, fmt::format("has a snapshot through entry {} that cannot be decoded", last.index),
           {.actual = "bytes that no state machine can read", .expected = "a state"});
     } else if (machine.state_hash() != applied_[last.index - 1].state_hash) {
       say(event,
-          fmt::format("has a snapshot through {} of state {:016x}, but the entries lead to "
-                      "{:016x}",
-                      last.index, machine.state_hash(), applied_[last.index - 1].state_hash),
+          fmt::format(
+              "has a snapshot through entry {} that differs from the state after that entry",
+              last.index),
           contrast(machine, last.index));
     } else if (log.snapshot_configuration() != configurations_.committed(last.index)) {
       const std::string has = to_string(log.snapshot_configuration());

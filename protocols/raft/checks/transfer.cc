@@ -65,7 +65,7 @@ class TransferQuiet final : public Checker {
     const uint64_t index = append->entries(append->entries_size() - 1).index();
     if (append->term() != under_way.term || index <= under_way.last) return;
     violate(event,
-            fmt::format("n{} took entry {} while it handed over to n{}",
+            fmt::format("n{} appended entry {} while it was transferring its leadership to n{}",
                         seedbed::number(event.node), index, under_way.to),
             {under_way.fact, fact(event, fmt::format("sends entry {}", index))},
             {.actual = fmt::format("entry {}", index),

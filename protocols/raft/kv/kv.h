@@ -32,6 +32,7 @@
 #include "protocols/raft/kv/string_table.h"
 #include "protocols/raft/kv/version.h"
 #include "sim/core/hash.h"
+#include "sim/world/state_fields.h"
 
 namespace seedbed::raft {
 
@@ -118,6 +119,11 @@ class KvStateMachine {
   bool restore(std::string_view snapshot);
   // Whether these bytes are a snapshot of a version that this server does not know.
   bool is_beyond(std::string_view snapshot) const;
+
+  // Describes the whole state, for the check Recovered.
+  void describe(StateFields& fields) const;
+  // Describes the keys that `entry`, the last one applied, writes. Reports of divergence use this.
+  void describe_changes(const Entry& entry, StateFields& fields) const;
 
   // For reading beside the log (tests, and read-only queries once there are any).
   std::optional<std::string> value(const std::string& key) const;

@@ -35,6 +35,10 @@ class KvTwins {
   KvVersion version() const { return machine_.version(); }
   uint64_t state_hash() const { return machine_.state_hash(); }
   std::optional<std::string> value(const std::string& key) const { return machine_.value(key); }
+  void describe(StateFields& fields) const { machine_.describe(fields); }
+  void describe_changes(const Entry& entry, StateFields& fields) const {
+    machine_.describe_changes(entry, fields);
+  }
 
   // What the twin made of the last entry; nothing if there is none.
   const std::optional<Applied>& twin() const { return twin_applied_; }

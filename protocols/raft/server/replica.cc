@@ -1,5 +1,7 @@
 #include "protocols/raft/server/replica.h"
 
+#include <fmt/format.h>
+
 #include "protocols/raft/server/convert.h"
 #include "protocols/raft/server/occasion_table.h"
 
@@ -67,6 +69,20 @@ Label label_of(const Message& message) {
   return {.first = "term", .first_value = number(term_of(message))};
 }
 
+// What the core holds of its persistent state (figure 3.1), for the check LogRecovered.
+void describe_log(const Raft& raft, StateFields& fields) {
+  const auto add_id = [&](std::string_view name, EntryId id) {
+    fields.add(fmt::format("{} index", name), static_cast<int64_t>(id.index));
+    fields.add(fmt::format("{} term", name), static_cast<int64_t>(number(id.term)));
+  };
+  fields.at("log", 0);
+  fields.add("term", static_cast<int64_t>(number(raft.term())));
+  fields.add("vote", int64_t{number(raft.hard_state().voted_for.value_or(NodeId{}))});
+  add_id("last log", raft.log().last());
+  add_id("log base", raft.log().base());
+  add_id("snapshot", raft.snapshot().last);
+}
+
 template <class... Cases>
 struct Overloaded : Cases... {
   using Cases::operator()...;
@@ -102,6 +118,8 @@ void Replica::start() {
   last_query_ = uint64_t{number(env_.incarnation())} << 32;
   const uint64_t entropy = env_.random(kEntropy, uint64_t{1} << 63);
   raft_.emplace(options_.config, options_.rules, entropy, env_.now(), *std::move(persisted));
+  env_.report_state(StateOrigin::kRecovered,
+                    [this](StateFields& fields) { describe_log(*raft_, fields); });
   notice(ConfigurationChange{raft_->configuration_entry(), raft_->configuration()});
   listen_to_peers(env_, [this](PeerMessage&& received) { queue(std::move(received)); });
   serve_clients();
@@ -282,7 +300,10 @@ void Replica::restore(const Snapshot& snapshot) {
   if (!restored && machine_.is_beyond(snapshot.state)) stop_for_version();
   INVARIANT(restored && machine_.last_applied() == snapshot.last.index,
             "a snapshot through {} that is none", snapshot.last.index);
-  if (snapshot.last.index > recovered_snapshot_) env_.reached("snapshot installed");
+  const bool installed = snapshot.last.index > recovered_snapshot_;
+  if (installed) env_.reached("snapshot installed");
+  env_.report_state(installed ? StateOrigin::kLive : StateOrigin::kRecovered,
+                    [this](StateFields& fields) { machine_.describe(fields); });
   wire::Restored said;
   to_wire(snapshot.last, said.mutable_last());
   said.set_state_hash(machine_.state_hash());
@@ -314,6 +335,7 @@ void Replica::compact(LogIndex through) {
   if (options_.snapshot_entries == 0 || uncovered < options_.snapshot_entries) return;
   if (!options_.kv_rules.may_take_snapshot(machine_.last_applied(), through)) return;
   if (storage_.saving() || !raft_->may_compact()) return;
+  env_.report_state(StateOrigin::kLive, [this](StateFields& fields) { machine_.describe(fields); });
   const Snapshot& snapshot = raft_->compact(machine_.snapshot());
   storage_.save(snapshot, raft_->log().base(), [this](bool kept) {
     if (kept) {
@@ -344,6 +366,10 @@ void Replica::apply(const Entry& entry) {
   const bool answered = status != KvStatus::kExpiredSession && status != KvStatus::kForgotten;
   if (applied.expired > 0) env_.reached("session expired by log time");
   if (applied.session != 0 && !applied.executed && answered) env_.reached("retry deduplicated");
+  if (applied.executed) {
+    env_.report_state(StateOrigin::kLive,
+                      [&](StateFields& fields) { machine_.describe_changes(entry, fields); });
+  }
   env_.probe(applied_);
 
   const auto client = waiting_.find(entry.index);

@@ -279,7 +279,7 @@ TEST(TransferQuiet, NoticesACommandThatIsTakenDuringATransfer) {
   Server deposed = std::move(server);
   deposed.send_entry(7, 2);
   EXPECT_EQ(deposed.judge(make_transfer_quiet()).message,
-            "n1 took entry 7 while it handed over to n3");
+            "n1 appended entry 7 while it was transferring its leadership to n3");
 }
 
 TEST(LeaseExclusion, NoticesALeaseThatOutlivesTheTerm) {

@@ -21,11 +21,12 @@ std::vector<NodeId> ids(std::initializer_list<uint32_t> numbers) {
 // A leader of term 2 that changes its configuration.
 class Change {
  public:
-  Change() {
+  explicit Change(Term committed = Term{2}) {
     story_.says<wire::RoleChanged>(kLeader, [](wire::RoleChanged& change) {
       change.set_role(static_cast<uint32_t>(Role::kLeader));
       change.set_term(2);
     });
+    commit(committed);
   }
   Change& to(const Configuration& next) {
     ++index_;
@@ -35,9 +36,9 @@ class Change {
     });
     return *this;
   }
-  Change& commit() {
+  Change& commit(Term term = Term{2}) {
     story_.says<wire::CommitAdvanced>(kLeader, [&](wire::CommitAdvanced& advance) {
-      advance.mutable_through()->set_index(index_);
+      to_wire({.index = index_, .term = term}, advance.mutable_through());
     });
     return *this;
   }
@@ -63,8 +64,13 @@ TEST(ConfigSteps, PassesAChangeOfOneVoter) {
 
 TEST(ConfigSteps, NoticesAStepBeforeTheLastOneIsCommitted) {
   EXPECT_EQ(Change().to(kLearning).commit().to(kJoint).to(kNew).wrong(),
-            "n1 goes on to configuration {n1 n2 n4} from {n1 n2 n4 | n1 n2 n3}, which is not "
-            "committed");
+            "n1 goes on to configuration {n1 n2 n4} from {n1 n2 n4 | n1 n2 n3}, although the "
+            "latter is not yet committed");
+}
+
+TEST(ConfigSteps, NoticesAChangeBeforeACommitInTheLeadersTerm) {
+  EXPECT_EQ(Change(Term{1}).to(kLearning).wrong(),
+            "n1 changed the membership before it had committed an entry of its own term");
 }
 
 TEST(ConfigSteps, NoticesWhoeverIsForgotten) {
