@@ -46,7 +46,7 @@ SchedulerOptions scheduler_options(const run::Scenario& data) {
   return {.limits = limits, .keyed_wakeups = data.keyed_wakeups()};
 }
 
-// A default delay with another mean. Its bounds move if they would keep the mean from taking effect.
+// A default delay with another mean. Its bounds move if they would cancel the mean.
 Delay with_mean(Delay delay, Duration mean) {
   delay.mean = mean;
   delay.min = std::min(delay.min, mean);
@@ -472,7 +472,7 @@ void Simulation::direct() {
   while (!clients_are_done(/*but_outside=*/false) && scheduler_.now() < patience) {
     clients_changed_.wait_for(patience - scheduler_.now());
   }
-  // The time limit is for the clients. Once they are done, the servers get all of the settling time.
+  // The time limit is for the clients. Once they are done, the servers get the settling time.
   scheduler_.extend_time_limit(scheduler_.now() + settle_time(scenario_.data) + 1s);
   scheduler_.sleep(settle_time(scenario_.data));
   scheduler_.stop(RunEnd::kCompleted);

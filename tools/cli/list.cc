@@ -97,12 +97,12 @@ int list_everything(const ListArguments& arguments, const Context& context) {
     if (name == "protocols") {
       page.append(table(listed, context));
       page.blank();
-    } else {
+    } else if (name != "options") {  // the last line names them, to keep to one screen
       page.hanging(fmt::format("  {:<10} {:>4}  ", name, listed.rows.size()), listed.what);
     }
   }
   const std::string& program = context.program.name;
-  page.line(fmt::format("More: {} list scenarios, {} list scenarios raft", program, program));
+  page.line(fmt::format("More: {} list scenarios, {} list options raft", program, program));
   fmt::print("{}", arguments.json ? dump(overview) : page.take());
   return kExitExpected;
 }

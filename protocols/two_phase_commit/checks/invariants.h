@@ -84,8 +84,8 @@ std::unique_ptr<Checker> make_progress(LedgerPtr ledger, const LivenessOptions& 
 
 // --- Of clients, where operators decide: invariants_operators.cc ---
 
-// A finding of `inner` is the weakness 2PC-W2 if an operator had decided a write to its data against
-// the coordinator: then half of a transaction is there, whatever the protocol does.
+// A finding of `inner` is the weakness 2PC-W2 if an operator had decided a write to its data
+// against the coordinator: then half of a transaction is there, whatever the protocol does.
 std::unique_ptr<Checker> make_excused(std::unique_ptr<Checker> inner, LedgerPtr ledger);
 
 // --- For all of them ---
