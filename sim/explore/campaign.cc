@@ -38,9 +38,6 @@ using RealClock = std::chrono::steady_clock;
 // A hang takes many seconds. If nothing but hangs has been seen so often, nothing else will be.
 constexpr uint64_t kHopeless = 10;
 
-// What a finding names as its check if a run did not reach what its scenario asks for.
-constexpr std::string_view kRequiredProbe = "required-probe";
-
 // A worker, as its parent sees it.
 struct Worker {
   pid_t pid = 0;
@@ -63,6 +60,7 @@ class Campaign {
     shared_ = new (memory) SharedState;
     result_.planned = job_count(options);
     result_.scenarios.resize(options.scenarios.size());
+    result_.checks.resize(options.scenarios.size());
     known_.resize(options.scenarios.size());
     result_.least_served.resize(options.scenarios.size());
     if (options.extremes) result_.extremes.resize(options.scenarios.size());
@@ -227,6 +225,9 @@ void Campaign::count_before(size_t scenario) {
   result_.runs = result_.runs_before = result_.endings.total();
   result_.scenarios[scenario] = kept.totals;
   known_[scenario] = kept.seeds;
+  for (const auto& [summary, seeds] : kept.by_check_summary) {
+    result_.checks[scenario].add(summary, seeds.count(first, last));
+  }
   for (const CampaignFinding& finding : kept.findings) {
     if (finding.seed >= first && finding.seed <= last) count(finding);
   }
@@ -236,7 +237,9 @@ void Campaign::record(const explore::Report& report) {
   const Job job = job_of(options_, report.job());
   if (options_.extremes) merge(result_.extremes[job.scenario], extremes_from(report.extreme()));
   LeastServed& least = result_.least_served[job.scenario];
-  if (report.ok() < least.ok) least = {.ok = report.ok(), .seed = job.seed};
+  if (least.ok == UINT64_MAX || report.ok() * least.planned < least.ok * report.planned()) {
+    least = {.ok = report.ok(), .seed = job.seed, .planned = report.planned()};
+  }
   RunRecord run{.scenario = job.scenario,
                 .seed = job.seed,
                 .ending = ending_of(static_cast<Verdict>(report.verdict())),
@@ -245,7 +248,8 @@ void Campaign::record(const explore::Report& report) {
                 .run_twice = report.run_twice(),
                 .faults = tally_of(report.faults()),
                 .probes = tally_of(report.probes()),
-                .looked = tally_of(report.looked())};
+                .looked = tally_of(report.looked()),
+                .check_summary = report.check_summary()};
   CampaignFinding finding{.scenario = job.scenario,
                           .seed = job.seed,
                           .verdict = "nondeterminism",
@@ -283,6 +287,7 @@ void Campaign::record(RunRecord run) {
   ++result_.endings[run.ending];
   known_[run.scenario].add(run.seed, run.seed);
   result_.scenarios[run.scenario].add(run);
+  result_.checks[run.scenario].add(run.check_summary, 1);
   for (const CampaignFinding& finding : run.findings) count(finding);
   if (result_.endings[Ending::kHang] == kHopeless && result_.runs == kHopeless) {
     hopeless_ = true;
@@ -437,6 +442,7 @@ CampaignResult Campaign::conclude() {
                      std::tie(b.seed, b.scenario, b.verdict);
             });
   const bool came_to_its_end = !giving_up_;
+  result_.came_to_its_end = came_to_its_end;
   if (came_to_its_end) result_.lost = lost();
   if (hopeless_ && result_.runs < result_.planned) {
     result_.missing.push_back(

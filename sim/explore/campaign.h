@@ -14,8 +14,10 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "sim/explore/check_counts.h"
 #include "sim/explore/extremes.h"
 #include "sim/explore/results.h"
 #include "sim/explore/store.h"
@@ -24,6 +26,9 @@
 namespace seedbed {
 
 struct CampaignResult;
+
+// What a finding names as its check if a run did not reach what its scenario asks for.
+inline constexpr std::string_view kRequiredProbe = "required-probe";
 
 struct CampaignOptions {
   std::vector<Scenario> scenarios;  // with mutants and changes
@@ -70,6 +75,7 @@ struct LostSeeds {
 struct LeastServed {
   uint64_t ok = UINT64_MAX;  // operations
   uint64_t seed = 0;
+  uint64_t planned = 0;  // operations that the scenario asked for with that seed
 };
 
 struct CampaignResult {
@@ -97,6 +103,9 @@ struct CampaignResult {
   bool interrupted = false;
   std::string failure;        // why the campaign itself could not go on; as a rule empty
   std::string store_failure;  // why results could no longer be kept; as a rule empty
+  // How the checks ended in `runs`, by scenario.
+  std::vector<CheckCounts> checks;
+  bool came_to_its_end = false;  // false: `missing` and `lost` were not judged
 
   // Over all scenarios.
   ScenarioTotals totals() const;

@@ -76,9 +76,17 @@ std::vector<std::string> checks_that_name(const Scenario& scenario) {
 }
 
 std::vector<std::string> checks_asked(const Scenario& scenario) {
+  // A check that a drawn configuration has in 1 % of its runs is missed once in 20,000 scenarios.
+  constexpr uint64_t kSampledSeeds = 1000;
   std::vector<std::string> checks;
-  for (const auto& checker : make_checkers(scenario, make_setup(scenario))) {
-    checks.push_back(checker->name());
+  const uint64_t seeds = scenario.data.draw().empty() ? 1 : kSampledSeeds;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
+    const Scenario resolved = resolve(scenario, seed);
+    const Setup setup = make_setup(resolved);
+    for (const auto& checker : make_checkers(resolved, setup)) {
+      if (std::count(checks.begin(), checks.end(), checker->name()) > 0) continue;
+      checks.push_back(checker->name());
+    }
   }
   return checks;
 }

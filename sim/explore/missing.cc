@@ -46,9 +46,27 @@ void miss_verdict(const Scenario& scenario, const ScenarioTotals& totals,
                                 totals.runs(), expected));
 }
 
+void add_probes_of_variants(const google::protobuf::RepeatedPtrField<run::Draw>& draws,
+                            std::vector<std::string>& probes) {
+  constexpr std::string_view kField = "expect.campaign_probe=";
+  for (const run::Draw& draw : draws) {
+    for (const run::Variant& variant : draw.variant()) {
+      for (const std::string& assignment : variant.set()) {
+        if (!assignment.starts_with(kField)) continue;
+        const std::string probe = assignment.substr(kField.size());
+        if (std::find(probes.begin(), probes.end(), probe) == probes.end()) probes.push_back(probe);
+      }
+      add_probes_of_variants(variant.draw(), probes);
+    }
+  }
+}
+
 void miss_probes(const Scenario& scenario, const ScenarioTotals& totals,
                  std::vector<std::string>& missing) {
-  for (const std::string& probe : scenario.data.expect().campaign_probe()) {
+  const auto& own = scenario.data.expect().campaign_probe();
+  std::vector<std::string> probes(own.begin(), own.end());
+  add_probes_of_variants(scenario.data.draw(), probes);
+  for (const std::string& probe : probes) {
     if (count_of(totals.probes, probe) > 0) continue;
     missing.push_back(fmt::format("{}: none of {} runs reached the probe {}", scenario.name,
                                   totals.runs(), probe));
@@ -57,11 +75,13 @@ void miss_probes(const Scenario& scenario, const ScenarioTotals& totals,
 
 void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
                      std::vector<std::string>& missing) {
-  if (totals.runs() < kEnoughRuns) return;
   for (const std::string_view fault : configured_faults(scenario.data)) {
-    if (count_of(totals.faults, fault) > 0) continue;
+    // A drawn configuration may leave the fault out.
+    const uint64_t runs =
+        scenario.data.draw().empty() ? totals.runs() : count_of(totals.fault_runs, fault);
+    if (runs < kEnoughRuns || count_of(totals.faults, fault) > 0) continue;
     missing.push_back(fmt::format("{}: the fault {} is configured, and did not fire in {} runs",
-                                  scenario.name, fault, totals.runs()));
+                                  scenario.name, fault, runs));
   }
 }
 

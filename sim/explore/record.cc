@@ -1,5 +1,6 @@
 #include "sim/explore/record.h"
 
+#include "sim/run/recheck.h"
 #include "sim/run/simulation.h"
 #include "sim/trace/recorder.h"
 #include "sim/trace/trace.pb.h"
@@ -46,7 +47,11 @@ trace::Header header_of(const Scenario& resolved, uint64_t seed, const Provenanc
 RunResult record_run(Runner& runner, const Scenario& scenario, uint64_t seed,
                      const Provenance& provenance,
                      const std::function<void(std::string_view bytes)>& write, RunOptions options) {
-  Recorder recorder(header_of(resolve(scenario, seed), seed, provenance), write);
+  Provenance noted = provenance;
+  if (options.script != nullptr) {
+    noted.notes.emplace_back(kScriptNote, options.script->SerializeAsString());
+  }
+  Recorder recorder(header_of(resolve(scenario, seed), seed, noted), write);
   UntilTheEnd until_the_end(recorder);
   options.watchers.push_back(&until_the_end);
   RunResult result = runner.run(scenario, seed, options);

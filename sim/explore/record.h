@@ -22,7 +22,7 @@ struct Provenance {
 };
 
 // Runs with what `options` say, and writes the trace as the run goes on. `write` is called outside
-// the run's memory, and must not throw.
+// the run's memory, and must not throw. The trace holds `options.script`, if there is one.
 RunResult record_run(Runner& runner, const Scenario& scenario, uint64_t seed,
                      const Provenance& provenance,
                      const std::function<void(std::string_view bytes)>& write,

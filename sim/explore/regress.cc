@@ -15,6 +15,9 @@ bool broke_anything(const RunResult& result) {
 // Whether the check that once broke has looked at the run and said nothing against it. What an
 // assertion or an exception ended has no check of that name, and went on this time.
 bool was_checked(const RunResult& result, const std::string& check) {
+  const bool cut_off =
+      result.verdict == Verdict::kInconclusive && is_resource_limit(result.run_end);
+  if (cut_off) return false;
   if (check.empty() || check == "assertion" || check == "exception" || check == "guard") {
     return true;
   }
@@ -32,16 +35,18 @@ std::string finding(const RunResult& result) {
 
 RegressionResult check_regression(Runner& runner, const Reproducer& reproducer) {
   const RunResult planted = replay(runner, reproducer);
-  RegressionResult result{.stale = !planted.stale.empty(), .stale_lines = planted.stale};
+  RegressionResult result{
+      .stale = !planted.stale.empty(), .stale_lines = planted.stale, .run = planted};
   for (const CheckResult& check : planted.checks) {
     if (check.name == planted.reason_check) result.broken = check;
   }
   if (reproducer.scenario.mutant.empty()) {
     const bool checked = was_checked(planted, reproducer.check);
     result.ok = !broke_anything(planted) && !result.stale && checked;
-    result.what = broke_anything(planted) ? "is back: " + finding(planted)
-                  : checked               ? "stays fixed"
-                                          : reproducer.check + " had nothing to judge";
+    result.what = broke_anything(planted)              ? "is back: " + finding(planted)
+                  : checked                            ? "stays fixed"
+                  : is_resource_limit(planted.run_end) ? planted.reason
+                                                       : reproducer.check + " had nothing to judge";
     return result;
   }
   const std::string& check = reproducer.check;

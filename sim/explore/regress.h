@@ -19,6 +19,7 @@ struct RegressionResult {
   std::string what;  // in a sentence
   std::vector<std::string> stale_lines;
   std::optional<CheckResult> broken;  // the check that explains the run with the mutant
+  RunResult run;                      // of the reproducer as it is, with its mutant if it has one
 };
 
 RegressionResult check_regression(Runner& runner, const Reproducer& reproducer);

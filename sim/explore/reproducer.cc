@@ -11,6 +11,7 @@
 #include "sim/explore/reproducer.pb.h"
 #include "sim/run/text_blocks.h"
 #include "sim/run/text_error.h"
+#include "sim/trace/frame.h"
 
 namespace seedbed {
 namespace {
@@ -167,6 +168,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
 }
 
 bool looks_like_reproducer(std::string_view text) {
+  if (text.starts_with(kTraceMagic)) return false;
   return text.starts_with(kFirstLine.substr(0, 14)) ||
          text.find("script {") != std::string_view::npos;
 }

@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -37,7 +38,8 @@ struct RunRecord {
   Tally faults;  // those that it asked for, also if they never fired
   Tally probes;
   std::vector<CampaignFinding> findings;
-  Tally looked;  // how much each check looked at
+  Tally looked;               // how much each check looked at
+  std::string check_summary;  // from summarise_checks(); empty if the run took its worker along
 };
 
 // What all runs of one scenario did together.
@@ -63,6 +65,8 @@ struct Kept {
   std::vector<CampaignFinding> findings;  // by seed; `scenario` is the position in the campaign
   // Seeds that a hunt began and never ended, because it died itself. Nobody has run them since.
   std::vector<uint64_t> unfinished;
+  // The seeds by RunRecord::check_summary. Lacks those that releases up to 3b3874d2 ran.
+  std::map<std::string, SeedSet> by_check_summary;
 };
 
 // Adds `count` to the entry of that name, which is made at the end if there is none.

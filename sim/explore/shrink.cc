@@ -9,6 +9,7 @@
 
 #include "sim/core/arena.h"
 #include "sim/core/hash.h"
+#include "sim/explore/roles.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
@@ -92,6 +93,15 @@ void remove_lines(run::Script& script, int begin, int count) {
       script.mutable_choice()->DeleteSubrange(i - script.fault_size(), 1);
     }
   }
+}
+
+// Reports must not show the drawn value of a field that the shrinker has changed.
+void forget_drawn(Scenario& scenario, std::string_view field) {
+  const std::string prefix = fmt::format("{}=", field);
+  auto& drawn = *scenario.data.mutable_drawn();
+  drawn.erase(std::remove_if(drawn.begin(), drawn.end(),
+                             [&](const std::string& one) { return one.starts_with(prefix); }),
+              drawn.end());
 }
 
 std::string line_in_words(const run::Script& script, int line) {
@@ -285,14 +295,18 @@ class Shrinker {
             run::Faults& faults = *r.scenario.data.mutable_faults();
             faults.set_end_ms(static_cast<int32_t>(shorter));
             faults.set_begin_ms(std::min(VALUE_OR_DEFAULT(faults, begin_ms), faults.end_ms()));
+            forget_drawn(r.scenario, "faults.end_ms");
+            forget_drawn(r.scenario, "faults.begin_ms");
           },
           kManySeeds);
       changed |= accepted;
       if (accepted) break;
     }
     if (VALUE_OR_DEFAULT(best_.scenario.data.workload(), final_operations) != 0) {
-      changed |= try_to(
-          [](Reproducer& r) { r.scenario.data.mutable_workload()->set_final_operations(0); });
+      changed |= try_to([](Reproducer& r) {
+        r.scenario.data.mutable_workload()->set_final_operations(0);
+        forget_drawn(r.scenario, "workload.final_operations");
+      });
     }
     return changed;
   }
@@ -360,6 +374,13 @@ class Shrinker {
     });
   }
 
+  bool can_remove_both(NodeId first, NodeId second) const {
+    if (!can_remove_server(best_.scenario, best_.script, first)) return false;
+    run::Script script = best_.script;
+    script.add_absent(NodeNames(best_.scenario).name(first));
+    return can_remove_server(best_.scenario, script, second);
+  }
+
   bool remove_servers() {
     say("servers");
     bool changed = false;
@@ -369,6 +390,7 @@ class Shrinker {
     for (auto server = servers.rbegin(); server != servers.rend(); ++server) {
       if (size_of(best_).servers <= 1) break;
       if (std::count(vital.begin(), vital.end(), *server) > 0) continue;
+      if (!can_remove_server(best_.scenario, best_.script, *server)) continue;
       changed |=
           try_to([&](Reproducer& r) { make_absent(r.script, names.name(*server)); }, kManySeeds);
     }
@@ -380,6 +402,7 @@ class Shrinker {
           std::count(vital.begin(), vital.end(), left[i + 1]) > 0) {
         continue;
       }
+      if (!can_remove_both(left[i], left[i + 1])) continue;
       const auto both = [&](Reproducer& r) {
         make_absent(r.script, names.name(left[i]));
         make_absent(r.script, names.name(left[i + 1]));
@@ -441,7 +464,10 @@ class Shrinker {
       changed |= try_to([&](Reproducer& r) { r.script.add_quiet(site); });
     }
     if (best_.scenario.data.keyed_wakeups()) {
-      changed |= try_to([](Reproducer& r) { r.scenario.data.set_keyed_wakeups(false); });
+      changed |= try_to([](Reproducer& r) {
+        r.scenario.data.set_keyed_wakeups(false);
+        forget_drawn(r.scenario, "keyed_wakeups");
+      });
     }
     return changed;
   }

@@ -7,7 +7,7 @@
 // and the jitter of latencies. What an accepted run really did is the next baseline, so that pieces
 // that no longer happen go at once. A run counts if the same check breaks (or, without a check, the
 // verdict is the same), and if correct code could get something done in that world: it must not
-// lack the servers that progress needs.
+// lack the servers that progress needs. Every server that stays keeps its role (roles.h).
 #pragma once
 
 #include <chrono>

@@ -49,13 +49,18 @@ bool is_alive(uint64_t pid) {
 // The seeds of one campaign, as ranges, for one transaction.
 class SeedRows {
  public:
-  explicit SeedRows(Database& database)
-      : before_(database.prepare("SELECT first, last, ending FROM seeds WHERE campaign = ?1 AND "
-                                 "first <= ?2 ORDER BY first DESC LIMIT 1")),
-        insert_(database.prepare("INSERT INTO seeds VALUES (?, ?, ?, ?)")),
-        extend_(database.prepare("UPDATE seeds SET last = ?3 WHERE campaign = ?1 AND first = ?2")),
-        after_(database.prepare("SELECT last, ending FROM seeds WHERE campaign = ? AND first = ?")),
-        remove_(database.prepare("DELETE FROM seeds WHERE campaign = ? AND first = ?")) {}
+  SeedRows(Database& database, std::string_view table)
+      : before_(database.prepare(
+            fmt::format("SELECT first, last, ending FROM {} WHERE campaign = ?1 AND first <= ?2 "
+                        "ORDER BY first DESC LIMIT 1",
+                        table))),
+        insert_(database.prepare(fmt::format("INSERT INTO {} VALUES (?, ?, ?, ?)", table))),
+        extend_(database.prepare(
+            fmt::format("UPDATE {} SET last = ?3 WHERE campaign = ?1 AND first = ?2", table))),
+        after_(database.prepare(
+            fmt::format("SELECT last, ending FROM {} WHERE campaign = ? AND first = ?", table))),
+        remove_(database.prepare(
+            fmt::format("DELETE FROM {} WHERE campaign = ? AND first = ?", table))) {}
 
   // False if the seed is there already.
   bool add(uint64_t campaign, uint64_t seed, std::string_view ending) {
@@ -83,6 +88,23 @@ class SeedRows {
  private:
   Statement before_, insert_, extend_, after_, remove_;
 };
+
+// The id of a summary in check_summaries, which gets a row if it has none.
+std::string id_of_summary(Database& database, const std::string& summary) {
+  database.prepare("INSERT OR IGNORE INTO check_summaries (summary) VALUES (?)").run(summary);
+  Statement row = database.prepare("SELECT id FROM check_summaries WHERE summary = ?");
+  CHECK(row.bind(summary).step());
+  return std::to_string(row.number(0));
+}
+
+std::map<std::string, SeedSet> seeds_by_summary(Database& database, uint64_t campaign) {
+  std::map<std::string, SeedSet> seeds;
+  Statement rows = database.prepare(
+      "SELECT first, last, summary FROM checked_seeds JOIN check_summaries ON "
+      "check_summaries.id = checked_seeds.ending WHERE campaign = ?");
+  for (rows.bind(campaign); rows.step();) seeds[rows.text(2)].add(rows.number(0), rows.number(1));
+  return seeds;
+}
 
 void write_tally(Database& database, uint64_t campaign, std::string_view kind, const Tally& tally) {
   Statement upsert = database.prepare(
@@ -206,6 +228,7 @@ Kept Store::load(size_t scenario, uint64_t row) {
     kept.findings.back().scenario = scenario;
   }
   kept.unfinished = unfinished(row);
+  kept.by_check_summary = seeds_by_summary(database(), row);
   return kept;
 }
 
@@ -247,7 +270,9 @@ void Store::commit(const std::vector<Announced>& running) {
 }
 
 void Store::write_pending() {
-  SeedRows seeds(database());
+  SeedRows seeds(database(), "seeds");
+  SeedRows checked_seeds(database(), "checked_seeds");
+  std::map<std::string, std::string> summary_ids;
   Statement ended = database().prepare("DELETE FROM running WHERE campaign = ? AND seed = ?");
   Statement found = database().prepare(
       "INSERT OR IGNORE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?, ?, strftime('%s'))");
@@ -257,6 +282,9 @@ void Store::write_pending() {
     ended.run(campaign, run.seed);
     if (!seeds.add(campaign, run.seed, to_string(run.ending))) continue;
     sums[campaign].add(run);
+    std::string& summary_id = summary_ids[run.check_summary];
+    if (summary_id.empty()) summary_id = id_of_summary(database(), run.check_summary);
+    checked_seeds.add(campaign, run.seed, summary_id);
     for (const CampaignFinding& finding : run.findings) {
       found.run(campaign, finding.seed, finding.verdict, finding.check, finding.message,
                 finding.shape, joined(finding.broken), reproduce_ ? reproduce_(finding) : "");

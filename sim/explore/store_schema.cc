@@ -75,6 +75,21 @@ CREATE TABLE detections (
   PRIMARY KEY (campaign, check_name, first_seed)) WITHOUT ROWID;
 )";
 
+// Tables that a store of version 1 may lack. Earlier releases ignore them.
+constexpr const char* kAddedTables = R"(
+-- How the checks of a run ended (check_counts.h).
+CREATE TABLE IF NOT EXISTS check_summaries (
+  id INTEGER PRIMARY KEY,
+  summary TEXT NOT NULL UNIQUE);
+-- As `seeds`, but `ending` is the id of a summary.
+CREATE TABLE IF NOT EXISTS checked_seeds (
+  campaign INTEGER NOT NULL,
+  first INTEGER NOT NULL,
+  last INTEGER NOT NULL,
+  ending TEXT NOT NULL,
+  PRIMARY KEY (campaign, first)) WITHOUT ROWID;
+)";
+
 uint64_t only_number(Database& database, std::string_view sql) {
   Statement row = database.prepare(sql);
   return row.step() ? row.number(0) : 0;
@@ -110,6 +125,7 @@ void prepare_store(Database& database, const std::string& path) {
     database.execute(fmt::format("PRAGMA user_version = {}", kVersion));
   }
   require_store(database, path);
+  database.execute(kAddedTables);
   transaction.commit();
 }
 

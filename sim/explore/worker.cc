@@ -6,13 +6,17 @@
 
 #include <ctime>
 #include <exception>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "sim/explore/channel.h"
+#include "sim/explore/check_counts.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/extremes_watch.h"
 #include "sim/explore/last_words.h"
 #include "sim/explore/twice.h"
+#include "sim/run/defaults.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 
@@ -50,7 +54,11 @@ RunResult run_watched(Runner& runner, const Scenario& scenario, uint64_t seed,
 }
 
 explore::Report execute(Runner& runner, const CampaignOptions& options, const Job& job) {
-  const Scenario& scenario = options.scenarios[job.scenario];
+  // Servers, workload and expectations may differ from seed to seed.
+  const Scenario& given = options.scenarios[job.scenario];
+  std::optional<Scenario> resolved;
+  if (!given.data.draw().empty()) resolved = resolve(given, job.seed);
+  const Scenario& scenario = resolved ? *resolved : given;
   explore::Report report;
   report.set_finished(true);
   const uint64_t begin = core_time_ns();
@@ -62,8 +70,13 @@ explore::Report execute(Runner& runner, const CampaignOptions& options, const Jo
   report.set_reason(result.reason);
   report.set_events(result.events);
   report.set_ok(result.operations.ok);
+  report.set_planned(static_cast<uint64_t>(VALUE_OR_DEFAULT(scenario.data.workload(), operations)));
   const Judgement judgement = judge(scenario, result);
   report.set_expected_verdict(judgement.expected_verdict);
+  if (!judgement.expected_verdict && result.verdict == Verdict::kPass) {
+    report.set_reason("the run passed, but the scenario expects " +
+                      std::string(expected_verdict(scenario)));
+  }
   for (const std::string& probe : judgement.unreached) report.add_unreached(probe);
   for (const CheckResult& check : result.checks) {
     const bool stuck = check.status == CheckStatus::kLiveness;
@@ -80,6 +93,7 @@ explore::Report execute(Runner& runner, const CampaignOptions& options, const Jo
     report.set_run_twice(true);
     report.set_nondeterminism(difference_when_run_again(runner, scenario, result));
   }
+  report.set_check_summary(summarise_checks(result, report.run_twice()));
   return report;
 }
 

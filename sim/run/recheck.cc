@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <vector>
 
@@ -19,6 +20,7 @@ class Ending final : public EventSink {
     hash_.mix_in(event);
     ++events_;
     time_ = event.time;
+    if (event.kind == EventKind::kOutside) outside_.push_back(event.node);
     if (event.kind != EventKind::kEnd) return;
     end_ = static_cast<RunEnd>(event.value);
     message_ = std::string(event.bytes);
@@ -30,6 +32,8 @@ class Ending final : public EventSink {
     result.run_end = end_;
     result.end_message = message_;
   }
+  // The nodes that healing left out.
+  const std::vector<NodeId>& outside() const { return outside_; }
 
  private:
   TraceHash hash_;
@@ -37,7 +41,20 @@ class Ending final : public EventSink {
   Time time_{};
   RunEnd end_ = RunEnd::kRunning;
   std::string message_;
+  std::vector<NodeId> outside_;
 };
+
+// The rule of Simulation::operations_needed(), applied to what the trace shows.
+uint64_t operations_needed_in(const RecordedRun& recorded, const Setup& setup,
+                              const std::vector<NodeId>& outside) {
+  const auto& script = recorded.script;
+  const bool shrunk = script && (script->kept_size() > 0 || script->absent_size() > 0);
+  if (shrunk || setup.clients.empty()) return 0;
+  const auto served = std::count_if(setup.clients.begin(), setup.clients.end(), [&](NodeId client) {
+    return std::find(outside.begin(), outside.end(), client) == outside.end();
+  });
+  return minimum_ok(recorded.scenario) * static_cast<uint64_t>(served) / setup.clients.size();
+}
 
 void require_whole(const TraceReader& reader) {
   if (!reader.complete()) {
@@ -67,6 +84,11 @@ RecordedRun recorded_run(const TraceReader& reader, std::span<const ProtocolSpec
     recorded.scenario.data.options().UnpackTo(recorded.scenario.options.get());
   }
   for (const std::string& mutant : header.mutants()) set_mutant(recorded.scenario, mutant);
+  for (const trace::Note& note : header.notes()) {
+    if (note.name() == kScriptNote && !recorded.script.emplace().ParseFromString(note.text())) {
+      throw ConfigError("the script in the trace is damaged");
+    }
+  }
   return recorded;
 }
 
@@ -75,7 +97,7 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
     throw ConfigError("the trace was recorded without payloads, so nothing in it can be checked");
   }
   const Scenario& scenario = recorded.scenario;
-  const Setup setup = make_setup(scenario);
+  const Setup setup = make_setup(scenario, recorded.script ? &*recorded.script : nullptr);
   Tallies tallies;
   Ending ending;
   std::vector<EventSink*> sinks{&ending, &tallies};
@@ -105,7 +127,7 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   result.broken_assumptions = tallies.broken_assumptions();
   excuse(result, *scenario.protocol);
   count_weaknesses(result, *scenario.protocol);
-  decide(result, minimum_ok(scenario));
+  decide(result, operations_needed_in(recorded, setup, ending.outside()));
   return result;
 }
 

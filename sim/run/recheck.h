@@ -9,10 +9,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "sim/run/scenario.h"
+#include "sim/run/script.pb.h"
 #include "sim/run/verdict.h"
 #include "sim/trace/reader.h"
 
@@ -23,7 +26,11 @@ struct RecordedRun {
   Scenario scenario;  // resolved, with the mutant
   uint64_t seed = 0;
   std::string revision;
+  std::optional<run::Script> script;  // set if the run replayed a reproducer
 };
+
+// The name of the note in a trace's header that holds the serialized script of the run.
+inline constexpr std::string_view kScriptNote = "script";
 
 // From the trace's header. Throws ConfigError if this program does not know the protocol, its
 // options or the mutant. `protocols` must outlive the result.
