@@ -39,6 +39,7 @@ void EventLog::on_event(const TraceEvent& event) {
   if (stands_for_.size() <= index) stands_for_.resize(index + 1, kNoEvent);
   const EventIndex stored_cause = cause < index ? stands_for_[cause] : kNoEvent;
   stands_for_[index] = tells_something(event.kind) ? event.index : stored_cause;
+  follow_disk(event);
   if (!tells_something(event.kind)) return;
   std::string text = caption(event);
   const bool contradicts = event.kind == EventKind::kProbe && text.starts_with('!');
@@ -59,6 +60,36 @@ void EventLog::on_event(const TraceEvent& event) {
   if (message && with_memory_) caption_of_probe_(event);
   const bool speaks = event.kind == EventKind::kProbe && event.payload != nullptr;
   if (speaks && leads_) events_.back().leads = leads_(event);
+}
+
+void EventLog::follow_disk(const TraceEvent& event) {
+  if (event.kind == EventKind::kDiskSubmit) {
+    pending_disk_[{event.node, event.id}] = {.index = event.index,
+                                             .cause = stands_for_[number(event.index)],
+                                             .time = event.time,
+                                             .kind = event.kind,
+                                             .node = event.node,
+                                             .id = event.id,
+                                             .value = event.value,
+                                             .name = keep(event.name)};
+  } else if (event.kind == EventKind::kDiskComplete) {
+    pending_disk_.erase({event.node, event.id});
+  } else if (event.kind == EventKind::kCrash) {
+    std::erase_if(pending_disk_, [&](const auto& one) { return one.first.first == event.node; });
+  } else if (event.kind == EventKind::kEnd) {
+    store_pending_disk_operations();
+  }
+}
+
+void EventLog::store_pending_disk_operations() {
+  const auto by_index = [](const StoredEvent& a, const StoredEvent& b) {
+    return a.index < b.index;
+  };
+  const std::ptrdiff_t stored = std::ssize(events_);
+  for (const auto& [key, submission] : pending_disk_) events_.push_back(submission);
+  pending_disk_.clear();
+  std::sort(events_.begin() + stored, events_.end(), by_index);
+  std::inplace_merge(events_.begin(), events_.begin() + stored, events_.end(), by_index);
 }
 
 std::string_view role_at(std::span<const StoredEvent> events, NodeId node, EventIndex at) {

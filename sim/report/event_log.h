@@ -7,7 +7,8 @@
 // Payloads are borrowed by events and gone afterwards, so all that a report may want to say of them
 // is put into words here. Timers, choices and the steps of disk operations tell a reader nothing:
 // they are left out, and an event that was caused by one of them is linked to what caused that one
-// in turn.
+// in turn. The exception is a disk operation that is still pending at the end of the run: its
+// submission is added to the log then.
 #pragma once
 
 #include <functional>
@@ -17,6 +18,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/core/event.h"
@@ -63,6 +65,8 @@ class EventLog final : public EventSink {
 
  private:
   std::string_view keep(std::string_view text);
+  void follow_disk(const TraceEvent& event);
+  void store_pending_disk_operations();
   std::string caption(const TraceEvent& event);
   std::string name_of_message(const TraceEvent& event);
   std::string content(const TraceEvent& event) const;
@@ -78,6 +82,7 @@ class EventLog final : public EventSink {
   std::vector<EventIndex> stands_for_;  // by index: the event itself, or its nearest stored cause
   std::set<std::string, std::less<>> texts_;
   OperationWords operations_;
+  std::map<std::pair<NodeId, uint64_t>, StoredEvent> pending_disk_;  // by owner and operation
 };
 
 // What a node took itself for at that event, if it led: "LEADER t3"; else empty.

@@ -1,6 +1,7 @@
 // The report of a run that did not pass: the sentence, the facts that prove it, the faults that
 // came before, the messages between, and how to see it again.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -12,7 +13,7 @@
 #include "sim/report/last_mentions.h"
 #include "sim/report/scene.h"
 #include "sim/report/sections.h"
-#include "sim/report/standstill.h"
+#include "sim/report/waits.h"
 #include "sim/report/witness.h"
 
 namespace seedbed {
@@ -21,6 +22,7 @@ namespace {
 constexpr size_t kMostScheduled = 12;
 constexpr size_t kMostFaults = 8;
 constexpr size_t kMostOthers = 3;
+constexpr size_t kMostWaits = 3;
 constexpr size_t kWidestLead = 30;
 constexpr size_t kLongestPrompt = 140;
 constexpr size_t kRowsOfSmallRun = 26;
@@ -132,12 +134,10 @@ const StoredEvent* message_with(std::span<const StoredEvent> events, NodeId node
   return last;
 }
 
-// What somebody asks first.
-void explanation(Page& page, const ReportInput& input, const CheckResult* check) {
+// Says which node made the mistake, and when.
+void blame(Page& page, const ReportInput& input, const CheckResult* check) {
   if (check == nullptr) return;
   const Contrast& said = check->contrast;
-  if (!said.actual.empty()) page.hanging("  Was: ", said.actual);
-  if (!said.expected.empty()) page.hanging("  Should be: ", said.expected);
   if (!said.decided || said.decided->node == kWorld) return;
   const Fact& decided = *said.decided;
   std::string deed = fmt::format("{} by {}: {}{}", seconds_text(decided.time),
@@ -181,6 +181,15 @@ void explanation(Page& page, const ReportInput& input, const CheckResult* check)
     return;
   }
   page.hanging("  Decided: ", deed);
+}
+
+// What somebody asks first.
+void explanation(Page& page, const ReportInput& input, const CheckResult* check) {
+  if (check == nullptr) return;
+  const Contrast& said = check->contrast;
+  if (!said.actual.empty()) page.hanging("  Was: ", said.actual);
+  if (!said.expected.empty()) page.hanging("  Should be: ", said.expected);
+  blame(page, input, check);
 }
 
 void what_broke(Page& page, const ReportInput& input) {
@@ -238,26 +247,23 @@ void facts(Page& page, const ReportInput& input, const std::vector<Fact>& list, 
   }
 }
 
-// Why a client is not served, the servers know.
-void servers(Page& page, const ReportInput& input, const CheckResult* check, const Ink& ink) {
-  if (input.result.verdict != Verdict::kLiveness) return;
-  const bool by_server = check != nullptr && check->contrast.decided &&
-                         check->contrast.decided->node != kWorld &&
-                         number(check->contrast.decided->node) <= input.servers;
-  if (by_server) return;
-  const std::vector<Doings> list = doings_of_servers(input);
-  if (list.empty()) return;
+// A failure of progress shows at a client, but its cause lies with the servers.
+void waiting_servers(Page& page, const ReportInput& input, const Ink& ink) {
+  if (!lacks_progress(input.result)) return;
+  const std::vector<ServerWaits> servers = waits_of_servers(input);
+  if (servers.empty()) return;
   page.blank();
-  page.line("  " + ink.bold("What the servers did most after the faults were over"));
-  size_t width = 0;
-  for (const Doings& one : list) width = std::max(width, one.state.size());
-  for (const Doings& one : list) {
-    const std::string name = fmt::format("    {:<4}", node_name(input, one.node));
-    const std::string most = one.most.empty() ? "nothing" : one.most;
-    if (name.size() + width + 2 <= report_width() / 2) {
-      page.hanging(fmt::format("{}{:<{}}  ", name, one.state, width), most);
-    } else {  // the states are too long for a column of their own
-      page.hanging(name, fmt::format("{}: {}", one.state, most));
+  page.line("  " + ink.bold("What each server waits for at the end of the run"));
+  for (const ServerWaits& server : servers) {
+    const size_t id = number(server.node);
+    const bool has_part = id < input.parts.size() && !input.parts[id].empty();
+    page.paragraph(4, fmt::format("{}, {}{}", node_name(input, server.node),
+                                  has_part ? input.parts[id] + ", " : "", server.state));
+    const size_t shown = std::min(server.waits.size(), kMostWaits);
+    for (size_t i = 0; i < shown; ++i) {
+      const size_t more = i + 1 == shown ? server.waits.size() - shown : 0;
+      page.hanging("      - ",
+                   server.waits[i] + (more == 0 ? "" : fmt::format(" (and {} more)", more)));
     }
   }
 }
@@ -309,7 +315,7 @@ void planned_faults(Page& page, const RunResult& result, const Ink& ink) {
   page.line("  " +
             ink.bold("Faults that were planned (without a trace it is not known which fired)"));
   for (size_t i = 0; i < std::min(result.fault_lines.size(), kMostFaults); ++i) {
-    page.hanging("    ", result.fault_lines[i]);
+    page.hanging("    ", schedule_text(result.fault_lines[i]));
   }
   if (result.fault_lines.size() > kMostFaults) {
     page.line(fmt::format("    and {} more", result.fault_lines.size() - kMostFaults));
@@ -377,7 +383,7 @@ void earlier_finding(Page& page, const ReportInput& input, const CheckResult* ch
   if (first == nullptr) return;
   page.blank();
   page.paragraph(2, fmt::format("{} broke before that: {}", first->name, first->message));
-  explanation(page, input, first);
+  blame(page, input, first);
 }
 
 void diagram(Page& page, const ReportInput& input, const CheckResult* check, EventIndex at,
@@ -418,28 +424,30 @@ void diagram(Page& page, const ReportInput& input, const CheckResult* check, Eve
   for (const std::string& line : lines) page.line(line);
 }
 
+// Names every check that broke, excused or not. The most severe ones come with their messages.
 void other_findings(Page& page, const RunResult& result, const CheckResult* decided) {
-  std::vector<const CheckResult*> others;
+  const bool definite =
+      result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
+  size_t explained = 0;
+  std::vector<std::string> named;
   for (const CheckResult& check : result.checks) {
     if (&check == decided || check.status == CheckStatus::kPass) continue;
-    // After a definite finding, what was not judged is no news, nor is what is known.
+    // A check that was not judged is no news once another one has found something.
+    const bool unjudged = check.status == CheckStatus::kInconclusive;
+    if (unjudged && result.verdict != Verdict::kInconclusive) continue;
     const bool broken =
         check.status == CheckStatus::kViolation || check.status == CheckStatus::kLiveness;
-    const bool definite =
-        result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
-    const bool unjudged = check.status == CheckStatus::kInconclusive;
-    if (definite ? broken : !unjudged || result.verdict == Verdict::kInconclusive) {
-      others.push_back(&check);
+    const std::string heading =
+        fmt::format("{}:{}{}", check.name, kHardBlank, to_string(check.status));
+    if (explained == kMostOthers || (definite && !broken)) {
+      named.push_back(heading);
+    } else {
+      page.item(explained++ == 0 ? "also" : "",
+                fmt::format("{}: {}", heading, cut(check.message, 240)));
     }
   }
-  for (size_t i = 0; i < std::min(others.size(), kMostOthers); ++i) {
-    page.item(i == 0 ? "also" : "",
-              fmt::format("{}: {}: {}", others[i]->name, to_string(others[i]->status),
-                          cut(others[i]->message, 240)));
-  }
-  if (others.size() > kMostOthers) {
-    page.item("", fmt::format("and {} more checks", others.size() - kMostOthers));
-  }
+  if (named.empty()) return;
+  page.item(explained == 0 ? "also" : "", fmt::format("{}", fmt::join(named, "; ")));
 }
 
 void closing(Page& page, const ReportInput& input, const CheckResult* decided) {
@@ -450,6 +458,7 @@ void closing(Page& page, const ReportInput& input, const CheckResult* decided) {
                                 ? ""
                                 : fmt::format("; ended: {}", to_string(result.run_end));
   page.item("run", fmt::format("{}; {}{}", cast(input), extent(input), ended));
+  drawn_configuration(page, result.drawn);
   page.item("provenance", provenance(input));
   written_files(page, input);
   page.blank();
@@ -475,31 +484,10 @@ EventIndex noticed_at(const ReportInput& input, const CheckResult* decided) {
   const bool by_itself = end == RunEnd::kInvariant || end == RunEnd::kException;
   if (!by_itself && end != RunEnd::kRefused) return kNoEvent;
   for (size_t i = input.events.size(); i-- > 0;) {
-    if (input.events[i].kind != EventKind::kEnd) return input.events[i].index;
+    const EventKind kind = input.events[i].kind;
+    if (kind != EventKind::kEnd && tells_something(kind)) return input.events[i].index;
   }
   return kNoEvent;
-}
-
-// "message_loss  n1->c4  Read reply  #8", of "network.loss  n1->c4 seedbed.demo.Read.Response  #8".
-std::string schedule_text(std::string_view line) {
-  std::string text;
-  while (!line.empty()) {
-    const size_t end = std::min(line.find(' '), line.size());
-    const std::string_view word = line.substr(0, end);
-    const auto rates = fault_catalogue();
-    const auto rate = std::find_if(rates.begin(), rates.end(), [&](const FaultInfo& fault) {
-      return !fault.site.empty() && fault.site == word;
-    });
-    if (rate != rates.end()) {
-      text += rate->name;
-    } else {
-      text += word.starts_with("seedbed.") ? message_name(word) : std::string(word);
-    }
-    const size_t next = std::min(line.find_first_not_of(' ', end), line.size());
-    text.append(next - end, ' ');
-    line.remove_prefix(next);
-  }
-  return text;
 }
 
 // What goes wrong, and nothing else does.
@@ -530,7 +518,6 @@ void story(Page& page, const ReportInput& input, const CheckResult* decided,
     faults(page, input, end_of_story(list, at), ink);
     necessary_fault(page, input);
   }
-  servers(page, input, decided, ink);
   whereabouts(page, input, decided, ink);
   diagram(page, input, decided, at, style,
           {.rows = input.size.empty() ? SceneLimits().rows : kRowsOfSmallRun});
@@ -541,9 +528,8 @@ void small_run(Page& page, const ReportInput& small, const ReportStyle& style) {
   const CheckResult* decided = deciding_check(small.result);
   page.blank();
   page.line(fmt::format("  {} ({})", ink.bold("The same in a small run"), small.size));
-  sentence(page, small);
-  explanation(page, small, decided);
-  other_findings(page, small.result, decided);
+  what_broke(page, small);
+  blame(page, small, decided);
   if (!small.absent.empty()) page.item("left out", small.absent);
   story(page, small, decided, style);
 }
@@ -557,8 +543,10 @@ std::string render_failure(const ReportInput& input, const ReportStyle& style) {
   explanation(page, input, decided);
   if (input.small != nullptr) {
     other_findings(page, input.result, decided);
+    waiting_servers(page, input, Ink(style.colour));
     small_run(page, *input.small, style);
   } else {
+    waiting_servers(page, input, Ink(style.colour));
     story(page, input, decided, style);
   }
   page.blank();
@@ -570,11 +558,18 @@ std::string render_brief(const ReportInput& input, size_t lines, const ReportSty
   constexpr size_t kFewestRows = 3;
   constexpr size_t kColumns = 5;
   const CheckResult* decided = deciding_check(input.result);
+  std::vector<ServerWaits> servers;
+  if (lacks_progress(input.result)) servers = waits_of_servers(input);
+  servers.resize(std::min(servers.size(), kMostWaits));
   for (size_t rows = SceneLimits().rows;; --rows) {
     Page page;
     what_broke(page, input);
     if (decided != nullptr && !decided->contrast.expected.empty()) {
       page.hanging("  Should be: ", decided->contrast.expected);
+    }
+    for (const ServerWaits& server : servers) {
+      page.hanging(fmt::format("  {} waits: ", node_name(input, server.node)),
+                   server.waits.front());
     }
     diagram(page, input, decided, noticed_at(input, decided), style,
             {.rows = rows, .columns = kColumns});

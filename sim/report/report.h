@@ -57,6 +57,9 @@ struct ReportInput {
   bool reproducible = true;  // false: the same command gives another run
   std::string
       absent;  // of a small run, the servers with a part that it does without: "n3 (payment)"
+  // So many of the servers and clients were left out of the run by its script.
+  size_t absent_servers = 0;
+  size_t absent_clients = 0;
 };
 
 struct ReportStyle {

@@ -1,8 +1,11 @@
 #include "sim/report/sections.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+
+#include "sim/fault/catalogue.h"
 
 namespace seedbed {
 namespace {
@@ -144,8 +147,9 @@ std::string cast(const ReportInput& input) {
   if (input.servers == 0 || input.servers > nodes) {
     return fmt::format("{}, {}", input.protocol.name, count_text(nodes, "node"));
   }
-  return fmt::format("{}, {}, {}", input.protocol.name, count_text(input.servers, "server"),
-                     count_text(nodes - input.servers, "client"));
+  return fmt::format("{}, {}, {}", input.protocol.name,
+                     count_text(input.servers - input.absent_servers, "server"),
+                     count_text(nodes - input.servers - input.absent_clients, "client"));
 }
 
 std::string extent(const ReportInput& input) {
@@ -176,6 +180,35 @@ std::string tally_text(const Tally& tally) {
 std::string node_name(const ReportInput& input, NodeId node) {
   if (number(node) < input.node_names.size()) return plain(input.node_names[number(node)]);
   return fmt::format("node {}", number(node));
+}
+
+void drawn_configuration(Page& page, const std::vector<std::string>& drawn) {
+  if (!drawn.empty()) page.item("drawn", fmt::format("{}", fmt::join(drawn, ", ")));
+}
+
+std::string schedule_text(std::string_view line) {
+  const size_t after_id = line.find_first_not_of("0123456789");
+  if (after_id != std::string_view::npos && line[after_id] == ' ') {
+    line.remove_prefix(std::min(line.find_first_not_of(' ', after_id), line.size()));
+  }
+  std::string text;
+  while (!line.empty()) {
+    const size_t end = std::min(line.find(' '), line.size());
+    const std::string_view word = line.substr(0, end);
+    const auto rates = fault_catalogue();
+    const auto rate = std::find_if(rates.begin(), rates.end(), [&](const FaultInfo& fault) {
+      return !fault.site.empty() && fault.site == word;
+    });
+    if (rate != rates.end()) {
+      text += rate->name;
+    } else {
+      text += word.starts_with("seedbed.") ? message_name(word) : std::string(word);
+    }
+    const size_t next = std::min(line.find_first_not_of(' ', end), line.size());
+    text.append(next - end, ' ');
+    line.remove_prefix(next);
+  }
+  return text;
 }
 
 void written_files(Page& page, const ReportInput& input) {

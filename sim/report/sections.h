@@ -31,6 +31,13 @@ std::string tally_text(const Tally& tally);
 // "n3"; "node 7" if it has no name.
 std::string node_name(const ReportInput& input, NodeId node);
 
+// The item "drawn", with the settings that the seed drew. Adds nothing if there are none.
+void drawn_configuration(Page& page, const std::vector<std::string>& drawn);
+
+// A line of a script for a reader: "crash  n2  from 1.06s for 0.001s". It has the names of faults
+// and messages in place of sites and types, and lacks the id of the fault.
+std::string schedule_text(std::string_view line);
+
 // Which files there are of the run now.
 void written_files(Page& page, const ReportInput& input);
 
