@@ -3,5 +3,5 @@ add_subdirectory(program)
 
 seedbed_test(cli DEPENDS seedbed::cli test_shell
   SLOW HuntRecord.* Shrink.LeavesLittle* Check.GivesTheVerdict* Check.WorksFor*
-    Replay.NamesTheFirst* HuntStore.*)
-add_dependencies(cli_test cli_program mistakes_program seedbed)
+    Replay.NamesTheFirst* HuntStore.* Agreement.*)
+add_dependencies(cli_test cli_program dice_program mistakes_program seedbed)

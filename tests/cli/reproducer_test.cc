@@ -69,6 +69,65 @@ TEST(Regress, FailsWithoutACorpusAndWhenABugIsNotShownAnyMore) {
   EXPECT_NE(ran.out.find("no longer breaks VoteOnce"), std::string::npos) << ran.out;
 }
 
+TEST(Regress, SaysFirstWhoseReproducersItReplays) {
+  const Shell shell;
+  const Ran others = shell.run(kProgram + " regress | head -1");
+  EXPECT_TRUE(others.out.starts_with("Replaying Seedbed's own ")) << others.out;
+  EXPECT_EQ(shell.run("mkdir -p scenarios/regressions; " + kProgram + " regress").code, 5);
+  shell.run(kProgram + " run raft/calm --seed 3 --record scenarios/regressions/a.repro");
+  const Ran own = shell.run(kProgram + " regress");
+  EXPECT_TRUE(own.out.starts_with("Replaying 1 reproducer in scenarios/regressions\n")) << own.out;
+  EXPECT_EQ(shell.run(kProgram + " replay raft.b01-commit-old-term").code, 1) << "still by name";
+}
+
+TEST(Regress, DoesNotTakeARunThatWasCutOffForAFix) {
+  const Shell shell;
+  shell.run("seedbed run kv/calm --seed 3 --set limits.events=300 --record a.repro");
+  EXPECT_EQ(shell.run("seedbed regress .").code, 1);
+}
+
+TEST(ShrunkRun, CanBeTracedShownCheckedAndReplayed) {
+  const Shell shell;
+  const auto seedbed = [&](const std::string& words) { return shell.run(kProgram + " " + words); };
+  const std::string kept = "raft.b01-commit-old-term";
+  const auto replayed = seedbed("replay " + kept + " --trace a.trace --json").json();
+  ASSERT_EQ(replayed["verdict"], "violation");
+  for (const std::string verb : {"check", "replay"}) {
+    const Ran ran = seedbed(verb + " a.trace --json");
+    EXPECT_EQ(ran.code, 1) << ran.err;
+    EXPECT_EQ(ran.json()["checks"], replayed["checks"]) << verb;
+    EXPECT_EQ(ran.json()["trace_hash"], replayed["trace_hash"]) << verb;
+  }
+  const Ran shown = seedbed("show " + kept);
+  EXPECT_NE(shown.out.find("n1 starts"), std::string::npos) << shown.err;
+  EXPECT_EQ(shown.out, seedbed("show a.trace").out);
+  EXPECT_NE(seedbed("state " + kept + " --node n1").out.find("leads since"), std::string::npos);
+  EXPECT_EQ(seedbed("diff a.trace " + kept).code, 0);
+}
+
+TEST(SmallRun, DoesNotRepeatTheExplanationOrShowTheIdOfAFault) {
+  const Shell shell;
+  shell.run(kProgram + " run " + kPlanted + " --seed 14 > report");
+  const auto lines_with = [&](const std::string& pattern) {
+    return shell.run("grep -cE '" + pattern + "' report").out;
+  };
+  for (const std::string once : {"Promised:", "Was:", "Should be:", "in a small run"}) {
+    EXPECT_EQ(lines_with(once), "1\n") << once << "\n" << shell.read("report");
+  }
+  EXPECT_EQ(lines_with("^ +[0-9]+  "), "0\n");
+}
+
+TEST(SmallRun, IsShownOnlyIfItIsSmall) {
+  const Shell shell;
+  const auto has_small_run = [&](const std::string& mutant) {
+    const Ran ran = shell.run("seedbed run kv/calm --seed 1 --mutant " + mutant);
+    EXPECT_EQ(ran.code, 1);
+    return ran.out.find("in a small run") != std::string::npos;
+  };
+  EXPECT_TRUE(has_small_run("kv.forgetful"));
+  EXPECT_FALSE(has_small_run("kv.late-assertion")) << "it takes 50 operations";
+}
+
 TEST(HuntRecord, KeepsOneOfEachKindOfFinding) {
   const Shell shell;
   const Ran ran = shell.run(kProgram + " hunt " + kPlanted +

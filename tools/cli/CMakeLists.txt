@@ -5,7 +5,7 @@ find_package(nlohmann_json REQUIRED)
 set(revision ${PROJECT_BINARY_DIR}/tools/cli/revision.cc)
 add_custom_target(seedbed_revision
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DOUTPUT=${revision}
-    -P ${CMAKE_CURRENT_SOURCE_DIR}/revision.cmake
+    -DVERSION=${PROJECT_VERSION} -P ${CMAKE_CURRENT_SOURCE_DIR}/revision.cmake
   BYPRODUCTS ${revision}
   COMMENT "Asking for the revision"
   VERBATIM)

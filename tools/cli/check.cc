@@ -40,7 +40,9 @@ int check_trace(const HistoryFile& file, const CheckArguments& arguments, const 
     reader.rewind();
     replay(reader, {&log});
     fmt::print("{}", result_text(recorded.scenario, result,
-                                 {.events = log.events(), .trace_path = shell_word(file.path())},
+                                 {.events = log.events(),
+                                  .trace_path = shell_word(file.path()),
+                                  .script = recorded.script ? &*recorded.script : nullptr},
                                  context));
   }
   return exit_code(judgement);

@@ -59,6 +59,16 @@ void flush_results() {
   }
 }
 
+// The revision is that of the program. Only Seedbed itself has a version.
+std::string version_line(const Program& program) {
+  const std::string revision = program.revision.empty() ? "unknown" : program.revision;
+  if (program.name == Program().name) {
+    return fmt::format("{} {} (revision {})", program.name, library_version(), revision);
+  }
+  return fmt::format("{} (revision {}), built with Seedbed {}", program.name, revision,
+                     library_version());
+}
+
 class CommandLine {
  public:
   CommandLine(int argc, char** argv, const Context& context)
@@ -68,10 +78,7 @@ class CommandLine {
         context.program.name));
     app_.require_subcommand(0, 1);
     app_.footer(fmt::format(kFooter, context.program.name));
-    app_.set_version_flag(
-        "--version",
-        fmt::format("{} (revision {})", context.program.name,
-                    context.program.revision.empty() ? "unknown" : context.program.revision));
+    app_.set_version_flag("--version", version_line(context.program));
     app_.formatter(help_formatter());
     for (const auto add :
          {add_list, add_run, add_hunt, add_compare, add_replay, add_shrink, add_regress, add_check,

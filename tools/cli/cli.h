@@ -45,5 +45,7 @@ int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protoc
 
 // The revision of Seedbed itself: "3f9c2a71b0de", "3f9c2a71b0de-dirty" or "unknown".
 std::string library_revision();
+// The version of Seedbed itself: "0.1.0".
+std::string library_version();
 
 }  // namespace seedbed

@@ -10,6 +10,7 @@
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"
+#include "tools/cli/hunt_checks.h"
 #include "tools/cli/hunt_record.h"
 #include "tools/cli/progress.h"
 #include "tools/cli/reproducers.h"
@@ -102,6 +103,8 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
                                ? ""
                                : fmt::format(", all under {}", fmt::join(group.faults, ", "))));
   add_message(page, fmt::format("seed {}: {}", seed_text(finding.seed), finding.message));
+  const std::vector<std::string> drawn = drawn_for(selection, finding.seed);
+  if (!drawn.empty()) page.hanging("    drawn: ", fmt::format("{}", fmt::join(drawn, ", ")));
   if (group.checks.size() > 1) {
     page.paragraph(4, "noticed by " + list_text(tally_entries(group.checks), report_width() - 16));
   }
@@ -159,18 +162,13 @@ void add_store(Page& page, const Hunt& hunt) {
   if (!hunt.store.empty()) page.verbatim("store", hunt.store);
 }
 
-int64_t planned_operations(const Scenario& scenario) {
-  return VALUE_OR_DEFAULT(scenario.data.workload(), operations);
-}
-
 // The run in which clients got least done, if all are of one scenario; of others --json tells.
 void add_served(Page& page, const Hunt& hunt) {
   const LeastServed& least = hunt.result.least_served.front();
-  if (hunt.selections.size() > 1 || least.ok == UINT64_MAX) return;
-  const Scenario& scenario = hunt.selections.front().scenario;
-  const auto planned = static_cast<uint64_t>(planned_operations(scenario));
+  if (hunt.selections.size() > 1 || least.ok == UINT64_MAX || least.planned == 0) return;
+  const Scenario scenario = resolve(hunt.selections.front().scenario, least.seed);
   page.item("served", fmt::format("at least {} % of the operations in each run; {} % are required",
-                                  std::min<uint64_t>(least.ok * 100 / planned, 100),
+                                  std::min<uint64_t>(least.ok * 100 / least.planned, 100),
                                   VALUE_OR_DEFAULT(scenario.data.workload(), minimum_ok_percent)));
 }
 
@@ -183,7 +181,7 @@ Json served_json(const Hunt& hunt) {
     served.push_back({{"scenario", scenario.name},
                       {"seed", least.seed},
                       {"ok", least.ok},
-                      {"planned", planned_operations(scenario)}});
+                      {"planned", least.planned}});
   }
   return served;
 }
@@ -197,7 +195,8 @@ Json finding_json(const Selection& selection, const CampaignFinding& finding) {
           {"message", finding.message},
           {"reproduce", reproduce_line(selection, finding)},
           {"faults", faults_of(finding)},
-          {"broken", finding.broken}};
+          {"broken", finding.broken},
+          {"drawn", drawn_for(selection, finding.seed)}};
 }
 
 bool is_caught(const Hunt& hunt) {
@@ -209,6 +208,13 @@ bool is_caught(const Hunt& hunt) {
 Json caught_json(const Hunt& hunt) {
   if (hunt.selections.front().scenario.mutant.empty()) return nullptr;
   return is_caught(hunt);
+}
+
+// Of the seeds that the hunt asked for, as `nondeterministic` is.
+uint64_t runs_twice(const Hunt& hunt) {
+  uint64_t runs = 0;
+  for (const CheckCounts& counts : hunt.result.checks) runs += counts.run_twice();
+  return runs;
 }
 
 Json cumulative_json(const ScenarioTotals& totals) {
@@ -250,7 +256,7 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
           {"runs_before", result.runs_before},
           {"interrupted", result.interrupted},
           {"verdicts", to_json(result.endings.tally())},
-          {"run_twice", totals.run_twice},
+          {"run_twice", runs_twice(hunt)},
           {"nondeterministic", result.nondeterministic},
           {"failures", std::move(failures)},
           {"groups", std::move(groups)},
@@ -267,7 +273,8 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
           {"cumulative", cumulative_json(totals)},
           {"store", hunt.store.empty() ? Json(nullptr) : Json(hunt.store)},
           {"caught", caught_json(hunt)},
-          {"written", hunt.files}};
+          {"written", hunt.files},
+          {"checks", check_tallies_json(hunt)}};
 }
 
 std::vector<Group> groups_of(const Hunt& hunt) {
@@ -308,6 +315,11 @@ std::vector<std::string> lost_sentences(const Hunt& hunt) {
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding) {
   return finding.verdict == "nondeterminism" ? selection.reproduce_twice(finding.seed)
                                              : selection.reproduce(finding.seed);
+}
+
+std::vector<std::string> drawn_for(const Selection& selection, uint64_t seed) {
+  if (selection.scenario.data.draw().empty()) return drawn_in(selection.scenario);
+  return drawn_in(resolve(selection.scenario, seed));
 }
 
 std::string seeds_text(const Hunt& hunt) {
@@ -408,10 +420,10 @@ std::string hunt_text(const Hunt& hunt, const Context& context) {
   page.item("verdicts", result.runs == 0 ? "none" : verdicts_text(result.endings));
   add_served(page, hunt);
   add_store(page, hunt);
+  add_check_tallies(page, hunt);
   add_coverage(page, hunt);
-  page.item("run twice",
-            fmt::format("{}, {} of them differed", count_text(result.totals().run_twice),
-                        count_text(result.nondeterministic)));
+  page.item("run twice", fmt::format("{}, {} of them differed", count_text(runs_twice(hunt)),
+                                     count_text(result.nondeterministic)));
   page.item(
       "speed",
       fmt::format("{} events, {:.0f} runs per core-second, {}", count_text(result.totals().events),

@@ -37,6 +37,8 @@ std::vector<Group> groups_of(const Hunt& hunt);
 
 // The command that shows the finding again.
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding);
+// The settings that the seed draws, each as "path=value".
+std::vector<std::string> drawn_for(const Selection& selection, uint64_t seed);
 // "1..200", or where an endless hunt began.
 std::string seeds_text(const Hunt& hunt);
 

@@ -52,7 +52,8 @@ Json result_json(const RunResult& result, std::string_view revision) {
           {"simulated_ns", nanoseconds(result.end)},
           {"operations", to_json(result.operations)},
           {"checks", to_json(result.checks)},
-          {"probes", to_json(result.probes)}};
+          {"probes", to_json(result.probes)},
+          {"drawn", result.drawn}};
 }
 
 std::string hash_text(uint64_t hash) { return fmt::format("{:016x}", hash); }

@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <utility>
 
-#include "sim/explore/expectation.h"
 #include "sim/explore/groups.h"
 #include "sim/history/formats/utf8.h"
 #include "sim/report/text.h"
-#include "sim/run/simulation.h"
+#include "tools/cli/hunt_checks.h"
 
 namespace seedbed {
 
@@ -73,45 +73,112 @@ std::string reproduce(Selection selection, const CampaignFinding& finding, const
   return reproduce_line(selection, finding);
 }
 
-void add(std::vector<Case>& cases, const Group& group, const Selection& selection,
-         const Context& context) {
-  const CampaignFinding& finding = *group.first;
-  const std::string name = case_of(finding);
-  auto known =
+Case& case_named(std::vector<Case>& cases, std::string_view name) {
+  const auto known =
       std::find_if(cases.begin(), cases.end(), [&](const Case& one) { return one.name == name; });
-  if (known == cases.end()) known = cases.insert(cases.end(), {.name = name});
-  const std::string command = reproduce(selection, finding, context);
-  if (known->tag.empty() || known->text.empty()) {
-    known->tag = name == kConclusive ? "skipped" : name == kDeterministic ? "error" : "failure";
-    known->type = finding.verdict;
-    known->message = fmt::format("{}. Reproduce: {}", finding.message, command);
-  }
-  known->text += fmt::format(
-      "{}, the first is {}{}\n{}\n{}\n", count_text(group.count, "seed"), seed_text(finding.seed),
-      group.faults.empty() ? "" : fmt::format(", all under {}", fmt::join(group.faults, ", ")),
-      finding.message, command);
+  return known != cases.end() ? *known : cases.emplace_back(Case{.name = std::string(name)});
 }
 
-// Each finding belongs to one case, whatever else broke in the same run.
+void add(Case& known, const Group& group, const Selection& selection, const Context& context) {
+  const CampaignFinding& finding = *group.first;
+  const std::string command = reproduce(selection, finding, context);
+  if (known.text.empty()) {
+    known.tag = known.name == kConclusive      ? "skipped"
+                : known.name == kDeterministic ? "error"
+                                               : "failure";
+    known.type = finding.verdict;
+    known.message = fmt::format("{}. Reproduce: {}", finding.message, command);
+  }
+  const std::vector<std::string> drawn = drawn_for(selection, finding.seed);
+  known.text += fmt::format(
+      "{}, the first is {}{}\n{}\n{}{}\n", count_text(group.count, "seed"), seed_text(finding.seed),
+      group.faults.empty() ? "" : fmt::format(", all under {}", fmt::join(group.faults, ", ")),
+      finding.message, drawn.empty() ? "" : fmt::format("drawn: {}\n", fmt::join(drawn, ", ")),
+      command);
+}
+
+// A finding fails its own case, and that of every other check that broke in the same run.
 void add_findings(std::vector<Case>& cases, const Hunt& hunt, size_t scenario,
                   const Context& context) {
   std::map<std::string, std::vector<CampaignFinding>> by_case;
   for (const CampaignFinding& finding : hunt.result.findings) {
-    if (finding.scenario == scenario) by_case[case_of(finding)].push_back(finding);
+    if (finding.scenario != scenario) continue;
+    const std::string own = case_of(finding);
+    by_case[own].push_back(finding);
+    // These findings are not about the verdict, or there is none.
+    if (own == kDeterministic || own == kConclusive || own == kRequiredProbe) continue;
+    for (const std::string& check : finding.broken) {
+      if (check == own) continue;
+      CampaignFinding& other = by_case[check].emplace_back(finding);
+      other.message =
+          fmt::format("{} broke in a run whose first finding is {}: {}", check,
+                      finding.check.empty() ? finding.verdict : finding.check, finding.message);
+      if (hunt.result.checks[scenario].of(check, CheckStatus::kViolation) == 0 &&
+          hunt.result.checks[scenario].of(check, CheckStatus::kLiveness) > 0) {
+        other.verdict = to_string(Verdict::kLiveness);
+      }
+    }
   }
   for (const auto& [name, findings] : by_case) {
     for (const Group& group : group_findings(findings)) {
-      add(cases, group, hunt.selections[scenario], context);
+      add(case_named(cases, name), group, hunt.selections[scenario], context);
     }
   }
 }
 
-// Whether a check looked at something in any run. What a store of an earlier release kept does not
-// say so, and is believed.
-bool ever_ran(const CheckSpec& check, const Hunt& hunt, size_t scenario) {
-  const ScenarioTotals& totals = hunt.result.scenarios[scenario];
-  if (count_of(totals.looked, check.name) > 0) return true;
-  return totals.looked.empty() && hunt.result.runs_before > 0;
+// A case that passes if `reason` is empty.
+Case skipped_for(std::string_view name, std::string reason) {
+  return {.name = std::string(name),
+          .tag = reason.empty() ? "" : "skipped",
+          .message = std::move(reason)};
+}
+
+uint64_t runs_with_verdict(const CheckCounts& counts) {
+  uint64_t runs = 0;
+  for (int verdict = 0; verdict < kVerdicts; ++verdict)
+    runs += counts.of(static_cast<Verdict>(verdict));
+  return runs;
+}
+
+// Why a check that no finding names cannot be shown as passed; empty if it can.
+std::string why_not_passed(const CheckTally& check, const CheckCounts& counts) {
+  const std::string runs = count_text(check.runs(), "run");
+  if (check.broken() > 0) {
+    return fmt::format("it broke in {} of {}, which the scenario expects or which had no verdict",
+                       count_text(check.broken()), runs);
+  }
+  if (check.excused() > 0) {
+    return fmt::format("it broke in {} of {}, excused by a known weakness or a broken assumption",
+                       count_text(check.excused()), runs);
+  }
+  if (check.passed > 0) return "";
+  if (check.inconclusive > 0) return "it looked at nothing in these runs, or came to no conclusion";
+  return runs_with_verdict(counts) > 0 ? "this scenario does not ask for it"
+                                       : "no run is known to have come to a verdict";
+}
+
+std::string why_not_conclusive(const CheckCounts& counts) {
+  if (runs_with_verdict(counts) == 0) return "no run is known to have come to a verdict";
+  const uint64_t inconclusive = counts.of(Verdict::kInconclusive);
+  return inconclusive == 0 ? "" : count_text(inconclusive, "run") + " had no conclusion";
+}
+
+// Nothing broke if it is skipped: the hunt was too short to say more.
+Case coverage_case(const Hunt& hunt, size_t scenario) {
+  Case coverage =
+      skipped_for("coverage", hunt.result.came_to_its_end ? "" : "the hunt ended early");
+  for (const std::string& sentence : hunt.result.missing) {
+    const auto is_about = [&](const Selection& selection) {
+      return sentence.starts_with(selection.scenario.name + ":");
+    };
+    const bool of_a_scenario =
+        std::any_of(hunt.selections.begin(), hunt.selections.end(), is_about);
+    if (of_a_scenario && !is_about(hunt.selections[scenario])) continue;
+    coverage.tag = "skipped";
+    if (coverage.message.empty()) coverage.message = sentence;
+    coverage.text += sentence + "\n";
+  }
+  return coverage;
 }
 
 // Of a hunt that is not whole, no case may look as if all seeds had been judged.
@@ -120,7 +187,7 @@ void add_what_stopped_it(std::vector<Case>& cases, const Hunt& hunt) {
   if (!has_failed(hunt.result) && !interrupted && hunt.result.runs > 0) return;
   const auto ends =
       std::find_if(cases.begin(), cases.end(), [](const Case& one) { return one.name == kEnds; });
-  if (!ends->tag.empty()) return;
+  if (ends->tag == "failure") return;
   ends->tag = "error";
   ends->type = has_failed(hunt.result) ? "failure" : interrupted ? "interrupted" : "nothing";
   ends->message = has_failed(hunt.result) ? why_it_failed(hunt)
@@ -129,30 +196,18 @@ void add_what_stopped_it(std::vector<Case>& cases, const Hunt& hunt) {
 }
 
 std::vector<Case> cases_of(const Hunt& hunt, size_t scenario, const Context& context) {
-  const Selection& selection = hunt.selections[scenario];
+  const CheckCounts& counts = hunt.result.checks[scenario];
   std::vector<Case> cases;
-  const Setup setup = make_setup(selection.scenario);
-  for (const CheckSpec& check : selection.scenario.protocol->checks) {
-    Case& added = cases.emplace_back(Case{.name = check.name});
-    const bool asked = check.make(setup) != nullptr;
-    if (asked && ever_ran(check, hunt, scenario)) continue;
-    added.tag = "skipped";
-    added.message =
-        asked ? "it looked at nothing in these runs" : "this scenario does not ask for it";
+  for (const CheckTally& check : check_tallies(hunt, scenario)) {
+    cases.push_back(skipped_for(check.name, why_not_passed(check, counts)));
   }
-  for (const std::string_view name : {kEnds, kDeterministic, kConclusive}) {
-    cases.push_back({.name = std::string(name)});
-  }
+  cases.push_back(skipped_for(kEnds, counts.runs() > 0 ? "" : "no run is known to have ended"));
+  cases.push_back(
+      skipped_for(kDeterministic, counts.run_twice() > 0 ? "" : "no seed was run twice"));
+  cases.push_back(skipped_for(kConclusive, why_not_conclusive(counts)));
   add_findings(cases, hunt, scenario, context);
   add_what_stopped_it(cases, hunt);
-  Case coverage{.name = "coverage"};
-  for (const std::string& sentence : hunt.result.missing) {
-    if (!sentence.starts_with(selection.scenario.name + ":")) continue;
-    coverage.tag = "skipped";  // nothing broke: the hunt was too short to say more
-    if (coverage.message.empty()) coverage.message = sentence;
-    coverage.text += sentence + "\n";
-  }
-  cases.push_back(coverage);
+  cases.push_back(coverage_case(hunt, scenario));
   return cases;
 }
 

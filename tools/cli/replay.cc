@@ -8,6 +8,7 @@
 
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
@@ -19,6 +20,7 @@
 #include "tools/cli/crash.h"
 #include "tools/cli/from_outside.h"
 #include "tools/cli/json.h"
+#include "tools/cli/output_file.h"
 #include "tools/cli/reproducers.h"
 #include "tools/cli/selection.h"
 #include "tools/cli/text.h"
@@ -28,12 +30,14 @@ namespace seedbed {
 namespace {
 
 struct ReplayArguments {
-  std::string trace;
+  std::string trace;  // or a reproducer
+  std::optional<std::string> new_trace;
   bool json = false;
 };
 
 struct Replayed {
   RunResult result;
+  std::string trace;  // of that run
   std::optional<Divergence> divergence;
 };
 
@@ -47,15 +51,31 @@ void require_whole(TraceReader& reader) {
   }
 }
 
+const run::Script* script_of(const RecordedRun& recorded) {
+  return recorded.script ? &*recorded.script : nullptr;
+}
+
+// Runs with these options, and writes the trace that --trace asks for, if any.
+RunResult run_and_trace(const Scenario& scenario, uint64_t seed, RunOptions options,
+                        OutputFile* trace, const Context& context) {
+  Runner runner;
+  if (trace == nullptr) return runner.run(scenario, seed, options);
+  return record_run(
+      runner, scenario, seed, provenance(context),
+      [trace](std::string_view bytes) { trace->write(bytes); }, std::move(options));
+}
+
 Replayed run_again(const RecordedRun& recorded, const TraceFile& original) {
   constexpr uint64_t kOtherMemory = 0x9e3779b9;
   Replayed replayed;
   Runner runner;
   for (const uint64_t salt : {uint64_t{0}, kOtherMemory}) {
-    std::string trace;
+    std::string& trace = replayed.trace;
+    trace.clear();
     replayed.result =
         record_run(runner, recorded.scenario, recorded.seed, {.revision = recorded.revision},
-                   [&](std::string_view bytes) { trace += bytes; }, {.salt = salt});
+                   [&](std::string_view bytes) { trace += bytes; },
+                   {.script = script_of(recorded), .salt = salt});
     replayed.divergence =
         diff_traces(original, {trace, salt == 0 ? "the replay" : "the replay in other memory"});
     if (replayed.divergence) break;
@@ -74,20 +94,49 @@ std::string_view explanation(const Replayed& replayed, SameCode same) {
   return "not the same; the trace comes from another build of uncommitted code";
 }
 
+std::string stale_text(const RunResult& result) {
+  std::string text;
+  for (const std::string& line : result.stale) {
+    text += fmt::format("  stale       matches nothing here: {}\n", plain(line));
+  }
+  return text;
+}
+
 void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
            const ReplayArguments& arguments, const Context& context) {
   const std::string& revision = context.program.revision;
+  EventLog log(*recorded.scenario.protocol);
+  TraceReader reader(replayed.trace, "the replay");
+  const bool passed = replayed.result.verdict == Verdict::kPass;
+  if (!passed) replay(reader, {&log});
+  // The given trace shows this run only if the two are the same.
+  const std::string trace = replayed.divergence ? "" : shell_word(arguments.trace);
+  const ReportFacts facts{
+      .events = log.events(),
+      .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : trace,
+      .script = script_of(recorded)};
   if (arguments.json) {
     Json json = result_json(replayed.result, revision);
     json["recorded_revision"] = recorded.revision;
     json.update(divergence_json(replayed.divergence));
     json["explanation"] = explanation(replayed, same);
+    json["stale"] = replayed.result.stale;
+    if (arguments.new_trace) json["trace"] = *arguments.new_trace;
+    add_waits(json, report_input(recorded.scenario, replayed.result, facts, context));
     fmt::print("{}", dump(json));
     return;
   }
-  fmt::print("{}  {}\n", verdict_text(to_string(replayed.result.verdict), context.terminal),
-             run_name(replayed.result));
-  if (!replayed.result.reason.empty()) fmt::print("  {}\n\n", replayed.result.reason);
+  if (passed) {
+    Page page;
+    page.line(fmt::format("{}  {}", verdict_text("pass", context.terminal),
+                          plain(run_name(replayed.result))));
+    drawn_configuration(page, replayed.result.drawn);
+    if (arguments.new_trace) page.verbatim("trace", facts.trace_path);
+    fmt::print("{}{}", page.take(), expectation_text(recorded.scenario, replayed.result));
+  } else {
+    fmt::print("{}", result_text(recorded.scenario, replayed.result, facts, context));
+  }
+  fmt::print("{}", stale_text(replayed.result));
   fmt::print("  replay      {}\n", explanation(replayed, same));
   if (recorded.revision != revision) {
     fmt::print("  revision    {} here, {} in the trace\n", revision, recorded.revision);
@@ -97,10 +146,7 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
 
 // What the run of a reproducer says about the reproducer itself.
 std::string remarks(const Reproducer& reproducer, const RunResult& result, const Context& context) {
-  std::string text;
-  for (const std::string& line : result.stale) {
-    text += fmt::format("  stale       matches nothing here: {}\n", line);
-  }
+  std::string text = stale_text(result);
   if (to_string(result.verdict) != reproducer.verdict) {
     text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
   }
@@ -127,30 +173,35 @@ std::vector<NextStep> next_steps_after(const Reproducer& reproducer, const std::
     next.push_back({fmt::format("{} shrink {} --out small.repro", context.called, file),
                     "leave out all that it does not need"});
   }
+  next.push_back({fmt::format("{} show {}", context.called, file), "read its events"});
   const std::string& mutant = reproducer.scenario.mutant;
   if (!mutant.empty()) {
     next.push_back({fmt::format("{} list mutants {}", context.called, mutant),
                     "what was planted, and which check must notice it"});
-  } else if (next.empty()) {
-    next.push_back({fmt::format("{} regress", context.called), "replay everything that is kept"});
   }
   return next;
 }
 
-int replay_script(const ReplayArguments& arguments, const std::string& content,
+int replay_script(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
                   const Context& context) {
   const Reproducer reproducer = parse_reproducer(content, arguments.trace, context.protocols);
   const std::string file = shell_word(std::filesystem::absolute(arguments.trace).string());
   const std::string again = fmt::format("{} replay {}", shell_word(context.command()), file);
   EventLog log(*reproducer.scenario.protocol);
   FromOutside watcher(log);
-  Runner runner;
   RunResult result;
   {
     const CrashReport report =
         report_crash(reproducer.scenario, reproducer.seed, again, context, arguments.json);
-    result = replay(runner, reproducer, {.watchers = {&watcher}});
+    result = run_and_trace(reproducer.scenario, reproducer.seed,
+                           {.watchers = {&watcher}, .script = &reproducer.script}, trace, context);
   }
+  const ReportFacts facts{.events = log.events(),
+                          .reproduce = again,
+                          .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : "",
+                          .passes_without = reproducer.passes_without,
+                          .next = next_steps_after(reproducer, file, context),
+                          .script = &reproducer.script};
   if (arguments.json) {
     Json json = result_json(result, context.program.revision);
     json["faults"] = to_json(result.faults);
@@ -159,23 +210,18 @@ int replay_script(const ReplayArguments& arguments, const std::string& content,
                         {"trace_hash", hash_text(reproducer.trace_hash)},
                         {"revision", reproducer.revision}};
     json["stale"] = result.stale;
+    if (arguments.new_trace) json["trace"] = *arguments.new_trace;
+    add_waits(json, report_input(reproducer.scenario, result, facts, context));
     fmt::print("{}", dump(json));
   } else {
-    fmt::print("{}{}",
-               result_text(reproducer.scenario, result,
-                           {.events = log.events(),
-                            .reproduce = again,
-                            .schedule = schedule_of(reproducer),
-                            .passes_without = reproducer.passes_without,
-                            .next = next_steps_after(reproducer, file, context)},
-                           context),
+    fmt::print("{}{}", result_text(reproducer.scenario, result, facts, context),
                remarks(reproducer, result, context));
   }
   if (!result.stale.empty()) return kExitNothing;
   return exit_code(judge(reproducer.scenario, result));
 }
 
-int replay_trace(const ReplayArguments& arguments, const std::string& content,
+int replay_trace(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
                  const Context& context) {
   TraceReader reader(content, arguments.trace);
   const RecordedRun recorded = recorded_run(reader, context.protocols);
@@ -189,17 +235,27 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content,
                                  shell_word(std::filesystem::absolute(arguments.trace).string())),
                      context, arguments.json);
     replayed = run_again(recorded, {content, arguments.trace});
+    if (trace != nullptr) {
+      run_and_trace(recorded.scenario, recorded.seed, {.script = script_of(recorded)}, trace,
+                    context);
+    }
   }
   print(replayed, same, recorded, arguments, context);
   if (replayed.divergence && same == SameCode::kYes) return kExitNondeterminism;
+  if (!replayed.result.stale.empty()) return kExitNothing;
   return exit_code(judge(recorded.scenario, replayed.result));
 }
 
 int replay_file(ReplayArguments arguments, const Context& context) {
   arguments.trace = find_reproducer(arguments.trace, context);
   const std::string content = read_file(arguments.trace);
-  return looks_like_reproducer(content) ? replay_script(arguments, content, context)
-                                        : replay_trace(arguments, content, context);
+  std::unique_ptr<OutputFile> trace;
+  if (arguments.new_trace) trace = std::make_unique<OutputFile>(*arguments.new_trace);
+  const int code = looks_like_reproducer(content)
+                       ? replay_script(arguments, content, trace.get(), context)
+                       : replay_trace(arguments, content, trace.get(), context);
+  if (trace != nullptr) trace->commit();
+  return code;
 }
 
 }  // namespace
@@ -210,11 +266,14 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed run raft/partitions --seed 42 --trace partitions.trace\n"
                             "  seedbed replay partitions.trace\n"
                             "  seedbed replay partitions.trace --json\n"
-                            "  seedbed replay raft.b01-commit-old-term");
+                            "  seedbed replay raft.b01-commit-old-term --trace b01.trace");
   verb.add_option("FILE", arguments->trace,
                   "Written by run --trace, run --record or shrink; or the name\nof a kept "
                   "reproducer, which is that of its mutant")
       ->required();
+  verb.add_option("--trace", arguments->new_trace,
+                  "Record every event of the replay there, for check,\nanalyze and export")
+      ->type_name("FILE");
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return replay_file(*arguments, context); }; });

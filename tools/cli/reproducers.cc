@@ -35,19 +35,32 @@ std::string field_in_head(const fs::path& file, std::string_view field) {
   return {};
 }
 
+// The kept reproducer with that file name: the project's, or else the program's. Empty if none.
+fs::path kept_file(const std::string& name, const Context& context) {
+  std::vector<fs::path> folders{kProjectReproducers};
+  for (const fs::path scenarios : context.program.scenario_directories) {
+    if (!scenarios.empty()) folders.push_back(scenarios / "regressions");
+  }
+  if (!context.program.reproducers.empty()) folders.emplace_back(context.program.reproducers);
+  for (const fs::path& folder : folders) {
+    std::error_code ignored;
+    if (fs::is_regular_file(folder / name, ignored)) return folder / name;
+  }
+  return {};
+}
+
 }  // namespace
 
 bool is_kept(std::string_view name, const Context& context) {
-  std::error_code ignored;
-  return fs::is_regular_file(kept_reproducers(context) / file_of(name), ignored);
+  return !kept_file(file_of(name), context).empty();
 }
 
 std::string kept_bug(const Scenario& scenario, const Context& context) {
   if (!scenario.mutant.empty()) return is_kept(scenario.mutant, context) ? scenario.mutant : "";
   std::string first;
   for (const MutantSpec& mutant : scenario.protocol->mutants) {
-    if (!is_kept(mutant.name, context)) continue;
-    const fs::path file = kept_reproducers(context) / file_of(mutant.name);
+    const fs::path file = kept_file(file_of(mutant.name), context);
+    if (file.empty()) continue;
     if (field_in_head(file, "scenario_name:") == scenario.name) return mutant.name;
     if (first.empty()) first = mutant.name;
   }
@@ -58,8 +71,8 @@ std::string find_reproducer(const std::string& wanted, const Context& context) {
   std::error_code ignored;
   if (fs::exists(wanted, ignored) || wanted.find('/') != std::string::npos) return wanted;
   for (const std::string& name : {file_of(wanted), wanted}) {
-    const fs::path kept = kept_reproducers(context) / name;
-    if (fs::is_regular_file(kept, ignored)) return fs::proximate(kept, ignored).string();
+    const fs::path kept = kept_file(name, context);
+    if (!kept.empty()) return fs::proximate(kept, ignored).string();
   }
   return wanted;
 }
@@ -76,11 +89,12 @@ void write_reproducer(const std::string& path, const Reproducer& reproducer) {
 }
 
 fs::path regressions_directory(const Context& context) {
+  std::error_code ignored;
+  if (fs::is_directory(kProjectReproducers, ignored)) return kProjectReproducers;
   for (const std::string& scenarios : context.program.scenario_directories) {
-    std::error_code ignored;
     if (fs::is_directory(scenarios, ignored)) return fs::path(scenarios) / "regressions";
   }
-  return fs::path("scenarios") / "regressions";
+  return kProjectReproducers;
 }
 
 fs::path kept_reproducers(const Context& context) {
@@ -90,10 +104,10 @@ fs::path kept_reproducers(const Context& context) {
   return fs::is_directory(own, ignored) || came_along.empty() ? own : came_along;
 }
 
-std::vector<std::string> schedule_of(const Reproducer& reproducer) {
+std::vector<std::string> schedule_of(const run::Script& script) {
   std::vector<std::string> lines;
-  for (const auto& fault : reproducer.script.fault()) lines.push_back(in_words(fault));
-  for (const auto& choice : reproducer.script.choice()) lines.push_back(in_words(choice));
+  for (const auto& fault : script.fault()) lines.push_back(in_words(fault));
+  for (const auto& choice : script.choice()) lines.push_back(in_words(choice));
   return lines;
 }
 

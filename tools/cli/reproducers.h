@@ -30,15 +30,18 @@ std::string kept_bug(const Scenario& scenario, const Context& context);
 // The file appears under its name, or replaces what stood there, only when it is complete.
 void write_reproducer(const std::string& path, const Reproducer& reproducer);
 
-// Where reproducers are kept if nobody says otherwise: scenarios/regressions of the source tree, or
-// below the current directory.
+// Where a project keeps its reproducers, as seen from its root.
+inline constexpr std::string_view kProjectReproducers = "scenarios/regressions";
+
+// Where reproducers are kept if nobody says otherwise: scenarios/regressions below the current
+// directory if it exists, and else that of the program's source tree.
 std::filesystem::path regressions_directory(const Context& context);
 
 // Those to replay if nobody says which: of that folder or, if there is none, those that came with
 // the program.
 std::filesystem::path kept_reproducers(const Context& context);
 
-// The lines of its script, as people read them.
-std::vector<std::string> schedule_of(const Reproducer& reproducer);
+// The lines of a script, as people read them.
+std::vector<std::string> schedule_of(const run::Script& script);
 
 }  // namespace seedbed

@@ -1,5 +1,5 @@
-# Writes OUTPUT, a source file with the revision of SOURCE; leaves it alone if it says so already,
-# so that a new commit compiles one small file and no more. Run at every build: cmake -P.
+# Writes OUTPUT, a source file with VERSION and the revision of SOURCE; leaves it alone if it says
+# so already, so that a new commit compiles one small file and no more. Run at every build: cmake -P.
 execute_process(COMMAND git -C ${SOURCE} rev-parse --short=12 HEAD
   OUTPUT_VARIABLE revision OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE failed)
 if(failed)
@@ -14,6 +14,7 @@ endif()
 set(content "#include \"tools/cli/cli.h\"\n
 namespace seedbed {\n
 std::string library_revision() { return \"${revision}\"; }\n
+std::string library_version() { return \"${VERSION}\"; }\n
 }  // namespace seedbed\n")
 set(before "")
 if(EXISTS ${OUTPUT})

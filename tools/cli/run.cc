@@ -10,6 +10,7 @@
 #include "sim/explore/record.h"
 #include "sim/explore/twice.h"
 #include "sim/report/event_log.h"
+#include "sim/report/waits.h"
 #include "tools/cli/arguments.h"
 #include "tools/cli/context.h"
 #include "tools/cli/crash.h"
@@ -36,6 +37,7 @@ struct RunArguments {
 };
 
 struct Executed {
+  Scenario scenario;  // resolved
   RunResult result;
   std::string difference;  // when it was run again; empty: none, or it was not
   bool repeated = false;
@@ -61,7 +63,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   FromOutside watcher(log);
   RunOptions options;
   if (!arguments.json) options.watchers.push_back(&watcher);
-  Executed executed;
+  Executed executed{.scenario = resolve(selection.scenario, seed)};
   const auto begin = std::chrono::steady_clock::now();
   if (trace == nullptr) {
     executed.result = runner.run(selection.scenario, seed, options);
@@ -71,7 +73,12 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
         [trace](std::string_view bytes) { trace->write(bytes); }, std::move(options));
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
-  executed.repeated = arguments.twice || is_worth_repeating(selection.scenario, executed.result);
+  executed.repeated = arguments.twice || is_worth_repeating(executed.scenario, executed.result);
+  // JSON needs the events only to say what the servers wait for.
+  if (arguments.json && lacks_progress(executed.result) && !executed.scenario.data.real_time()) {
+    report.mute();
+    runner.run(selection.scenario, seed, {.watchers = {&watcher}});
+  }
   if (executed.repeated) {
     report.mute();
     executed.difference = difference_when_run_again(runner, selection.scenario, executed.result);
@@ -95,11 +102,12 @@ void print_difference(const std::string& difference) {
 }
 
 std::string json_text(const RunArguments& arguments, const Selection& selection,
-                      const Executed& executed, const Context& context) {
+                      const Executed& executed, const EventLog& log, const Context& context) {
   const RunResult& result = executed.result;
   Json json = result_json(result, context.program.revision);
   json["faults"] = to_json(result.faults);
-  json["unreached"] = judge(selection.scenario, result).unreached;
+  json["unreached"] = judge(executed.scenario, result).unreached;
+  add_waits(json, report_input(executed.scenario, result, {.events = log.events()}, context));
   json["wall_ns"] = executed.wall.count();
   if (tells_of_second_run(arguments, selection.scenario, executed)) {
     json["nondeterminism"] = executed.difference;
@@ -143,14 +151,15 @@ int run_once(const RunArguments& arguments, const Context& context) {
   EventLog log(*selection.scenario.protocol);
   const Executed executed = execute(arguments, selection, seed, context, log, trace.get());
   const RunResult& result = executed.result;
-  const auto small = arguments.json ? nullptr : explain(selection.scenario, result, context);
+  auto small = arguments.json ? nullptr : explain(selection.scenario, result, context);
+  if (small != nullptr && !small->is_small()) small.reset();
   const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
   const bool says_so = tells_of_second_run(arguments, selection.scenario, executed);
   if (says_so && !arguments.json) print_difference(executed.difference);
   fmt::print(
       "{}", arguments.json
-                ? json_text(arguments, selection, executed, context)
-                : result_text(selection.scenario, result,
+                ? json_text(arguments, selection, executed, log, context)
+                : result_text(executed.scenario, result,
                               {.events = log.events(),
                                .reproduce = as_called(context, selection, seed),
                                .trace_path = arguments.trace ? shell_word(*arguments.trace) : "",
@@ -165,7 +174,7 @@ int run_once(const RunArguments& arguments, const Context& context) {
     write_reproducer(*arguments.record, make_reproducer(selection, seed, result, context));
   }
   if (!executed.difference.empty()) return kExitNondeterminism;
-  return exit_code(judge(selection.scenario, result));
+  return exit_code(judge(executed.scenario, result));
 }
 
 }  // namespace

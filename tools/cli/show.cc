@@ -13,6 +13,7 @@
 #include "tools/cli/arguments.h"
 #include "tools/cli/context.h"
 #include "tools/cli/json.h"
+#include "tools/cli/trace_file.h"
 
 namespace seedbed {
 namespace {
@@ -69,7 +70,7 @@ bool names_key(std::string_view text, std::string_view key) {
 }
 
 int show(const ShowArguments& arguments, const Context& context) {
-  const std::string bytes = read_file(arguments.trace);
+  const std::string bytes = read_trace(arguments.trace, context);
   TraceReader reader(bytes, arguments.trace);
   const Time from = arguments.from ? moment("--from", *arguments.from) : kStart;
   const Time to = arguments.to ? moment("--to", *arguments.to) : Time::max();
@@ -112,7 +113,7 @@ struct StateArguments {
 };
 
 int state(const StateArguments& arguments, const Context& context) {
-  const std::string bytes = read_file(arguments.trace);
+  const std::string bytes = read_trace(arguments.trace, context);
   TraceReader reader(bytes, arguments.trace);
   const std::set<NodeId> chosen = chosen_nodes(reader, arguments.nodes);
   const std::vector<std::string> names = nodes_of(reader);
@@ -144,8 +145,11 @@ void add_show(CLI::App& app, const Context& context, Command* chosen) {
   CLI::App& verb = add_verb(app, "show", "Print the events of a trace in words",
                             "  seedbed run raft/partitions --seed 42 --trace failure.trace\n"
                             "  seedbed show failure.trace --from 7s --to 8s --node n1\n"
-                            "  seedbed show failure.trace --key k3 | less");
-  verb.add_option("TRACE", arguments->trace, "A trace, from run --trace")->required();
+                            "  seedbed show failure.trace --key k3 | less\n"
+                            "  seedbed show small.repro");
+  verb.add_option("TRACE", arguments->trace,
+                  "A trace, from run --trace; or a reproducer,\nwhich is run")
+      ->required();
   verb.add_option("--from", arguments->from, "Begin at this time of the run: 0s, 7.204s, 350ms");
   verb.add_option("--to", arguments->to, "End at this time");
   verb.add_option("--node", arguments->nodes, "Only what concerns this node\n(may be repeated)");
@@ -159,7 +163,9 @@ void add_state(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<StateArguments>();
   CLI::App& verb = add_verb(app, "state", "Say what a trace proves about each node",
                             "  seedbed state failure.trace --at 7.204s --node n1");
-  verb.add_option("TRACE", arguments->trace, "A trace, from run --trace")->required();
+  verb.add_option("TRACE", arguments->trace,
+                  "A trace, from run --trace; or a reproducer,\nwhich is run")
+      ->required();
   verb.add_option("--at", arguments->at, "At this time of the run [its end]");
   verb.add_option("--node", arguments->nodes, "Only this node\n(may be repeated)");
   verb.callback([=, &context] { *chosen = [=, &context] { return state(*arguments, context); }; });

@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "sim/core/check.h"
+#include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/world/sabotage.h"
 #include "tools/cli/arguments.h"
@@ -19,6 +20,7 @@
 #include "tools/cli/output_file.h"
 #include "tools/cli/reproducers.h"
 #include "tools/cli/selection.h"
+#include "tools/cli/text.h"
 
 namespace seedbed {
 namespace {
@@ -105,11 +107,12 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
                                {"wall_ns", took.count()},
                                {"from", json_of(before)},
                                {"to", json_of(after)},
-                               {"schedule", schedule_of(shrunk.best)},
+                               {"schedule", schedule_of(shrunk.best.script)},
                                {"passes_without", shrunk.best.passes_without},
                                {"verdict", shrunk.best.verdict},
                                {"check", shrunk.best.check},
-                               {"message", shrunk.best.message}}));
+                               {"message", shrunk.best.message},
+                               {"drawn", drawn_in(shrunk.best.scenario)}}));
     return;
   }
   Page page;
@@ -120,16 +123,17 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
   page.item("before", count_text(before.faults, "fault"));
   page.item("now", size_text(after));
   page.item("breaks", fmt::format("{}: {}", shrunk.best.check, shrunk.best.message));
+  drawn_configuration(page, drawn_in(shrunk.best.scenario));
   constexpr size_t kMostScheduled = 12;
-  const std::vector<std::string> schedule = schedule_of(shrunk.best);
+  const std::vector<std::string> schedule = schedule_of(shrunk.best.script);
   for (size_t i = 0; i < std::min(schedule.size(), kMostScheduled); ++i) {
-    page.item(i == 0 ? "schedule" : "", schedule[i]);
+    page.item(i == 0 ? "schedule" : "", schedule_text(schedule[i]));
   }
   if (schedule.size() > kMostScheduled) {
     page.item("", fmt::format("and {} more lines", schedule.size() - kMostScheduled));
   }
   if (!shrunk.best.passes_without.empty()) {
-    page.item("passes", "without " + shrunk.best.passes_without);
+    page.item("passes", "without " + schedule_text(shrunk.best.passes_without));
   }
   page.verbatim("file", path);
   page.blank();

@@ -11,7 +11,7 @@
 #include "sim/report/text.h"
 #include "sim/run/simulation.h"
 #include "tools/cli/from_outside.h"
-#include "tools/cli/reproducers.h"
+#include "tools/cli/text.h"
 
 namespace seedbed {
 namespace {
@@ -53,18 +53,20 @@ SmallRun::SmallRun(Reproducer reproducer, const Context& context)
   Runner runner;
   result_ = replay(runner, reproducer_, {.watchers = {&watcher}});
   tell_of(reproducer_.check, &result_);
-  const Scenario& scenario = reproducer_.scenario;
-  input_ = std::make_unique<ReportInput>(ReportInput{.result = result_,
-                                                     .protocol = *scenario.protocol,
-                                                     .node_names = node_names(scenario),
-                                                     .parts = node_parts(scenario),
-                                                     .servers = make_setup(scenario).servers.size(),
-                                                     .events = log_.events(),
-                                                     .revision = context.program.revision,
-                                                     .schedule = schedule_of(reproducer_),
-                                                     .passes_without = reproducer_.passes_without,
-                                                     .size = size_text(reproducer_),
-                                                     .absent = absent_text(reproducer_)});
+  input_ = std::make_unique<ReportInput>(report_input(reproducer_.scenario, result_,
+                                                      {.events = log_.events(),
+                                                       .passes_without = reproducer_.passes_without,
+                                                       .script = &reproducer_.script},
+                                                      context));
+  input_->size = size_text(reproducer_);
+  input_->absent = absent_text(reproducer_);
+}
+
+bool SmallRun::is_small() const {
+  constexpr size_t kMaxOperations = 20;
+  constexpr size_t kMaxFaults = 12;  // as many as a report lists
+  const Size size = size_of(reproducer_);
+  return size.operations <= kMaxOperations && size.faults <= kMaxFaults;
 }
 
 std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& result,

@@ -19,6 +19,8 @@ class SmallRun {
 
   // Valid as long as this.
   const ReportInput& input() const { return *input_; }
+  // False if the search left more operations or faults than a reader can follow.
+  bool is_small() const;
 
  private:
   Reproducer reproducer_;

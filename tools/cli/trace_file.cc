@@ -5,6 +5,11 @@
 #include <fstream>
 
 #include "sim/core/hash.h"
+#include "sim/explore/reproducer.h"
+#include "sim/report/text.h"
+#include "tools/cli/crash.h"
+#include "tools/cli/reproducers.h"
+#include "tools/cli/selection.h"
 
 namespace seedbed {
 namespace {
@@ -41,6 +46,26 @@ Json chain_json(const CauseChain& chain) {
 Provenance provenance(const Context& context) {
   return {.revision = context.program.revision,
           .notes = {{std::string(kBuildNote), build_of(context)}}};
+}
+
+std::string read_trace(const std::string& wanted, const Context& context) {
+  const std::string path = find_reproducer(wanted, context);
+  std::string content = read_file(path);
+  if (!looks_like_reproducer(content)) return content;
+  const Reproducer reproducer = read_reproducer(path, context);
+  const std::string again = fmt::format("{} replay {}", context.called, shell_word(path));
+  const CrashReport report =
+      report_crash(reproducer.scenario, reproducer.seed, again, context, /*json=*/false);
+  std::string trace;
+  Runner runner;
+  const RunResult result =
+      record_run(runner, reproducer.scenario, reproducer.seed, provenance(context),
+                 [&](std::string_view bytes) { trace += bytes; }, {.script = &reproducer.script});
+  for (const std::string& line : result.stale) {
+    fmt::print(stderr, "{}: warning: {} is stale, this line matches nothing: {}\n",
+               context.program.name, path, plain(line));
+  }
+  return trace;
 }
 
 SameCode same_code(const trace::Header& header, const Context& context) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "sim/explore/record.h"
 #include "sim/trace/diff.h"
@@ -14,6 +15,10 @@ namespace seedbed {
 
 // What the traces of this program say about it: its revision, and which build it is.
 Provenance provenance(const Context& context);
+
+// The bytes of the trace at `wanted`. If `wanted` is a reproducer, by path or name, it is run and
+// the trace of that run is returned. Throws ConfigError if the file cannot be read.
+std::string read_trace(const std::string& wanted, const Context& context);
 
 // Whether the trace was recorded by the same code as this program's: then a run that differs from
 // it is nondeterminism, else perhaps an edit.

@@ -7,3 +7,5 @@ target_compile_definitions(cli_program PRIVATE
   SEEDBED_TEST_SCENARIOS="${PROJECT_SOURCE_DIR}/tests/cli")
 add_executable(mistakes_program mistakes.cc)
 target_link_libraries(mistakes_program PRIVATE seedbed::cli seedbed_options)
+add_executable(dice_program dice.cc)
+target_link_libraries(dice_program PRIVATE seedbed::cli test_kv seedbed_options)

@@ -67,6 +67,7 @@ class Server final : public Process {
       static int calls = 0;
       env_.sleep(Duration(++calls));
     }
+    INVARIANT(mutant_ != "kv.late-assertion" || requests_ < 49, "the 50th request may not be");
     if (++requests_ != 20) return;
     INVARIANT(mutant_ != "kv.assertion", "request {} may not be", requests_);
     INVARIANT(mutant_ != "kv.mumble", "it said \xff\xfe and {}", requests_);
@@ -181,6 +182,7 @@ ProtocolSpec spec() {
   const std::pair<const char*, const char*> mutants[] = {{"forgetful", "loses every fifth write"},
                                                          {"deaf", "refuses every request"},
                                                          {"assertion", "breaks its own invariant"},
+                                                         {"late-assertion", "breaks it much later"},
                                                          {"mumble", "says what is no UTF-8"},
                                                          {"scribble", "writes to a pipe"},
                                                          {"throw", "throws an exception"},
