@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <regex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 const fs::path kHere = fs::path(repository()) / "tests/released";
+const fs::path kFiles3b3874d2 = kHere / "files-3b3874d2";
 constexpr std::string_view kReadme = "README.txt";
 
 // The folders of files, one for each release that left some.
@@ -40,7 +42,7 @@ Told tell(const fs::path& files, const std::string& command) {
   std::string pattern = (fs::temp_directory_path() / "seedbed-released-XXXXXX").string();
   EXPECT_NE(mkdtemp(pattern.data()), nullptr);
   const fs::path place = pattern;
-  fs::copy(files, place / "files");
+  fs::copy(files, place / "files", fs::copy_options::recursive);
   fs::create_directory(place / "bin");
   fs::create_symlink(program("seedbed"), place / "bin" / "seedbed");
   const std::string line = "cd '" + (place / "files").string() + "' && unset SEEDBED_ROOT; PATH='" +
@@ -57,6 +59,7 @@ Told tell(const fs::path& files, const std::string& command) {
 TEST(ReleasedFiles, AreOpenedAndJudgedAsTheyWereThen) {
   EXPECT_FALSE(releases().empty());
   for (const fs::path& files : releases()) {
+    if (files == kFiles3b3874d2) continue;  // its README has no transcripts
     const std::vector<Told> all = told_in(read(files / kReadme));
     EXPECT_FALSE(all.empty()) << files;
     for (const Told& then : all) {
@@ -64,6 +67,93 @@ TEST(ReleasedFiles, AreOpenedAndJudgedAsTheyWereThen) {
       EXPECT_EQ(lost(then, now), "") << files << "\n$ " << then.command << "\n" << now.output;
     }
   }
+}
+
+// A command, with what the README of its folder says of it.
+struct Documented {
+  std::string command;
+  int status = 0;
+  std::vector<std::string> output;  // parts of it; the first is its beginning
+};
+
+std::vector<Documented> commands_of_3b3874d2() {
+  const std::string same = "the same, event by event";
+  return {
+      {"seedbed check calvin.seedtrace", 0, {"PASS"}},
+      {"seedbed check saga.seedtrace", 0, {"PASS"}},
+      {"seedbed check crdt.seedtrace", 0, {"PASS"}},
+      {"seedbed replay calvin.seedtrace", 0, {"PASS", same}},
+      {"seedbed replay saga.seedtrace", 0, {"PASS", same}},
+      {"seedbed replay crdt.seedtrace", 0, {"PASS", same}},
+      {"seedbed replay calvin.repro", 1, {"VIOLATION", "\n  OneOrder: "}},
+      {"seedbed replay crdt.repro", 1, {"VIOLATION", "\n  OrderedOnce: "}},
+      {"seedbed check command.seedtrace", 1, {"VIOLATION", "\n  UniqueIds: "}},
+      {"seedbed replay command.seedtrace", 1, {"VIOLATION", same}},
+      {"seedbed replay command.repro", 1, {"VIOLATION", "\n  UniqueIds: "}},
+      {"seedbed regress .",
+       1,
+       {"", "ok      calvin.repro", "ok      crdt.repro", "FAILED  command.repro  is back"}},
+      {"seedbed list findings --store hunt.sqlite", 0, {"", "violation", "OrderedOnce", "--seed 6"}},
+      {"seedbed check skew.edn --consistency serializable", 1, {"VIOLATION", "G2-item"}},
+      {"seedbed check --verify skew.cert", 0, {"PASS", "serializable"}},
+      {"seedbed check --verify snapshot.cert", 0, {"PASS", "snapshot-isolation"}},
+      {"seedbed learn hint exactly-once", 0, {"Hint 2 of 4"}},
+      {"seedbed learn grade exactly-once --key example",
+       1,
+       {"", "FAIL  crashes", "AtLeastOnce: ", "60 of 100 points"}}};
+}
+
+void expect_as_documented(const Documented& then) {
+  const Told now = tell(kFiles3b3874d2, "COLUMNS=200; export COLUMNS; " + then.command);
+  SCOPED_TRACE("$ " + then.command + "\n" + now.output);
+  EXPECT_EQ(now.status, then.status);
+  EXPECT_TRUE(now.output.starts_with(then.output.front()));
+  for (const std::string& part : then.output) {
+    EXPECT_NE(now.output.find(part), std::string::npos) << part;
+  }
+}
+
+TEST(FilesOf3b3874d2, AreJudgedAsTheirReadmeSays) {
+  for (const Documented& then : commands_of_3b3874d2()) expect_as_documented(then);
+}
+
+TEST(FilesOf3b3874d2, EveryCommandOfTheReadmeIsTestedWithItsExitStatus) {
+  const std::regex listed(R"(\n  (seedbed .*?)  +.*exit (\d))");
+  const std::string readme = read(kFiles3b3874d2 / kReadme);
+  std::vector<std::string> documented;
+  for (std::sregex_iterator at(readme.begin(), readme.end(), listed), end; at != end; ++at) {
+    documented.push_back(at->str(1) + ": " + at->str(2));
+  }
+  std::vector<std::string> tested;
+  for (const Documented& one : commands_of_3b3874d2()) {
+    tested.push_back(one.command + ": " + std::to_string(one.status));
+  }
+  EXPECT_EQ(tested, documented);
+}
+
+TEST(FilesOf3b3874d2, TheCommandsThatMadeThemStillWork) {
+  const std::string tiny =
+      " --seed 1 --set workload.operations=4 --set clients=2 --set faults.begin_ms=50"
+      " --set faults.end_ms=400 --set limits.settle_ms=200 --trace new.seedtrace";
+  const std::string shrink = " --record a.repro >a.txt; seedbed shrink a.repro --out b.repro --time 1s";
+  const std::vector<Documented> commands{
+      {"seedbed run calvin/registers" + tiny, 0, {"PASS"}},
+      {"seedbed run saga/crashes" + tiny, 0, {"PASS"}},
+      {"seedbed run crdt/cart --seed 1 --set workload.operations=8 --set faults.end_ms=800"
+       " --set limits.settle_ms=200 --trace new.seedtrace", 0, {"PASS"}},
+      {"seedbed run calvin/partitions --seed 1 --json --mutant calvin.b04-leaves-out-late-batches" + shrink,
+       0, {"SHRUNK", "OneOrder"}},
+      {"seedbed run crdt/cart --seed 6 --json --mutant crdt.orders-anywhere" + shrink, 0, {"SHRUNK", "OrderedOnce"}},
+      {"seedbed run maelstrom/unique-ids --command 'python3 ids.py' --seed 1"
+       " --set workload.operations=20 --set faults.end_ms=2000 --set 'faults.dose[crash].slots=4'"
+       " --trace new.seedtrace --record new.repro", 1, {"", "UniqueIds: "}},
+      {"seedbed hunt crdt/cart --mutant crdt.orders-anywhere --seeds 10 --workers 1"
+       " --store hunt.sqlite", 1, {"FOUND", "OrderedOnce"}},
+      {"seedbed check skew.edn --consistency serializable --certificate new.cert", 1, {"VIOLATION"}},
+      {"seedbed check skew.edn --consistency snapshot-isolation --certificate new.cert", 0, {"PASS"}},
+      {"seedbed learn start exactly-once --lang python --dir new", 0, {"exactly-once"}},
+      {"seedbed learn grade exactly-once --key example --json --junit new.xml", 1, {"{", "\"points\":60,"}}};
+  for (const Documented& then : commands) expect_as_documented(then);
 }
 
 TEST(Told, IsReadWithItsExitStatus) {
