@@ -45,6 +45,7 @@ std::vector<OptionSpec> option_specs() {
       {"staleness_ms", "how stale a read of a cache may be", 0, kLarge},
       {"reads_skip_disk", "check that reads write nothing"},
       {"majority_writes", "check that writes wait for a majority"},
+      {"synced_writes", "check that writes wait for the disks of a majority"},
       {"step_limit_ms", "real time for one step of a node", 1, kLarge},
       {"memory_limit_mib", "resident memory of a node with its child processes", 1, kLarge},
       {"messages_per_second", "messages from one node, in virtual time", 1, kLarge},

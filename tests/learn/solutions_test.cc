@@ -27,8 +27,11 @@ std::vector<std::string> solution_files() {
   return files;
 }
 
+// "== MISTAKE" begins the usual form of a mistake. "== MISTAKE, HOW: PART" begins another form that
+// its hints name, with the part that it must fail.
 struct WrongSolution {
   std::string mistake;
+  std::string part;  // empty for the usual form
   std::vector<std::pair<std::string, std::string>>
       changes;  // with a line end in front of each line
 
@@ -44,7 +47,11 @@ std::vector<WrongSolution> wrong_solutions(const std::string& text) {
   std::istringstream lines(text);
   char before = 0;
   for (std::string line; std::getline(lines, line); before = line[0]) {
-    if (line[0] == '=') all.push_back({.mistake = line.substr(3)});
+    if (line[0] == '=') {
+      const size_t colon = line.find(": ");
+      all.push_back({.mistake = line.substr(3),
+                     .part = colon == std::string::npos ? "" : line.substr(colon + 2)});
+    }
     if (line[0] == '-' && before != '-') all.back().changes.emplace_back();
     if (line[0] == '-') all.back().changes.back().first += "\n" + line.substr(1);
     if (line[0] == '+') all.back().changes.back().second += "\n" + line.substr(1);
@@ -95,6 +102,7 @@ TEST_P(Solutions, EachWrongOneIsRecognisedOnOneScreen) {
       wrong_solutions(shell.read(solutions_folder() + GetParam() + ".wrong"));
   ASSERT_FALSE(all.empty());
   for (const WrongSolution& wrong : all) {
+    if (!wrong.part.empty()) continue;
     hand_in(wrong.made_of(reference));
     const Ran ran = learn("watch --once");
     SCOPED_TRACE(wrong.mistake + "\n" + ran.out);
@@ -104,6 +112,25 @@ TEST_P(Solutions, EachWrongOneIsRecognisedOnOneScreen) {
               std::string::npos);
     EXPECT_LE(std::count(ran.out.begin(), ran.out.end(), '\n'), 24);
     EXPECT_TRUE(learn("hint").out.starts_with("Hint 1 of 4: "));
+  }
+}
+
+// A part earns its points only if all its seeds pass. Hunting them is quicker than a whole grade.
+TEST_P(Solutions, EveryOtherMistakeThatAHintNamesCostsPoints) {
+  const std::string catalogue =
+      shell.read(repository() + "/exercises/" + exercise + "/exercise.textproto");
+  for (const WrongSolution& wrong :
+       wrong_solutions(shell.read(solutions_folder() + GetParam() + ".wrong"))) {
+    if (wrong.part.empty()) continue;
+    std::smatch seeds;
+    ASSERT_TRUE(std::regex_search(catalogue, seeds,
+                                  std::regex('"' + wrong.part + R"(" points: \d+ seeds: (\d+))")));
+    hand_in(wrong.made_of(reference));
+    const Ran ran = shell.run("cd work && " + program("seedbed") + " hunt scenarios/" + wrong.part +
+                              ".textproto --fail-fast --store none --json --seeds " + seeds.str(1));
+    ASSERT_EQ(ran.code, 1) << wrong.mistake << "\n" << ran.out << ran.err;
+    const std::string check = ran.json()["failures"][0]["check"];
+    EXPECT_TRUE(check != "ProgramRuns" && check != "SpeaksProtocol") << wrong.mistake << ran.out;
   }
 }
 

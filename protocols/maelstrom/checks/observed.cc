@@ -56,7 +56,10 @@ void Observed::follow(const TraceEvent& event) {
     case EventKind::kPause: outages_.push_back({fact(event, "is paused")}); break;
     case EventKind::kStart:
     case EventKind::kResume: came_back(event); break;
-    case EventKind::kDurable: durable_writes_.push_back(fact(event, "writes to disk")); break;
+    case EventKind::kDurable:
+      durable_writes_.push_back(fact(event, "writes to disk"));
+      horizons_of_writes_.push_back(horizons_[number(event.node)]);
+      break;
     default: completed_ = event.value == static_cast<uint64_t>(RunEnd::kCompleted);
   }
 }

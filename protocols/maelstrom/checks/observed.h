@@ -88,6 +88,8 @@ class Observed {
   const std::vector<Outage>& outages() const { return outages_; }
   const std::vector<Fact>& messages_between_servers() const { return between_servers_; }
   const std::vector<Fact>& durable_writes() const { return durable_writes_; }
+  // For each of durable_writes(), the horizon of its node at that moment.
+  const std::vector<Horizon>& horizons_of_writes() const { return horizons_of_writes_; }
   uint64_t starts() const { return starts_; }
   Time now() const { return now_; }
   // Whether the run came to its planned end, so that all work should be finished.
@@ -120,6 +122,7 @@ class Observed {
   std::vector<Outage> outages_;
   std::vector<Fact> between_servers_;
   std::vector<Fact> durable_writes_;
+  std::vector<Horizon> horizons_of_writes_;
   uint64_t starts_ = 0;
   Time now_{};
   bool completed_ = false;

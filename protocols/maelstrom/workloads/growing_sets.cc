@@ -4,7 +4,10 @@
 //   g-set       add {element}; read -> {value}
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
 #include <set>
+#include <vector>
 
 #include "protocols/maelstrom/workloads/kind.h"
 
@@ -75,19 +78,43 @@ struct GrowingSet {
     }
   }
 
+  // Catches nodes that share a real file, or anything else outside the simulated network.
+  static void spreads_by_messages(const Observed& run, Judge& judge) {
+    std::map<Json, std::vector<const Call*>> adds;
+    for (const Call* add : run.calls(kWords.add)) adds[add->request[kWords.element]].push_back(add);
+    for (const Call* read : run.acknowledged("read")) {
+      judge.evaluated();
+      const auto may_be_known = [&](const Call* add) { return read->may_know(*add); };
+      for (const Json& element : read->reply[kWords.elements]) {
+        const auto found = adds.find(element);
+        if (found == adds.end() ||
+            std::any_of(found->second.begin(), found->second.end(), may_be_known))
+          continue;
+        const Call& add = *found->second.front();
+        return judge.find({fmt::format("{} returned {}, which no message can have brought from {}",
+                                       read->server, excerpt(element), add.server),
+                           {read->answered, add.arrived},
+                           "nodes share nothing but messages"});
+      }
+    }
+  }
+
   static Kind kind(std::string name, std::string meaning, Replies replies) {
-    return {.name = std::move(name),
-            .meaning = std::move(meaning),
-            .replies = std::move(replies),
-            .draw = draw,
-            .ask = ask,
-            .checks = {check("NothingInvented", "a read finds only what clients have written",
-                             nothing_invented),
-                       check("ReachesAll", "in the end every node has all that was acknowledged",
-                             reaches_all)},
-            .serve = serve,
-            .ends_with_reads = true,
-            .unordered = kWords.elements};
+    return {
+        .name = std::move(name),
+        .meaning = std::move(meaning),
+        .replies = std::move(replies),
+        .draw = draw,
+        .ask = ask,
+        .checks = {check("NothingInvented", "a read finds only what clients have written",
+                         nothing_invented),
+                   check("SpreadsByMessages", "a node knows only what messages have brought to it",
+                         spreads_by_messages),
+                   check("ReachesAll", "in the end every node has all that was acknowledged",
+                         reaches_all)},
+        .serve = serve,
+        .ends_with_reads = true,
+        .unordered = kWords.elements};
   }
 };
 

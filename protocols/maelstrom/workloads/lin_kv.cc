@@ -1,6 +1,10 @@
 // read {key} -> {value}; write {key, value}; cas {key, from, to}
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
+#include <set>
+
 #include "protocols/maelstrom/services/stores.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/linear/linearizability_checker.h"
@@ -63,6 +67,41 @@ void majority_confirms(const Observed& run, Judge& judge) {
   }
 }
 
+// The servers that may have made the write durable, and may have said so before its reply: each
+// wrote to its disk after it could know of the write, and was heard from after that.
+size_t disks_that_may_hold(const Observed& run, const Call& write) {
+  const std::vector<Fact>& durable = run.durable_writes();
+  auto one = std::partition_point(durable.begin(), durable.end(), [&](const Fact& fact) {
+    return fact.event < write.arrived.event;
+  });
+  std::set<NodeId> servers;
+  for (; one != durable.end() && one->event < write.answered.event; ++one) {
+    const Horizon& known = run.horizons_of_writes()[static_cast<size_t>(one - durable.begin())];
+    const bool after_request = known[number(write.arrived.node)] >= write.arrived.event;
+    if (after_request && write.horizon[number(one->node)] >= one->event) servers.insert(one->node);
+  }
+  return servers.size();
+}
+
+void majority_syncs(const Observed& run, Judge& judge) {
+  // A node need not store a value that the key already has.
+  std::map<Json, int> writers;
+  for (const Call* write : run.calls("write")) ++writers[write->request["value"]];
+  for (const Call* cas : run.calls("cas")) ++writers[cas->request["to"]];
+  const size_t servers = run.directory().servers().size();
+  for (const Call* write : run.acknowledged("write")) {
+    judge.evaluated();
+    const size_t disks = disks_that_may_hold(run, *write);
+    if (2 * disks > servers || writers[write->request["value"]] > 1) continue;
+    return judge.find(
+        {fmt::format(
+             "{} acknowledged a write that only {} of {} nodes can have confirmed as synced",
+             write->server, disks, servers),
+         {write->answered, write->arrived},
+         "first a majority syncs it: a power failure then cannot take it"});
+  }
+}
+
 void reads_skip_disk(const Observed& run, Judge& judge) {
   constexpr size_t kForEachChange = 2;
   constexpr size_t kForElections = 40;
@@ -103,6 +142,10 @@ Kind lin_kv_kind() {
                  check("MajorityConfirms",
                        "a write is acknowledged only after word from a majority", majority_confirms,
                        [](const wire::Options& options) { return options.majority_writes(); }),
+                 check("MajoritySyncs",
+                       "a write is acknowledged only after a majority has synced it",
+                       majority_syncs,
+                       [](const wire::Options& options) { return options.synced_writes(); }),
                  check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
                        [](const wire::Options& options) { return options.reads_skip_disk(); })},
       .serve = serve_register};
