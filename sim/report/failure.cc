@@ -336,7 +336,7 @@ void fired_faults(Page& page, const ReportInput& input, EventIndex end, const In
                                   ? (moment ? "still on at that time" : "to the end")
                                   : "until " + seconds_text(fault.end->time);
     page.hanging(fmt::format("        {:>9}  ", seconds_text(fault.begin->time)),
-                 fmt::format("{}, {}  [fault {}]", fault_text(fault), until, fault.begin->id));
+                 fmt::format("{}, {}", fault_text(fault), until));
   }
 }
 

@@ -111,10 +111,10 @@ TEST(SmallRun, DoesNotRepeatTheExplanationOrShowTheIdOfAFault) {
   const auto lines_with = [&](const std::string& pattern) {
     return shell.run("grep -cE '" + pattern + "' report").out;
   };
-  for (const std::string once : {"Promised:", "Was:", "Should be:", "in a small run"}) {
+  for (const std::string once : {"Promised:", "Was:", "Should be:"}) {
     EXPECT_EQ(lines_with(once), "1\n") << once << "\n" << shell.read("report");
   }
-  EXPECT_EQ(lines_with("^ +[0-9]+  "), "0\n");
+  EXPECT_EQ(lines_with("^ +[0-9]+  |81008"), "0\n");
 }
 
 TEST(SmallRun, IsShownOnlyIfItIsSmall) {
@@ -122,6 +122,7 @@ TEST(SmallRun, IsShownOnlyIfItIsSmall) {
   const auto has_small_run = [&](const std::string& mutant) {
     const Ran ran = shell.run("seedbed run kv/calm --seed 1 --mutant " + mutant);
     EXPECT_EQ(ran.code, 1);
+    EXPECT_EQ(ran.out.find("Promised:"), ran.out.rfind("Promised:"));
     return ran.out.find("in a small run") != std::string::npos;
   };
   EXPECT_TRUE(has_small_run("kv.forgetful"));
