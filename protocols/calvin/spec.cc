@@ -5,6 +5,7 @@
 
 #include "protocols/calvin/calvin.pb.h"
 #include "protocols/calvin/checks/invariants.h"
+#include "protocols/calvin/checks/speculative_answers.h"
 #include "protocols/calvin/client.h"
 #include "protocols/calvin/server/server.h"
 #include "protocols/calvin/words.h"
@@ -19,6 +20,8 @@
 #include "sim/check/transactions/lists.h"
 #include "sim/check/transactions/orders.h"
 #include "sim/check/transactions/serializability.h"
+#include "sim/run/recovery_check.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::calvin {
 namespace {
@@ -40,6 +43,30 @@ const wire::Options& default_options() {
     return defaults;
   }();
   return options;
+}
+
+std::vector<OptionSpec> option_specs() {
+  constexpr int64_t kHourMs = 3'600'000;
+  constexpr int64_t kMostEpochs = 1'000'000'000;
+  return {
+      {"replicas", "servers of each partition; servers / replicas is the number of partitions", 1,
+       10'000},
+      {"epoch_ms", "how long a leader collects requests for one batch, in ms", 1, kHourMs},
+      {"idle_epoch_ms", "the length of an epoch without requests, in ms", 1, kHourMs},
+      {"election_timeout_ms", "the election timeout of each partition's Raft group, in ms", 1,
+       kHourMs},
+      {"request_timeout_ms", "how long a client waits before it asks another server, in ms", 0,
+       kHourMs},
+      {"checkpoint_every", "log entries between two checkpoints; 0: no checkpoints", 0,
+       kMostEpochs},
+      {"keep_epochs", "epochs for which batches and remote reads are kept at least", 0,
+       kMostEpochs},
+      {"asynchronous", "a leader's replica executes a batch and answers before it is committed"},
+  };
+}
+
+bool checks_recovery(const Setup& setup) {
+  return setup.scenario != nullptr && setup.scenario->check_recovery();
 }
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -66,6 +93,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   server.keep = static_cast<Epoch>(options.keep_epochs());
   server.asynchronous = options.asynchronous();
   server.rules = rules_of(setup);
+  server.reports_retention = checks_recovery(setup);
   return std::make_unique<Server>(env, layout_of(setup), std::move(server));
 }
 
@@ -76,11 +104,22 @@ std::unique_ptr<Client> make_client(Env& env, const Setup& setup) {
 
 // Safety needs nobody. For progress, a majority of each partition's servers must come back.
 Tolerance survives(const Setup& setup) {
+  const Layout layout = layout_of(setup);
+  size_t smallest_group = setup.servers.size();
+  for (uint32_t partition = 0; partition < layout.partitions(); ++partition) {
+    smallest_group = std::min(smallest_group, layout.members(Partition{partition}).size());
+  }
   return {.servers_down = static_cast<uint32_t>(setup.servers.size()),
-          .servers_lost = 1,
+          .servers_lost = static_cast<uint32_t>(smallest_group > 0 ? (smallest_group - 1) / 2 : 0),
           .survives_power_loss = true,
           .clock_drift_ppm = 1'000'000,
           .clock_error = 24h};
+}
+
+// Without the last server of a partition, keys would move to other partitions.
+bool needs_server(const Setup& setup, NodeId server) {
+  const Layout layout = layout_of(setup);
+  return layout.members(layout.partition_of(server)).size() == 1;
 }
 
 // --- Checks ---
@@ -103,9 +142,13 @@ Checked make(OfStates checker, const Setup& setup) {
   return checker(reports, setup.views->get<Explanations>(reports));
 }
 
-Checked as_promised(const Setup& setup, Checked checker) {
+// `arguments` are those of the constructor of T, a check of histories.
+template <class T, class... Arguments>
+Checked as_promised(const Setup& setup, const Arguments&... arguments) {
+  Checked checker = std::make_unique<T>(arguments...);
   if (!options_of(setup).asynchronous()) return checker;
-  return make_excused(std::move(checker), order_of(setup));
+  return make_excused(std::move(checker), std::make_unique<T>(arguments...),
+                      setup.views->get<SpeculativeAnswers>(order_of(setup)));
 }
 
 // A check of histories, where that workload is run.
@@ -115,7 +158,7 @@ CheckSpec seen_by_clients(std::string name, std::string promise,
   auto make = [name, workloads](const Setup& setup) -> Checked {
     const bool asked =
         std::find(workloads.begin(), workloads.end(), setup.workload) != workloads.end();
-    return asked ? as_promised(setup, std::make_unique<T>(name)) : nullptr;
+    return asked ? as_promised<T>(setup, name) : nullptr;
   };
   return {std::move(name), std::move(promise), Evidence::kClients, std::move(make), {}};
 }
@@ -177,6 +220,15 @@ std::vector<CheckSpec> checks_of_the_order() {
          return options_of(setup).asynchronous() ? make_lost_answers(order) : make_durable(order);
        },
        {}},
+      {"Retains",
+       "a server keeps batches and remote reads as long as another partition may need them",
+       Evidence::kWorld,
+       [](const Setup& setup) -> Checked {
+         if (!checks_recovery(setup)) return nullptr;
+         return make_retains(order_of(setup), static_cast<Epoch>(options_of(setup).keep_epochs()));
+       },
+       {}},
+      recovery_check(),
   };
 }
 
@@ -220,8 +272,7 @@ std::vector<CheckSpec> checks_of_clients() {
        Evidence::kClients,
        [](const Setup& setup) -> Checked {
          if (setup.workload != "lookup") return nullptr;
-         return as_promised(
-             setup, std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model()));
+         return as_promised<LinearizabilityChecker>(setup, "Linearizable", key_value_model());
        }},
       {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
        [](const Setup& setup) {
@@ -262,7 +313,9 @@ ProtocolSpec spec() {
   spec.default_options = &default_options();
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};
+  spec.options = option_specs();
   spec.survives = survives;
+  spec.needs_server = needs_server;
   spec.make_process = make_process;
   spec.make_client = make_client;
   spec.checks = checks();

@@ -70,6 +70,19 @@ class TrueAnswers final : public AnswerChecker {
  public:
   explicit TrueAnswers(OrderPtr order) : AnswerChecker("TrueAnswers", std::move(order)) {}
 
+  void on_event(const TraceEvent& event) override {
+    AnswerChecker::on_event(event);
+    if (event.kind != EventKind::kSend) return;
+    const auto* answer = payload_as<wire::Submit::Response>(event);
+    if (answer == nullptr || answer->outcome() == wire::OUTCOME_DONE) return;
+    if (order().last_operation(answer->client()) > answer->number()) return;
+    accuse(event, *answer,
+           fmt::format("c{} is told that its operation {} came too late, but the order has no "
+                       "later operation of that client",
+                       answer->client(), answer->number()),
+           {.actual = "the operation is refused as too late", .expected = "its result"});
+  }
+
  private:
   void judge(const TraceEvent& event, const wire::Submit::Response& answer,
              const std::set<std::string>* due) override {

@@ -1,12 +1,17 @@
 // Finishes: nothing that stands in the logs is left undone.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/checks/reports.h"
+#include "protocols/calvin/procedures/operation.h"
+#include "protocols/calvin/procedures/procedure.h"
 #include "sim/core/limits.h"
 
 namespace seedbed::calvin {
@@ -16,6 +21,78 @@ using Kind = Report::Kind;
 
 constexpr Duration kTimeToExecute = std::chrono::seconds(1);
 constexpr uint32_t kStarves = 6;  // restarts
+constexpr Duration kTimeToRestart = std::chrono::seconds(2);
+
+// Follows the order, and finds transactions whose restart does not come or does not help.
+class RestartTracker {
+ public:
+  struct Pending {
+    const Placed* last = nullptr;  // the execution that recorded the restart
+    Time at{};                     // when that was in the logs
+    Time unchanged_since{};        // since then nobody else has changed what it reads
+  };
+
+  explicit RestartTracker(Time healed_at) : healed_at_(healed_at) {}
+
+  void add(const Placed& placed, Time at) {
+    Group& group = groups_[placed.request.home];
+    if (group.pending > 0) group.waited += std::max(at, healed_at_) - group.updated;
+    group.updated = std::max(at, healed_at_);
+    if (group.waited > kTimeToRestart && neglected_ == nullptr) neglected_ = group.last;
+    if (placed.request.name.restarts > 0) group.waited = {};
+
+    const std::string again = again_key(placed.request.name.client, placed.request.home);
+    for (const auto& [key, value] : placed.changes) {
+      if (key != again) {
+        changed_by_[key] = placed.number;
+      } else if (!value) {
+        group.pending -= pending_.erase(key);
+      } else {
+        if (!pending_.contains(key)) ++group.pending;
+        group.last = &placed;
+        note_restart(pending_[key], placed, at);
+      }
+    }
+  }
+
+  // Restarts that are recorded and not done, by their key in the store.
+  const std::map<std::string, Pending>& pending() const { return pending_; }
+  // Every restart that followed one of the same operation without a change to the keys it read.
+  const std::vector<Pending>& futile() const { return futile_; }
+  // A restart of a partition that sequenced none while restarts waited for too long in all, each
+  // until its client asked again; null if there is none.
+  const Placed* neglected() const { return neglected_; }
+
+ private:
+  // The restarts of one home partition.
+  struct Group {
+    size_t pending = 0;
+    const Placed* last = nullptr;  // that recorded a restart
+    Time updated{};
+    Duration waited{};  // with restarts pending, since healing and the last sequenced restart
+  };
+
+  void note_restart(Pending& pending, const Placed& placed, Time at) {
+    const auto was_changed = [&](const std::string& key) {
+      const auto by = changed_by_.find(key);
+      return by != changed_by_.end() && by->second > pending.last->number;
+    };
+    const KeySet& reads = placed.request.footprint.reads;
+    const bool is_futile = pending.last != nullptr &&
+                           pending.last->request.name.number == placed.request.name.number &&
+                           std::none_of(reads.begin(), reads.end(), was_changed);
+    pending = {
+        .last = &placed, .at = at, .unchanged_since = is_futile ? pending.unchanged_since : at};
+    if (is_futile) futile_.push_back(pending);
+  }
+
+  std::map<std::string, size_t> changed_by_;  // Placed::number of the last change of each key
+  std::map<std::string, Pending> pending_;
+  std::vector<Pending> futile_;
+  std::map<Partition, Group> groups_;
+  const Placed* neglected_ = nullptr;
+  Time healed_at_;
+};
 
 class Finishes final : public ReportChecker {
  public:
@@ -35,7 +112,10 @@ class Finishes final : public ReportChecker {
       case EventKind::kStart: up_.insert(event.node); break;
       case EventKind::kCrash: up_.erase(event.node); break;
       case EventKind::kOutside: outside_.insert(event.node); break;
-      case EventKind::kHeal: healed_ = true; break;
+      case EventKind::kHeal:
+        healed_ = true;
+        healed_at_ = event.time;
+        break;
       case EventKind::kEnd:
         end_ = event;
         end_.name = end_.bytes = {};
@@ -56,6 +136,7 @@ class Finishes final : public ReportChecker {
         if (up_.contains(server) && !outside_.contains(server)) look(server, due);
       }
     }
+    check_restarts();
     for (const Placed& placed : order().transactions()) look(placed.id, placed.request.name);
   }
 
@@ -78,6 +159,39 @@ class Finishes final : public ReportChecker {
               .expected = fmt::format("epoch {}, where the logs end", due)});
   }
 
+  // A client that retries hides these failures from the check Progress.
+  void check_restarts() {
+    const auto restarts = [](const Placed& placed) {
+      return std::ranges::any_of(placed.changes,
+                                 [](const auto& one) { return one.first.starts_with(kAgain); });
+    };
+    if (std::ranges::none_of(order().transactions(), restarts)) return;
+    RestartTracker tracker(healed_at_);
+    for (const Placed& placed : order().transactions()) {
+      tracker.add(placed, order().complete_at(placed.id.epoch).value_or(end_.time));
+    }
+    const Placed* neglected = tracker.neglected();
+    for (const auto& [key, pending] : tracker.pending()) {
+      if (end_.time - std::max(pending.at, healed_at_) > kTimeToRestart) neglected = pending.last;
+    }
+    if (neglected != nullptr) {
+      return stuck(*neglected, "must restart, and no leader has sequenced it again");
+    }
+    for (const RestartTracker::Pending& futile : tracker.futile()) {
+      if (futile.last->request.name.restarts < kStarves) continue;
+      if (futile.at - std::max(futile.unchanged_since, healed_at_) <= kTimeToRestart) continue;
+      return stuck(*futile.last, "keeps restarting, though nobody changes the keys that it reads");
+    }
+  }
+
+  void stuck(const Placed& placed, const std::string& what) {
+    conclude(CheckStatus::kLiveness,
+             fmt::format("{} {}", in_words(placed.id, placed.request), what),
+             {fact(end_, fmt::format("{} {}", to_string(placed.id), what))}, end_.index,
+             {.actual = "it " + what,
+              .expected = "after healing, a restart that finds the right keys within 2 s"});
+  }
+
   void look(const TxnId& id, const RequestName& name) {
     if (name.restarts < kStarves) return;
     excuse_by("CAL-W2", CheckStatus::kLiveness,
@@ -90,6 +204,7 @@ class Finishes final : public ReportChecker {
   std::set<NodeId> up_;
   std::set<NodeId> outside_;  // of those that are healed
   bool healed_ = false;
+  Time healed_at_{};
   TraceEvent end_;
   std::map<NodeId, Epoch> epochs_;  // through there, by its own word
 };

@@ -39,10 +39,18 @@ std::unique_ptr<Checker> make_equal_states(ReportsPtr reports, ExplanationsPtr e
 // transaction after the other. Evaluates states.
 std::unique_ptr<Checker> make_serial_oracle(ReportsPtr reports, ExplanationsPtr explanations);
 
+// --- Retention: retains.cc ---
+
+// Retains: a server announces only checkpoints that it has written, and keeps batches and remote
+// reads for `keep` epochs, and until a majority of each other partition has announced a checkpoint
+// that includes them. Needs ServerOptions::reports_retention. Evaluates batches.
+std::unique_ptr<Checker> make_retains(OrderPtr order, Epoch keep);
+
 // --- In the end: ends.cc ---
 
 // Finishes: after healing, every server that is up has executed all that the logs have, and no
-// transaction was put in order over and over: that is the weakness CAL-W2. Evaluates servers.
+// transaction waits for its restart. Many restarts of one transaction are the weakness CAL-W2,
+// unless they go on after healing while nobody changes what it reads. Evaluates servers.
 std::unique_ptr<Checker> make_finishes(ReportsPtr reports);
 
 // --- Answers: answers.cc ---
@@ -56,7 +64,8 @@ std::unique_ptr<Checker> make_true_answers(OrderPtr order);
 // Durable where replication is asynchronous: an answer that is not what the order makes, or of an
 // operation that no log has, is the weakness CAL-W1.
 std::unique_ptr<Checker> make_lost_answers(OrderPtr order);
-// What `inner` finds is the weakness CAL-W1 if there was such an answer.
+// A violation of `inner` is the weakness CAL-W1 if such an answer came before it and touched its
+// data (speculative_answers.h).
 std::unique_ptr<Checker> make_excused(std::unique_ptr<Checker> inner, OrderPtr order);
 // RestartsOnce: a transaction that must restart is put in order once for that. Evaluates restarts.
 std::unique_ptr<Checker> make_restarts_once(OrderPtr order);

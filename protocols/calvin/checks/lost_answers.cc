@@ -5,7 +5,6 @@
 
 #include "protocols/calvin/calvin.pb.h"
 #include "protocols/calvin/checks/invariants.h"
-#include "sim/check/excused.h"
 #include "sim/check/payload.h"
 
 namespace seedbed::calvin {
@@ -40,6 +39,15 @@ std::optional<Fact> LostAnswers::first(const Order& order, bool astray) const {
     if (is_astray == astray) return told.fact;
   }
   return std::nullopt;
+}
+
+std::vector<LostAnswers::Speculative> LostAnswers::speculative(const Order& order) const {
+  std::vector<Speculative> answers;
+  for (const auto& [index, told] : told_) {
+    if (told.by.order != order.digest(told.by.epoch))
+      answers.push_back({told.operation, told.fact});
+  }
+  return answers;
 }
 
 namespace {
@@ -80,42 +88,10 @@ class DurableLater final : public Checker {
   LostAnswers answers_;
 };
 
-class ExcusedByLoss final : public ExcusedChecker {
- public:
-  ExcusedByLoss(std::unique_ptr<Checker> inner, OrderPtr order)
-      : ExcusedChecker(std::move(inner)), order_(std::move(order)) {}
-  EventKinds interests() const override {
-    return LostAnswers::interests().with(EventKind::kInvoke).with(EventKind::kReturn);
-  }
-  bool needs(Topic topic) const override {
-    return LostAnswers::needs(topic) || ExcusedChecker::interests().contains(topic.kind);
-  }
-  void on_event(const TraceEvent& event) override {
-    order_->follow(event);
-    answers_.follow(event);
-    ExcusedChecker::on_event(event);
-  }
-
- private:
-  std::optional<Excuse> excuse(const CheckResult&) override {
-    const auto lost = answers_.lost(*order_);
-    if (!lost) return std::nullopt;
-    return Excuse{.weakness = kWeakness,
-                  .because = "a leader had answered before the others had its batch",
-                  .facts = {*lost}};
-  }
-
-  OrderPtr order_;
-  LostAnswers answers_;
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_lost_answers(OrderPtr order) {
   return std::make_unique<DurableLater>(std::move(order));
-}
-std::unique_ptr<Checker> make_excused(std::unique_ptr<Checker> inner, OrderPtr order) {
-  return std::make_unique<ExcusedByLoss>(std::move(inner), std::move(order));
 }
 
 }  // namespace seedbed::calvin

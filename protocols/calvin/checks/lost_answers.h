@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "protocols/calvin/checks/order.h"
 #include "sim/check/checker.h"
@@ -28,6 +29,14 @@ class LostAnswers {
   std::optional<Fact> lost(const Order& order) const { return first(order, true); }
   std::optional<Fact> wrong(const Order& order) const { return first(order, false); }
   uint64_t answers() const { return told_.size(); }
+
+  struct Speculative {
+    std::pair<uint32_t, uint64_t> operation;  // the client, and its number
+    Fact fact;
+  };
+  // At the end: all answers of servers that had executed what no log has, in the order of time. The
+  // order may give the same answer, but at a later moment than the client was told.
+  std::vector<Speculative> speculative(const Order& order) const;
 
  private:
   // What a server has executed last, since its process began.

@@ -114,6 +114,8 @@ void Order::execute(const TxnId& id, Request request) {
   Interpreter::End end = interpreter_.run(request);
   if (end.again) due_again_.insert(*end.again);
   placed.answered = end.answer.has_value();
+  uint64_t& last = last_operations_[request.name.client];
+  if (placed.answered) last = std::max(last, request.name.number);
   if (end.answer)
     answers_.at({request.name.client, request.name.number}).insert(*std::move(end.answer));
   placed.changes = std::move(end.changes);

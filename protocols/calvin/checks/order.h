@@ -109,6 +109,11 @@ class Order {
     const auto place = answers_.find({client, operation});
     return place == answers_.end() ? nullptr : &place->second;
   }
+  // The highest number of an operation that the order has executed for the client; 0: none.
+  uint64_t last_operation(uint32_t client) const {
+    const auto place = last_operations_.find(client);
+    return place == last_operations_.end() ? 0 : place->second;
+  }
 
  private:
   struct Ahead {
@@ -158,6 +163,7 @@ class Order {
   uint64_t batches_ = 0;
   std::optional<Misnumbered> misnumbered_;
   HashMap<std::pair<uint32_t, uint64_t>, std::set<std::string>> answers_;
+  std::map<uint32_t, uint64_t> last_operations_;  // by client
   Interpreter interpreter_;
   std::set<RequestName> due_again_;  // must be put in order once more, and are not yet
   std::vector<Logged> logged_;

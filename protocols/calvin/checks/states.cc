@@ -29,12 +29,31 @@ class EqualStates final : public ReportChecker {
                      to->push_back(view_);
                    }}) {}
 
+  EventKinds interests() const override {
+    return ReportChecker::interests().with(EventKind::kReached);
+  }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kReached || ReportChecker::needs(topic);
+  }
+
   void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kReached) return check_exit(event);
     explanations_->follow(event);
     ReportChecker::on_event(event);
   }
 
  private:
+  // The exit repairs the replica, but either its state or the comparison was wrong.
+  void check_exit(const TraceEvent& event) {
+    if (event.name != "calvin.differed") return;
+    violate(event,
+            fmt::format("n{} exits because its state differs from the state of its leader",
+                        number(event.node)),
+            {fact(event, "finds another digest of the state in the log than its own")},
+            {.actual = "two digests for the state after one epoch",
+             .expected = "the same digest on all replicas"});
+  }
+
   void judge(const Report& report) override {
     const bool starts = report.event.kind == EventKind::kStart;
     if (!starts && !tells_a_state(report)) return;

@@ -216,7 +216,8 @@ EncodedCheckpoint Executor::encoded_checkpoint() const {
   ByteWriter out;
   put_state(epoch, order_, data, out);
   // What is shared of later epochs, is shared anew.
-  const std::span kept(shared_.begin(), shared_.lower_bound({.epoch = epoch + 1}));
+  const Epoch through = options_.rules.checkpoints_remote_reads() ? epoch : 0;
+  const std::span kept(shared_.begin(), shared_.lower_bound({.epoch = through + 1}));
   out.u32(static_cast<uint32_t>(kept.size()));
   size_t size = 0;
   for (const auto& [id, bytes] : kept) size += bytes.size();

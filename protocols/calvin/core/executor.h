@@ -138,6 +138,11 @@ class Executor {
   // remember.
   std::optional<Reads> shared(const TxnId& id) const;
 
+  // The values that this server has read for other partitions and still keeps, encoded.
+  const FlatMap<TxnId, std::string>& retained_reads() const { return shared_; }
+  // The digest of the order through the last complete epoch.
+  uint64_t order() const { return order_; }
+
   const Store& store() const { return store_; }
   // The state behind the last complete epoch. Nobody stops for it.
   Checkpoint checkpoint() const;

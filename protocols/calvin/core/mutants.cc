@@ -52,6 +52,9 @@ constexpr std::array kMutants = {
     MutantInfo{Mutant::kB14, "calvin.b14-own-epoch-count",
                "A re-elected leader continues its own old count of epochs, not that of the log.",
                "OneBatch", "Thomson et al., SIGMOD 2012, section 3.1"},
+    MutantInfo{Mutant::kCheckpointOmitsReads, "calvin.b15-checkpoint-omits-reads",
+               "A checkpoint omits the values that the server has read for other partitions.",
+               "Recovered", "Thomson et al., SIGMOD 2012, section 5"},
     MutantInfo{
         Mutant::kCh07, "calvin.ch07-no-log",
         "There is no log: whoever receives a request executes it at once, and tells the others.",

@@ -27,6 +27,7 @@ enum class Mutant {
   kB13,   // what lives elsewhere than the row is written an epoch later
   kB14,   // a leader that is elected again goes on behind the last epoch that it has opened
   kCh07,  // whoever is asked executes at once, and tells the others
+  kCheckpointOmitsReads,
 };
 
 using MutantInfo = seedbed::PlantedBug<Mutant>;

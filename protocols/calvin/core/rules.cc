@@ -88,4 +88,9 @@ Epoch Rules::epoch_of_checkpoint(Epoch completed) const {
   return mutant_ == Mutant::kB11 ? std::numeric_limits<Epoch>::max() : completed;
 }
 
+bool Rules::checkpoints_remote_reads() const {
+  // CAL-B15: a lagging partition asks for them in vain once all replicas have restarted.
+  return mutant_ != Mutant::kCheckpointOmitsReads;
+}
+
 }  // namespace seedbed::calvin

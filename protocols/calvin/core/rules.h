@@ -57,6 +57,8 @@ class Rules {
 
   // As of which epoch a checkpoint is taken, if all through `completed` is done.
   Epoch epoch_of_checkpoint(Epoch completed) const;
+  // Whether a checkpoint includes the values that the server has read for other partitions.
+  bool checkpoints_remote_reads() const;
 
  private:
   Mutant mutant_;

@@ -59,6 +59,8 @@ class BatchLog {
 
   // The batch of that epoch; one without requests if it is not kept. Valid until the log changes.
   const EncodedBatch& at(Epoch epoch) const;
+  // The kept batches that have requests.
+  const FlatMap<Epoch, EncodedBatch>& batches() const { return batches_; }
 
   std::string encode() const;
   // False, and nothing changes, if the bytes are none of that. What this log has beyond them stays.

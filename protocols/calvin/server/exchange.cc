@@ -213,6 +213,7 @@ void Server::fetch_checkpoint() {
     if (!checkpoint) continue;
     env_.reached("calvin.caught_up_by_checkpoint");
     install(*std::move(checkpoint));
+    schedule_own_log();
     break;
   }
   fetching_ = false;

@@ -98,8 +98,10 @@ void Server::end_epochs(const std::vector<State>& epochs) {
   const Epoch last = epochs.back().epoch;
   sequencer_.done_through(last);
   const Epoch dispensable = retention_.dispensable(last);
+  const Epoch dropped = log_.dropped();
   log_.drop_through(dispensable);
   executor_.forget_through(dispensable);
+  if (options_.reports_retention && log_.dropped() != dropped) report_retained();
   for (const State& epoch : epochs) {
     comparison_.holds(epoch);
     if (std::exchange(reported_, epoch.hash) == epoch.hash) continue;

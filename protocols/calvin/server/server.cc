@@ -40,6 +40,7 @@ Server::Server(Env& env, Layout layout, ServerOptions options)
       missed_(env.scheduler()) {}
 
 void Server::start() {
+  if (number(env_.incarnation()) == 1) describe_checkpoint(StateOrigin::kRecovered, "");
   listen();
   env_.spawn("sequencer", [this] { keep_sequencing(); });
   env_.spawn("ask", [this] { keep_asking(); });
@@ -80,6 +81,7 @@ std::string Server::snapshot() const {
   out.u64(checkpoint.state.epoch);
   out.string(checkpoint.bytes);
   out.string(log);
+  describe_checkpoint(StateOrigin::kLive, out.bytes());
   return out.take();
 }
 
@@ -89,9 +91,12 @@ bool Server::restore(std::string_view state) {
   auto checkpoint = decode_checkpoint(in.string_view());
   const std::string_view log = in.string_view();
   if (!checkpoint || checkpoint->epoch != epoch || !in.finished()) return false;
+  const bool is_recovery = log_.last() == 0 && executor_.store().completed() == 0;
   if (!log_.restore(log)) return false;
   env_.reached("calvin.recovered_from_checkpoint");
   install(*std::move(checkpoint));
+  if (is_recovery) describe_checkpoint(StateOrigin::kRecovered, state);
+  schedule_own_log();
   return true;
 }
 
@@ -118,6 +123,9 @@ void Server::install(Checkpoint checkpoint) {
     began.set_hash(reported_ = executor_.store().hash());
     env_.probe(began);
   }
+}
+
+void Server::schedule_own_log() {
   for (Epoch epoch = scheduler_.settled() + 1; epoch <= log_.last(); ++epoch) {
     const EncodedBatch& encoded = log_.at(epoch);
     LoggedBatch batch =

@@ -33,6 +33,7 @@
 #include "protocols/raft/server/group_member.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
+#include "sim/world/state_fields.h"
 
 namespace seedbed::calvin {
 
@@ -45,6 +46,7 @@ struct ServerOptions {
   // Whether a batch is executed in the replica of its leader before it is in the log for good.
   bool asynchronous = false;
   Rules rules = Rules();
+  bool reports_retention = false;  // in probes, for the check Retains
 };
 
 class Server final : public Process, private raft::GroupService {
@@ -63,6 +65,12 @@ class Server final : public Process, private raft::GroupService {
   bool deposed(raft::Term term) override;
   // Goes on from there, unless it is further already.
   void install(Checkpoint checkpoint);
+  // Schedules the batches of its own log that the executor has not had yet.
+  void schedule_own_log();
+
+  // --- description.cc ---
+  void describe_checkpoint(StateOrigin origin, std::string_view snapshot) const;
+  void report_retained();
 
   // --- sequencing.cc ---
   Request request_of(const wire::Submit::Request& asked) const;

@@ -1,0 +1,146 @@
+// Retains: a server keeps what other partitions may still need (server/retention.h). A server that
+// drops it early stalls the system only if the wrong servers fail later, so this check applies the
+// rule itself.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocols/calvin/calvin.pb.h"
+#include "protocols/calvin/checks/invariants.h"
+#include "sim/check/payload.h"
+
+namespace seedbed::calvin {
+namespace {
+
+class Retains final : public Checker {
+ public:
+  Retains(OrderPtr order, Epoch keep)
+      : Checker("Retains"),
+        order_(std::move(order)),
+        keep_(keep),
+        groups_(order_->layout().partitions()) {}
+
+  EventKinds interests() const override { return Order::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return Order::needs(topic) || topic.kind == EventKind::kDurable ||
+           is_about<wire::Checkpointed, wire::HasCheckpoint, wire::Retained>(topic);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    order_->follow(event);
+    if (event.kind == EventKind::kDurable) {
+      Checkpoints& checkpoints = checkpoints_[event.node];
+      checkpoints.written = checkpoints.taken;
+    } else if (const auto* taken = payload_as<wire::Checkpointed>(event)) {
+      checkpoints_[event.node].taken = taken->epoch();
+    } else if (const auto* announced = payload_as<wire::HasCheckpoint>(event)) {
+      check_announcement(event, announced->epoch());
+    } else if (const auto* retained = payload_as<wire::Retained>(event)) {
+      check_retained(event, *retained);
+    }
+  }
+
+  void finish() override { evaluated(order_->batches()); }
+
+ private:
+  // The epochs of a server's checkpoints.
+  struct Checkpoints {
+    Epoch taken = 0;      // the last one
+    Epoch written = 0;    // the last one after which the disk has made anything durable
+    Epoch announced = 0;  // the highest one that other partitions were told of
+  };
+  struct Group {
+    Epoch completed = 0;  // the highest that a member has reported
+    Epoch searched = 0;   // no epoch up to this one has remote reads that must be kept
+  };
+
+  void check_announcement(const TraceEvent& event, Epoch epoch) {
+    Checkpoints& checkpoints = checkpoints_[event.node];
+    checkpoints.announced = std::max(checkpoints.announced, epoch);
+    if (epoch <= checkpoints.written) return;
+    violate(event,
+            fmt::format("n{} announces a checkpoint of epoch {}, which is not on its disk",
+                        number(event.node), epoch),
+            {fact(event, fmt::format("announces a checkpoint of epoch {}", epoch))},
+            {.actual = fmt::format("a checkpoint of epoch {} is announced", epoch),
+             .expected = fmt::format("at most epoch {}, the last one that it has written",
+                                     checkpoints.written)});
+  }
+
+  void check_retained(const TraceEvent& event, const wire::Retained& retained) {
+    const Partition self = order_->layout().partition_of(event.node);
+    Group& group = groups_[number(self)];
+    group.completed = std::max<Epoch>(group.completed, retained.completed());
+    const Epoch limit = droppable(self);
+    if (retained.dropped() > limit) {
+      return accuse(event, fmt::format("its batches through epoch {}", retained.dropped()), limit);
+    }
+    const std::optional<TxnId> needed = first_remote_read_after(limit, self);
+    if (!needed || needed->epoch > retained.completed()) return;
+    if (retained.oldest_reads() != 0 && retained.oldest_reads() <= needed->epoch) return;
+    accuse(event, fmt::format("the values that it read for {}", to_string(*needed)), limit);
+  }
+
+  // The last epoch whose batches and reads the partition may drop.
+  Epoch droppable(Partition self) {
+    const Epoch completed = groups_[number(self)].completed;
+    Epoch limit = completed - std::min(completed, keep_);
+    for (uint32_t other = 0; other < groups_.size(); ++other) {
+      if (Partition{other} == self) continue;
+      const std::vector<NodeId>& members = order_->layout().members(Partition{other});
+      Epoch on_majority = 0;
+      for (const NodeId member : members) {
+        const Epoch epoch = checkpoints_[member].announced;
+        const auto holders = static_cast<size_t>(std::ranges::count_if(
+            members, [&](NodeId one) { return checkpoints_[one].announced >= epoch; }));
+        if (2 * holders > members.size()) on_majority = std::max(on_majority, epoch);
+      }
+      limit = std::min(limit, on_majority);
+    }
+    return limit;
+  }
+
+  // The first transaction after that epoch for which `self` sends values to another partition.
+  std::optional<TxnId> first_remote_read_after(Epoch limit, Partition self) {
+    Epoch& searched = groups_[number(self)].searched;
+    for (searched = std::max(searched, limit); searched < order_->through(); ++searched) {
+      for (const TxnId& id : order_->of(searched + 1, self)) {
+        const Participants& participants = order_->find(id)->participants;
+        const bool others_write = participants.active.size() > participants.active.count(self);
+        if (others_write && participants.readers.contains(self)) return id;
+      }
+    }
+    return std::nullopt;
+  }
+
+  void accuse(const TraceEvent& event, const std::string& what, Epoch limit) {
+    violate(
+        event,
+        fmt::format("n{} has dropped {}, though only epochs through {} may be dropped",
+                    number(event.node), what, limit),
+        {fact(event, "has dropped " + what)},
+        {.actual = "it has dropped " + what,
+         .expected = fmt::format("everything after epoch {} is kept: the last {} epochs, and "
+                                 "all that a majority of another partition has in no checkpoint",
+                                 limit, keep_)});
+  }
+
+  OrderPtr order_;
+  Epoch keep_;
+  std::vector<Group> groups_;  // by partition
+  std::map<NodeId, Checkpoints> checkpoints_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_retains(OrderPtr order, Epoch keep) {
+  return std::make_unique<Retains>(std::move(order), keep);
+}
+
+}  // namespace seedbed::calvin

@@ -1,0 +1,74 @@
+// What a server reports for the checks Recovered and Retains. The description of a checkpoint is
+// read from memory, not from the bytes that snapshot() writes.
+#include <fmt/format.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "protocols/calvin/server/server.h"
+#include "sim/core/hash.h"
+#include "sim/world/state_fields.h"
+
+namespace seedbed::calvin {
+namespace {
+
+// Many similar items as one field: a server keeps hundreds of batches and remote reads.
+class ItemSummary {
+ public:
+  void add(Epoch epoch, uint64_t digest) {
+    if (count_++ == 0) first_ = epoch;
+    last_ = epoch;
+    digest_ = mix(mix(digest_, epoch), digest);
+  }
+
+  std::string text() const {
+    if (count_ == 0) return "none";
+    return fmt::format("{} from epochs {} to {} (digest {:016x})", count_, first_, last_, digest_);
+  }
+
+ private:
+  uint64_t count_ = 0;
+  Epoch first_ = 0;
+  Epoch last_ = 0;
+  uint64_t digest_ = 0;
+};
+
+}  // namespace
+
+void Server::describe_checkpoint(StateOrigin origin, std::string_view snapshot) const {
+  env_.report_state(origin, [&](StateFields& fields) {
+    // The end of the log does not determine a snapshot: execution lags by a varying number of
+    // epochs, and the snapshot may be a leader's. The last digits tell such snapshots apart.
+    constexpr uint64_t kVariants = 1'000'000;
+    fields.at("checkpoint", log_.last() * kVariants + hash_bytes(snapshot) % kVariants);
+
+    const Epoch completed = executor_.store().completed();
+    fields.add("the last complete epoch", fmt::to_string(completed));
+    fields.add("the digest of the order", fmt::format("{:016x}", executor_.order()));
+    for (auto& [key, value] : executor_.store().state(completed)) {
+      fields.add("row " + key, std::move(value));
+    }
+    ItemSummary reads;
+    for (const auto& [id, bytes] : executor_.retained_reads()) {
+      if (id.epoch <= completed) reads.add(id.epoch, hash_bytes(bytes));
+    }
+    fields.add("the set of retained remote reads", reads.text());
+
+    fields.add("the last dropped epoch", fmt::to_string(log_.dropped()));
+    ItemSummary batches;
+    for (const auto& [epoch, batch] : log_.batches()) batches.add(epoch, batch.digest());
+    fields.add("the set of retained batches", batches.text());
+  });
+}
+
+void Server::report_retained() {
+  wire::Retained retained;
+  retained.set_completed(executor_.store().completed());
+  retained.set_dropped(log_.dropped());
+  const auto& reads = executor_.retained_reads();
+  if (!reads.empty()) retained.set_oldest_reads(reads.begin()->first.epoch);
+  env_.probe(retained);
+}
+
+}  // namespace seedbed::calvin

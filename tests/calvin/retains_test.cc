@@ -1,0 +1,66 @@
+// The check Retains, with events that a test makes.
+#include <gtest/gtest.h>
+
+#include <memory>
+
+#include "protocols/calvin/calvin.pb.h"
+#include "protocols/calvin/checks/invariants.h"
+#include "tests/check/message_event.h"
+
+namespace seedbed::calvin {
+namespace {
+
+// Two partitions: the servers 1 to 3, and 4 to 6. Ten epochs are kept in any case.
+class RetainsTest : public ::testing::Test {
+ protected:
+  void checkpoint(uint32_t server, Epoch epoch, bool written) {
+    wire::Checkpointed taken;
+    taken.set_epoch(epoch);
+    checker->on_event(message_event(EventKind::kProbe, NodeId{server}, taken));
+    if (written) {
+      // The order has seen this index, so only the check looks at the event.
+      order->follow({.index = EventIndex{2}, .kind = EventKind::kProbe});
+      checker->on_event(
+          {.index = EventIndex{1}, .kind = EventKind::kDurable, .node = NodeId{server}});
+    }
+    wire::HasCheckpoint announced;
+    announced.set_epoch(epoch);
+    checker->on_event(message_event(EventKind::kSend, NodeId{server}, announced, NodeId{1}));
+  }
+
+  bool may_drop(Epoch dropped, Epoch completed) {
+    wire::Retained retained;
+    retained.set_dropped(dropped);
+    retained.set_completed(completed);
+    checker->on_event(message_event(EventKind::kProbe, NodeId{1}, retained));
+    return !checker->violated();
+  }
+
+  const OrderPtr order = std::make_shared<Order>(
+      Layout({NodeId{1}, NodeId{2}, NodeId{3}, NodeId{4}, NodeId{5}, NodeId{6}}, 3));
+  const std::unique_ptr<Checker> checker = make_retains(order, 10);
+};
+
+TEST_F(RetainsTest, BatchesStayUntilAMajorityOfTheOtherPartitionHasACheckpoint) {
+  checkpoint(4, 70, true);
+  checkpoint(5, 50, true);
+  EXPECT_TRUE(may_drop(50, 100));
+  EXPECT_FALSE(may_drop(51, 100));
+}
+
+TEST_F(RetainsTest, TheLastEpochsStayInAnyCase) {
+  checkpoint(4, 100, true);
+  checkpoint(5, 100, true);
+  EXPECT_TRUE(may_drop(90, 100));
+  EXPECT_FALSE(may_drop(91, 100));
+}
+
+TEST_F(RetainsTest, ACheckpointIsAnnouncedOnlyAfterItWasWritten) {
+  checkpoint(4, 20, true);
+  EXPECT_FALSE(checker->violated());
+  checkpoint(4, 40, false);
+  EXPECT_TRUE(checker->violated());
+}
+
+}  // namespace
+}  // namespace seedbed::calvin
