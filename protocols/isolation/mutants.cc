@@ -71,6 +71,9 @@ constexpr std::array kMutants = {
                "Two workers each show their own commits at once, and the other's with a delay.",
                "StrictSerializable", "https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4",
                "G-nonadjacent-item"},
+    MutantInfo{Mutant::kRecoveryOmitsMarkers, "isolation.recovery-omits-markers",
+               "Recovery from a checkpoint omits the markers of the clients' last operations.",
+               "Recovered", "a table of client sessions that is missing from a snapshot"},
 };
 
 }  // namespace

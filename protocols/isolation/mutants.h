@@ -28,6 +28,7 @@ enum class Mutant {
   kHalves,        // the second half of a commit is seen later
   kOldSnapshot,   // the snapshot of whoever began first
   kTwoWorkers,    // commits are seen early by every other transaction
+  kRecoveryOmitsMarkers,
 };
 
 struct MutantInfo {

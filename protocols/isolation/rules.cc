@@ -76,6 +76,14 @@ bool Rules::waits_for_others() const {
   return mutant_ != Mutant::kB05;
 }
 
+Writes Rules::restored(Writes checkpoint) const {
+  // The client's next commit writes its marker again, so only a retry at that moment is done twice.
+  if (mutant_ == Mutant::kRecoveryOmitsMarkers) {
+    std::erase_if(checkpoint, [](const auto& row) { return row.first.starts_with("last/"); });
+  }
+  return checkpoint;
+}
+
 bool Rules::may_concern(uint64_t named_by, uint64_t life) const {
   // What was asked of a transaction that a crash has aborted, another one does.
   return named_by == life || mutant_ == Mutant::kNumberAlone;

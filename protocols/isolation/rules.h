@@ -59,6 +59,8 @@ class Rules {
   bool waits_for_own() const;
   // The same for what its transaction has seen of others.
   bool waits_for_others() const;
+  // The rows of a checkpoint that recovery installs: all of them.
+  Writes restored(Writes checkpoint) const;
 
   // --- Names ---
 

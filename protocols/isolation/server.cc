@@ -44,6 +44,8 @@ void Server::start() {
     env_.reached("isolation.refused_to_start");
     return;
   }
+  env_.report_state(StateOrigin::kRecovered, [this](StateFields& fields) { describe(fields); });
+  env_.report_state_at_crash([this](StateFields& fields) { describe(fields); });
   env_.serve<wire::Begin>(
       [this](NodeId, const wire::Begin::Request& request) { return on_begin(request); });
   env_.serve<wire::Read>(
@@ -60,10 +62,10 @@ bool Server::recover() {
   if (!found) return false;
   if (found->torn) env_.reached("isolation.torn_tail_recovered");
   if (found->checkpoint) {
-    const std::optional<Writes> values = decode_values(found->checkpoint->state);
+    std::optional<Writes> values = decode_values(found->checkpoint->state);
     if (!values) return false;
     env_.reached("isolation.recovered_from_checkpoint");
-    store_.install(found->checkpoint->lsn, *values);
+    store_.install(found->checkpoint->lsn, options_.rules.restored(*std::move(values)));
   }
   for (const storage::Record& record : found->records) {
     const std::optional<Committed> committed = decode_committed(record.payload);
@@ -72,6 +74,11 @@ bool Server::recover() {
   }
   store_.forget_before(store_.latest());
   return true;
+}
+
+void Server::describe(StateFields& fields) const {
+  fields.at("store", store_.latest());
+  for (const auto& [key, value] : store_.values()) fields.add("row " + key, value.value_or(""));
 }
 
 locks::TxnId Server::name_of(uint64_t n) const {
@@ -260,6 +267,7 @@ void Server::keep_checkpointing() {
     while (log_.end() < checkpointed + options_.checkpoint_every) changed_.wait();
     const storage::Lsn end = log_.end();
     const std::string values = encode(store_.values());
+    env_.report_state(StateOrigin::kLive, [this](StateFields& fields) { describe(fields); });
     log_.await(end);
     if (log_.checkpoint(end, values)) checkpointed = end;
     env_.sleep(10ms);

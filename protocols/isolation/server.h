@@ -20,6 +20,7 @@
 #include "protocols/storage/direct_wal.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
+#include "sim/world/state_fields.h"
 
 namespace seedbed::isolation {
 
@@ -46,6 +47,8 @@ class Server final : public Process {
   };
 
   bool recover();
+  // For the check Recovered.
+  void describe(StateFields& fields) const;
   Result<wire::Begin::Response> on_begin(const wire::Begin::Request& request);
   // These block.
   Result<wire::Read::Response> on_read(const wire::Read::Request& request);

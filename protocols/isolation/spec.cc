@@ -1,6 +1,7 @@
 #include "protocols/isolation/spec.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "protocols/isolation/client.h"
 #include "protocols/isolation/invariants.h"
@@ -15,6 +16,7 @@
 #include "sim/check/transactions/constraints.h"
 #include "sim/check/transactions/lists.h"
 #include "sim/check/transactions/orders.h"
+#include "sim/run/recovery_check.h"
 
 namespace seedbed::isolation {
 namespace {
@@ -34,6 +36,20 @@ const wire::Options& default_options() {
     return defaults;
   }();
   return options;
+}
+
+std::vector<OptionSpec> option_specs() {
+  constexpr int64_t kHourMs = 3'600'000;
+  return {
+      {"level", "the isolation level; LEVEL_UNKNOWN is not legal"},
+      {"lock_wait_ms", "how long a transaction waits for a lock, in ms; 0: it aborts at once", 0,
+       kHourMs},
+      {"idle_ms", "how long a client may be silent before its transaction is aborted, in ms", 1,
+       kHourMs},
+      {"request_timeout_ms", "how long a client runs transactions for one attempt, in ms", 0,
+       kHourMs},
+      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000'000},
+  };
 }
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -64,6 +80,12 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
 std::unique_ptr<Client> make_client(Env& env, const Setup& setup) {
   return std::make_unique<IsolationClient>(
       env, setup.servers.front(), ms(options_of(setup).request_timeout_ms()), rules_of(setup));
+}
+
+std::optional<Objection> objects_to(const Setup& setup) {
+  if (options_of(setup).level() != wire::LEVEL_UNKNOWN) return std::nullopt;
+  return Objection{"options.level",
+                   "options.level must be READ_COMMITTED, LOCKS, SNAPSHOT or SERIALIZABLE"};
 }
 
 // It must come back, whatever it goes through: there is no other.
@@ -109,6 +131,7 @@ std::vector<CheckSpec> checks_of_server() {
        [](const Setup& setup) { return make_exactly_once(log_of(setup), level_of(setup)); }},
       {"CheckpointOK", "a checkpoint equals the state that replaying the log before it gives",
        Evidence::kWorld, [](const Setup& setup) { return make_checkpoint_ok(log_of(setup)); }},
+      recovery_check(),
   };
 }
 
@@ -200,7 +223,12 @@ ProtocolSpec spec() {
   spec.default_options = &default_options();
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};
+  spec.options = option_specs();
+  spec.objects_to = objects_to;
   spec.survives = survives;
+  spec.needs_server = [](const Setup& setup, NodeId server) {
+    return server == setup.servers.front();
+  };
   spec.make_process = make_process;
   spec.make_client = make_client;
   spec.checks = checks();

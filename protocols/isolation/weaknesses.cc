@@ -2,18 +2,18 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "protocols/isolation/weaknesses_asked_twice.h"
+#include "sim/check/cause_index.h"
 #include "sim/check/excused.h"
 #include "sim/check/transactions/isolation_checker.h"
 #include "sim/check/transactions/overlap.h"
+#include "sim/history/books.h"
 
 namespace seedbed::isolation {
 namespace {
@@ -23,17 +23,14 @@ constexpr const char* kWriteSkew = "ISO-W2";
 constexpr const char* kWhyLost = "nothing compares what was read with what is there at the commit";
 constexpr const char* kWhySkew = "snapshot isolation detects write-write conflicts only";
 
-// What a check calls the thing that a key holds a part of: "book/a1" is about a1.
-std::string_view subject_of(std::string_view key) { return key.substr(key.rfind('/') + 1); }
-
-bool mentions(std::string_view text, std::string_view word) {
-  const auto is_word = [&](size_t at) {
-    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
-  };
-  for (size_t at = text.find(word); at != std::string_view::npos; at = text.find(word, at + 1)) {
-    if ((at == 0 || !is_word(at - 1)) && !is_word(at + word.size())) return true;
+// The names that findings use for these keys (Contrast::keys): "book/a1" belongs to the account a1.
+std::vector<std::string> subjects_of(const std::set<std::string>& keys) {
+  std::vector<std::string> subjects;
+  subjects.reserve(keys.size());
+  for (const std::string& key : keys) {
+    subjects.push_back(key.starts_with(kBook) ? key.substr(kBook.size()) : key);
   }
-  return false;
+  return subjects;
 }
 
 class StaleReadsExcused final : public ExcusedChecker {
@@ -58,40 +55,41 @@ class StaleReadsExcused final : public ExcusedChecker {
 
  private:
   std::optional<Excuse> excuse(const CheckResult& broken) override {
-    std::set<std::string_view> named;
-    for (const std::string_view key : reads_->keys()) {
-      if (mentions(broken.message, subject_of(key))) named.insert(subject_of(key));
+    if (!std::exchange(indexed_, true)) index_causes();
+    const std::vector<Fact>* facts = committed_.latest_before(broken);
+    if (facts == nullptr) facts = begun_.latest_before(broken);
+    if (facts == nullptr) return std::nullopt;
+    Excuse excuse = excuse_;
+    excuse.facts = *facts;
+    return excuse;
+  }
+
+  void index_causes() {
+    for (const StaleRead& stale : reads_->found()) {
+      if (only_skew_ && stale.writes_it) continue;
+      Fact commit = stale.committed;
+      commit.text += fmt::format(", though {} had written {} since", stale.writer, stale.key);
+      add_cause(stale.touched, stale.read, commit);
     }
-    const auto concerns = [&](const std::set<std::string>& touched) {
-      return named.empty() || std::any_of(touched.begin(), touched.end(), [&](const auto& key) {
-               return named.contains(subject_of(key));
-             });
-    };
-    // The last before it was noticed is the most likely one. It need not have been committed by
-    // then: what an operation is told later, may make wrong what others had found.
-    const std::vector<StaleRead>& found = reads_->found();
-    for (auto stale = found.rbegin(); stale != found.rend(); ++stale) {
-      if (stale->read.event > broken.event || (only_skew_ && stale->writes_it)) continue;
-      if (!concerns(stale->touched)) continue;
-      Excuse excuse = excuse_;
-      excuse.facts = {stale->read, stale->committed};
-      excuse.facts.back().text +=
-          fmt::format(", though {} had written {} since", stale->writer, stale->key);
-      return excuse;
-    }
-    // Who has done it, was lost as an update.
-    for (const DoneAgain& one : reads_->done_again()) {
-      if (only_skew_ || one.first.event > broken.event || !concerns(one.touched)) continue;
-      Excuse excuse = excuse_;
-      excuse.facts = {one.first, one.again};
-      return excuse;
-    }
-    return std::nullopt;
+    if (only_skew_) return;
+    // The marker of the first execution was lost as an update.
+    for (const DoneAgain& one : reads_->done_again()) add_cause(one.touched, one.first, one.again);
+  }
+
+  void add_cause(const std::set<std::string>& touched, const Fact& begin, const Fact& commit) {
+    const std::vector<std::string> subjects = subjects_of(touched);
+    committed_.add(subjects, commit.event, {begin, commit});
+    begun_.add(subjects, begin.event, {begin});
   }
 
   Excuse excuse_;
   bool only_skew_;
   StaleReadsPtr reads_;
+  bool indexed_ = false;  // the two indexes are built for the first violation
+  CauseIndex<std::vector<Fact>> committed_;
+  // A cause may commit after the finding: what a retried operation is told in the end can
+  // contradict what others had read of its first execution.
+  CauseIndex<std::vector<Fact>> begun_;
 };
 
 }  // namespace

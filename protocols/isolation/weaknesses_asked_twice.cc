@@ -11,8 +11,10 @@
 
 #include "protocols/isolation/invariants_log.h"
 #include "protocols/isolation/isolation.pb.h"
+#include "sim/check/cause_index.h"
 #include "sim/check/payload.h"
 #include "sim/check/run_history.h"
+#include "sim/check/transactions/accessed_keys.h"
 #include "sim/check/transactions/isolation.h"
 #include "sim/check/transactions/rewritten_lists.h"
 #include "sim/core/bytes.h"
@@ -57,7 +59,7 @@ class AskedTwiceExcused final : public ExcusedChecker {
   struct Asked {
     uint64_t id = 0;  // of the operation, in the history
     std::set<TransactionName> as;
-    Fact last;  // when it was asked for as another transaction
+    Fact again;  // when it was first asked for as another transaction
   };
 
   // The first request comes while the operation runs, a copy perhaps later.
@@ -67,33 +69,42 @@ class AskedTwiceExcused final : public ExcusedChecker {
     Asked& asked = asked_[{event.node, number}];
     if (asked.as.empty()) asked.id = running_[event.node];
     const TransactionName name{request.id().life(), request.id().n()};
-    if (!asked.as.insert(name).second) return;
-    asked.last = fact(event, "");
+    if (!asked.as.insert(name).second || asked.as.size() != 2) return;
+    asked.again =
+        fact(event, fmt::format("asks for its operation {} as {}, and did so as {}", number,
+                                to_string(*asked.as.rbegin()), to_string(*asked.as.begin())));
   }
 
-  std::optional<Excuse> excuse(const CheckResult&) override {
-    std::set<uint64_t> twice;
+  std::optional<Excuse> excuse(const CheckResult& broken) override {
+    if (!std::exchange(indexed_, true)) index_causes();
+    const Fact* cause = causes_.latest_before(broken);
+    if (cause == nullptr) return std::nullopt;
     Excuse excuse = excuse_;
-    for (const auto& [operation, asked] : asked_) {
-      if (asked.as.size() < 2) continue;
-      twice.insert(asked.id);
-      if (!excuse.facts.empty()) continue;
-      excuse.facts.push_back(asked.last);
-      excuse.facts.back().text =
-          fmt::format("asks for its operation {} as {}, and did so as {}", operation.second,
-                      to_string(*asked.as.rbegin()), to_string(*asked.as.begin()));
-    }
-    if (twice.empty()) return std::nullopt;
-    History history = without_reads_of(twice);
-    if (of_lists_) history = lists_as_registers(history);
-    constexpr IsolationLevel kLevel = IsolationLevel::kReadCommitted;
-    const IsolationVerdict verdict = judge_isolation(history, {.only = kLevel});
-    if (verdict.of(kLevel) != LevelStatus::kKept) return std::nullopt;
+    excuse.facts = {*cause};
     return excuse;
   }
 
+  // There are no causes unless the history keeps its level without the reads of these operations.
+  void index_causes() {
+    std::map<uint64_t, Fact> twice;  // by Entry::id
+    for (const auto& [operation, asked] : asked_) {
+      if (asked.as.size() > 1) twice.emplace(asked.id, asked.again);
+    }
+    if (twice.empty()) return;
+    History history = without_reads_of(twice);
+    if (of_lists_) history = lists_as_registers(history);
+    constexpr IsolationLevel kLevel = IsolationLevel::kReadCommitted;
+    if (judge_isolation(history, {.only = kLevel}).of(kLevel) != LevelStatus::kKept) return;
+    const History& whole = history_->so_far();
+    for (const Entry& entry : whole.entries()) {
+      const auto again = twice.find(entry.id);
+      if (again == twice.end()) continue;
+      causes_.add(keys_accessed(whole, entry), again->second.event, again->second);
+    }
+  }
+
   // Of an operation whose end is unknown, only what it wrote is judged.
-  History without_reads_of(const std::set<uint64_t>& operations) const {
+  History without_reads_of(const std::map<uint64_t, Fact>& operations) const {
     HistoryParts parts = history_->so_far().parts();
     for (Entry& entry : parts.entries) {
       if (operations.contains(entry.id)) entry.response = Response::info("asked for twice");
@@ -105,6 +116,8 @@ class AskedTwiceExcused final : public ExcusedChecker {
   bool of_lists_;
   std::map<NodeId, uint64_t> running_;  // by client, as the history numbers them
   std::map<std::pair<NodeId, uint64_t>, Asked> asked_;
+  bool indexed_ = false;  // causes_ is built for the first violation
+  CauseIndex<Fact> causes_;
   std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();
 };
 

@@ -11,7 +11,8 @@
 namespace seedbed::isolation {
 
 // `inner` judges transactions by read committed. It is excused if they keep that, once nothing is
-// concluded from what such an operation has read. Lists are read and written anew.
+// concluded from what such an operation has read, and if one of them came before the violation and
+// touched its keys. Lists are read and written anew.
 std::unique_ptr<Checker> make_asked_twice_excused(Excuse excuse, bool of_lists,
                                                   std::unique_ptr<Checker> inner);
 

@@ -100,7 +100,7 @@ std::vector<Row> rows_of_reads() {
       {Kind::kOwnWriteMissed,
        {{write("x", "1"), read("x", "1")}},
        {{write("x", "1"), read("x", kNone)}},
-       {"isolation.misses-own-writes", "isolation/everything_snapshots", 1}},
+       {"isolation.misses-own-writes", "isolation/slow_disk", 1}},
       {Kind::kInternal,
        {{write("x", "1")}, {read("x", "1"), read("x", "1")}},
        {{write("x", "1")}, {read("x", kNone), read("x", "1")}},

@@ -76,6 +76,18 @@ TEST_F(ScenarioTest, UpdatesAreLostWhereNothingIsCompared) {
   EXPECT_TRUE(excused(storm_of("READ_COMMITTED", "list_append"), "ISO-W1").contains("Lists"));
 }
 
+TEST_F(ScenarioTest, RecoveryIsComparedWithTheStateBeforeTheCrash) {
+  const Scenario scenario = storm({"check_recovery=true"});
+  expect_passes(scenario, 3);
+  EXPECT_GT(broken(with("isolation.recovery-omits-markers", scenario), "Recovered", 5), 0u);
+}
+
+TEST_F(ScenarioTest, AnIllegalOptionIsRefused) {
+  for (const std::string field : {"level=LEVEL_UNKNOWN", "idle_ms=0", "checkpoint_every=0"}) {
+    EXPECT_THROW(validate(storm({"options." + field}), "test"), ConfigError) << field;
+  }
+}
+
 // What a snapshot cannot do, does not excuse what it can.
 TEST_F(ScenarioTest, ALostUpdateIsNoWriteSkew) {
   for (const std::string_view workload : {"bank", "list_append", "registers"}) {
