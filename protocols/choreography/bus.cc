@@ -23,7 +23,10 @@ constexpr uint64_t kMostFailures = 3;
 Bus::Bus(Env& env, BusOptions options)
     : env_(env),
       options_(std::move(options)),
-      keeper_(env, kBusDirectory, options_.checkpoint_every) {}
+      keeper_(env, kBusDirectory, options_.checkpoint_every) {
+  keeper_.checkpoint_with(
+      [this](const PackedLetters& letters) { return options_.rules.checkpoint(letters); });
+}
 
 void Bus::start() {
   if (!keeper_.recover()) return;
@@ -45,6 +48,7 @@ void Bus::operate(std::string_view order, NodeId /*about*/) {
     }
     if (dead.empty()) return;
     env_.reached("choreography.revived");
+    operated_ = true;
     (void)keeper_.change(kRevived, {});
     for (const uint64_t number : dead) {
       env_.spawn("letter", [this, number] { deliver(number); });
@@ -82,6 +86,7 @@ void Bus::send_behind(uint64_t before) {
 }
 
 void Bus::deliver(uint64_t number) {
+  if (options_.rules.delivers_only_durable()) keeper_.await();
   // Most events are on their way for a moment, and some for long.
   const uint64_t longest = env_.random(kDetour, 20) == 0 ? 400'000 : 3'000;
   env_.sleep(std::chrono::microseconds(env_.random(kDelay, longest)));
@@ -108,7 +113,7 @@ Result<wire::Deliver::Response> Bus::hand_over(const LetterView& letter) {
   wire::Deliver::Request request;
   const std::optional<NewsView> news = news_in(letter.event.body);
   if (news) to_wire(*news, request.mutable_event());
-  request.set_by_hand(letter.state == LetterState::kByHand);
+  request.set_by_hand(options_.rules.is_fixed(letter.state, operated_));
   return env_.call<wire::Deliver>(options_.listeners.at(std::string(letter.to)), std::move(request),
                                   services::kAnswerTime);
 }

@@ -53,6 +53,7 @@ class Bus final : public Process {
   Env& env_;
   BusOptions options_;
   services::Keeper<PackedLetters> keeper_;
+  bool operated_ = false;  // an operator has revived letters since the start
 };
 
 }  // namespace seedbed::choreography

@@ -48,6 +48,20 @@ constexpr std::array kMutants = {
     MutantInfo{Mutant::kEarlyAnswer, "choreography.early-acknowledgement",
                "A service acknowledges an event before it is durable.", "NothingLost",
                "an answer that a crash takes back"},
+    MutantInfo{Mutant::kPublishesEarly, "choreography.publishes-before-sync",
+               "A service publishes an event before its transaction is durable.",
+               "PublishedDurable",
+               "https://microservices.io/patterns/data/transactional-outbox.html"},
+    MutantInfo{
+        Mutant::kRevivesEverything, "choreography.revives-everything",
+        "After an operator's command the bus marks all events as fixed, not only dead letters.",
+        "Escalation", "a bulk update without its condition"},
+    MutantInfo{Mutant::kCheckpointOmitsState, "choreography.checkpoint-omits-dead",
+               "The bus's checkpoint does not record which events are dead letters.",
+               "CheckpointOK", "a field that the encoder omits"},
+    MutantInfo{Mutant::kDeliversEarly, "choreography.delivers-before-sync",
+               "The bus delivers an event before it is durable there.", "PublishedDurable",
+               "this bus, in its first release"},
 };
 
 }  // namespace

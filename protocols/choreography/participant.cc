@@ -24,7 +24,6 @@ constexpr Site kWork("choreography.transaction.work", ChoiceClass::kAmbient);
 constexpr Site kJitter("choreography.tell.jitter", ChoiceClass::kAmbient);
 // How long a transaction works at most, beside others.
 constexpr uint64_t kLongestWork = 6'000;  // us
-constexpr size_t kMostEvents = 32;        // in a message
 
 }  // namespace
 
@@ -234,13 +233,13 @@ void Participant::keep_telling() {
       if (number > to) break;
       const std::optional<NewsView> news = news_in(event.body);
       if (news) to_wire(*news, request.add_events());
-      if (request.events_size() == kMostEvents) to = number;
+      if (request.events_size() == options_.batch_events) to = number;
     }
     if (request.events_size() == 0) {
       committed_.wait();
       continue;
     }
-    keeper_.await();
+    if (service_rules_.publishes_only_durable()) keeper_.await();
     services::Pauses pauses(env_, kJitter);
     while (!env_.call<wire::Publish>(options_.bus, request, services::kAnswerTime)) pauses.wait();
     Transaction transaction;

@@ -39,6 +39,7 @@ struct ParticipantOptions {
   // Whether it fails with an event this time; empty: never.
   std::function<bool()> fails = nullptr;
   Rules rules = Rules();
+  int batch_events = 32;  // in one message to the bus
 };
 
 class Participant final : public Process {

@@ -37,6 +37,25 @@ bool Rules::watches(bool certain) const {
   return !certain || mutant_ != Mutant::kLooksAway;
 }
 
+bool Rules::delivers_only_durable() const {
+  // The bus crashes after some subscribers have an order. If the customer has given up, the others
+  // never get it.
+  return mutant_ != Mutant::kDeliversEarly;
+}
+
+bool Rules::is_fixed(LetterState state, bool operated) const {
+  // Services skip their validation for events that no operator has seen.
+  return state == LetterState::kByHand || (operated && mutant_ == Mutant::kRevivesEverything);
+}
+
+std::string Rules::checkpoint(const PackedLetters& letters) const {
+  if (mutant_ != Mutant::kCheckpointOmitsState) return letters.bytes();
+  // After a restart the dead letters are delivered as if an operator had fixed them.
+  PackedLetters without_dead = letters;
+  (void)without_dead.take(kRevived, {});
+  return without_dead.bytes();
+}
+
 services::Rules Rules::of_services() const {
   switch (mutant_) {
     case Mutant::kB03: return services::Rules(services::Mutant::kNoInbox);
@@ -45,6 +64,7 @@ services::Rules Rules::of_services() const {
     case Mutant::kB08: return services::Rules(services::Mutant::kUndoesAgain);
     case Mutant::kPassesOver: return services::Rules(services::Mutant::kPassesOver);
     case Mutant::kEarlyAnswer: return services::Rules(services::Mutant::kEarlyAnswer);
+    case Mutant::kPublishesEarly: return services::Rules(services::Mutant::kPublishesEarly);
     default: return services::Rules();
   }
 }

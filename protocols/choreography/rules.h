@@ -3,6 +3,9 @@
 // protocols/services/rules.h.
 #pragma once
 
+#include <string>
+
+#include "protocols/choreography/core/letters.h"
 #include "protocols/choreography/mutants.h"
 #include "protocols/services/rules.h"
 
@@ -27,6 +30,13 @@ class Rules {
   // Whether the monitor watches an order that is not over, given whether it is behind its pivot.
   bool watches(bool certain) const;
 
+  // Whether the bus delivers an event only once its own disk has it.
+  bool delivers_only_durable() const;
+  // Whether the bus delivers a letter as fixed by an operator. `operated`: an operator has revived
+  // some letters since the bus started.
+  bool is_fixed(LetterState state, bool operated) const;
+  // The checkpoint of the bus.
+  std::string checkpoint(const PackedLetters& letters) const;
   // Those of any service.
   services::Rules of_services() const;
 

@@ -7,11 +7,14 @@
 #include <utility>
 
 #include "protocols/choreography/bus.h"
+#include "protocols/choreography/checks/escalation.h"
 #include "protocols/choreography/checks/invariants.h"
+#include "protocols/choreography/checks/timers.h"
 #include "protocols/choreography/client.h"
 #include "protocols/choreography/monitor.h"
 #include "protocols/choreography/participant.h"
 #include "protocols/choreography/places.h"
+#include "protocols/choreography/wire.h"
 #include "protocols/choreography/words.h"
 #include "protocols/saga/shop/business.h"
 #include "protocols/saga/shop/order.h"
@@ -19,6 +22,7 @@
 #include "protocols/saga/spec_parts.h"
 #include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
+#include "sim/run/recovery_check.h"
 
 namespace seedbed::choreography {
 namespace {
@@ -27,6 +31,9 @@ constexpr Site kUndeliverable("choreography.shipping.undeliverable", ChoiceClass
 constexpr Site kUnconfirmed("choreography.provider.unconfirmed", ChoiceClass::kAmbient);
 // It fails with an event each time that it comes, until somebody sees to it.
 constexpr Site kPoisoned("choreography.poisoned", ChoiceClass::kFault);
+
+// The servers that have a role (places.h).
+constexpr uint32_t kRoles = 7;
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 
@@ -43,12 +50,28 @@ const wire::Options& default_options() {
     defaults.set_undeliverable_percent(5);
     defaults.set_request_timeout_ms(2500);
     defaults.set_checkpoint_every(48);
+    defaults.set_batch_events(32);
     return defaults;
   }();
   return options;
 }
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
+std::vector<OptionSpec> declared_options() {
+  std::vector<OptionSpec> options = saga::options_of_shop();
+  options.insert(
+      options.end(),
+      {
+          {"expires_ms", "after this time a reservation of an undecided order expires", 1,
+           saga::kLongestTimeMs},
+          {"stuck_after_ms", "after this time without events the monitor reports an order", 1,
+           saga::kLongestTimeMs},
+          {"unconfirmed_percent", "of the charges, those that the customer never confirms", 0, 100},
+          {"batch_events", "the most events that a service publishes in one message", 1, 1'000'000},
+      });
+  return options;
+}
+
 Rules rules_of(const Setup& setup) {
   return Rules(find_mutant(setup.mutant).value_or(Mutant::kNone));
 }
@@ -83,7 +106,8 @@ std::unique_ptr<Process> make_participant(Env& env, const Setup& setup, std::str
                               .expires_after = ms(options.expires_ms()),
                               .checkpoint_every = checkpoint_every(setup),
                               .fails = [&env] { return env.buggify(kPoisoned, 12) == 1; },
-                              .rules = rules_of(setup)});
+                              .rules = rules_of(setup),
+                              .batch_events = options.batch_events()});
 }
 
 // Some customers never confirm what they are to pay, and he waits for them.
@@ -149,6 +173,39 @@ std::vector<CheckSpec> checks_of_events() {
   };
 }
 
+std::vector<services::Event> published_in(const TraceEvent& send) {
+  std::vector<services::Event> events;
+  if (const auto* request = payload_as<wire::Publish::Request>(send)) {
+    for (const wire::Event& event : request->events()) events.push_back(view_of(event).event());
+  }
+  return events;
+}
+
+saga::BusView view_of_bus(const Setup& setup) {
+  return {.published = published_in,
+          .delivered_early = [disks = disks_of(setup)](const TraceEvent& send) {
+            const auto* delivery = payload_as<wire::Deliver::Request>(send);
+            const std::string_view subscriber = disks->service_at(send.peer);
+            if (delivery == nullptr || !disks->places().complete) return std::string();
+            const std::string key = view_of(delivery->event()).key();
+            return disks->letters().has(subscriber, key) ? std::string() : key;
+          }};
+}
+
+std::vector<CheckSpec> checks_of_timers_and_operators() {
+  return {
+      {"TimeoutsFire", "the reservation of an undecided order expires, also after a restart",
+       Evidence::kWorld,
+       [](const Setup& setup) {
+         return make_timeouts_fire(disks_of(setup), saga::clocks_of(setup),
+                                   ms(options_of(setup).expires_ms()));
+       }},
+      {"Escalation",
+       "only events that keep failing become dead letters, and an operator revives only those",
+       Evidence::kWorld, [](const Setup& setup) { return make_escalation(disks_of(setup)); }},
+  };
+}
+
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs = checks_of_events();
   const auto add = [&](std::vector<CheckSpec> more) {
@@ -163,6 +220,10 @@ std::vector<CheckSpec> checks() {
         [](const Setup& setup) {
           return make_stuck_seen(disks_of(setup), ms(options_of(setup).stuck_after_ms()));
         }}});
+  add(saga::checks_by_disks({"SameAnswer"}, disks_of));
+  add(checks_of_timers_and_operators());
+  add({saga::check_of_outboxes(disks_of, view_of_bus),
+       saga::check_of_requests(disks_of, saga::is_order_for), recovery_check()});
   add({saga::check_of_progress(disks_of)});
   return saga::on_disks_that_keep(std::move(specs));
 }
@@ -191,6 +252,12 @@ ProtocolSpec spec() {
   spec.default_options = &default_options();
   spec.workloads = {"purchases"};
   spec.survives = saga::survives;
+  spec.options = declared_options();
+  spec.objects_to = [](const Setup& setup) {
+    return saga::too_few_servers(setup, kRoles,
+                                 "the bus, four services, the provider and the monitor");
+  };
+  spec.needs_server = [](const Setup&, NodeId server) { return number(server) <= kRoles; };
   spec.make_process = make_process;
   spec.make_client = [](Env& env, const Setup& setup) {
     const saga::Places places = places_of(setup.servers);

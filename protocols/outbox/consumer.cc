@@ -8,7 +8,6 @@ namespace {
 using services::call_until;
 
 constexpr Site kConsumerJitter("outbox.consumer.jitter", ChoiceClass::kAmbient);
-constexpr uint32_t kMost = 16;
 constexpr Duration kPatience = 1s;
 
 }  // namespace
@@ -17,7 +16,7 @@ void Consumer::start() {
   if (!keeper_.recover()) return;
   for (;; env_.sleep(options_.poll)) {
     wire::Pull::Request pull;
-    pull.set_most(kMost);
+    pull.set_most(options_.batch_events);
     const auto pulled =
         call_until<wire::Pull>(env_, kConsumerJitter, {options_.queue, env_.now() + kPatience},
                                [&](uint64_t) { return pull; });

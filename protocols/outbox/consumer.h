@@ -14,6 +14,7 @@ struct ConsumerOptions {
   Duration poll = 40ms;
   uint64_t checkpoint_every = 64;
   Rules rules;
+  uint32_t batch_events = 16;  // fetched at once
 };
 
 class Consumer final : public Process {

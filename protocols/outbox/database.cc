@@ -5,6 +5,7 @@
 namespace seedbed::outbox {
 
 void Database::start() {
+  keeper_.checkpoint_with([this](const DatabaseState& state) { return rules_.checkpoint(state); });
   if (!keeper_.recover()) return;
   env_.serve<wire::Commit>(
       [this](NodeId, const wire::Commit::Request& request) { return commit(request); });
@@ -27,7 +28,7 @@ void Database::start() {
           row->set_number(number);
           to_wire(event, row->mutable_event());
         }
-        keeper_.await();
+        if (rules_.relays_only_durable()) keeper_.await();
         return response;
       });
   env_.serve<wire::Sent>(

@@ -13,7 +13,6 @@ constexpr Site kJitter("outbox.front_end.jitter", ChoiceClass::kAmbient);
 constexpr Site kRelayPause("outbox.relay.pause", ChoiceClass::kAmbient);
 // It publishes rows that it has just published.
 constexpr Site kRelayTwice("outbox.relay_twice", ChoiceClass::kFault);
-constexpr uint32_t kMostRows = 16;
 constexpr Duration kRelayPatience = 1s;
 constexpr Duration kCacheTime = 60ms;
 
@@ -113,7 +112,7 @@ void FrontEnd::keep_relaying() {
     const auto spread = static_cast<uint64_t>(options_.poll.count());
     env_.sleep(options_.poll + Duration(static_cast<int64_t>(env_.random(kRelayPause, spread))));
     wire::Poll::Request poll;
-    poll.set_most(kMostRows);
+    poll.set_most(options_.batch_events);
     const auto rows =
         call_until<wire::Poll>(env_, kJitter, {options_.database, env_.now() + kRelayPatience},
                                [&](uint64_t) { return poll; });

@@ -20,6 +20,7 @@ struct FrontEndOptions {
   Duration budget = 400ms;  // for one request
   Duration poll = 40ms;
   Rules rules;
+  uint32_t batch_events = 16;  // that the relay fetches at once
 };
 
 class FrontEnd final : public Process {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocols/services/invariants_progress.h"
+#include "protocols/storage/invariants_checkpoint.h"
 #include "sim/check/payload.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/operation.h"
@@ -24,6 +25,24 @@ std::string in_words(const EventId& id) {
 
 // As people find it in messages and records.
 std::string short_name(const EventId& id) { return fmt::format("c{}.{}", id.client, id.operation); }
+
+std::optional<uint64_t> hash_of(const std::string* value) {
+  return value == nullptr ? std::nullopt : std::optional(hash_bytes(*value));
+}
+
+// The events that a state holds for others, by number.
+const std::map<uint64_t, Event>& events_of(const DatabaseState& state) { return state.rows(); }
+const std::map<uint64_t, Event>& events_of(const QueueState& state) { return state.events(); }
+const std::map<uint64_t, Event>& events_of(const ConsumerState& /*state*/) {
+  static const std::map<uint64_t, Event> kNone;
+  return kNone;
+}
+
+std::multiset<EventId> ids_in(const std::map<uint64_t, Event>& events) {
+  std::multiset<EventId> ids;
+  for (const auto& [number, event] : events) ids.insert(event.id);
+  return ids;
+}
 
 class Outbox final : public Checker {
  public:
@@ -42,7 +61,10 @@ class Outbox final : public Checker {
 
  private:
   void look_at_effects(const TraceEvent& event) {
-    for (const auto& [id, times] : disks_->effects()) {
+    for (const EventId& id : disks_->changed()) {
+      const auto effects = disks_->effects().find(id);
+      if (effects == disks_->effects().end()) continue;
+      const uint64_t times = effects->second;
       const auto committed = disks_->committed().find(id);
       if (committed == disks_->committed().end()) {
         violate(event,
@@ -79,11 +101,8 @@ class Outbox final : public Checker {
   }
 
   void look_for_lost(const TraceEvent& event) {
-    std::set<EventId> known;
-    for (const auto& [number, row] : disks_->database().rows()) known.insert(row.id);
-    for (const auto& [number, published] : disks_->queue().events()) known.insert(published.id);
-    for (const EventId& id : disks_->open()) {
-      if (known.count(id) != 0) continue;
+    for (const EventId& id : disks_->changed()) {
+      if (!disks_->open().contains(id) || disks_->is_pending(id)) continue;
       violate(event,
               fmt::format("{} is committed, but neither outbox nor queue has its event, and the "
                           "consumer has not acted on it",
@@ -92,7 +111,9 @@ class Outbox final : public Checker {
               {.actual = "no row in the outbox, no event in the queue, no effect",
                .expected = expected_of_loss(event)});
     }
-    for (const auto& [id, times] : disks_->committed()) {
+    for (const EventId& id : disks_->changed()) {
+      const auto committed = disks_->committed().find(id);
+      const uint64_t times = committed == disks_->committed().end() ? 0 : committed->second;
       if (times <= 1) continue;
       violate(event, fmt::format("{} was committed {} times", in_words(id), times),
               and_now(disks_->firsts(id),
@@ -220,6 +241,53 @@ class Durability final : public Checker {
   TraceEvent last_;    // without its texts
 };
 
+class PublishedDurable final : public Checker {
+ public:
+  explicit PublishedDurable(Disks disks) : Checker("PublishedDurable"), disks_(std::move(disks)) {}
+
+  EventKinds interests() const override {
+    return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kSend);
+  }
+  bool needs(Topic topic) const override {
+    return is_about<wire::Poll::Response, wire::Publish::Request, wire::Pull::Response>(topic);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    disks_->follow(event);
+    if (event.kind != EventKind::kSend) return;
+    if (const auto* poll = payload_as<wire::Poll::Response>(event)) {
+      for (const auto& row : poll->rows())
+        judge(event, row.event(), disks_->was_committed(from_wire(row.event())), "database");
+    } else if (const auto* publish = payload_as<wire::Publish::Request>(event)) {
+      for (const wire::Event& one : publish->events())
+        judge(event, one, disks_->was_committed(from_wire(one)), "database");
+    } else if (const auto* pull = payload_as<wire::Pull::Response>(event)) {
+      for (const auto& one : pull->deliveries())
+        judge(event, one.event(), disks_->was_queued(one.number(), from_wire(one.event())),
+              "queue");
+    }
+  }
+
+  void finish() override { evaluated(disks_->committed().size()); }
+
+ private:
+  void judge(const TraceEvent& event, const wire::Event& sent, bool durable,
+             std::string_view owner) {
+    evaluated();
+    if (durable) return;
+    const std::string name = short_name(from_wire(sent).id);
+    violate(event,
+            fmt::format("n{} sends the event {} to n{}, and the {}'s disk does not have it",
+                        number(event.node), name, number(event.peer), owner),
+            {fact(event, "sends " + name)},
+            {.actual = fmt::format("{} is on its way, and a crash of the {} could still erase it",
+                                   name, owner),
+             .expected = "an event is passed on only once it is durable"});
+  }
+
+  Disks disks_;
+};
+
 class PermitsOnce final : public Checker {
  public:
   explicit PermitsOnce(NodeId cache) : Checker("PermitsOnce"), cache_(cache) {}
@@ -316,6 +384,38 @@ class OutboxDrained final : public Checker {
 
 }  // namespace
 
+template <class State>
+auto PartDisks::apply(Disk<State>& disk, const storage::RecordView& record) {
+  const std::map<uint64_t, Event>& events = events_of(disk.state);
+  // A record that removes an event begins with its number.
+  const auto named = events.find(ByteReader(record.payload).u64());
+  const std::optional<std::pair<uint64_t, EventId>> before =
+      named == events.end() ? std::nullopt
+                            : std::optional(std::pair(named->first, named->second.id));
+  const uint64_t last = events.empty() ? 0 : events.rbegin()->first;
+  auto change = disk.state.take(record.type, record.payload);
+  if (before && !events.contains(before->first)) {
+    if (const auto held = disk.held.find(before->second); held != disk.held.end())
+      disk.held.erase(held);
+    changed_.insert(before->second);
+  }
+  if (!events.empty() && events.rbegin()->first > last)
+    disk.held.insert(events.rbegin()->second.id);
+  if (disk.held.size() != events.size()) {  // the record did more than that
+    changed_.insert(disk.held.begin(), disk.held.end());
+    disk.held = ids_in(events);
+  }
+  return change;
+}
+
+void PartDisks::note_checkpoint(const std::string& flaw, NodeId node, uint64_t lsn) {
+  ++checkpoints_;
+  if (flaw.empty() || !contradiction_.empty()) return;
+  contradiction_ =
+      fmt::format("the checkpoint of n{} at {} differs from the records that it replaces: {}",
+                  number(node), lsn, flaw);
+}
+
 template <class State, class OnRecord>
 void PartDisks::follow(Disk<State>& disk, const TraceEvent& event, OnRecord on_record) {
   disk.image.apply(event);
@@ -323,21 +423,17 @@ void PartDisks::follow(Disk<State>& disk, const TraceEvent& event, OnRecord on_r
   if (disk.log.take_restart()) {
     disk.state = State();
     if (const auto checkpoint = disk.log.checkpoint()) {
-      const bool whole =
-          disk.state.restore(checkpoint->state) && disk.state.bytes() == checkpoint->state;
-      ++checkpoints_;
-      const bool as_due = whole && disk.replay.behind(checkpoint->lsn).bytes() == checkpoint->state;
-      if (!as_due && contradiction_.empty()) {
-        contradiction_ = fmt::format(
-            "the checkpoint of n{} at {} does not hold what the records "
-            "had made that it replaces",
-            number(event.node), checkpoint->lsn);
-      }
+      const State& due = disk.replay.behind(checkpoint->lsn);
+      const bool same = disk.state.restore(checkpoint->state) && disk.state == due;
+      note_checkpoint(same ? "" : storage::checkpoint_flaw(due, checkpoint->state), event.node,
+                      checkpoint->lsn);
     }
+    changed_.insert(disk.held.begin(), disk.held.end());
+    disk.held = ids_in(events_of(disk.state));
   }
   while (const auto record = disk.log.next()) {
     disk.replay.add(*record);
-    const auto change = disk.state.take(record->type, record->payload);
+    const auto change = apply(disk, *record);
     if (record->lsn <= disk.lsn) continue;
     disk.lsn = record->lsn;
     on_record(change, record->payload);
@@ -349,22 +445,26 @@ void PartDisks::follow(const TraceEvent& event) {
   if (event.kind != EventKind::kDurable && event.kind != EventKind::kStart) return;
   if (event.index <= seen_ && event.index != kNoEvent) return;
   seen_ = event.index;
+  changed_.clear();
   if (event.node == parts_.database) {
     follow(database_, event, [&](const auto& change, std::string_view) {
       if (!change || !change->committed) return;
       ++committed_[*change->committed];
+      changed_.insert(*change->committed);
       Place& place = places_[*change->committed];
       place.lsn = database_.lsn;
       if (place.event == kNoEvent) place = {database_.lsn, event.index, event.time};
       keys_[*change->committed] = change->key;
       const std::string* value = database_.state.store().value(change->key);
       if (value != nullptr) held_.insert(hash_bytes(*value));
+      versions_[change->key].push_back({.durable = event.time, .hash = hash_of(value)});
       if (!consumer_.state.has_acted(*change->committed)) open_.insert(*change->committed);
     });
   } else if (event.node == parts_.queue) {
     follow(queue_, event, [&](bool, std::string_view) {
       if (queue_.state.last() > published_.size()) {
         published_.push_back({queue_.lsn, event.index, event.time});
+        if (!queue().events().empty()) ever_queued_.insert(*queue().events().rbegin());
       }
     });
   } else if (event.node == parts_.consumer) {
@@ -373,13 +473,35 @@ void PartDisks::follow(const TraceEvent& event) {
       ByteReader in(payload);
       Event effect = read_event(in);
       ++effects_[effect.id];
+      changed_.insert(effect.id);
+      open_.erase(effect.id);
       acted_.try_emplace(effect.id, Place{consumer_.lsn, event.index, event.time});
       ++seen_by_key_[effect.key];
       const auto key = keys_.find(effect.id);
       if (key != keys_.end() && key->second != effect.key) mistaken_ = std::move(effect);
     });
-    for (const auto& [id, times] : consumer_.state.acted()) open_.erase(id);
   }
+}
+
+bool PartDisks::held_since(const std::string& key, const std::string* value, Time since) const {
+  const auto versions = versions_.find(key);
+  if (versions == versions_.end()) return value == nullptr;
+  const std::optional<uint64_t> hash = hash_of(value);
+  for (auto version = versions->second.rbegin(); version != versions->second.rend(); ++version) {
+    if (version->hash == hash) return true;
+    if (version->durable < since) return false;
+  }
+  return value == nullptr;
+}
+
+bool PartDisks::was_queued(uint64_t number, const Event& event) const {
+  const auto queued = ever_queued_.find(number);
+  return queued != ever_queued_.end() && queued->second == event;
+}
+
+bool PartDisks::was_committed(const Event& event) const {
+  const auto key = keys_.find(event.id);
+  return key != keys_.end() && key->second == event.key;
 }
 
 uint64_t PartDisks::place_of(const EventId& cause) const {
@@ -423,6 +545,10 @@ std::unique_ptr<Checker> make_checkpoint_ok(Disks disks) {
 std::unique_ptr<Checker> make_durability(Disks disks) {
   return std::make_unique<Durability>(std::move(disks));
 }
+std::unique_ptr<Checker> make_published_durable(Disks disks) {
+  return std::make_unique<PublishedDurable>(std::move(disks));
+}
+
 std::unique_ptr<Checker> make_permits_once(NodeId cache) {
   return std::make_unique<PermitsOnce>(cache);
 }

@@ -61,6 +61,19 @@ class PartDisks {
   bool has_held(std::string_view value) const { return held_.contains(hash_bytes(value)); }
   // Causes of transactions on whose event the consumer has not yet acted.
   const std::set<EventId>& open() const { return open_; }
+  // The causes whose transaction, outbox row, queue entry or effect the last event has changed.
+  const std::set<EventId>& changed() const { return changed_; }
+  // Whether the database's disk held that value for `key` at some time from `since` until now. Null
+  // stands for no value.
+  bool held_since(const std::string& key, const std::string* value, Time since) const;
+  // Whether the outbox or the queue holds the event of that cause.
+  bool is_pending(const EventId& cause) const {
+    return database_.held.contains(cause) || queue_.held.contains(cause);
+  }
+  // Whether the queue's disk has ever held that event under that number.
+  bool was_queued(uint64_t number, const Event& event) const;
+  // Whether the database's disk has ever held the transaction of that event.
+  bool was_committed(const Event& event) const;
 
   // Checkpoints that were compared with the records they stand for.
   uint64_t checkpoints() const { return checkpoints_; }
@@ -75,11 +88,16 @@ class PartDisks {
     storage::DurableLog log;
     State state;
     storage::Replay<State> replay;
-    uint64_t lsn = 0;  // of the last record that was counted
+    uint64_t lsn = 0;             // of the last record that was counted
+    std::multiset<EventId> held;  // the events in the outbox, or in the queue
   };
   // `on_record` is told what the state says of a record, and of its payload if it is a new one.
   template <class State, class OnRecord>
   void follow(Disk<State>& disk, const TraceEvent& event, OnRecord on_record);
+  // Applies one record, and keeps `held` and changed_ up to date. Returns what the state says of it.
+  template <class State>
+  auto apply(Disk<State>& disk, const storage::RecordView& record);
+  void note_checkpoint(const std::string& flaw, NodeId node, uint64_t lsn);
 
   Parts parts_;
   Disk<DatabaseState> database_{kDatabase};
@@ -100,6 +118,13 @@ class PartDisks {
   std::map<std::string, uint64_t> seen_by_key_;
   std::optional<Event> mistaken_;
   std::set<EventId> open_;
+  std::set<EventId> changed_;
+  struct Version {
+    Time durable{};
+    std::optional<uint64_t> hash;  // of the value; nothing: the key was deleted
+  };
+  std::map<std::string, std::vector<Version>> versions_;  // by key, oldest first
+  std::map<uint64_t, Event> ever_queued_;                 // by number
   uint64_t checkpoints_ = 0;
   std::string contradiction_;
   EventIndex seen_ = kNoEvent;
@@ -120,6 +145,15 @@ std::unique_ptr<Checker> make_durability(Disks disks);
 // CheckpointOK: a checkpoint of any part holds what the records had made that it replaces, and
 // gives that back. Evaluates transactions, and checkpoints.
 std::unique_ptr<Checker> make_checkpoint_ok(Disks disks);
+
+// PublishedDurable: the database shows a relay, and a relay publishes, only events of transactions
+// that are durable; the queue delivers only events that are durable there. Evaluates transactions,
+// and events that are sent.
+std::unique_ptr<Checker> make_published_durable(Disks disks);
+
+// CacheFresh: a get returns what the database's disk held for its key at most `bound` before the get
+// began, or later. Unlike BoundedStaleness it needs no unique values. Evaluates gets.
+std::unique_ptr<Checker> make_cache_fresh(Disks disks, Duration bound);
 
 // PermitsOnce: the cache gives no permit twice, in whatever life. A reader that is slow enough
 // would fill it with the permit of another. Evaluates permits.

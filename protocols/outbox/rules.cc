@@ -34,6 +34,20 @@ bool Rules::waits_for_disk() const {
   return mutant_ != Mutant::kNoSync;
 }
 
+bool Rules::relays_only_durable() const {
+  // The consumer acts on a transaction that a crash then erases.
+  return mutant_ != Mutant::kRelaysEarly;
+}
+
+std::string Rules::checkpoint(const DatabaseState& state) const {
+  if (mutant_ != Mutant::kCheckpointOmitsOutbox) return state.bytes();
+  // A restart loses the events that no relay had published yet.
+  DatabaseState without_outbox = state;
+  for (const auto& [number, event] : state.rows())
+    (void)without_outbox.take(kSent, encode_number(number));
+  return without_outbox.bytes();
+}
+
 bool Rules::takes_fill(uint64_t permit, uint64_t valid) const {
   // What it brings was read before the last change, and lives on from now.
   if (mutant_ == Mutant::kAnyFill) return true;

@@ -2,21 +2,26 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
+
+#include "protocols/outbox/states.h"
 
 namespace seedbed::outbox {
 
 // Mistakes that were made elsewhere; see README.md. A mutant exists to be caught.
 enum class Mutant {
   kNone,
-  kDualWrite,     // the database first, then the queue, and nothing that joins them
-  kPublishFirst,  // WAL-B10: the queue first, then the database
-  kNoInbox,       // the consumer does what it is told as often as it is told
-  kFreshKey,      // an attempt that is repeated has another idempotency key
-  kNoSync,        // the database answers before its disk has it
-  kAnyFill,       // the cache takes what a slow reader brings
-  kEarlyAck,      // the queue may forget an event before the consumer's disk knows of it
-  kPilesUp,       // the queue takes an event as often as it is published
-  kPermitsAgain,  // the cache numbers its permits anew in each life
+  kDualWrite,              // the database first, then the queue, and nothing that joins them
+  kPublishFirst,           // WAL-B10: the queue first, then the database
+  kNoInbox,                // the consumer does what it is told as often as it is told
+  kFreshKey,               // an attempt that is repeated has another idempotency key
+  kNoSync,                 // the database answers before its disk has it
+  kAnyFill,                // the cache takes what a slow reader brings
+  kEarlyAck,               // the queue may forget an event before the consumer's disk knows of it
+  kPilesUp,                // the queue takes an event as often as it is published
+  kPermitsAgain,           // the cache numbers its permits anew in each life
+  kRelaysEarly,            // the database shows outbox rows before its disk has them
+  kCheckpointOmitsOutbox,  // the database's checkpoint has no outbox
 };
 
 // How an event comes into the queue.
@@ -43,6 +48,10 @@ class Rules {
 
   // Whether the database must wait for its disk before it answers.
   bool waits_for_disk() const;
+  // Whether the database shows outbox rows to a relay only once they are durable.
+  bool relays_only_durable() const;
+  // The checkpoint of the database.
+  std::string checkpoint(const DatabaseState& state) const;
 
   // Whether the cache takes a value that comes with that permit, if `valid` is the one that counts.
   bool takes_fill(uint64_t permit, uint64_t valid) const;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "protocols/outbox/cache.h"
 #include "protocols/outbox/client.h"
@@ -16,6 +17,8 @@
 #include "sim/check/linear/staleness_checker.h"
 #include "sim/check/model/model.h"
 #include "sim/check/payload.h"
+#include "sim/run/recovery_check.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::outbox {
 namespace {
@@ -29,6 +32,8 @@ constexpr std::string_view kAnyFill = "outbox.stale-fill";
 constexpr std::string_view kEarlyAck = "outbox.early-acknowledgement";
 constexpr std::string_view kPilesUp = "outbox.queue-piles-up";
 constexpr std::string_view kPermitsAgain = "outbox.permits-again";
+constexpr std::string_view kRelaysEarly = "outbox.relays-before-sync";
+constexpr std::string_view kOmitsOutbox = "outbox.checkpoint-omits-outbox";
 
 constexpr int64_t kDriftPpm = 1000;
 
@@ -42,6 +47,7 @@ const wire::Options& default_options() {
     defaults.set_poll_ms(40);
     defaults.set_redeliver_ms(300);
     defaults.set_checkpoint_every(64);
+    defaults.set_batch_events(16);
     return defaults;
   }();
   return options;
@@ -87,6 +93,8 @@ Mutant mutant_from(std::string_view name) {
   if (name == kEarlyAck) return Mutant::kEarlyAck;
   if (name == kPilesUp) return Mutant::kPilesUp;
   if (name == kPermitsAgain) return Mutant::kPermitsAgain;
+  if (name == kRelaysEarly) return Mutant::kRelaysEarly;
+  if (name == kOmitsOutbox) return Mutant::kCheckpointOmitsOutbox;
   return Mutant::kNone;
 }
 
@@ -95,6 +103,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   const Parts parts = parts_of(setup);
   const Rules rules(mutant_from(setup.mutant));
   const auto checkpoint_every = static_cast<uint64_t>(options.checkpoint_every());
+  const auto batch_events = static_cast<uint32_t>(options.batch_events());
   if (env.self() == kDatabaseNode) return std::make_unique<Database>(env, checkpoint_every, rules);
   if (env.self() == kCacheNode) return std::make_unique<Cache>(env, ms(options.ttl_ms()), rules);
   if (env.self() == kQueueNode) {
@@ -104,7 +113,8 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
     return std::make_unique<Consumer>(env, ConsumerOptions{.queue = parts.queue,
                                                            .poll = ms(options.poll_ms()),
                                                            .checkpoint_every = checkpoint_every,
-                                                           .rules = rules});
+                                                           .rules = rules,
+                                                           .batch_events = batch_events});
   }
   return std::make_unique<FrontEnd>(
       env, FrontEndOptions{.database = parts.database,
@@ -113,10 +123,22 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
                            .reads_from_cache = options.reads() == wire::CACHE,
                            .budget = ms(options.request_timeout_ms()) * 4 / 5,
                            .poll = ms(options.poll_ms()),
-                           .rules = rules});
+                           .rules = rules,
+                           .batch_events = batch_events});
 }
 
 Disks disks_of(const Setup& setup) { return setup.views->get<PartDisks>(parts_of(setup)); }
+
+Duration staleness_bound(const Setup& setup) {
+  const Duration ttl = ms(options_of(setup).ttl_ms());
+  return ttl + ttl * kDriftPpm / 1'000'000;
+}
+
+// Only then does a history alone tell how old a value is.
+bool writes_unique_values(const Setup& setup) {
+  return setup.workload == "lookup" &&
+         (setup.scenario == nullptr || setup.scenario->workload().odd_data_percent() == 0);
+}
 
 std::vector<CheckSpec> checks() {
   using Checked = std::unique_ptr<Checker>;
@@ -138,10 +160,9 @@ std::vector<CheckSpec> checks() {
       {"BoundedStaleness", "an answer from the cache is never older than its staleness bound",
        Evidence::kClients,
        [](const Setup& setup) -> Checked {
-         if (options_of(setup).reads() != wire::CACHE) return nullptr;
-         const Duration ttl = ms(options_of(setup).ttl_ms());
-         return std::make_unique<StalenessChecker>("BoundedStaleness",
-                                                   ttl + ttl * kDriftPpm / 1'000'000);
+         if (options_of(setup).reads() != wire::CACHE || !writes_unique_values(setup))
+           return nullptr;
+         return std::make_unique<StalenessChecker>("BoundedStaleness", staleness_bound(setup));
        }},
       {"PermitsOnce",
        "the cache never gives out the same fill permit twice, not even after a restart",
@@ -153,6 +174,15 @@ std::vector<CheckSpec> checks() {
       {"OutboxDrained", "once the faults are over, the consumer processes every committed event",
        Evidence::kWorld,
        [](const Setup& setup) { return make_drained(disks_of(setup), parts_of(setup)); }},
+      {"PublishedDurable", "an event is passed on only once it is durable", Evidence::kWorld,
+       [](const Setup& setup) { return make_published_durable(disks_of(setup)); }},
+      {"CacheFresh", "a get returns what the database held no longer ago than the staleness bound",
+       Evidence::kWorld,
+       [](const Setup& setup) -> Checked {
+         if (options_of(setup).reads() != wire::CACHE) return nullptr;
+         return make_cache_fresh(disks_of(setup), staleness_bound(setup));
+       }},
+      recovery_check(),
       {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
        [](const Setup& setup) {
          return make_progress(parts_of(setup), setup.clients, setup.liveness_bound);
@@ -160,12 +190,40 @@ std::vector<CheckSpec> checks() {
   };
   for (CheckSpec& spec : specs) {
     spec.assumes.push_back(Assumption::kDisksKeep);
-    if (spec.name == "BoundedStaleness") spec.assumes.push_back(Assumption::kClocksAgree);
+    if (spec.name == "BoundedStaleness" || spec.name == "CacheFresh") {
+      spec.assumes.push_back(Assumption::kClocksAgree);
+    }
     if (spec.name == "OutboxDrained" || spec.name == "Progress") {
       spec.assumes.push_back(Assumption::kServersUp);
     }
   }
   return specs;
+}
+
+std::vector<OptionSpec> declared_options() {
+  constexpr int64_t kDayMs = 86'400'000;
+  return {
+      {"reads", "where a get is answered from"},
+      {"ttl_ms", "how long the cache may serve a value", 0, kDayMs},
+      {"request_timeout_ms", "how long a client waits for one attempt", 0, kDayMs},
+      {"poll_ms", "how often relays and the consumer look for events", 1, kDayMs},
+      {"redeliver_ms", "after this time the queue delivers an unacknowledged event again", 0,
+       kDayMs},
+      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
+      {"batch_events", "the most events that a relay or the consumer fetches at once", 1,
+       1'000'000},
+  };
+}
+
+std::optional<Objection> too_few_servers(const Setup& setup) {
+  if (setup.servers.size() > number(kConsumerNode)) return std::nullopt;
+  return Objection{"servers", fmt::format("servers = {} is too few: database, cache, queue, "
+                                          "consumer and one replica need at least 5",
+                                          setup.servers.size())};
+}
+
+bool needs_server(const Setup& setup, NodeId server) {
+  return server <= kConsumerNode || parts_of(setup).front_ends.size() == 1;
 }
 
 std::vector<MutantSpec> mutants() {
@@ -190,6 +248,10 @@ std::vector<MutantSpec> mutants() {
       {std::string(kPermitsAgain), "numbers the cache's permits anew after each restart",
        "PermitsOnce",
        "Nishtala et al., \"Scaling Memcache at Facebook\", NSDI 2013, section 3.2.1: leases"},
+      {std::string(kRelaysEarly), "shows outbox rows to relays before they are durable",
+       "PublishedDurable", "https://microservices.io/patterns/data/transactional-outbox.html"},
+      {std::string(kOmitsOutbox), "leaves the outbox out of the database's checkpoint",
+       "CheckpointOK", "a field that the encoder omits"},
   };
 }
 
@@ -222,15 +284,21 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "outbox",
                     .summary = "stateless service with transactional outbox, queue, inbox"};
   spec.default_options = &default_options();
+  spec.options = declared_options();
+  spec.objects_to = too_few_servers;
+  spec.needs_server = needs_server;
   spec.workloads = {"register", "lookup", "append"};
   // Any one of them at a time; but there is one database, one queue and one consumer.
   spec.survives = [](const Setup& setup) {
     const Parts parts = parts_of(setup);
+    std::vector<NodeId> vital{parts.database, parts.queue, parts.consumer};
+    if (parts.front_ends.size() == 1) vital.push_back(parts.front_ends.front());
     return Tolerance{.servers_down = 1,
+                     .servers_lost = 1,
                      .survives_power_loss = true,
                      .clock_drift_ppm = kDriftPpm,
                      .clock_error = 24h,
-                     .vital = {parts.database, parts.queue, parts.consumer}};
+                     .vital = std::move(vital)};
   };
   spec.make_process = make_process;
   spec.make_client = [](Env& env, const Setup& setup) {

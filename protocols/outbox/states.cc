@@ -1,5 +1,8 @@
 #include "protocols/outbox/states.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <utility>
 
 namespace seedbed::outbox {
@@ -22,6 +25,15 @@ void write(ByteWriter& out, const std::map<uint64_t, Event>& events) {
   for (const auto& [number, event] : events) {
     out.u64(number);
     write(out, event);
+  }
+}
+
+void add_events(std::string_view what, const std::map<uint64_t, Event>& events,
+                services::FieldList& fields) {
+  for (const auto& [number, event] : events) {
+    fields.emplace_back(
+        fmt::format("{} {}", what, number),
+        fmt::format("c{}.{} on {}", event.id.client, event.id.operation, event.key));
   }
 }
 
@@ -89,6 +101,31 @@ std::optional<DatabaseState::Change> DatabaseState::take(uint8_t type, std::stri
   return change;
 }
 
+services::FieldList DatabaseState::fields() const {
+  services::FieldList fields;
+  for (const auto& [key, value] : store_.values())
+    fields.emplace_back("the value of " + key, value);
+  for (const auto& [client, answer] : store_.answers()) {
+    fields.emplace_back(fmt::format("the last answer to c{}", client),
+                        fmt::format("status {} for operation {}", static_cast<int>(answer.status),
+                                    answer.sequence));
+  }
+  fields.emplace_back("the last transaction", fmt::to_string(last_));
+  add_events("outbox row", rows_, fields);
+  return fields;
+}
+
+bool DatabaseState::operator==(const DatabaseState& other) const {
+  const auto same_answer = [](const auto& a, const auto& b) {
+    return a.first == b.first && a.second.sequence == b.second.sequence &&
+           a.second.status == b.second.status;
+  };
+  const auto& answers = store_.answers();
+  const auto& others = other.store_.answers();
+  return last_ == other.last_ && rows_ == other.rows_ && store_.values() == other.store_.values() &&
+         std::equal(answers.begin(), answers.end(), others.begin(), others.end(), same_answer);
+}
+
 std::string DatabaseState::bytes() const {
   ByteWriter out;
   out.u64(last_);
@@ -131,6 +168,12 @@ bool QueueState::take(uint8_t type, std::string_view payload) {
   return in.finished();
 }
 
+services::FieldList QueueState::fields() const {
+  services::FieldList fields{{"the last event", fmt::to_string(last_)}};
+  add_events("event", events_, fields);
+  return fields;
+}
+
 std::string QueueState::bytes() const {
   ByteWriter out;
   out.u64(last_);
@@ -158,6 +201,17 @@ bool ConsumerState::take(uint8_t type, std::string_view payload) {
   ++acted_[event.id];
   ++seen_[event.key];
   return true;
+}
+
+services::FieldList ConsumerState::fields() const {
+  services::FieldList fields;
+  for (const auto& [id, times] : acted_) {
+    fields.emplace_back(fmt::format("inbox entry c{}.{}", id.client, id.operation),
+                        fmt::to_string(times));
+  }
+  for (const auto& [key, times] : seen_)
+    fields.emplace_back("effects on " + key, fmt::to_string(times));
+  return fields;
 }
 
 std::string ConsumerState::bytes() const {

@@ -15,6 +15,7 @@
 
 #include "protocols/idempotent/store.h"
 #include "protocols/outbox/outbox.pb.h"
+#include "protocols/services/field_list.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::outbox {
@@ -71,6 +72,9 @@ class DatabaseState {
   std::string bytes() const;
   bool restore(std::string_view bytes);
 
+  services::FieldList fields() const;
+  bool operator==(const DatabaseState& other) const;
+
  private:
   idempotent::Store store_;
   uint64_t last_ = 0;  // number of a transaction
@@ -95,6 +99,9 @@ class QueueState {
   std::string bytes() const;
   bool restore(std::string_view bytes);
 
+  services::FieldList fields() const;
+  bool operator==(const QueueState&) const = default;
+
  private:
   std::map<uint64_t, Event> events_;
   uint64_t last_ = 0;  // number that was given
@@ -118,6 +125,9 @@ class ConsumerState {
 
   std::string bytes() const;
   bool restore(std::string_view bytes);
+
+  services::FieldList fields() const;
+  bool operator==(const ConsumerState&) const = default;
 
  private:
   std::map<EventId, uint64_t> acted_;

@@ -76,6 +76,19 @@ constexpr std::array kMutants = {
     MutantInfo{Mutant::kDirtyRefusal, "saga.reserved-is-sold",
                "No semantic lock: goods that are only reserved count as sold.", "Isolated",
                "https://moham.dev/design/Saga%20Isolation%20and%20Semantic%20Locks"},
+    MutantInfo{Mutant::kDeadlineInMemory, "saga.deadline-in-memory",
+               "Deadlines are kept in memory only: a recovered saga never times out.",
+               "TimeoutsFire", "a timer that is a callback"},
+    MutantInfo{Mutant::kWritesOffEverything, "saga.writes-off-everything",
+               "An operator's write-off also covers pending steps that were not escalated.",
+               "SameNextStep", "a bulk update without its condition"},
+    MutantInfo{Mutant::kChargesBeforeSync, "saga.charges-before-sync",
+               "The payment provider is called before the outbox entry is durable.",
+               "PublishedDurable",
+               "https://microservices.io/patterns/data/transactional-outbox.html"},
+    MutantInfo{Mutant::kCheckpointOmitsReason, "saga.checkpoint-omits-reason",
+               "A checkpoint omits the reason why a client's last saga was aborted.",
+               "CheckpointOK", "a field that the encoder omits"},
 };
 
 }  // namespace

@@ -34,7 +34,11 @@ enum class Mutant {
   kEarlyAnswer,
   kFreshKey,
   kForgetsPosts,
-  kDirtyRefusal,  // what is reserved counts as sold
+  kDirtyRefusal,           // what is reserved counts as sold
+  kDeadlineInMemory,       // a recovered saga has no deadline
+  kWritesOffEverything,    // a write-off covers steps that were not escalated
+  kChargesBeforeSync,      // the provider is called before the outbox entry is durable
+  kCheckpointOmitsReason,  // a checkpoint lacks a field
 };
 
 using MutantInfo = seedbed::PlantedBug<Mutant>;

@@ -45,6 +45,16 @@ bool Rules::keeps_progress() const {
   return mutant_ != Mutant::kB11;
 }
 
+bool Rules::restarts_deadlines() const {
+  // The saga holds its reservations for as long as a service is away.
+  return mutant_ != Mutant::kDeadlineInMemory;
+}
+
+bool Rules::checkpoints_reasons() const {
+  // A client that asks again after a restart is not told why its order failed.
+  return mutant_ != Mutant::kCheckpointOmitsReason;
+}
+
 bool Rules::logs_first() const {
   // ORC-B02: after a crash nobody knows that the service was asked.
   return mutant_ != Mutant::kB02;
@@ -76,6 +86,11 @@ bool Rules::silence_is_failure() const {
 bool Rules::tells_late() const {
   // After a crash the saga may end otherwise.
   return mutant_ != Mutant::kToldEarly;
+}
+
+bool Rules::writes_off(bool escalated) const {
+  // Steps that no operator has seen count as settled, and nobody carries them out.
+  return escalated || mutant_ == Mutant::kWritesOffEverything;
 }
 
 }  // namespace seedbed::saga

@@ -36,6 +36,10 @@ class Rules {
   bool resumes() const;
   // Whether they go on from where they were.
   bool keeps_progress() const;
+  // Whether the deadlines of open sagas start again.
+  bool restarts_deadlines() const;
+  // Whether a checkpoint holds the reason why a client's last saga was aborted.
+  bool checkpoints_reasons() const;
 
   // --- Asking ---
 
@@ -51,6 +55,8 @@ class Rules {
   bool silence_is_failure() const;
   // Whether a client is told only what the log has.
   bool tells_late() const;
+  // Whether an operator's write-off covers a pending step, given whether that was escalated.
+  bool writes_off(bool escalated) const;
 
  private:
   Mutant mutant_;

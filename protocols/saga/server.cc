@@ -8,6 +8,7 @@
 
 #include "protocols/journal/checkpoints.h"
 #include "protocols/services/calls.h"
+#include "sim/world/state_fields.h"
 
 namespace seedbed::saga {
 namespace {
@@ -49,8 +50,11 @@ void Server::start() {
     env_.reached("saga.refused_to_start");
     return;
   }
+  position_ = journal_->end();
+  if (options_.reports_state) report_state();
   if (!orchestrator_.open().empty()) env_.reached("saga.resumed");
   for (const auto& [id, saga] : orchestrator_.open()) {
+    if (!options_.rules.restarts_deadlines()) break;
     env_.spawn("deadline", [this, id = id] { watch_deadline(id); });
   }
   carry_out(orchestrator_.take_over(journal_->life()));
@@ -64,6 +68,16 @@ void Server::start() {
     journal::keep_checkpointing(env_, *journal_, changed_, options_.checkpoint_every,
                                 [this] { return orchestrator_.bytes(); });
   });
+}
+
+void Server::report_state() {
+  const DescribeState describe = [this](StateFields& fields) {
+    fields.at("saga log", position_);
+    for (auto& [name, value] : orchestrator_.fields())
+      fields.add(std::move(name), std::move(value));
+  };
+  env_.report_state(StateOrigin::kRecovered, describe);
+  env_.report_state_at_crash(describe);
 }
 
 void Server::operate(std::string_view order, NodeId /*about*/) {
@@ -118,6 +132,7 @@ void Server::carry_out(const Effects& effects) {
   for (const Record& record : effects.records) {
     records.push_back({.type = static_cast<uint8_t>(record.kind), .bytes = encode(record)});
   }
+  position_ += records.size();
   if (!records.empty()) (void)journal_->append(std::move(records));
   changed_.notify_all();
   for (const Ask& one : effects.asks) {

@@ -39,6 +39,9 @@ struct ServerOptions {
   Duration operator_after = 2500ms;  // an operator is called for what must succeed and does not
   uint64_t checkpoint_every = 48;    // records
   Rules rules = Rules();
+  // Describes its state for the check Recovered. Not for a group's journal: there, a position that
+  // was never committed may hold other records later.
+  bool reports_state = false;
 };
 
 class Server final : public Process {
@@ -59,12 +62,14 @@ class Server final : public Process {
   // True if that was an answer that decides.
   bool take_in(const Ask& ask, const Result<services::wire::Perform::Response>& response);
   void watch_deadline(const SagaId& id);
+  void report_state();
 
   Env& env_;
   ServerOptions options_;
   std::unique_ptr<journal::Journal> journal_;
   Orchestrator orchestrator_;
   Signal changed_;
+  journal::Place position_ = 0;  // of the last record that orchestrator_ has applied
 };
 
 }  // namespace seedbed::saga

@@ -90,6 +90,11 @@ std::vector<CheckSpec> checks() {
   for (CheckSpec& spec : checks_by_disks({"ToldTrue", "AllEnd"}, disks_of)) {
     specs.push_back(std::move(spec));
   }
+  for (CheckSpec& spec : checks_of_servers(disks_of)) specs.push_back(std::move(spec));
+  add_checks_of(false,
+                {check_of_requests(disks_of, is_order_for), check_of_outboxes(disks_of, nullptr)},
+                specs);
+  add_checks_of(true, {check_of_requests(disks_of, is_transfer_for)}, specs);
   specs.push_back(check_of_progress(disks_of));
   return on_disks_that_keep(std::move(specs));
 }
@@ -99,6 +104,9 @@ std::vector<CheckSpec> checks() {
 ProtocolSpec spec() {
   ProtocolSpec spec = orchestrated("saga", "orders across four services, with compensation");
   spec.workloads = {"purchases", "bank"};
+  // A bank needs one branch; the shop has four services and the provider.
+  assign_roles(spec, places_for,
+               [](const Setup& setup) -> size_t { return is_bank(setup) ? 1 : 5; });
   spec.make_process = [](Env& env, const Setup& setup) {
     return make_process(env, setup, order_saga());
   };

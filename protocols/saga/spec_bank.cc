@@ -40,11 +40,19 @@ std::unique_ptr<Checker> make_books_of_branches(const Setup& setup) {
 }
 
 template <class T>
-CheckSpec seen_by_clients(std::string_view name, std::string promise) {
-  return {std::string(name), std::move(promise), Evidence::kClients, [name](const Setup& setup) {
-            return make_isolation_excused(std::make_unique<T>(std::string(name)),
-                                          transfers_of(setup));
+CheckSpec seen_by_clients(std::string_view name, std::string promise,
+                          decltype(&make_sum_excused) excused) {
+  return {std::string(name), std::move(promise), Evidence::kClients,
+          [name, excused](const Setup& setup) {
+            return excused(std::make_unique<T>(std::string(name)), transfers_of(setup));
           }};
+}
+
+// One branch has all accounts that such a check looks at, so money on its way excuses nothing.
+template <class T>
+CheckSpec within_one_branch(std::string_view name, std::string promise) {
+  return {std::string(name), std::move(promise), Evidence::kClients,
+          [name](const Setup&) { return std::make_unique<T>(std::string(name)); }};
 }
 
 }  // namespace
@@ -75,12 +83,17 @@ std::vector<CheckSpec> checks_of_bank() {
        [](const Setup& setup) { return make_balances_current(transfers_of(setup)); }},
       seen_by_clients<ConservationChecker>(
           "Conservation",
-          "the sum of all balances never changes, whenever all accounts are read together"),
-      seen_by_clients<NoNegativeChecker>("NoNegative", "no account is overdrawn"),
-      seen_by_clients<BackingChecker>(
+          "the sum of all balances never changes, whenever all accounts are read together",
+          make_sum_excused),
+      within_one_branch<NoNegativeChecker>("NoNegative", "no account is overdrawn"),
+      within_one_branch<BackingChecker>(
           "Backing", "two accounts that cover for each other are never overdrawn in sum"),
       seen_by_clients<PaidOnceChecker>("PaidOnce",
-                                       "cash that a machine paid out is debited exactly once"),
+                                       "cash that a machine paid out is debited exactly once",
+                                       make_isolation_excused),
+      {"Covered", "a transfer is refused if and only if its accounts hold too little",
+       Evidence::kWorld, [](const Setup& setup) { return make_covered(transfers_of(setup)); }},
+
   };
 }
 

@@ -64,6 +64,8 @@ std::vector<CheckSpec> checks_of(const Business& business, const DisksOf& disks_
                        return there == stock.end() ? INT64_MIN : -there->second;
                      });
                    }});
+  for (CheckSpec& spec : checks_of_servers(disks_of)) specs.push_back(std::move(spec));
+  specs.push_back(check_of_requests(disks_of, is_order_for));
   specs.push_back(check_of_progress(disks_of));
   return on_disks_that_keep(std::move(specs));
 }
@@ -75,7 +77,8 @@ std::vector<MutantSpec> mutants_of_any_business() {
   std::copy_if(
       mutants().begin(), mutants().end(), std::back_inserter(any), [](const MutantInfo& mutant) {
         return mutant.mutant != Mutant::kB09 && mutant.mutant != Mutant::kFreshKey &&
-               mutant.mutant != Mutant::kForgetsPosts && mutant.mutant != Mutant::kDirtyRefusal;
+               mutant.mutant != Mutant::kForgetsPosts && mutant.mutant != Mutant::kDirtyRefusal &&
+               mutant.mutant != Mutant::kChargesBeforeSync;
       });
   return mutant_specs(any);
 }
@@ -90,6 +93,8 @@ ProtocolSpec spec_of(Business business) {
   };
   ProtocolSpec spec = orchestrated(business.name, business.summary);
   spec.workloads = {"purchases"};
+  assign_roles(spec, places_for,
+               [count = services_of(business.saga).size()](const Setup&) { return count; });
   spec.make_process = [=](Env& env, const Setup& setup) {
     const Places places = places_for(setup);
     if (!places.is_orchestrator(env.self())) return make_service(env, setup, business.actions);

@@ -1,5 +1,7 @@
 #include "protocols/saga/spec_parts.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <memory>
@@ -9,6 +11,7 @@
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/services/invariants_progress.h"
 #include "sim/core/check.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::saga {
 namespace {
@@ -39,6 +42,10 @@ constexpr std::array kRows = {
     Row{"EachStepOnce",
         "each step takes effect exactly once or, if the saga was compensated, not at all",
         make_each_step_taken_once},
+    Row{"SameAnswer", "a service decides a request once, and gives a retry the original answer",
+        make_same_answer},
+    Row{"AnswerLogged", "the log records for each step the outcome that its service has stored",
+        make_answer_logged},
     Row{"ToldTrue", "clients are told only outcomes that are durable", make_told_true},
     Row{"AllEnd", "once the faults are over, every saga ends, or is reported as a dead letter",
         make_all_end},
@@ -94,6 +101,25 @@ std::vector<CheckSpec> checks_of_shop(const DisksOf& disks_of,
   };
 }
 
+CheckSpec check_of_requests(const DisksOf& disks_of, InputMatches matches) {
+  return {"AsRequested", "a saga does what its client asked for, and replies say what the log has",
+          Evidence::kWorld,
+          [=](const Setup& setup) { return make_as_requested(disks_of(setup), matches); }};
+}
+
+CheckSpec check_of_outboxes(const DisksOf& disks_of,
+                            const std::function<BusView(const Setup& setup)>& bus_of) {
+  return {"PublishedDurable",
+          "events and requests to the provider are sent only once they are durable",
+          Evidence::kWorld, [=](const Setup& setup) {
+            return make_published_durable(disks_of(setup), bus_of ? bus_of(setup) : BusView());
+          }};
+}
+
+ClockBounds clocks_of(const Setup& setup) {
+  return ClockBounds(setup.scenario == nullptr ? 0 : setup.scenario->clocks().max_drift_ppm());
+}
+
 CheckSpec check_of_progress(const DisksOf& disks_of) {
   return {"Progress", "once the faults are over, every client gets answers again",
           Evidence::kClients, [=](const Setup& setup) {
@@ -105,6 +131,26 @@ CheckSpec check_of_progress(const DisksOf& disks_of) {
 std::vector<CheckSpec> on_disks_that_keep(std::vector<CheckSpec> specs) {
   for (CheckSpec& spec : specs) spec.assumes.push_back(Assumption::kDisksKeep);
   return specs;
+}
+
+std::vector<OptionSpec> options_of_shop() {
+  return {
+      {"pieces", "the initial stock of each item", 0, 1'000'000'000},
+      {"without_locks", "reserved goods count as sold (SAGA-W1)"},
+      {"declined_percent", "of the charges, those that the provider declines", 0, 100},
+      {"late_percent", "of the provider's answers, those that come late", 0, 100},
+      {"silent_percent", "of the provider's answers, those that never come", 0, 100},
+      {"undeliverable_percent", "of the bookings and parcels, those that shipping refuses", 0, 100},
+      {"request_timeout_ms", "how long a client waits for one attempt", 0, kLongestTimeMs},
+      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
+  };
+}
+
+std::optional<seedbed::Objection> too_few_servers(const Setup& setup, size_t needed,
+                                                  std::string_view roles) {
+  if (setup.servers.size() >= needed) return std::nullopt;
+  return seedbed::Objection{"servers", fmt::format("servers = {} is too few: {} need at least {}",
+                                                   setup.servers.size(), roles, needed)};
 }
 
 }  // namespace seedbed::saga

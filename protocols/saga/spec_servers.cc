@@ -6,6 +6,8 @@
 
 #include "protocols/journal/disk_journal.h"
 #include "protocols/journal/group_server.h"
+#include "protocols/raft/raft.pb.h"
+#include "protocols/saga/checks/timers.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/spec_parts.h"
 #include "protocols/saga/words.h"
@@ -13,6 +15,8 @@
 #include "protocols/services/service.h"
 #include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
+#include "sim/run/recovery_check.h"
+#include "sim/run/run.h"
 
 namespace seedbed::saga {
 namespace {
@@ -33,6 +37,7 @@ const wire::Options& default_options() {
     defaults.set_request_timeout_ms(2500);
     defaults.set_checkpoint_every(48);
     defaults.set_election_timeout_ms(150);
+    defaults.set_snapshot_entries(200);
     return defaults;
   }();
   return options;
@@ -48,8 +53,27 @@ services::Rules rules_of_services(const Setup& setup) {
     case Mutant::kEarlyAnswer: return services::Rules(services::Mutant::kEarlyAnswer);
     case Mutant::kFreshKey: return services::Rules(services::Mutant::kFreshKey);
     case Mutant::kForgetsPosts: return services::Rules(services::Mutant::kForgetsPosts);
+    case Mutant::kChargesBeforeSync: return services::Rules(services::Mutant::kPublishesEarly);
     default: return services::Rules();
   }
+}
+
+std::vector<OptionSpec> declared_options() {
+  std::vector<OptionSpec> options = options_of_shop();
+  options.insert(
+      options.end(),
+      {
+          {"orchestrators", "more than one share the saga log through Raft", 1, 99},
+          {"deadline_ms", "after this time a saga is aborted, if it still can be", 1,
+           kLongestTimeMs},
+          {"operator_after_ms", "after this time a request that must succeed is escalated", 0,
+           kLongestTimeMs},
+          {"election_timeout_ms", "Raft's election timeout, with several orchestrators", 1,
+           kLongestTimeMs},
+          {"snapshot_entries", "entries between two snapshots of the orchestrators' Raft log", 1,
+           1'000'000'000},
+      });
+  return options;
 }
 
 std::vector<ProbeSpec> probes() {
@@ -87,7 +111,8 @@ std::unique_ptr<Process> make_orchestrator(Env& env, const Setup& setup, const P
                              .deadline = ms(options.deadline_ms()),
                              .operator_after = ms(options.operator_after_ms()),
                              .checkpoint_every = static_cast<uint64_t>(options.checkpoint_every()),
-                             .rules = Rules(mutant_of(setup))};
+                             .rules = Rules(mutant_of(setup)),
+                             .reports_state = places.orchestrators.size() == 1};
   if (places.orchestrators.size() == 1) {
     return std::make_unique<Server>(env, server,
                                     std::make_unique<journal::DiskJournal>(env, kSegment));
@@ -96,6 +121,7 @@ std::unique_ptr<Process> make_orchestrator(Env& env, const Setup& setup, const P
   group.config.voters = places.orchestrators;
   group.config.election_timeout = ms(options.election_timeout_ms());
   group.config.heartbeat_interval = ms(options.election_timeout_ms()) / 3;
+  group.snapshot_entries = static_cast<uint64_t>(options.snapshot_entries());
   return std::make_unique<journal::GroupServer>(
       env, std::move(group), [&env, server](std::unique_ptr<journal::Journal> journal) {
         return std::make_unique<Server>(env, server, std::move(journal));
@@ -113,8 +139,12 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 }
 
 ProtocolSpec orchestrated(std::string name, std::string summary) {
+  // A rehearsal (sim/core/arena.h) with one orchestrator leaves Raft's tables unbuilt, and a later
+  // seed may draw several.
+  build_message_tables(raft::wire::RequestVote());
   ProtocolSpec spec{.name = std::move(name), .summary = std::move(summary)};
   spec.default_options = &default_options();
+  spec.options = declared_options();
   spec.survives = survives;
   spec.mutants = mutant_specs(mutants());
   spec.probes = probes();
@@ -131,6 +161,49 @@ ProtocolSpec orchestrated(std::string name, std::string summary) {
   spec.caption = caption;
   spec.content = content;
   return spec;
+}
+
+void assign_roles(ProtocolSpec& spec, const std::function<Places(const Setup& setup)>& places_for,
+                  const std::function<size_t(const Setup& setup)>& services) {
+  // A minority of the orchestrators may be lost for good. No other server has a replica.
+  spec.survives = [=](const Setup& setup) {
+    const Places places = places_for(setup);
+    Tolerance tolerance = survives(setup);
+    tolerance.servers_lost = static_cast<uint32_t>((places.orchestrators.size() - 1) / 2);
+    for (const NodeId server : setup.servers) {
+      if (!places.is_orchestrator(server)) tolerance.vital.push_back(server);
+    }
+    return tolerance;
+  };
+  spec.needs_server = [=](const Setup& setup, NodeId server) {
+    const Places places = places_for(setup);
+    if (places.is_orchestrator(server)) return places.orchestrators.size() == 1;
+    return server == places.provider || !places.service_at(server).empty();
+  };
+  spec.objects_to = [=](const Setup& setup) {
+    const auto orchestrators = static_cast<size_t>(options_of(setup).orchestrators());
+    return too_few_servers(
+        setup, orchestrators + services(setup),
+        fmt::format("options.orchestrators = {} and the services", orchestrators));
+  };
+}
+
+std::vector<CheckSpec> checks_of_servers(const DisksOf& disks_of) {
+  std::vector<CheckSpec> specs = checks_by_disks({"SameAnswer", "AnswerLogged"}, disks_of);
+  specs.push_back({"TimeoutsFire",
+                   "a saga that misses its deadline is aborted, also after a restart",
+                   Evidence::kWorld, [=](const Setup& setup) {
+                     return make_timeouts_fire(disks_of(setup), clocks_of(setup),
+                                               ms(options_of(setup).deadline_ms()));
+                   }});
+  specs.push_back({"Escalation",
+                   "overdue requests are escalated, and only an operator writes them off",
+                   Evidence::kWorld, [=](const Setup& setup) {
+                     return make_escalation(disks_of(setup), clocks_of(setup),
+                                            ms(options_of(setup).operator_after_ms()));
+                   }});
+  specs.push_back(recovery_check());
+  return specs;
 }
 
 }  // namespace seedbed::saga

@@ -5,14 +5,18 @@
 //   spec.make_process = [](Env& env, const Setup& setup) { ... make_orchestrator(...) ... };
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "protocols/saga/definition.h"
 #include "protocols/saga/mutants.h"
 #include "protocols/saga/places.h"
 #include "protocols/saga/saga.pb.h"
 #include "protocols/saga/server.h"
+#include "protocols/saga/spec_parts.h"
 #include "protocols/services/desk.h"
 #include "sim/run/protocol.h"
 
@@ -30,5 +34,13 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 
 // Without processes, clients, checks and guarantees: they depend on what the sagas are about.
 ProtocolSpec orchestrated(std::string name, std::string summary);
+
+// Sets what depends on where the servers are: `survives`, `needs_server` and `objects_to`. Beside the
+// orchestrators, a scenario needs `services(setup)` servers.
+void assign_roles(ProtocolSpec& spec, const std::function<Places(const Setup& setup)>& places_for,
+                  const std::function<size_t(const Setup& setup)>& services);
+
+// SameAnswer, AnswerLogged, TimeoutsFire, Escalation and Recovered.
+std::vector<CheckSpec> checks_of_servers(const DisksOf& disks_of);
 
 }  // namespace seedbed::saga

@@ -16,6 +16,8 @@ namespace seedbed::services {
 
 // For one attempt.
 inline constexpr Duration kAnswerTime = 120ms;
+// Between two attempts.
+inline constexpr Duration kLongestPause = 160ms;
 
 class Pauses {
  public:
@@ -25,6 +27,7 @@ class Pauses {
   void wait() {
     constexpr Duration kFirst = 5ms;
     constexpr uint64_t kMostDoublings = 5;
+    static_assert(kFirst * (1 << kMostDoublings) == kLongestPause);
     const auto longest =
         static_cast<uint64_t>((kFirst * (1 << std::min(++attempt_, kMostDoublings))).count());
     env_.sleep(Duration(static_cast<int64_t>(env_.random(jitter_, longest)) + 1));

@@ -6,15 +6,16 @@ namespace seedbed::services {
 
 enum class Mutant {
   kNone,
-  kNoInbox,        // does again what it has done, if it is asked again
-  kUndoesAgain,    // takes back again what it has taken back
-  kUndoesNothing,  // takes back what it has never done
-  kNoTombstone,    // forgets that something was taken back before it came
-  kOldTokens,      // does what somebody asks who was replaced
-  kEarlyAnswer,    // answers before its disk has it
-  kFreshKey,       // asks somebody outside again under another key
-  kForgetsPosts,   // asks somebody outside once, and leaves it at that
-  kPassesOver,     // reads the table of its events past those that are yet to be committed
+  kNoInbox,         // does again what it has done, if it is asked again
+  kUndoesAgain,     // takes back again what it has taken back
+  kUndoesNothing,   // takes back what it has never done
+  kNoTombstone,     // forgets that something was taken back before it came
+  kOldTokens,       // does what somebody asks who was replaced
+  kEarlyAnswer,     // answers before its disk has it
+  kFreshKey,        // asks somebody outside again under another key
+  kForgetsPosts,    // asks somebody outside once, and leaves it at that
+  kPassesOver,      // reads the table of its events past those that are yet to be committed
+  kPublishesEarly,  // sends what its outbox holds before that is durable
 };
 
 }  // namespace seedbed::services

@@ -1,5 +1,8 @@
 #include "protocols/services/packed_store.h"
 
+#include <fmt/compile.h>
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -43,6 +46,36 @@ void PackedStore::take_events(const TransactionView& transaction) {
 
 EntryView PackedStore::entry(std::string_view key) const {
   return key.empty() ? EntryView() : inbox_.find(key).value_or(EntryView());
+}
+
+FieldList PackedStore::fields() const {
+  FieldList fields{{"the last provider request", fmt::to_string(last_post_)},
+                   {"the fencing token", fmt::to_string(token_)},
+                   {"the last published event", fmt::to_string(published_)},
+                   {"the last committed event", fmt::to_string(last_told_)}};
+  fields.reserve(fields.size() + rows_.size() + inbox_.size() + heard_.size());
+  for (const auto& [name, value] : rows_) {
+    fields.emplace_back(fmt::format(FMT_COMPILE("row {}"), name), fmt::to_string(value));
+  }
+  for (const auto& [key, entry] : inbox_) {
+    fields.emplace_back(fmt::format(FMT_COMPILE("inbox entry {}"), key),
+                        fmt::format(FMT_COMPILE("{}{}{}"), to_string(entry.status),
+                                    entry.reason.empty() ? "" : ": ", entry.reason));
+  }
+  for (const auto& [number, post] : posts_) {
+    fields.emplace_back(
+        fmt::format("provider request {}", number),
+        fmt::format("{} {} for {}, key {}, token {}, input {}", post.undo ? "undo" : "do",
+                    post.action, post.work, post.key, post.token, post.input));
+  }
+  for (const auto& [key, body] : heard_) {
+    fields.emplace_back(fmt::format(FMT_COMPILE("received event {}"), key), body);
+  }
+  for (const auto& [number, event] : told_) {
+    fields.emplace_back(fmt::format("outbox event {}", number),
+                        fmt::format("{} {}", event.key, event.body));
+  }
+  return fields;
 }
 
 std::string PackedStore::bytes() const {

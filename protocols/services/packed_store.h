@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "protocols/services/field_list.h"
 #include "protocols/services/table.h"
 #include "protocols/services/transaction.h"
 
@@ -45,6 +46,9 @@ class PackedStore {
 
   std::string bytes() const;
   bool restore(std::string_view bytes);
+
+  FieldList fields() const;
+  bool operator==(const PackedStore&) const = default;
 
  private:
   void take_events(const TransactionView& transaction);

@@ -32,6 +32,11 @@ bool Rules::waits_for_disk() const {
   return mutant_ != Mutant::kEarlyAnswer;
 }
 
+bool Rules::publishes_only_durable() const {
+  // Others act on a transaction that a crash then erases.
+  return mutant_ != Mutant::kPublishesEarly;
+}
+
 std::string Rules::key(const std::string& key, uint64_t attempt) const {
   // For whoever is asked that is another request.
   if (mutant_ == Mutant::kFreshKey && attempt > 1) return key + "#" + std::to_string(attempt);

@@ -26,6 +26,8 @@ class Rules {
   bool listens(uint64_t token, uint64_t seen) const;
   // Whether an answer waits until the disk has what it says.
   bool waits_for_disk() const;
+  // Whether an outbox entry is sent only once it is durable.
+  bool publishes_only_durable() const;
   // Under which key somebody outside is asked, from attempt 1.
   std::string key(const std::string& key, uint64_t attempt) const;
   // Whether somebody outside is asked until he answers.

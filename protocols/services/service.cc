@@ -95,7 +95,7 @@ void Service::commit(const Transaction& transaction) {
 }
 
 void Service::deliver(uint64_t post) {
-  keeper_.await();
+  if (options_.rules.publishes_only_durable()) keeper_.await();
   const Outside outside{.who = options_.outside, .rules = options_.rules};
   const std::optional<Answer> answer = ask_outside(env_, outside, keeper_.state(), post);
   if (!answer) return;

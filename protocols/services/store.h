@@ -50,6 +50,9 @@ class Store {
   std::string bytes() const { return packed_.bytes(); }
   bool restore(std::string_view bytes);
 
+  FieldList fields() const { return packed_.fields(); }
+  bool operator==(const Store&) const = default;
+
  private:
   PackedStore packed_;
   // Copies of its tables.

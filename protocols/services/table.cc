@@ -54,6 +54,8 @@ void SortedEntries::enter(const Key& key, size_t offset) {
   const Slot slot{.head = key.head,
                   .offset = static_cast<uint32_t>(offset),
                   .size = static_cast<uint32_t>(pool_.size() - offset)};
+  // A checkpoint lists its entries in order.
+  if (!slots_.empty() && slots_.back().head < key.head) return slots_.push_back(slot);
   const auto [index, found] = place_of(key);
   if (found) {
     dead_ += std::exchange(slots_[index], slot).size;

@@ -160,8 +160,11 @@ class Table {
   static Table read(ByteReader& in) {
     Table table;
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-      const auto [key, value] = read_field<Entry>(in);
-      table.put(key, value);
+      const char* const first = in.raw(0).data();
+      const Key key = read_field<Entry>(in).first;
+      if (!in.ok()) break;
+      const std::string_view bytes(first, in.raw(0).data());
+      table.entries_.put(SortedEntries::Key(key), [&](ByteWriter& out) { out.raw(bytes); });
     }
     return table;
   }

@@ -4,6 +4,18 @@
 
 namespace seedbed::services {
 
+std::string_view to_string(Status status) {
+  switch (status) {
+    case Status::kNone: return "unknown";
+    case Status::kWaits: return "pending";
+    case Status::kDone: return "done";
+    case Status::kRefused: return "refused";
+    case Status::kUndoing: return "being undone";
+    case Status::kUndone: return "undone";
+  }
+  return "";
+}
+
 Request Request::read(ByteReader& in) {
   return {.work = in.string(),
           .key = in.string(),

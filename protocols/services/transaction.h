@@ -42,6 +42,8 @@ enum class Status : uint8_t {
   kUndoing,  // somebody outside has yet to take it back
   kUndone,   // or it was taken back before it came
 };
+std::string_view to_string(Status status);  // "being undone"
+
 struct Entry {
   Status status = Status::kNone;
   std::string reason;  // kRefused

@@ -11,18 +11,6 @@
 namespace seedbed::services {
 namespace {
 
-std::string_view status_text(Status status) {
-  switch (status) {
-    case Status::kNone: return "unknown";
-    case Status::kWaits: return "pending";
-    case Status::kDone: return "done";
-    case Status::kRefused: return "refused";
-    case Status::kUndoing: return "being undone";
-    case Status::kUndone: return "undone";
-  }
-  return "";
-}
-
 std::string_view reply_text(wire::Reply reply) {
   switch (reply) {
     case wire::REPLY_DONE: return "ok";
@@ -43,7 +31,7 @@ std::string record_text(uint8_t type, std::string_view payload) {
 std::string in_words(const Transaction& transaction) {
   std::vector<std::string> parts;
   if (!transaction.key.empty())
-    parts.push_back(fmt::format("{} {}", transaction.key, status_text(transaction.entry.status)));
+    parts.push_back(fmt::format("{} {}", transaction.key, to_string(transaction.entry.status)));
   for (const Event& event : transaction.heard) parts.push_back("heard " + event.key);
   for (const auto& [number, event] : transaction.told)
     parts.push_back(fmt::format("outbox #{} {}", number, event.key));

@@ -6,13 +6,18 @@
 //                [&](const RecordView& record) { ... });      // a new one, not yet in state()
 //
 // A State has take(type, payload), bytes() and restore(bytes), as the process that recovers.
+// Give it operator== too (invariants_checkpoint.h): without, only encoded bytes can be compared,
+// and a field that bytes() omits goes unnoticed.
 #pragma once
 
+#include <concepts>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "protocols/storage/invariants_checkpoint.h"
 #include "protocols/storage/invariants_durable_log.h"
 #include "protocols/storage/invariants_replay.h"
 
@@ -25,6 +30,8 @@ class DurableState {
   explicit DurableState(std::string directory) : log_(std::move(directory)) {}
 
   const State& state() const { return state_; }
+  // What is wrong with the checkpoint that was compared last, as a phrase; empty if nothing is.
+  const std::string& flaw() const { return flaw_; }
 
   // Takes in each `durable` and `start` event of the node.
   template <class Compared, class Fresh>
@@ -48,12 +55,15 @@ class DurableState {
     std::vector<RecordView> records;
     while (const auto record = log_.next()) records.push_back(*record);
 
-    bool same = checkpoint && due_behind(checkpoint->lsn) == checkpoint->state;
+    bool same = checkpoint && is_correct(*checkpoint);
     const bool was_replayed = std::exchange(as_replayed_, same && replay_.goes_on_as(records));
     const bool stands = was_replayed && as_replayed_;
     if (!stands) {
       state_ = State();
-      if (checkpoint && !state_.restore(checkpoint->state)) same = as_replayed_ = false;
+      if (checkpoint && !state_.restore(checkpoint->state)) {
+        same = as_replayed_ = false;
+        flaw_ = "it cannot be decoded";
+      }
     }
     if (checkpoint) compared(same, checkpoint->lsn);
     for (const RecordView& record : records) {
@@ -69,10 +79,17 @@ class DurableState {
   }
 
   // A checkpoint is met a second time when the segments before it are removed.
-  const std::string& due_behind(Lsn lsn) {
-    const State& due = replay_.behind(lsn);
-    if (std::exchange(due_records_, replay_.taken()) != replay_.taken()) due_ = due.bytes();
-    return due_;
+  bool is_correct(const CheckpointView& checkpoint) {
+    const State& due = replay_.behind(checkpoint.lsn);
+    if (compared_records_ == replay_.taken() && compared_ == checkpoint.state) return flaw_.empty();
+    compared_records_ = replay_.taken();
+    compared_ = checkpoint.state;
+    if constexpr (std::equality_comparable<State>) {
+      flaw_ = checkpoint_flaw(due, checkpoint.state);
+    } else {
+      flaw_ = due.bytes() == checkpoint.state ? "" : "its bytes differ";
+    }
+    return flaw_.empty();
   }
 
   DurableImage image_;
@@ -82,8 +99,9 @@ class DurableState {
   // state_ is what all records of replay_ amount to. Not before the first checkpoint, so that
   // restore() is tried in every run.
   bool as_replayed_ = false;
-  std::string due_;  // the bytes of the replayed state, after so many records:
-  std::optional<uint64_t> due_records_;
+  std::string compared_;                      // the checkpoint that was compared last,
+  std::optional<uint64_t> compared_records_;  // with the state after so many records
+  std::string flaw_;
 };
 
 }  // namespace seedbed::storage

@@ -234,6 +234,7 @@ bool Injector::may_begin(const Fault& fault) const {
   const std::vector<NodeId> before = lost_servers();
   std::set<NodeId> lost(before.begin(), before.end());
   for (const NodeId target : fault.targets) {
+    if (contains(options_.allowed.vital, target)) return false;
     if (contains(options_.topology.servers, target)) lost.insert(target);
   }
   return lost.size() <= *most_lost;

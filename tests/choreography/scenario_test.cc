@@ -36,12 +36,23 @@ class ScenarioTest : public StormTest {
 
 TEST_F(ScenarioTest, OrdersPassAStorm) { expect_passes(storm(), 20); }
 
+TEST_F(ScenarioTest, ATimerThatARestartLosesIsSeenToBeLate) {
+  const Scenario scenario = storm({"options.unconfirmed_percent=40", "options.pieces=100"});
+  EXPECT_GT(broken(with("choreography.b09-timer-in-memory", scenario), "TimeoutsFire", 10), 0u);
+}
+
+TEST_F(ScenarioTest, AFieldThatACheckpointOmitsIsMissedAfterRecovery) {
+  const Scenario scenario = storm({"check_recovery=true", "faults.buggify_permille=1000"});
+  EXPECT_GT(broken(with("choreography.checkpoint-omits-dead", scenario), "Recovered", 10), 0u);
+}
+
 TEST_F(ScenarioTest, MutantsAreCaughtByTheChecksThatNameThem) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
     // They need a crash at the right moment, or dead letters: tests/mutants.
     const std::set<std::string> elsewhere{
         "choreography.b01-continues-in-memory", "choreography.b09-timer-in-memory",
-        "choreography.b10-drops-dead-letters", "choreography.monitor-looks-away"};
+        "choreography.b10-drops-dead-letters",  "choreography.monitor-looks-away",
+        "choreography.revives-everything",      "choreography.checkpoint-omits-dead"};
     if (elsewhere.contains(mutant.name)) continue;
     EXPECT_GT(broken(with(mutant.name, storm()), mutant.caught_by, 6), 0u) << mutant.name;
   }

@@ -227,6 +227,16 @@ TEST_F(InjectorTest, LosesNoMoreServersForGoodThanTheProtocolSurvives) {
   EXPECT_TRUE(world.node(servers[1]).up());
 }
 
+TEST_F(InjectorTest, LosesNoVitalServerForGood) {
+  promised = allowed = {.servers_down = 3, .servers_lost = 1, .vital = {servers[0]}};
+  FaultPlan plan;
+  plan.faults.push_back(fault(FaultKind::kCrash, 100ms, 200ms));
+  plan.faults.back().targets = {servers[0]};
+  plan.faults.back().for_good = true;
+  run(std::move(plan));
+  EXPECT_TRUE(world.node(servers[0]).up());
+}
+
 TEST_F(InjectorTest, HealingEndsEverythingAndBeginsNothing) {
   choices.replay_faults({});  // everybody is in the core
   FaultPlan plan;

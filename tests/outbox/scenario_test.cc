@@ -53,6 +53,19 @@ TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
   }
 }
 
+TEST_F(ScenarioTest, AFieldThatACheckpointOmitsIsMissedAfterRecovery) {
+  const Scenario scenario = storm({"check_recovery=true", "options.checkpoint_every=1"});
+  expect_passes(scenario, 1);
+  EXPECT_GT(broken(with("outbox.checkpoint-omits-outbox", scenario), "Recovered", 20), 0u);
+}
+
+TEST_F(ScenarioTest, AStaleValueIsFoundWhereValuesAreNotUnique) {
+  const Scenario scenario = storm({"options.reads=CACHE", "options.ttl_ms=100",
+                                   "workload.think_ms=0..30", "network.tail_permille=200"});
+  expect_passes(scenario, 1);
+  EXPECT_GT(broken(with("outbox.stale-fill", scenario), "CacheFresh", 20), 0u);
+}
+
 // What the disks say at once, the consumer would notice in the end.
 TEST_F(ScenarioTest, ADualWriteLosesEffectsForGood) {
   // Nobody repairs it by asking again.

@@ -5,6 +5,8 @@
 #include <string>
 
 #include "protocols/saga/spec.h"
+#include "sim/core/check.h"
+#include "sim/run/simulation.h"
 #include "tests/storm.h"
 
 namespace seedbed::saga {
@@ -37,11 +39,30 @@ class ScenarioTest : public StormTest {
 
 TEST_F(ScenarioTest, SagasPassAStorm) { expect_passes(storm(), 40); }
 
+TEST_F(ScenarioTest, AFieldThatACheckpointOmitsIsMissedAfterRecovery) {
+  const Scenario alone = storm({"options.orchestrators=1", "servers=6", "check_recovery=true"});
+  expect_passes(alone, 2);
+  EXPECT_GT(broken(with("saga.checkpoint-omits-reason", alone), "Recovered", 12), 0u);
+}
+
+TEST_F(ScenarioTest, EveryRoleNeedsAServer) {
+  EXPECT_THROW(storm({"servers=7"}), ConfigError);
+  EXPECT_THROW(storm({"options.orchestrators=0"}), ConfigError);
+  const Scenario scenario = storm();
+  seedbed::Setup setup = make_setup(scenario);
+  for (const NodeId server : setup.servers) {
+    EXPECT_EQ(protocols[0].needs_server(setup, server), number(server) > 3);
+  }
+  setup.servers.erase(setup.servers.begin(), setup.servers.begin() + 2);
+  EXPECT_TRUE(protocols[0].needs_server(setup, NodeId{3})) << "the last orchestrator";
+}
+
 TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
-    // They need the earlier definition, or a request that is late enough: tests/mutants.
+    // They need the earlier definition, a late request or an operator: tests/mutants.
     const std::set<std::string> elsewhere{"saga.b07-old-tokens", "saga.b09-todays-definition",
-                                          "saga.b10-never-over"};
+                                          "saga.b10-never-over", "saga.deadline-in-memory",
+                                          "saga.writes-off-everything"};
     if (elsewhere.contains(mutant.name)) continue;
     EXPECT_GT(broken(with(mutant.name, storm()), mutant.caught_by, 12), 0u) << mutant.name;
   }

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "protocols/storage/invariants_durable_state.h"
@@ -25,9 +26,10 @@ struct Word {
 };
 
 // A log of "abcd", a segment for each letter, with a checkpoint behind the first.
-class DurableStateTest : public ::testing::Test {
+template <class State>
+class LogOfLetters : public ::testing::Test {
  protected:
-  DurableStateTest() {
+  LogOfLetters() {
     for (uint64_t segment = 1; segment <= 4; ++segment) write_segment("abcd", segment);
     checkpoint(1, "a");
   }
@@ -64,10 +66,38 @@ class DurableStateTest : public ::testing::Test {
 
   FileNames names{"log"};
   uint64_t files = 0;
-  DurableState<Word> word{"log"};
+  DurableState<State> word{"log"};
   std::vector<bool> comparisons;
   std::string fresh;
 };
+
+using DurableStateTest = LogOfLetters<Word>;
+
+// Its encoder and its decoder both omit the count.
+struct CountedWord {
+  std::string letters;
+  int count = 0;
+  bool take(uint8_t, std::string_view payload) {
+    letters += payload.front();
+    ++count;
+    return true;
+  }
+  std::string bytes() const { return letters; }
+  bool restore(std::string_view bytes) {
+    letters = bytes;
+    return true;
+  }
+  std::vector<std::pair<std::string, std::string>> fields() const {
+    return {{"letters", letters}, {"count", std::to_string(count)}};
+  }
+  bool operator==(const CountedWord&) const = default;
+};
+using LossyEncoderTest = LogOfLetters<CountedWord>;
+
+TEST_F(LossyEncoderTest, AFieldThatTheEncoderOmitsIsNamed) {
+  EXPECT_EQ(comparisons, std::vector<bool>{false});
+  EXPECT_EQ(word.flaw(), "count is 0, and should be 1");
+}
 
 TEST_F(DurableStateTest, ComparesEveryCheckpointAndRestoresOnlyTheFirst) {
   checkpoint(3, "abc");

@@ -28,16 +28,18 @@ Disks::Disks(const saga::Places& places, saga::Definition definition)
 
 void Disks::follow_log(const TraceEvent& event) {
   gone_.forget();
+  died_.forget();
   if (event.kind == EventKind::kProbe) return;
   letters_.follow(
-      event, [&](bool same, storage::Lsn lsn) { compare(same, event.node, lsn); },
+      event, [&](bool, storage::Lsn lsn) { note_checkpoint(letters_.flaw(), event.node, lsn); },
       [&](const storage::RecordView& record) {
-        if (record.type != kDelivered) return;
+        if (record.type != kDelivered && record.type != kDied) return;
         const auto letter = letters().all().find(ByteReader(record.payload).u64());
         if (!letter) return;
-        gone_.add({.to = std::string(letter->to),
-                   .event = std::string(letter->event.key),
-                   .moment = saga::moment_of(event)});
+        (record.type == kDied ? died_ : gone_)
+            .add({.to = std::string(letter->to),
+                  .event = std::string(letter->event.key),
+                  .moment = saga::moment_of(event)});
       });
 }
 

@@ -36,6 +36,8 @@ class Disks final : public saga::Disks {
   const PackedLetters& letters() const { return letters_.state(); }
   // In the order in which it happened.
   const saga::Latest<Gone>& gone() const { return gone_; }
+  // Letters that have become dead letters.
+  const saga::Latest<Gone>& died() const { return died_; }
 
  private:
   void follow_log(const TraceEvent& event) override;
@@ -51,6 +53,7 @@ class Disks final : public saga::Disks {
   std::string plan_;                              // its bytes
   storage::DurableState<PackedLetters> letters_;  // of the bus
   saga::Latest<Gone> gone_;
+  saga::Latest<Gone> died_;
   HashMap<saga::SagaId, uint64_t> never_;         // a bit for each step taken back before it came
   std::map<saga::SagaId, saga::Moment> changed_;  // by the last event
 };

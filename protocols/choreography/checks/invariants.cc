@@ -208,19 +208,24 @@ class StuckSeen final : public Checker {
   StuckSeen(DisksPtr disks, Duration stuck_after)
       : Checker("StuckSeen"), disks_(std::move(disks)), stuck_after_(stuck_after) {}
   EventKinds interests() const override {
-    return Disks::interests().with(EventKind::kHeal).with(EventKind::kEnd);
+    return Disks::interests()
+        .with(EventKind::kHeal)
+        .with(EventKind::kOutside)
+        .with(EventKind::kEnd);
   }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (event.kind == EventKind::kHeal) healed_ = event.time;
     if (event.kind == EventKind::kEnd) end_ = event;
+    if (event.kind == EventKind::kOutside && disks_->service_at(event.node) == kMonitor)
+      monitor_lost_ = true;
     const auto* stuck = payload_as<wire::Stuck>(event);
     if (stuck != nullptr) said_[stuck->order()] = event.time;
   }
   void finish() override {
     const saga::Courses& courses = disks_->courses();
     evaluated(courses.size());
-    if (!healed_ || !disks_->places().complete) return;
+    if (!healed_ || monitor_lost_ || !disks_->places().complete) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
       // The monitor hears of it a moment later, and makes its rounds.
@@ -242,6 +247,7 @@ class StuckSeen final : public Checker {
   DisksPtr disks_;
   Duration stuck_after_;
   std::optional<Time> healed_;
+  bool monitor_lost_ = false;  // for good
   TraceEvent end_{};
   std::map<std::string, Time> said_;
 };

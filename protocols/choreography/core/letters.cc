@@ -1,5 +1,7 @@
 #include "protocols/choreography/core/letters.h"
 
+#include <fmt/format.h>
+
 #include <optional>
 #include <utility>
 
@@ -66,6 +68,19 @@ bool PackedLetters::has(std::string_view to, std::string_view key) const {
     if (letter.to.size() == to.size() && letter.event.key == key && letter.to == to) return true;
   }
   return false;
+}
+
+services::FieldList PackedLetters::fields() const {
+  services::FieldList fields{{"the last letter", fmt::to_string(last_)}};
+  for (const auto& [number, letter] : letters_) {
+    const std::string name = fmt::format("letter {}", number);
+    const bool waits = letter.state == LetterState::kWaits;
+    const bool dead = letter.state == LetterState::kDead;
+    fields.emplace_back(name, fmt::format("{} to {}", letter.event.key, letter.to));
+    fields.emplace_back(name + " body", letter.event.body);
+    fields.emplace_back(name + " state", waits ? "waiting" : dead ? "dead" : "revived");
+  }
+  return fields;
 }
 
 std::string PackedLetters::bytes() const {

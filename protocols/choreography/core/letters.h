@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/services/field_list.h"
 #include "protocols/services/store.h"
 #include "protocols/services/table.h"
 #include "sim/core/bytes.h"
@@ -68,6 +69,9 @@ class PackedLetters {
 
   std::string bytes() const;
   bool restore(std::string_view bytes);
+
+  services::FieldList fields() const;
+  bool operator==(const PackedLetters&) const = default;
 
  private:
   void set_state(uint64_t number, LetterState state);

@@ -67,10 +67,38 @@ class BalancesCurrent final : public Checker {
   size_t next_ = 0;
 };
 
+class Covered final : public Checker {
+ public:
+  explicit Covered(TransfersPtr transfers) : Checker("Covered"), transfers_(std::move(transfers)) {}
+
+  EventKinds interests() const override { return Transfers::interests(); }
+
+  void on_event(const TraceEvent& event) override {
+    transfers_->follow(event);
+    evaluated(transfers_->disks().commits().since(seen_).size());
+    const std::optional<WrongDecision>& wrong = transfers_->wrong_decision();
+    if (!wrong || violated()) return;
+    const bool refused = wrong->covered >= wrong->what.amount;
+    const std::string decision = fmt::format("{} {} for {}", refused ? "refuses" : "reserves",
+                                             wrong->what.amount, to_string(wrong->saga));
+    violate(event,
+            fmt::format("a branch {}, and the accounts that cover {} hold {}", decision,
+                        wrong->what.from, wrong->covered),
+            {fact(wrong->moment, decision)},
+            {.actual = refused ? "a refusal" : "a reservation",
+             .expected = refused ? "a reservation" : "a refusal",
+             .keys = wrong->what.cover});
+  }
+
+ private:
+  TransfersPtr transfers_;
+  size_t seen_ = 0;
+};
+
 class IsolationExcused final : public ExcusedChecker {
  public:
-  IsolationExcused(std::unique_ptr<Checker> inner, TransfersPtr transfers)
-      : ExcusedChecker(std::move(inner)), transfers_(std::move(transfers)) {}
+  IsolationExcused(std::unique_ptr<Checker> inner, TransfersPtr transfers, bool of_sums)
+      : ExcusedChecker(std::move(inner)), transfers_(std::move(transfers)), of_sums_(of_sums) {}
   EventKinds interests() const override { return Transfers::interests(); }
   void on_event(const TraceEvent& event) override {
     transfers_->follow(event);
@@ -79,24 +107,13 @@ class IsolationExcused final : public ExcusedChecker {
 
  private:
   std::optional<Excuse> excuse(const CheckResult& broken) override {
-    const std::vector<BalancesRead>& reads = transfers_->reads();
-    const auto read = std::find_if(reads.begin(), reads.end(), [&](const BalancesRead& one) {
-      return one.returned.event == broken.event;
-    });
-    const bool all_current = std::none_of(
-        reads.begin(), reads.end(), [](const BalancesRead& one) { return one.wrong.has_value(); });
-    if (!all_current || read == reads.end() || !read->missed) return std::nullopt;
-    const Journey& journey = transfers_->journeys()[*read->missed];
-    Excuse excuse{.weakness = "SAGA-W1",
-                  .because = fmt::format("{} had {} on its way", to_string(journey.saga),
-                                         journey.what.amount),
-                  .facts = {fact(journey.begun, fmt::format("{} leave {}", journey.what.amount,
-                                                            journey.what.from))}};
-    if (journey.over) excuse.facts.push_back(fact(*journey.over, "and come to an account"));
-    return excuse;
+    CheckResult finding = broken;
+    if (of_sums_) finding.contrast.keys.clear();
+    return in_flight_excuse(finding, transfers_->reads(), transfers_->journeys());
   }
 
   TransfersPtr transfers_;
+  bool of_sums_;  // each finding is about all accounts of its read
 };
 
 }  // namespace
@@ -107,9 +124,50 @@ std::unique_ptr<Checker> make_in_transit(TransfersPtr transfers) {
 std::unique_ptr<Checker> make_balances_current(TransfersPtr transfers) {
   return std::make_unique<BalancesCurrent>(std::move(transfers));
 }
+std::unique_ptr<Checker> make_covered(TransfersPtr transfers) {
+  return std::make_unique<Covered>(std::move(transfers));
+}
+
+std::optional<Excuse> in_flight_excuse(const CheckResult& broken,
+                                       const std::vector<BalancesRead>& reads,
+                                       const std::vector<Journey>& journeys) {
+  const auto read = std::partition_point(reads.begin(), reads.end(), [&](const BalancesRead& one) {
+    return one.returned.event < broken.event;
+  });
+  if (read == reads.end() || read->returned.event != broken.event || read->wrong)
+    return std::nullopt;
+  const std::vector<std::string>& keys = broken.contrast.keys;
+  const auto cause =
+      std::find_if(read->in_flight.rbegin(), read->in_flight.rend(), [&](size_t one) {
+        const Transfer& what = journeys[one].what;
+        const auto touches = [&](const std::string& key) {
+          return key == what.from || key == what.to;
+        };
+        return journeys[one].begun.event < broken.event &&
+               (keys.empty() || std::any_of(keys.begin(), keys.end(), touches));
+      });
+  if (cause == read->in_flight.rend()) return std::nullopt;
+  const Journey& journey = journeys[*cause];
+  Excuse excuse{
+      .weakness = "SAGA-W1",
+      .because = fmt::format("{} had {} on its way", to_string(journey.saga), journey.what.amount),
+      .facts = {
+          fact(journey.begun, fmt::format("{} leave {}", journey.what.amount, journey.what.from))}};
+  if (journey.over && journey.over->event < broken.event) {
+    excuse.facts.push_back(fact(*journey.over, "and come to an account"));
+  }
+  return excuse;
+}
+
 std::unique_ptr<Checker> make_isolation_excused(std::unique_ptr<Checker> inner,
                                                 TransfersPtr transfers) {
-  return std::make_unique<IsolationExcused>(std::move(inner), std::move(transfers));
+  return std::make_unique<IsolationExcused>(std::move(inner), std::move(transfers),
+                                            /*of_sums=*/false);
+}
+
+std::unique_ptr<Checker> make_sum_excused(std::unique_ptr<Checker> inner, TransfersPtr transfers) {
+  return std::make_unique<IsolationExcused>(std::move(inner), std::move(transfers),
+                                            /*of_sums=*/true);
 }
 
 }  // namespace seedbed::saga

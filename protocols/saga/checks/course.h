@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -27,6 +28,9 @@ struct Moment {
 Moment moment_of(const TraceEvent& event);
 Fact fact(const Moment& moment, std::string text);
 
+// The saga for the operation with that id, as `invoke` and `return` events have it.
+SagaId saga_of_operation(uint64_t operation);
+
 // A record came to stand in the log.
 struct Logged {
   Record record;
@@ -42,6 +46,9 @@ struct Course {
   bool by_hand = false;  // an operator has settled a step
   Moment begun;
   Moment last;
+  uint64_t escalated = 0;    // a bit for each step
+  uint64_t written_off = 0;  // a bit for each step that was written off after its escalation
+  std::string why;           // the reason why it turned
 
   const std::vector<Step>& steps() const { return plan->definition.steps(); }
   // Whether there is a record of it.
@@ -51,6 +58,18 @@ struct Course {
   // It may have happened, and is not taken back.
   bool may_stand(uint32_t step) const;
   bool past_pivot() const;
+  // Whether the step, or its compensation, was requested and has no outcome yet.
+  bool is_pending(uint32_t step) const {
+    return is(step, turned ? Kind::kCompStart : Kind::kStepStart);
+  }
+  bool is_escalated(uint32_t step) const {
+    return step < kinds.size() && (escalated >> step & 1) != 0;
+  }
+  bool is_written_off(uint32_t step) const {
+    return step < kinds.size() && (written_off >> step & 1) != 0;
+  }
+  // The number of the step with that name; steps().size() if there is none.
+  uint32_t step_named(std::string_view name) const;
 };
 
 class Courses {

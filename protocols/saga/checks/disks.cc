@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "protocols/storage/invariants_checkpoint.h"
+
 namespace seedbed::saga {
 namespace {
 
@@ -46,7 +48,7 @@ void Disks::follow_log(const TraceEvent& event) {
       event,
       [&](std::string_view state, uint64_t place) {
         if (place == 0) return;
-        compare(replay_.behind(place).orchestrator.bytes() == state, event.node, place);
+        note_checkpoint(storage::checkpoint_flaw(replay_.behind(place), state), event.node, place);
       },
       [&](const storage::RecordView& view) {
         replay_.add(view);
@@ -62,7 +64,8 @@ void Disks::follow_log(const TraceEvent& event) {
 void Disks::follow_service(const TraceEvent& event, Service& service) {
   if (event.kind == EventKind::kProbe) return;
   service.store.follow(
-      event, [&](bool same, storage::Lsn lsn) { compare(same, event.node, lsn); },
+      event,
+      [&](bool, storage::Lsn lsn) { note_checkpoint(service.store.flaw(), event.node, lsn); },
       [&](const storage::RecordView& record) { commit(event, service, record.payload); });
 }
 
@@ -93,11 +96,24 @@ void Disks::log(Record record, const Moment& moment) {
 }
 
 void Disks::compare(bool same, NodeId node, uint64_t place) {
+  note_checkpoint(same ? "" : "it decodes to another state", node, place);
+}
+
+void Disks::note_checkpoint(std::string_view flaw, NodeId node, uint64_t place) {
   ++checkpoints_;
-  if (same || !contradiction_.empty()) return;
-  contradiction_ = fmt::format(
-      "the checkpoint of n{} at {} does not hold what the records had made that it replaces",
-      number(node), place);
+  if (flaw.empty() || !contradiction_.empty()) return;
+  contradiction_ =
+      fmt::format("the checkpoint of n{} at {} differs from the records that it replaces: {}",
+                  number(node), place, flaw);
+}
+
+services::EntryView Disks::inbox_entry(std::string_view key) const {
+  for (const Service& service : services_) {
+    if (service.name == kProvider) continue;
+    const services::EntryView entry = service.store.state().entry(key);
+    if (entry.status != services::Status::kNone) return entry;
+  }
+  return {};
 }
 
 const services::PackedStore& Disks::store(std::string_view service) const {

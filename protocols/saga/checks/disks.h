@@ -103,6 +103,8 @@ class Disks {
   const Latest<Committed>& commits() const { return commits_; }
   // What the service, or the provider, would recover if it lost power now.
   const services::PackedStore& store(std::string_view service) const;
+  // The inbox entry for that key at whichever service has one; the provider is left out.
+  services::EntryView inbox_entry(std::string_view key) const;
   // Empty if nobody serves on that machine.
   std::string_view service_at(NodeId node) const;
   // Of whoever leads, by the log.
@@ -123,12 +125,19 @@ class Disks {
   virtual void conclude() {}
   void log(Record record, const Moment& moment);
   void compare(bool same, NodeId node, uint64_t place);
+  // `flaw`: what is wrong with the checkpoint, as a phrase; empty if nothing is.
+  void note_checkpoint(std::string_view flaw, NodeId node, uint64_t place);
 
  private:
   // What the records of the log amount to.
   struct Replayed {
     Orchestrator orchestrator{Definition()};
     bool take(uint8_t type, std::string_view bytes);
+    bool restore(std::string_view checkpoint) { return orchestrator.recover(checkpoint, {}); }
+    services::FieldList fields() const { return orchestrator.fields(); }
+    bool operator==(const Replayed& other) const {
+      return orchestrator.has_state_of(other.orchestrator);
+    }
   };
   struct Service {
     NodeId node{};

@@ -103,17 +103,18 @@ class EachStepTakenOnce final : public StoreChecker {
             {.actual = fmt::format("{} {}", committed.service, what), .expected = expected});
   }
 
-  // If it has ended: either every step stands, or none.
+  // If it has ended: either every step stands, or none. A step that was written off may do either.
   void judge_end(const TraceEvent& event, const SagaId& id) {
     const Course* course = courses().find(id);
-    if (course == nullptr || !course->ended || course->by_hand) return;
+    if (course == nullptr || !course->ended) return;
     std::map<std::string, Moment> standing;  // by step
     for (const auto& [place, deed] : deeds_[id]) {
       if (deed.stands) standing[place.second] = deed.moment;
     }
-    for (const Step& step : course->steps()) {
+    for (uint32_t number = 0; number < course->steps().size(); ++number) {
+      const Step& step = course->steps()[number];
       const bool stands = standing.erase(step.name) > 0;
-      if (stands != course->turned) continue;
+      if (stands != course->turned || course->is_written_off(number)) continue;
       return tell_end(event, id, *course, step.name, stands);
     }
     if (!standing.empty()) tell_end(event, id, *course, standing.begin()->first, true);

@@ -6,6 +6,7 @@
 
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/invariants.h"
+#include "sim/core/limits.h"
 
 namespace seedbed::saga {
 namespace {
@@ -60,7 +61,7 @@ class LogChecker final : public Checker {
     evaluated(disks_->log().size() - std::exchange(records_, disks_->log().size()));
     for (; objections_ < disks_->objections().size(); ++objections_) {
       const Objection& objection = disks_->objections()[objections_];
-      if (objection.by == complaint_) report(event, objection);
+      if (objection.by == complaint_ && !violated()) report(event, objection);
     }
   }
 
@@ -125,6 +126,13 @@ std::string turns_first(const Course& course, const Record& record) {
   return record.kind == Kind::kCompStart && !course.turned ? "no step was refused" : "";
 }
 
+std::string why_not_escalate(const Course& course, uint32_t step) {
+  if (!course.is_pending(step)) return "it is not pending";
+  if (course.is_escalated(step)) return "it was escalated before";
+  const bool must_succeed = course.turned || course.steps()[step].kind == StepKind::kRetriable;
+  return must_succeed ? "" : "the saga can still be aborted instead";
+}
+
 std::string same_next_step(const Course& course, const Record& record) {
   const uint32_t step = record.step;
   if (of_a_step(record.kind) && step >= course.steps().size()) return "there is no such step";
@@ -141,6 +149,10 @@ std::string same_next_step(const Course& course, const Record& record) {
       return course.is(step, Kind::kStepStart) || course.is_done(step) ? "" : "it does not stand";
     case Kind::kCompDone:
       return course.is(step, Kind::kCompStart) ? "" : "nobody was asked to take it back";
+    case Kind::kEscalate: return why_not_escalate(course, step);
+    case Kind::kWriteOff:
+      if (!course.is_escalated(step)) return "it was never escalated to an operator";
+      return course.is_pending(step) ? "" : "it is not pending";
     default: return {};
   }
 }
@@ -182,20 +194,32 @@ class AllEnd final : public Checker {
  public:
   explicit AllEnd(DisksPtr disks) : Checker("AllEnd"), disks_(std::move(disks)) {}
   EventKinds interests() const override {
-    return Disks::interests().with(EventKind::kHeal).with(EventKind::kEnd);
+    return Disks::interests()
+        .with(EventKind::kHeal)
+        .with(EventKind::kOutside)
+        .with(EventKind::kReturn)
+        .with(EventKind::kEnd);
   }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (event.kind == EventKind::kHeal) healed_ = true;
-    if (event.kind == EventKind::kEnd) end_ = event.index;
+    if (event.kind == EventKind::kOutside && !disks_->service_at(event.node).empty())
+      service_lost_ = true;
+    if (event.kind == EventKind::kEnd) {
+      end_ = event.index;
+      if (event.value != static_cast<uint64_t>(RunEnd::kCompleted)) last_return_ = kNoEvent;
+    }
+    if (event.kind == EventKind::kReturn) last_return_ = event.index;
   }
   void finish() override {
     const Courses& courses = disks_->courses();
     evaluated(courses.size());
-    if (!healed_ || !disks_->places().complete) return;
+    if (!healed_ || service_lost_ || !disks_->places().complete) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
       if (course.ended || disks_->waits_for_operator(id)) continue;
+      // A late message may begin a saga after the clients have finished, too late to end in this run.
+      if (last_return_ != kNoEvent && course.begun.event > last_return_) continue;
       conclude(CheckStatus::kLiveness,
                fmt::format("{} has not ended, long after all faults", to_string(id)),
                story_of(*disks_, course, id, disks_->log().size()), end_,
@@ -208,6 +232,9 @@ class AllEnd final : public Checker {
  private:
   DisksPtr disks_;
   bool healed_ = false;
+  // A service is away for good, or no majority of the orchestrators can reach it any more.
+  bool service_lost_ = false;
+  EventIndex last_return_ = kNoEvent;  // before the settling time, if the run got that far
   EventIndex end_ = kNoEvent;
 };
 
@@ -217,7 +244,7 @@ class CheckpointOk final : public Checker {
   EventKinds interests() const override { return Disks::interests(); }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
-    if (disks_->contradiction().empty()) return;
+    if (disks_->contradiction().empty() || violated()) return;
     violate(event, disks_->contradiction(), {seedbed::fact(event, "has it on its disk")},
             {.actual = disks_->contradiction(),
              .expected = "a checkpoint that holds what the records before it lead to"});

@@ -1,6 +1,7 @@
 // What is said, by what stands on the disks.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -24,7 +25,6 @@ namespace {
 
 using Perform = services::wire::Perform;
 
-constexpr uint64_t kNumbersPerClient = 1'000'000;  // as ClientPlan::first_id counts
 // What a client is told of a saga that is completed (sim/history/purchases.h); or no words at all.
 constexpr std::string_view kShippedAnswer = "shipped";
 
@@ -34,12 +34,15 @@ class LogBeforeAct final : public Checker {
   EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
-    if (event.kind != EventKind::kSend) return;
     if (!disks_->places().is_orchestrator(event.node)) return;
+    if (event.kind == EventKind::kProbe) {
+      if (const auto* leads = payload_as<wire::Leads>(event)) tokens_[event.node] = leads->token();
+    }
+    if (event.kind != EventKind::kSend) return;
     const auto* request = payload_as<Perform::Request>(event);
     if (request == nullptr) return;
     evaluated();
-    const std::string_view complaint = why_not(*request);
+    const std::string_view complaint = why_not(*request, tokens_[event.node]);
     if (complaint.empty()) return;
     const std::string what = fmt::format("{}{} of {}", request->undo() ? "to take back " : "",
                                          request->action(), request->work());
@@ -50,11 +53,14 @@ class LogBeforeAct final : public Checker {
   }
 
  private:
-  std::string_view why_not(const Perform::Request& request) const {
+  // `token`: the last one with which the sender took over.
+  std::string_view why_not(const Perform::Request& request, uint64_t token) const {
     const std::optional<SagaId> id = saga_from(request.work());
     const Course* course = id ? disks_->courses().find(*id) : nullptr;
     if (course == nullptr) return "the log has no such saga";
     if (request.token() > disks_->token()) return "the log has no such token";
+    if (request.token() < token) return "the log has a later token of this orchestrator";
+    if (request.input() != course->input) return "the log has another input";
     const auto& steps = course->steps();
     for (uint32_t step = 0; step < steps.size(); ++step) {
       if (steps[step].name != request.action()) continue;
@@ -69,6 +75,7 @@ class LogBeforeAct final : public Checker {
   }
 
   DisksPtr disks_;
+  HashMap<NodeId, uint64_t> tokens_;
 };
 
 class AnswerDurable final : public Checker {
@@ -82,15 +89,18 @@ class AnswerDurable final : public Checker {
     const auto* answer = service.empty() ? nullptr : payload_as<Perform::Response>(event);
     if (answer == nullptr) return;
     evaluated();
-    if (answer->reply() != services::wire::REPLY_DONE) return;
+    const bool refuses = answer->reply() == services::wire::REPLY_REFUSED;
+    if (answer->reply() != services::wire::REPLY_DONE && !refuses) return;
+    const std::string_view verb = refuses ? "refuses" : "confirms";
     const services::Status status = disks_->store(service).entry(answer->key()).status;
     if (status != services::Status::kNone && status != services::Status::kWaits) return;
     violate(
         event,
-        fmt::format("{} confirms a request for {}, and its disk has no record of that", service,
+        fmt::format("{} {} a request for {}, and its disk has no record of that", service, verb,
                     answer->key()),
-        {seedbed::fact(event, "confirms " + answer->key())},
-        {.actual = fmt::format("nothing durable says that {} was done or undone", answer->key()),
+        {seedbed::fact(event, fmt::format("{} {}", verb, answer->key()))},
+        {.actual =
+             fmt::format("nothing durable says that {} was done, refused or undone", answer->key()),
          .expected = "a record on its disk before it answers: of the step, of its undoing, or a "
                      "tombstone if the undo came first"});
   }
@@ -129,7 +139,8 @@ class OneToken final : public Checker {
     const uint64_t token = std::get<uint64_t>(question);
     if (token == 0) return;  // the provider
     evaluated();
-    const uint64_t heard = disks_->store(disks_->service_at(event.node)).token();
+    const uint64_t heard =
+        std::max(served_[event.node], disks_->store(disks_->service_at(event.node)).token());
     if (token >= heard) return in_time_.push_back(sent);
     for (const size_t earlier : std::exchange(in_time_, {})) asked_.insert(sent_[earlier]);
     if (!asked_.insert(question)) return;
@@ -138,6 +149,7 @@ class OneToken final : public Checker {
   }
 
   void judge(const TraceEvent& event, const Perform::Response& answer) {
+    served_[event.node] = std::max(served_[event.node], answer.token());
     if (late_.empty()) return;
     const auto question = late_.find({event.node, event.peer, answer.key(), answer.token()});
     if (question == late_.end()) return;
@@ -151,6 +163,9 @@ class OneToken final : public Checker {
   }
 
   DisksPtr disks_;
+  // The greatest token that each service has answered. A service that fails to store tokens has none
+  // on its disk, so the disk alone would not do.
+  HashMap<NodeId, uint64_t> served_;
   std::deque<Question> sent_;
   HashMap<uint64_t, size_t> places_;  // in sent_, by message
   // What has been received matters only when a question comes too late, which is rare: until then
@@ -171,8 +186,7 @@ class ToldTrue final : public Checker {
     const bool decides = event.name != kReadAll && outcome_from(event.value) != Outcome::kInfo;
     if (!decides || payload == nullptr) return;
     evaluated();
-    const SagaId id{.client = static_cast<uint32_t>(event.id / kNumbersPerClient),
-                    .number = event.id % kNumbersPerClient};
+    const SagaId id = saga_of_operation(event.id);
     const Course* course = disks_->courses().find(id);
     const bool completed = !payload->has_output() || payload->output() == kShippedAnswer;
     if (course != nullptr && (completed ? course->past_pivot() : course->turned)) return;

@@ -153,15 +153,33 @@ class EachStepOnce final : public StoreChecker {
     }
   }
 
+  // True if a step that was written off accounts for `excess` in that row: the service may never have
+  // carried out the step, or its compensation.
+  static bool is_written_off(const SagaId& id, const Course& course, std::string_view row,
+                             int64_t excess) {
+    const std::optional<Order> order = order_from(course.input);
+    bool explained = false;
+    for (uint32_t step = 0; order && step < course.steps().size(); ++step) {
+      if (!course.is_written_off(step)) continue;
+      effect_of(course.steps()[step].name, *order, to_string(id),
+                [&](std::string_view name, int64_t amount) {
+                  explained =
+                      explained || (name == row && excess == (course.turned ? amount : -amount));
+                });
+    }
+    return explained;
+  }
+
   // If it has ended.
   void judge_end(const TraceEvent& event, const SagaId& id) {
     const Course* course = courses().find(id);
-    if (course == nullptr || !course->ended || course->by_hand) return;
+    if (course == nullptr || !course->ended) return;
     Owned& owned = owned_[id];
     learn_dues(id, owned);
     const Row* wrong = nullptr;  // the first by name
     for (const Row& row : owned.rows) {
-      if (!row.due || row.value == (course->turned ? 0 : row.sum)) continue;
+      const int64_t excess = row.value - (course->turned ? 0 : row.sum);
+      if (!row.due || excess == 0 || is_written_off(id, *course, row.name, excess)) continue;
       if (wrong == nullptr || row.name < wrong->name) wrong = &row;
     }
     if (wrong == nullptr) return;
@@ -277,7 +295,15 @@ class Isolated final : public StoreChecker {
         fmt::format("{} was refused for want of {} {}, while others held {} that came back",
                     refusal.key, refusal.missing, refusal.item, came_back);
     std::vector<Fact> facts{fact(refusal.moment, "refuses " + refusal.key)};
-    if (locks_) {
+    if (refusal.missing <= 0) {
+      conclude(CheckStatus::kViolation,
+               fmt::format("{} was refused, though enough of {} was on the shelf", refusal.key,
+                           refusal.item),
+               std::move(facts), refusal.moment.event,
+               {.actual = fmt::format("{} is refused", refusal.key),
+                .expected = "a reservation",
+                .keys = {refusal.item}});
+    } else if (locks_) {
       conclude(CheckStatus::kViolation, message, std::move(facts), refusal.moment.event,
                {.actual = fmt::format("{} is refused", refusal.key),
                 .expected =
@@ -302,7 +328,7 @@ std::unique_ptr<Checker> make_adds_up(DisksPtr disks, Floor floor) {
 std::unique_ptr<Checker> make_adds_up(DisksPtr disks, int64_t pieces) {
   return make_adds_up(std::move(disks), [pieces](const std::string& row) {
     if (row.ends_with(kShelf)) return -pieces;
-    return row.starts_with("money/a") ? -kFunds : INT64_MIN;
+    return row.starts_with("money/") && row != "money/owed" ? -kFunds : INT64_MIN;
   });
 }
 std::unique_ptr<Checker> make_each_step_once(DisksPtr disks) {

@@ -24,7 +24,11 @@ void Transfers::follow(const TraceEvent& event) {
   disks_->follow(event);
   for (const Committed& committed : disks_->commits().since(next_commit_)) take(committed);
   if (event.name != kReadAll) return;
-  if (event.kind == EventKind::kInvoke) asked_[event.id] = moment_of(event);
+  if (event.kind == EventKind::kInvoke) {
+    asked_[event.id] = {.invoked = moment_of(event),
+                        .in_flight = {in_flight_.begin(), in_flight_.end()},
+                        .journeys = journeys_.size()};
+  }
   if (event.kind == EventKind::kReturn) take_read(event);
 }
 
@@ -36,7 +40,9 @@ void Transfers::take(const Committed& committed) {
   const auto place = places_.find(*id);
   const Status now = committed.transaction.entry.status;
   if (place == places_.end()) {
-    if (now == Status::kDone && key.ends_with("/reserve")) leave(*id, committed.moment);
+    if (!key.ends_with("/reserve") || (now != Status::kDone && now != Status::kRefused)) return;
+    judge_cover(*id, now == Status::kDone, committed.moment);
+    if (now == Status::kDone) leave(*id, committed.moment);
     return;
   }
   const Transfer& what = journeys_[place->second].what;
@@ -46,11 +52,25 @@ void Transfers::take(const Committed& committed) {
   }
 }
 
+void Transfers::judge_cover(const SagaId& id, bool reserved, const Moment& moment) {
+  const Course* course = disks_->courses().find(id);
+  const std::optional<Transfer> what = course ? transfer_from(course->input) : std::nullopt;
+  if (!what || wrong_decision_) return;
+  int64_t covered = opening_balance(what->cover);
+  for (const std::string& account : what->cover) {
+    const auto held = accounts_.find(account);
+    if (held != accounts_.end()) covered += held->second.back().second;
+  }
+  if (reserved == (covered >= what->amount)) return;
+  wrong_decision_ = {.saga = id, .what = *what, .covered = covered, .moment = moment};
+}
+
 void Transfers::leave(const SagaId& id, const Moment& moment) {
   const Course* course = disks_->courses().find(id);
   const std::optional<Transfer> what = course ? transfer_from(course->input) : std::nullopt;
   if (!what) return;
   places_[id] = journeys_.size();
+  in_flight_.insert(journeys_.size());
   journeys_.push_back({.saga = id, .what = *what, .begun = moment, .over = {}});
   add(what->from, -what->amount, moment.event);
   on_its_way_ += what->amount;
@@ -60,6 +80,7 @@ void Transfers::arrive(size_t journey, const std::string& account, const Moment&
   Journey& money = journeys_[journey];
   if (money.over) return;
   money.over = moment;
+  in_flight_.erase(journey);
   add(account, money.what.amount, moment.event);
   on_its_way_ -= money.what.amount;
 }
@@ -88,7 +109,7 @@ void Transfers::take_read(const TraceEvent& event) {
   if (asked == asked_.end() || payload == nullptr) return;
   const Response answer = response_from(outcome_from(event.value), *payload);
   if (!answer.ok()) return;
-  BalancesRead read{.invoked = asked->second,
+  BalancesRead read{.invoked = asked->second.invoked,
                     .returned = moment_of(event),
                     .balances = answer.balances,
                     .wrong = {},
@@ -96,15 +117,15 @@ void Transfers::take_read(const TraceEvent& event) {
   for (const Balance& balance : read.balances) {
     if (!read.wrong && !held(balance, read.invoked.event)) read.wrong = balance;
   }
-  const auto missed =
-      std::find_if(journeys_.rbegin(), journeys_.rend(), [&](const Journey& journey) {
-        const bool concerns =
-            has(read.balances, journey.what.from) || has(read.balances, journey.what.to);
-        return concerns && (!journey.over || journey.over->event >= read.invoked.event);
-      });
-  if (missed != journeys_.rend()) {
-    read.missed = static_cast<size_t>(missed.base() - journeys_.begin()) - 1;
-  }
+  read.in_flight = std::move(asked->second.in_flight);
+  for (size_t later = asked->second.journeys; later < journeys_.size(); ++later)
+    read.in_flight.push_back(later);
+  asked_.erase(asked);
+  std::erase_if(read.in_flight, [&](size_t journey) {
+    const Transfer& what = journeys_[journey].what;
+    return !has(read.balances, what.from) && !has(read.balances, what.to);
+  });
+  if (!read.in_flight.empty()) read.missed = read.in_flight.back();
   reads_.push_back(std::move(read));
 }
 

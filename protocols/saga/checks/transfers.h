@@ -38,6 +38,15 @@ struct BalancesRead {
   std::optional<Balance> wrong;
   // Money that was on its way at some moment meanwhile, if there was any: a place in journeys().
   std::optional<size_t> missed;
+  // All such money, in the order in which it left.
+  std::vector<size_t> in_flight = {};
+};
+
+struct WrongDecision {
+  SagaId saga;
+  Transfer what;
+  int64_t covered = 0;  // what the covering accounts held together
+  Moment moment;
 };
 
 class Transfers {
@@ -57,12 +66,15 @@ class Transfers {
   int64_t on_its_way() const { return on_its_way_; }
   // Whether all that is transferred from or to these accounts stays among them.
   bool closed(const std::vector<Balance>& accounts) const;
+  // The first transfer that a branch reserved without cover, or refused despite cover.
+  const std::optional<WrongDecision>& wrong_decision() const { return wrong_decision_; }
 
  private:
   using Held = std::vector<std::pair<EventIndex, int64_t>>;  // since when, beside the opening
 
   void take(const Committed& committed);
   void leave(const SagaId& id, const Moment& moment);
+  void judge_cover(const SagaId& id, bool reserved, const Moment& moment);
   void arrive(size_t journey, const std::string& account, const Moment& moment);
   void add(const std::string& account, int64_t amount, EventIndex since);
   bool held(const Balance& balance, EventIndex since) const;
@@ -74,7 +86,14 @@ class Transfers {
   std::vector<Journey> journeys_;
   int64_t on_its_way_ = 0;
   std::map<std::string, Held> accounts_;
-  std::map<uint64_t, Moment> asked_;  // by operation
+  struct PendingRead {
+    Moment invoked;
+    std::vector<size_t> in_flight;  // journeys at that moment
+    size_t journeys = 0;            // that had begun by then
+  };
+  std::map<uint64_t, PendingRead> asked_;  // by operation
+  std::set<size_t> in_flight_;             // journeys that are not over
+  std::optional<WrongDecision> wrong_decision_;
   std::vector<BalancesRead> reads_;
   EventIndex seen_ = kNoEvent;
 };

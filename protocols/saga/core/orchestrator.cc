@@ -4,6 +4,8 @@
 //   3. An ended saga is in no record any more.
 #include "protocols/saga/core/orchestrator.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -55,9 +57,24 @@ std::string Orchestrator::bytes() const {
     out.u64(client.begun);
     out.u64(client.ended);
     out.u8(client.completed ? 1 : 0);
-    out.string(client.why);
+    out.string(rules_.checkpoints_reasons() ? client.why : std::string());
   }
   return out.take();
+}
+
+services::FieldList Orchestrator::fields() const {
+  services::FieldList fields{{"the fencing token", fmt::to_string(token_)}};
+  for (const auto& [id, saga] : open_) saga.add_fields(to_string(id), fields);
+  for (const auto& [number, client] : clients_) {
+    fields.emplace_back(fmt::format("the last saga that c{} began", number),
+                        fmt::to_string(client.begun));
+    fields.emplace_back(fmt::format("the last saga that c{} ended", number),
+                        fmt::to_string(client.ended));
+    fields.emplace_back(fmt::format("the last outcome of c{}", number),
+                        client.completed ? "completed" : "aborted");
+    fields.emplace_back(fmt::format("the last reason of c{}", number), client.why);
+  }
+  return fields;
 }
 
 bool Orchestrator::take(const Record& record) {
@@ -172,7 +189,7 @@ Effects Orchestrator::write_off() {
   for (const auto& [id, saga] : open_) {
     for (uint32_t step = 0; step < saga.definition().steps().size(); ++step) {
       const Ask ask{.saga = id, .step = step, .undo = saga.back()};
-      if (saga.escalated(step) && wants(ask)) stuck.push_back(ask);
+      if (rules_.writes_off(saga.escalated(step)) && wants(ask)) stuck.push_back(ask);
     }
   }
   for (const Ask& ask : stuck) {

@@ -21,6 +21,7 @@
 #include "protocols/saga/core/saga.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
+#include "protocols/services/field_list.h"
 
 namespace seedbed::saga {
 
@@ -72,6 +73,11 @@ class Orchestrator {
   Effects take_over(uint64_t token);
   // What all records amount to, for a checkpoint.
   std::string bytes() const;
+  // The same state from memory, without the encoder.
+  services::FieldList fields() const;
+  bool has_state_of(const Orchestrator& other) const {
+    return token_ == other.token_ && open_ == other.open_ && clients_ == other.clients_;
+  }
 
   // --- What happens ---
 
@@ -82,7 +88,7 @@ class Orchestrator {
   Effects turn(const SagaId& id, const std::string& why);
   // Its service does not do what it must: an operator should know.
   Effects escalate(const Ask& ask);
-  // He has settled by hand whatever had been escalated, and is still open.
+  // Marks every escalated step that is still pending as resolved by an operator.
   Effects write_off();
 
   // --- What is so ---
@@ -100,6 +106,8 @@ class Orchestrator {
     uint64_t ended = 0;
     bool completed = false;
     std::string why;
+
+    bool operator==(const Client&) const = default;
   };
 
   void write(Effects& effects, Record record);

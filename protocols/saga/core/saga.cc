@@ -1,6 +1,11 @@
 #include "protocols/saga/core/saga.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <array>
+#include <string_view>
 #include <utility>
 
 namespace seedbed::saga {
@@ -159,6 +164,32 @@ Saga Saga::read(ByteReader& in) {
   saga.escalated_ = in.u64();
   saga.by_hand_ = in.u8() != 0;
   return saga;
+}
+
+void Saga::add_fields(const std::string& name, services::FieldList& fields) const {
+  static constexpr std::array<std::string_view, 6> kStates{
+      "idle", "started", "done", "refused", "being compensated", "compensated"};
+  fields.emplace_back(name + " definition", definition().name());
+  fields.emplace_back(name + " input", input_);
+  fields.emplace_back(name + " aborted", fmt::to_string(back_));
+  fields.emplace_back(name + " reason", why_);
+  fields.emplace_back(name + " written off", fmt::to_string(by_hand_));
+  for (uint32_t number = 0; number < steps_.size(); ++number) {
+    const Step& step = definition().steps()[number];
+    const auto state = static_cast<size_t>(steps_[number]);
+    const std::string prefix = fmt::format("{} step {}", name, number);
+    fields.emplace_back(prefix,
+                        fmt::format("{} by {}, kind {}, after [{}]", step.name, step.service,
+                                    static_cast<int>(step.kind), fmt::join(step.after, " ")));
+    fields.emplace_back(prefix + " state", state < kStates.size() ? kStates[state] : "invalid");
+    fields.emplace_back(prefix + " escalated", fmt::to_string(escalated(number)));
+  }
+}
+
+bool Saga::operator==(const Saga& other) const {
+  return definition() == other.definition() && input_ == other.input_ && steps_ == other.steps_ &&
+         back_ == other.back_ && why_ == other.why_ && escalated_ == other.escalated_ &&
+         by_hand_ == other.by_hand_;
 }
 
 }  // namespace seedbed::saga

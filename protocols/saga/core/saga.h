@@ -14,6 +14,7 @@
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
+#include "protocols/services/field_list.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::saga {
@@ -60,6 +61,10 @@ class Saga {
 
   void write(ByteWriter& out) const;
   static Saga read(ByteReader& in);
+
+  // Appends its fields, with names that begin with `name`.
+  void add_fields(const std::string& name, services::FieldList& fields) const;
+  bool operator==(const Saga& other) const;
 
  private:
   struct ByPlan {};  // or Saga({}, input) could mean either constructor

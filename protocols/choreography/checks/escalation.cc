@@ -1,0 +1,94 @@
+#include "protocols/choreography/checks/escalation.h"
+
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "protocols/choreography/choreography.pb.h"
+#include "protocols/choreography/wire.h"
+#include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
+
+namespace seedbed::choreography {
+namespace {
+
+class Escalation final : public Checker {
+ public:
+  explicit Escalation(DisksPtr disks) : Checker("Escalation"), disks_(std::move(disks)) {}
+
+  EventKinds interests() const override {
+    return Disks::interests().with(EventKind::kSend).with(EventKind::kFaultBegin);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    disks_->follow(event);
+    for (const Gone& dead : disks_->died().since(next_)) judge_death(event, dead);
+    if (event.kind == EventKind::kFaultBegin && event.name == "write_off") commanded_ = event.index;
+    if (event.kind != EventKind::kSend) return;
+    if (const auto* delivery = payload_as<wire::Deliver::Request>(event))
+      return judge_delivery(event, *delivery);
+    const auto* answer = payload_as<wire::Deliver::Response>(event);
+    if (answer != nullptr && answer->failed()) ++failures_[event.node];
+  }
+
+ private:
+  static constexpr int64_t kFailuresOfDeadLetter = 3;
+
+  struct Deliveries {
+    int64_t count = 0;
+    EventIndex earliest_death = kNoEvent;  // the third delivery
+  };
+
+  void judge_delivery(const TraceEvent& event, const wire::Deliver::Request& delivery) {
+    evaluated();
+    const std::string key = view_of(delivery.event()).key();
+    Deliveries& before = deliveries_[{event.peer, key}];
+    if (!delivery.by_hand()) {
+      if (++before.count == kFailuresOfDeadLetter) before.earliest_death = event.index;
+      return;
+    }
+    if (before.count >= kFailuresOfDeadLetter && commanded_ > before.earliest_death) return;
+    violate(event,
+            fmt::format("the bus delivers {} to {} as fixed by an operator, but it was no dead "
+                        "letter when an operator acted",
+                        key, disks_->service_at(event.peer)),
+            {seedbed::fact(event, fmt::format("delivers {} as fixed", key))},
+            {.actual = fmt::format("{} counts as fixed after {} deliveries", key, before.count),
+             .expected = "an operator's command covers the dead letters, and nothing else"});
+  }
+
+  // Answers do not name their event, so failures are counted for each subscriber.
+  void judge_death(const TraceEvent& event, const Gone& dead) {
+    const auto subscriber = disks_->places().services.find(dead.to);
+    if (subscriber == disks_->places().services.end()) return;
+    int64_t& failures = failures_[subscriber->second];
+    failures -= kFailuresOfDeadLetter;
+    if (failures >= 0 &&
+        deliveries_[{subscriber->second, dead.event}].count >= kFailuresOfDeadLetter)
+      return;
+    violate(
+        event,
+        fmt::format("{} becomes a dead letter, but {} has not failed on it three times", dead.event,
+                    dead.to),
+        {fact(dead.moment, fmt::format("stops delivering {}", dead.event))},
+        {.actual = fmt::format("{} is a dead letter", dead.event), .expected = "another delivery"});
+  }
+
+  DisksPtr disks_;
+  size_t next_ = 0;                                                 // dead letter
+  EventIndex commanded_ = kNoEvent;                                 // an operator's last command
+  HashMap<std::pair<NodeId, std::string>, Deliveries> deliveries_;  // by subscriber and event
+  HashMap<NodeId, int64_t>
+      failures_;  // of each subscriber, less those that dead letters account for
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_escalation(DisksPtr disks) {
+  return std::make_unique<Escalation>(std::move(disks));
+}
+
+}  // namespace seedbed::choreography

@@ -1,0 +1,129 @@
+#include "protocols/choreography/checks/timers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "protocols/choreography/choreography.pb.h"
+#include "protocols/choreography/core/news.h"
+#include "protocols/choreography/wire.h"
+#include "protocols/saga/shop/order.h"
+#include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
+
+namespace seedbed::choreography {
+namespace {
+
+class TimeoutsFire final : public Checker {
+ public:
+  TimeoutsFire(DisksPtr disks, saga::ClockBounds clocks, Duration expires_after)
+      : Checker("TimeoutsFire"),
+        disks_(std::move(disks)),
+        clocks_(std::move(clocks)),
+        expires_after_(expires_after),
+        inventory_(disks_->places().services.at(std::string(saga::kInventory))) {}
+
+  EventKinds interests() const override {
+    return saga::ClockBounds::with_interests(Disks::interests().with(EventKind::kSend));
+  }
+
+  void on_event(const TraceEvent& event) override {
+    disks_->follow(event);
+    clocks_.follow(event);
+    if (event.kind == EventKind::kStart && event.node == inventory_) serving_since_.reset();
+    if (event.kind == EventKind::kSend) follow_message(event);
+    for (const saga::Committed& committed : disks_->commits().since(next_)) {
+      if (committed.service == saga::kInventory) follow_commit(event, committed);
+    }
+  }
+
+ private:
+  // Two transactions take time too: the one that sets the timer, and the one that the timer starts.
+  static constexpr Duration kTransactionTime = 20ms;
+
+  struct Timer {
+    std::string order;
+    saga::Moment started;  // at the latest, unless the inventory has restarted since
+  };
+
+  void follow_message(const TraceEvent& event) {
+    if (event.peer == inventory_) {
+      if (const auto* delivery = payload_as<wire::Deliver::Request>(event)) {
+        first_delivered_.try_emplace(view_of(delivery->event()).key(), event.time);
+      }
+    } else if (event.node == inventory_ && !serving_since_) {
+      serving_since_ = event.time;  // it sends nothing before it has recovered
+    }
+  }
+
+  void follow_commit(const TraceEvent& event, const saga::Committed& committed) {
+    evaluated();
+    for (const auto& [number, told] : committed.transaction.told) {
+      const std::optional<NewsView> news = news_in(told.body);
+      if (news && news->what == What::kUnwanted) expired_.insert(std::string(news->order));
+    }
+    for (const services::EventView& heard : committed.transaction.heard) {
+      if (const auto* delivered = first_delivered_.find(heard.key))
+        judge(event, heard.key, delivered->second);
+      const std::optional<NewsView> news = news_in(heard.body);
+      if (news && news->what == What::kPlaced)
+        timers_.push_back({std::string(news->order), committed.moment});
+    }
+  }
+
+  // The inventory logged `heard` at `logged` or later.
+  void judge(const TraceEvent& event, std::string_view heard, Time logged) {
+    for (; serving_since_ && !timers_.empty(); timers_.pop_front()) {
+      const Timer& timer = timers_.front();
+      const Time started = std::max(timer.started.time, *serving_since_);
+      if (!clocks_.has_expired(inventory_, started, expires_after_ + kTransactionTime, logged))
+        return;
+      if (expired_.contains(timer.order) || is_decided(timer.order)) continue;
+      violate(
+          event,
+          fmt::format("the reservation of {} has not expired after {} ms, and the limit is {} ms",
+                      timer.order, (logged - started) / 1ms, expires_after_ / 1ms),
+          {fact(timer.started, fmt::format("receives the order {}", timer.order)),
+           seedbed::fact(
+               event, fmt::format("logs {}, and no expiry of {} before it", heard, timer.order))},
+          {.actual = fmt::format("{} is undecided, and the inventory goes on waiting", timer.order),
+           .expected = "a request to abort the order, whether or not the inventory has restarted"});
+    }
+  }
+
+  // Whether the inventory knows that the order will complete, or never will.
+  bool is_decided(const std::string& order) const {
+    const services::PackedStore& store = disks_->store(saga::kInventory);
+    const services::Status status = store.entry(order + "/reserve").status;
+    if (status != services::Status::kNone && status != services::Status::kDone) return true;
+    for (const auto& [key, body] : store.heard().starting_with(order + "/")) {
+      if (key.ends_with("/refused") || key.ends_with("/dispatch/done")) return true;
+    }
+    return false;
+  }
+
+  DisksPtr disks_;
+  saga::ClockBounds clocks_;
+  Duration expires_after_;
+  NodeId inventory_;
+  size_t next_ = 0;                             // transaction
+  std::optional<Time> serving_since_;           // in the inventory's present incarnation
+  std::deque<Timer> timers_;                    // not judged yet, oldest first
+  HashMap<std::string, Time> first_delivered_;  // to the inventory, by event
+  HashSet<std::string> expired_;                // orders
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_timeouts_fire(DisksPtr disks, saga::ClockBounds clocks,
+                                            Duration expires_after) {
+  return std::make_unique<TimeoutsFire>(std::move(disks), std::move(clocks), expires_after);
+}
+
+}  // namespace seedbed::choreography

@@ -1,0 +1,21 @@
+// TimeoutsFire: a reservation, or a wait for one, expires unless its order is decided in time, also
+// after the inventory has restarted.
+//
+// A disk may delay a record for any time, so the check goes by the order of the inventory's log: an
+// event that was first delivered after the expiry must be logged after the request to abort.
+#pragma once
+
+#include <memory>
+
+#include "protocols/choreography/checks/invariants.h"
+#include "protocols/saga/checks/clock_bounds.h"
+#include "sim/check/checker.h"
+#include "sim/core/time.h"
+
+namespace seedbed::choreography {
+
+// Evaluates the inventory's transactions.
+std::unique_ptr<Checker> make_timeouts_fire(DisksPtr disks, saga::ClockBounds clocks,
+                                            Duration expires_after);
+
+}  // namespace seedbed::choreography
