@@ -94,7 +94,8 @@ class PartDisks {
   // `on_record` is told what the state says of a record, and of its payload if it is a new one.
   template <class State, class OnRecord>
   void follow(Disk<State>& disk, const TraceEvent& event, OnRecord on_record);
-  // Applies one record, and keeps `held` and changed_ up to date. Returns what the state says of it.
+  // Applies one record, and keeps `held` and changed_ up to date. Returns what the state says of
+  // it.
   template <class State>
   auto apply(Disk<State>& disk, const storage::RecordView& record);
   void note_checkpoint(const std::string& flaw, NodeId node, uint64_t lsn);
@@ -151,8 +152,8 @@ std::unique_ptr<Checker> make_checkpoint_ok(Disks disks);
 // and events that are sent.
 std::unique_ptr<Checker> make_published_durable(Disks disks);
 
-// CacheFresh: a get returns what the database's disk held for its key at most `bound` before the get
-// began, or later. Unlike BoundedStaleness it needs no unique values. Evaluates gets.
+// CacheFresh: a get returns what the database's disk held for its key at most `bound` before the
+// get began, or later. Unlike BoundedStaleness it needs no unique values. Evaluates gets.
 std::unique_ptr<Checker> make_cache_fresh(Disks disks, Duration bound);
 
 // PermitsOnce: the cache gives no permit twice, in whatever life. A reader that is slow enough

@@ -35,8 +35,8 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 // Without processes, clients, checks and guarantees: they depend on what the sagas are about.
 ProtocolSpec orchestrated(std::string name, std::string summary);
 
-// Sets what depends on where the servers are: `survives`, `needs_server` and `objects_to`. Beside the
-// orchestrators, a scenario needs `services(setup)` servers.
+// Sets what depends on where the servers are: `survives`, `needs_server` and `objects_to`. Beside
+// the orchestrators, a scenario needs `services(setup)` servers.
 void assign_roles(ProtocolSpec& spec, const std::function<Places(const Setup& setup)>& places_for,
                   const std::function<size_t(const Setup& setup)>& services);
 

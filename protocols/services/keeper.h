@@ -9,8 +9,8 @@
 //
 // Whoever shows others what is in memory must await first: it might yet be forgotten.
 //
-// A state that has fields() (field_list.h) is described at crashes and after recovery, for the check
-// Recovered.
+// A state that has fields() (field_list.h) is described at crashes and after recovery, for the
+// check Recovered.
 #pragma once
 
 #include <cstddef>

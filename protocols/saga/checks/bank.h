@@ -21,9 +21,9 @@ std::unique_ptr<Checker> make_balances_current(TransfersPtr transfers);
 // Evaluates transactions.
 std::unique_ptr<Checker> make_covered(TransfersPtr transfers);
 
-// The weakness SAGA-W1 as an excuse for `broken`, a finding about one of `reads`. It applies if each
-// balance of that read is current, and during the read money was on its way from or to an account of
-// the finding (Contrast::keys; without keys, any account of the read).
+// The weakness SAGA-W1 as an excuse for `broken`, a finding about one of `reads`. It applies if
+// each balance of that read is current, and during the read money was on its way from or to an
+// account of the finding (Contrast::keys; without keys, any account of the read).
 std::optional<Excuse> in_flight_excuse(const CheckResult& broken,
                                        const std::vector<BalancesRead>& reads,
                                        const std::vector<Journey>& journeys);
@@ -33,8 +33,8 @@ std::optional<Excuse> in_flight_excuse(const CheckResult& broken,
 std::unique_ptr<Checker> make_isolation_excused(std::unique_ptr<Checker> inner,
                                                 TransfersPtr transfers);
 
-// The same for a check of the sum of all accounts of a read. The branches' disks confirm each single
-// balance, so the check's guess at the accounts that are to blame is not needed.
+// The same for a check of the sum of all accounts of a read. The branches' disks confirm each
+// single balance, so the check's guess at the accounts that are to blame is not needed.
 std::unique_ptr<Checker> make_sum_excused(std::unique_ptr<Checker> inner, TransfersPtr transfers);
 
 }  // namespace seedbed::saga

@@ -33,7 +33,8 @@ class ClockBounds {
     drift_ppm_ = std::max(drift_ppm_, std::abs(static_cast<int64_t>(event.value)) / 1000 + 1);
   }
 
-  // True if a timer of `length` that `node` set at `started`, or earlier, has surely fired at `now`.
+  // True if a timer of `length` that `node` set at `started`, or earlier, has surely fired at
+  // `now`.
   bool has_expired(NodeId node, Time started, Duration length, Time now) const {
     if (const auto* resumed = resumed_.find(node)) started = std::max(started, resumed->second);
     return drift_ppm_ < kMillion &&

@@ -25,12 +25,13 @@ std::unique_ptr<Checker> make_answer_logged(DisksPtr disks);
 struct BusView {
   // The events that a service's `send` event publishes.
   std::function<std::vector<services::Event>(const TraceEvent& send)> published = nullptr;
-  // The key of an event that the bus's `send` event delivers without having it on its disk; else empty.
+  // The key of an event that the bus's `send` event delivers without having it on its disk; else
+  // empty.
   std::function<std::string(const TraceEvent& send)> delivered_early = nullptr;
 };
 
-// PublishedDurable: a service sends a request to the provider, or publishes an event, only after its
-// outbox has held exactly that durably. The same holds for a bus. Evaluates transactions.
+// PublishedDurable: a service sends a request to the provider, or publishes an event, only after
+// its outbox has held exactly that durably. The same holds for a bus. Evaluates transactions.
 std::unique_ptr<Checker> make_published_durable(DisksPtr disks, BusView bus);
 
 }  // namespace seedbed::saga

@@ -218,7 +218,8 @@ class AllEnd final : public Checker {
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
       if (course.ended || disks_->waits_for_operator(id)) continue;
-      // A late message may begin a saga after the clients have finished, too late to end in this run.
+      // A late message may begin a saga after the clients have finished, too late to end in this
+      // run.
       if (last_return_ != kNoEvent && course.begun.event > last_return_) continue;
       conclude(CheckStatus::kLiveness,
                fmt::format("{} has not ended, long after all faults", to_string(id)),

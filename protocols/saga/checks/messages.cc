@@ -163,8 +163,8 @@ class OneToken final : public Checker {
   }
 
   DisksPtr disks_;
-  // The greatest token that each service has answered. A service that fails to store tokens has none
-  // on its disk, so the disk alone would not do.
+  // The greatest token that each service has answered. A service that fails to store tokens has
+  // none on its disk, so the disk alone would not do.
   HashMap<NodeId, uint64_t> served_;
   std::deque<Question> sent_;
   HashMap<uint64_t, size_t> places_;  // in sent_, by message

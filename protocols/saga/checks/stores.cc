@@ -153,8 +153,8 @@ class EachStepOnce final : public StoreChecker {
     }
   }
 
-  // True if a step that was written off accounts for `excess` in that row: the service may never have
-  // carried out the step, or its compensation.
+  // True if a step that was written off accounts for `excess` in that row: the service may never
+  // have carried out the step, or its compensation.
   static bool is_written_off(const SagaId& id, const Course& course, std::string_view row,
                              int64_t excess) {
     const std::optional<Order> order = order_from(course.input);

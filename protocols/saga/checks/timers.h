@@ -11,8 +11,8 @@
 
 namespace seedbed::saga {
 
-// TimeoutsFire: once an orchestrator has led a saga for `deadline`, it requests no compensatable step
-// of it any more. That holds for sagas that it recovered, too. Evaluates requests.
+// TimeoutsFire: once an orchestrator has led a saga for `deadline`, it requests no compensatable
+// step of it any more. That holds for sagas that it recovered, too. Evaluates requests.
 std::unique_ptr<Checker> make_timeouts_fire(DisksPtr disks, ClockBounds clocks, Duration deadline);
 
 // Escalation: a request that must succeed is escalated once it has been retried for
