@@ -54,7 +54,8 @@ TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
 }
 
 TEST_F(ScenarioTest, AFieldThatACheckpointOmitsIsMissedAfterRecovery) {
-  const Scenario scenario = storm({"check_recovery=true", "options.checkpoint_every=1"});
+  const Scenario scenario =
+      storm({"check_recovery=true", "options.checkpoint_every=1", "options.poll_ms=300"});
   expect_passes(scenario, 1);
   EXPECT_GT(broken(with("outbox.checkpoint-omits-outbox", scenario), "Recovered", 20), 0u);
 }
