@@ -7,7 +7,7 @@ namespace seedbed::services {
 enum class Mutant {
   kNone,
   kNoInbox,         // does again what it has done, if it is asked again
-  kUndoesAgain,     // takes back again what it has taken back
+  kUndoesAgain,     // compensates a step that it has already compensated
   kUndoesNothing,   // takes back what it has never done
   kNoTombstone,     // forgets that something was taken back before it came
   kOldTokens,       // does what somebody asks who was replaced

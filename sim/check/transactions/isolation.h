@@ -75,7 +75,7 @@ struct IsolationVerdict {
   const ShownAnomaly* against(IsolationLevel level) const;
 };
 
-// Beyond so many transactions, each search for an order of register writes takes seconds.
+// Above this number of transactions, each search for an order of register writes takes seconds.
 inline constexpr size_t kLargeHistory = 200'000;
 
 // A value for IsolationOptions::max_steps that grows with the history, and is at least the default.
