@@ -47,7 +47,7 @@ uint64_t run(std::string name) {
     for (ProtocolSpec& protocol : protocols) protocol.checks.clear();
   }
   std::stringstream text;
-  name.replace(name.find('/'), 1, ".");
+  name.at(name.find('/')) = '.';
   text << std::ifstream("tests/budget/scenarios/" + name + ".textproto").rdbuf();
   const Scenario scenario = parse_scenario(text.str(), name, name, protocols);
   Runner runner;
