@@ -23,6 +23,11 @@ consumer_test(FindsThePackageOfEveryLaterRelease
 consumer_test(IncludesHeadersByTheirEarlierPaths
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers ${CMAKE_CXX_COMPILER} ${prefix}
     ${PROJECT_SOURCE_DIR}/tests/released/headers.txt
+    ${PROJECT_SOURCE_DIR}/tests/released/headers-3b3874d2.txt
+  PROPERTIES FIXTURES_REQUIRED installed_package)
+consumer_test(CompilesTheExamplesOfTheSecondRelease
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples ${CMAKE_CXX_COMPILER} ${prefix}
+    ${PROJECT_SOURCE_DIR}/tests/released/examples-3b3874d2 ${place}/examples
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsAgainstTheInstalledPackage
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed

@@ -18,9 +18,6 @@ add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.
 target_link_libraries(seedbed_cli PRIVATE
   $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
-if(SEEDBED_INSTALL)
-  install(FILES cli.h DESTINATION include/seedbed/tools/cli)
-endif()
 if(SEEDBED_PROGRAM OR SEEDBED_TESTS)
   add_subdirectory(program)
 endif()

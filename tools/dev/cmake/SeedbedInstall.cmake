@@ -1,6 +1,6 @@
-# `cmake --install`: headers under include/seedbed (rooted includes work there as they do here), the
-# libraries, a package for find_package(seedbed), and the command with its scenarios (the component
-# `command`).
+# `cmake --install`: the headers of public_headers.txt under include/seedbed (rooted includes work
+# there as they do here; the component `headers`), the libraries, a package for
+# find_package(seedbed), and the command with its scenarios (the component `command`).
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
@@ -19,12 +19,22 @@ if(TARGET seedbed)
 endif()
 
 set(include_root ${CMAKE_INSTALL_INCLUDEDIR}/seedbed)
-install(DIRECTORY sim protocols ${moved_headers}/ DESTINATION ${include_root}
-  FILES_MATCHING PATTERN "*.h" PATTERN "*.proto")
-foreach(folder sim protocols)
-  install(DIRECTORY ${PROJECT_BINARY_DIR}/${folder} DESTINATION ${include_root}
-    FILES_MATCHING PATTERN "*.pb.h" PATTERN "CMakeFiles" EXCLUDE)
+set(manifest ${CMAKE_CURRENT_LIST_DIR}/public_headers.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${manifest})
+file(STRINGS ${manifest} public_headers REGEX "^[^#]")
+if(SEEDBED_LIBRARY_ONLY)
+  list(FILTER public_headers EXCLUDE REGEX "^tools/")
+endif()
+foreach(header IN LISTS public_headers)
+  cmake_path(GET header PARENT_PATH folder)
+  set(files ${PROJECT_SOURCE_DIR}/${header})
+  if(header MATCHES "^(.*)\\.proto$")
+    list(APPEND files ${PROJECT_BINARY_DIR}/${CMAKE_MATCH_1}.pb.h)
+  endif()
+  install(FILES ${files} DESTINATION ${include_root}/${folder} COMPONENT headers)
 endforeach()
+install(DIRECTORY ${moved_headers}/ DESTINATION ${include_root} COMPONENT headers)
+
 install(DIRECTORY scenarios DESTINATION share/seedbed COMPONENT command
   FILES_MATCHING PATTERN "*.textproto" PATTERN "*.repro")
 install(DIRECTORY exercises nodes DESTINATION share/seedbed USE_SOURCE_PERMISSIONS
