@@ -1,16 +1,15 @@
-// CausalInbox: holds back what must wait for something else. In a causal broadcast nobody is told
-// an answer before the question, however messages are delayed: whoever has taken in an update has
-// taken in all that its maker had.
+// CausalInbox: the delay queue of a causal broadcast. It buffers an update until its causal
+// predecessors have been delivered, however the network reorders messages.
 //
 //   CausalInbox<Update> inbox;
-//   inbox.hold(update);                                   // it has come too early
+//   inbox.hold(update);                                   // a predecessor is missing
 //   const auto is_ready = [&](const Update& held) { return store.is_ready_for(held); };
 //   while (auto update = inbox.next(is_ready)) {
 //     store.apply(*update);
 //   }
 //
-// What is missing may be lost. The inbox does not ask for it: whoever owns it tells the others what
-// it has, and they send the rest.
+// A missing predecessor may have been lost. The inbox does not request it: the inbox's owner sends
+// its version vector to its peers, which reply with the updates that it lacks.
 //
 // Birman, Schiper, Stephenson: "Lightweight Causal and Atomic Group Multicast", ACM TOCS 1991.
 #pragma once
@@ -25,21 +24,21 @@
 
 namespace seedbed::clocks {
 
-// `Update` has a `dot`, its name.
+// `Update` must have a member `dot`, its unique id.
 template <class Update>
 class CausalInbox {
  public:
-  // At most `room` are held; then the ones that come are dropped, and must come again.
+  // The inbox holds at most `room` updates. It drops further ones, which must be sent again.
   explicit CausalInbox(size_t room = 1024) : room_(room) {}
 
-  // False if it was there, or there is no room.
+  // Buffers `update`. Returns false if it is already buffered or the inbox is full.
   bool hold(Update update) {
     if (held_.size() >= room_) return false;
     const Dot dot = update.dot;
     return held_.emplace(dot, std::move(update)).second;
   }
 
-  // One that `is_ready` says need not wait any more, and it is not held any more.
+  // Removes and returns a buffered update that satisfies `is_ready`; nullopt if none does.
   template <class IsReady>
   std::optional<Update> next(IsReady is_ready) {
     const auto place = std::find_if(held_.begin(), held_.end(),

@@ -7,7 +7,7 @@
 namespace seedbed::clocks {
 namespace {
 
-// A life from renamed() is an incarnation times this, plus a count.
+// renamed() encodes a life as incarnation * kRenamings + the number of renamings.
 constexpr uint32_t kRenamings = 1 << 16;
 
 }  // namespace

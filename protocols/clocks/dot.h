@@ -1,5 +1,5 @@
-// Names for updates. A replica numbers its own from 1, without gaps; so a name is unique for ever,
-// and whoever has seen number 5 of a replica has seen 1 to 4 as well.
+// Dots: unique ids of updates. A replica numbers its updates from 1 without gaps. Updates are
+// applied in that order, so a store that has update 5 of a replica also has its updates 1 to 4.
 //
 //   ReplicaId me = replica_of(env.self(), 1);
 //   Dot third{me, 3};
@@ -14,8 +14,9 @@
 
 namespace seedbed::clocks {
 
-// One life of a replica. A machine that comes back without its disk must take a new one: with the
-// old name it would number its updates from 1 again, and others would take them for known.
+// The name of a replica: a node and an incarnation ("life"). A node that restarts without its disk
+// must take a new name. Under the old one it would number its updates from 1 again, and its peers
+// would discard them as duplicates.
 enum class ReplicaId : uint64_t {};
 
 constexpr ReplicaId replica_of(NodeId node, uint32_t life) {
@@ -24,14 +25,14 @@ constexpr ReplicaId replica_of(NodeId node, uint32_t life) {
 constexpr uint64_t number(ReplicaId id) { return static_cast<uint64_t>(id); }
 constexpr NodeId node_of(ReplicaId id) { return NodeId{static_cast<uint32_t>(number(id))}; }
 constexpr uint32_t life_of(ReplicaId id) { return static_cast<uint32_t>(number(id) >> 32); }
-// Another name for a replica that is running in that incarnation, which must be below 65,536. It
-// differs from all earlier names of its node, and from replica_of(node, any such incarnation).
+// Returns a new name for the replica `id`, which is running in `incarnation` (below 65,536). The
+// name differs from all earlier names of the node, and from replica_of(node, i) for any i < 65,536.
 ReplicaId renamed(ReplicaId id, Incarnation incarnation);
-// "n2", "n2'3" for its third life, and "n2'3.1" for the first renaming in its third incarnation.
+// "n2"; "n2'3" for the third incarnation; "n2'3.1" for the first renaming in that incarnation.
 std::string to_string(ReplicaId id);
 
-// An update: the `number`th of that replica. (Almeida et al.: "Scalable and Accurate Causality
-// Tracking for Eventually Consistent Stores", DAIS 2014: dots.)
+// Identifies update `number` of `replica`. (Almeida et al.: "Scalable and Accurate Causality
+// Tracking for Eventually Consistent Stores", DAIS 2014.)
 struct Dot {
   ReplicaId replica{};
   uint64_t number = 0;

@@ -1,9 +1,9 @@
-// DottedVersion: an update by its own name, and by what its maker had seen. A version vector alone
-// cannot tell two updates apart that one replica makes for clients who had both read the same: the
-// second would look as if it had seen the first.
+// DottedVersion: the dot of an update and its causal context. A plain version vector cannot
+// represent two concurrent updates that one replica makes for two clients with the same context:
+// the second would appear to dominate the first.
 //
 //   DottedVersion write{.dot = seen.next(me), .seen = seen};
-//   write.sees(other)       // whether it may replace the other one; else both stay
+//   write.sees(other)       // true: `write` supersedes `other`
 //
 // Preguica, Baquero, Almeida, Fonte, Goncalves: "Dotted Version Vectors: Logical Clocks for
 // Optimistic Replication", 2010.

@@ -1,14 +1,15 @@
-// VectorClock: tells of two events of a distributed system whether one happened before the other.
+// VectorClock: timestamps that decide whether one event of a distributed system happened before
+// another.
 //
 //   VectorClock clock(me);
-//   clock.tick();                                 // something has happened here: clock.now()
-//   send(clock.tick());                           // a message carries the clock of its sending
-//   clock.receive(message_clock);                 // ... to whoever receives it
-//   compare(one, other) == Order::kBefore // if there is a way from one to the other
+//   clock.tick();                                 // a local event; its time is clock.now()
+//   send(clock.tick());                           // a message carries the time of its send
+//   clock.receive(message_clock);                 // the receiver merges it into its clock
+//   compare(one, other) == Order::kBefore         // `one` happened before `other`
 //
-// A process counts its own events, and knows of the others what messages have told it. An entry
-// that is absent is zero. Whoever starts anew is another process: it remembers nothing, and what it
-// does follows from nothing that the earlier one has done.
+// A process counts its own events, and learns the counts of other processes from messages. An
+// absent entry is zero. A restarted process is a new process: it has no state, and its events do
+// not causally follow those of its previous incarnation.
 //
 // Fidge: "Timestamps in Message-Passing Systems That Preserve the Partial Ordering", 1988; Mattern:
 // "Virtual Time and Global States of Distributed Systems", 1989.
@@ -22,12 +23,12 @@ class VectorClock {
  public:
   explicit VectorClock(ReplicaId process) : process_(process) {}
 
-  // An event of this process. Returns its time.
+  // Records a local event and returns its timestamp.
   const VersionVector& tick() {
     now_.add(now_.next(process_));
     return now_;
   }
-  // A message has arrived whose sending had that time.
+  // Records the receipt of a message with the timestamp `sent`, and returns the new time.
   const VersionVector& receive(const VersionVector& sent) {
     now_.merge(sent);
     return tick();

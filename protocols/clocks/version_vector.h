@@ -1,14 +1,14 @@
-// VersionVector: which updates somebody has seen, as one number for each replica: 5 stands for its
-// updates 1 to 5. A replica that is absent counts as 0.
+// VersionVector: a set of updates, stored as one counter per replica. The counter 5 stands for that
+// replica's updates 1 to 5. An absent replica counts as 0.
 //
 //   VersionVector mine, theirs;
 //   mine.add({n1, 1});                     // {n1: 1}
 //   theirs.add({n2, 1});                   // {n2: 1}
-//   compare(mine, theirs);                 // concurrent: each has seen what the other has not
+//   compare(mine, theirs);                 // concurrent: neither contains the other
 //   mine.merge(theirs);                    // {n1: 1, n2: 1}
 //
-// Parker et al.: "Detection of Mutual Inconsistency in Distributed Systems", IEEE TSE 1983. With an
-// event for each update, the same numbers are a vector clock (vector_clock.h).
+// Parker et al.: "Detection of Mutual Inconsistency in Distributed Systems", IEEE TSE 1983. A
+// vector clock (vector_clock.h) is the same structure, but counts events instead of updates.
 #pragma once
 
 #include <cstdint>
@@ -24,15 +24,15 @@ enum class Order : uint8_t { kEqual, kBefore, kAfter, kConcurrent };
 
 class VersionVector {
  public:
-  // Sorted by replica, without zeros: equal vectors look alike.
+  // Sorted by replica and without zeros, so equal vectors have equal entries.
   using Entries = std::vector<std::pair<ReplicaId, uint64_t>>;
 
   VersionVector() = default;
-  // In any order; zeros are dropped.
+  // `entries` may be in any order. Zeros are dropped.
   explicit VersionVector(Entries entries);
 
   uint64_t of(ReplicaId replica) const {
-    for (const auto& [other, number] : entries_) {  // they are few
+    for (const auto& [other, number] : entries_) {  // there are few entries
       if (other == replica) return number;
     }
     return 0;
@@ -40,20 +40,20 @@ class VersionVector {
   bool contains(const Dot& dot) const { return of(dot.replica) >= dot.number; }
   bool contains(const VersionVector& other) const;
 
-  // The replica's next update; it has all before.
+  // Returns the first dot of `replica` that this vector does not contain.
   Dot next(ReplicaId replica) const { return {replica, of(replica) + 1}; }
-  // Has seen that update, and so all that the replica had made before.
+  // Adds `dot` and all earlier dots of its replica.
   void add(const Dot& dot);
-  // The least that contains both: the greater number for each replica.
+  // The join: takes the pointwise maximum with `other`.
   void merge(const VersionVector& other);
-  // The most that both contain.
+  // The meet: takes the pointwise minimum with `other`.
   void intersect(const VersionVector& other);
   void forget(ReplicaId replica);
 
   bool empty() const { return entries_.empty(); }
   size_t size() const { return entries_.size(); }
   const Entries& entries() const { return entries_; }
-  uint64_t updates() const;  // how many it stands for
+  uint64_t updates() const;  // the sum of all counters
 
   bool operator==(const VersionVector&) const = default;
 
@@ -61,7 +61,7 @@ class VersionVector {
   Entries entries_;
 };
 
-// What `a` is to `b`: kBefore if b has seen all that a has, and more.
+// Returns the order of `a` relative to `b`: kBefore if `b` strictly contains `a`.
 Order compare(const VersionVector& a, const VersionVector& b);
 std::string to_string(const VersionVector& version);  // "{n1: 3, n2: 1}"
 

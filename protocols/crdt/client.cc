@@ -8,7 +8,8 @@
 namespace seedbed::crdt {
 namespace {
 
-// "apple pear": one more of each; of cart:ann/apple: more or less of it, or none.
+// Applies `what` to `cart`. An `add` lists articles ("apple pear") and adds one of each. The other
+// functions name one article in their key (cart:ann/apple).
 void apply(const Operation& what, Cart* cart) {
   const std::string article(last_field(what.key));
   if (what.function == kIncrement) (*cart)[article] += what.amount;
@@ -25,7 +26,7 @@ ObjectClient::ObjectClient(Env& env, std::vector<NodeId> replicas, wire::Carts c
     : env_(env), replicas_(std::move(replicas)), carts_(carts), timeout_(timeout) {}
 
 Response ObjectClient::attempt(const Operation& what, uint64_t operation) {
-  // Its operations go round, so that whatever is asked again is asked of the same one.
+  // Round robin by operation number, so that a retry goes to the same replica.
   const NodeId replica = replicas_[(number(env_.self()) + operation) % replicas_.size()];
   const std::string cart = whole_cart(what.key);
   if (what.function == kRead) {
@@ -51,7 +52,7 @@ Result<wire::Read::Response> ObjectClient::read(NodeId replica, const std::strin
 Response ObjectClient::change(NodeId replica, const wire::Change::Request& request) {
   const auto answer = env_.call<wire::Change>(replica, request, timeout_);
   if (!answer) return Response::after(answer.error());
-  // What answers another operation counts as no answer.
+  // A response to another operation counts as a timeout.
   if (answer->operation() != request.operation()) return Response::after(Error::kTimeout);
   if (answer->ask() != 0) return change(NodeId{answer->ask()}, request);
   return answer->refused() ? Response::fail("that type cannot do that") : Response::done();

@@ -1,9 +1,8 @@
-// ObjectClient: turns operations on replicated data types into requests to some replica. Whatever
-// is asked again is asked of the same one, which knows what it has done; another one would do it
-// again.
+// ObjectClient: sends operations on replicated data types to replicas. A retry goes to the same
+// replica as the first attempt, because only that replica can recognise the duplicate.
 //
-// Where carts are kept as one value, it is the device that changes them: it reads the cart, makes
-// one of concurrent ones, changes that, and writes it back, with what it had read.
+// If a cart is stored as one value, the client does a read-modify-write: it reads the siblings,
+// merges them, applies the operation, and writes the result with the version that it read.
 #pragma once
 
 #include <string>
@@ -26,7 +25,8 @@ class ObjectClient final : public Client {
  private:
   Result<wire::Read::Response> read(NodeId replica, const std::string& key);
   Response change(NodeId replica, const wire::Change::Request& request);
-  // The key of a cart, or of an article in it, where carts are one value; empty: it is no cart.
+  // Returns the key of the register that stores the cart named in `key`. Returns "" if `key` is not
+  // in a cart, or if carts are not stored as one value.
   std::string whole_cart(const std::string& key) const;
   Response change_cart(NodeId replica, const std::string& cart, const Operation& what,
                        wire::Change::Request request);

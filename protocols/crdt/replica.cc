@@ -1,7 +1,7 @@
 // Invariants:
-//   1. All that is in shown_ of this replica's own is on its disk.
-//   2. ahead_ has all that shown_ has; what it has more is in unsaved_, or being written.
-//   3. log_ has all that shown_ has seen, but for what the log has forgotten.
+//   1. Every local update in shown_ is on the disk.
+//   2. ahead_ contains shown_. Its other updates are in unsaved_ or are being written.
+//   3. log_ holds every update of shown_ that is not in log_.forgotten().
 #include "protocols/crdt/replica.h"
 
 #include <algorithm>
@@ -16,17 +16,17 @@ namespace seedbed::crdt {
 namespace {
 
 constexpr Site kPartner("crdt.gossip_partner", ChoiceClass::kAmbient);
-// It tells nobody this time.
+// The replica skips a round of gossip.
 constexpr Site kSilent("crdt.silent", ChoiceClass::kFault);
-// It tells all there is, as if it had forgotten the updates.
+// The replica sends its full state instead of a delta.
 constexpr Site kTellAll("crdt.tell_all", ChoiceClass::kFault);
-// It lets more requests gather, so many milliseconds, before it saves them.
+// The replica delays a log write by this many milliseconds, so that more requests join the batch.
 constexpr Site kLateSave("crdt.late_save", ChoiceClass::kFault);
 constexpr Duration kRetrySave = 10ms;
-// Rounds of gossip until it says again what it has seen, even if that is nothing new.
+// Every this many rounds of gossip, the replica prunes log_ and reports its state, changed or not.
 constexpr uint64_t kReportEvery = 8;
 
-// Names of replicas that an operator has taken out: an object like any other.
+// The names of removed replicas are replicated as a grow-only set.
 constexpr std::string_view kRetired = "log:retired-replicas";
 
 // Types of the log's records.
@@ -66,12 +66,13 @@ void Replica::start() {
   env_.serve<wire::Read>([this](NodeId, const wire::Read::Request& request) {
     return Result<wire::Read::Response>(read(request));
   });
-  env_.on<wire::Gossip>([this](NodeId from, const wire::Gossip& gossip) { take_in(from, gossip); });
+  env_.on<wire::Gossip>(
+      [this](NodeId from, const wire::Gossip& gossip) { on_gossip(from, gossip); });
   env_.spawn("save", [this] { keep_saving(); });
   env_.spawn("gossip", [this] { keep_gossiping(); });
 }
 
-// --- What clients ask for ---
+// --- Client requests ---
 
 Result<wire::Change::Response> Replica::change(NodeId client,
                                                const wire::Change::Request& request) {
@@ -84,7 +85,7 @@ Result<wire::Change::Response> Replica::change(NodeId client,
       return response;
     }
   }
-  // Whoever has read from it before a crash may know more than it does.
+  // A client that read before this replica crashed may have seen updates that the replica has lost.
   if (!ahead_.seen().contains(version_from(request.read()))) return Error::kUnavailable;
   uint64_t& last = last_operations_[client];
   if (options_.rules.carries_out(last, request.operation())) {
@@ -136,7 +137,7 @@ wire::Read::Response Replica::read(const wire::Read::Request& request) const {
   return response;
 }
 
-// --- The disk ---
+// --- Persistence ---
 
 void Replica::keep_saving() {
   for (;;) {
@@ -154,8 +155,8 @@ void Replica::keep_saving() {
   }
 }
 
-// There may be room again later. Any other failure leaves open what the disk holds, which a restart
-// finds out.
+// A full disk is retried, because space may be freed. After any other error the content of the disk
+// is unknown, so the process stops and recovers on restart.
 void Replica::save(const std::vector<Record>& records) {
   storage::Batch batch;
   for (const Record& record : records) batch.add(kLogged, record.logged.SerializeAsString());
@@ -168,7 +169,7 @@ void Replica::save(const std::vector<Record>& records) {
 }
 
 void Replica::show(const std::vector<Record>& records) {
-  std::vector<Update> updates;  // to be told at once
+  std::vector<Update> updates;  // to broadcast
   const uint64_t before = saved_;
   Keys changed;
   for (const Record& record : records) {
@@ -182,11 +183,11 @@ void Replica::show(const std::vector<Record>& records) {
   if (saved_ == before) return;
   report(changed);
   has_saved_.notify_all();
-  if (!updates.empty()) tell_everybody(updates);
+  if (!updates.empty()) broadcast(updates);
 }
 
-// What it has in addition, which others have told and the log does not have yet, does no harm:
-// those records change nothing then.
+// shown_ may contain remote updates that are logged after the checkpoint's position. Replaying
+// those records is harmless, because applying an update is idempotent.
 void Replica::checkpoint() {
   if (wal_.checkpointing()) return;
   records_ = 0;
@@ -209,11 +210,11 @@ bool Replica::recover() {
   const Result<storage::Recovered> found = wal_.recover(number(env_.incarnation()));
   if (!found && found.error() != Error::kCorrupt) env_.fail_stop("the disk failed");
   if (!found) {
-    // To begin again with less than others have seen would give known numbers to new updates.
+    // Starting with fewer updates than peers have seen would reuse dots.
     env_.reached("crdt.refused_to_start");
     return false;
   }
-  // Whoever finds nothing may have lost everything, and takes a name that nobody knows.
+  // An empty disk may have been wiped, so the default name is new. The log overrides it.
   self_ = clocks::replica_of(env_.self(), options_.keeps_name ? 1 : number(env_.incarnation()));
   if (found->checkpoint) {
     wire::Saved saved;
@@ -225,7 +226,7 @@ bool Replica::recover() {
     if (!logged.ParseFromString(record.payload)) return false;
     replay(logged);
   }
-  unsaved_.clear();  // it came from the disk
+  unsaved_.clear();  // replayed records are already durable
   if (!shown_.seen().empty()) env_.reached("crdt.recovered");
   durable_ = shown_.seen();
   ahead_ = shown_;
@@ -258,7 +259,7 @@ void Replica::replay(const wire::Logged& logged) {
   if (apply(update, &changed)) log_.add(std::move(update));
 }
 
-// --- The other replicas ---
+// --- Anti-entropy ---
 
 void Replica::keep_gossiping() {
   std::vector<NodeId> peers = options_.replicas;
@@ -267,30 +268,32 @@ void Replica::keep_gossiping() {
     env_.sleep(options_.gossip_interval);
     for (const NodeId replica : std::exchange(to_retire_, {})) retire(replica);
     if (round % kReportEvery == 0) {
-      forget_what_all_have();
+      prune_log();
       report(unreported_objects());
     }
     if (peers.empty() || env_.buggify(kSilent)) continue;
     const NodeId partner = peers[env_.random(kPartner, peers.size())];
     const bool is_old = options_.version == Version::k1;
-    const bool tells_all = is_old || of_version_1_.contains(partner) ||
-                           options_.synchronisation == wire::WHOLE_STATE || env_.buggify(kTellAll);
-    wire::Gossip gossip = is_old ? wire::Gossip() : what_it_has();
-    gossip.set_asks(!tells_all);
-    if (tells_all) store(shown_, gossip.mutable_state());
+    const bool sends_state = is_old || of_version_1_.contains(partner) ||
+                             options_.synchronisation == wire::WHOLE_STATE ||
+                             env_.buggify(kTellAll);
+    wire::Gossip gossip = is_old ? wire::Gossip() : acknowledgement();
+    gossip.set_asks(!sends_state);
+    if (sends_state) store(shown_, gossip.mutable_state());
     send(partner, std::move(gossip));
   }
 }
 
-wire::Gossip Replica::what_it_has() const {
+wire::Gossip Replica::acknowledgement() const {
   wire::Gossip gossip;
   gossip.set_self(clocks::number(self_));
   store(options_.rules.confirms_durable() ? durable_ : shown_.seen(), gossip.mutable_durable());
   return gossip;
 }
 
-// What the peer lacks, by its latest word. False if that is nothing.
-bool Replica::add_news(NodeId peer, wire::Gossip* gossip) {
+// Adds the updates that `peer` has not acknowledged to `gossip`, or a summary if some of them are
+// pruned. Returns false if there is nothing to send.
+bool Replica::add_delta(NodeId peer, wire::Gossip* gossip) {
   const VersionVector& known = confirmed_[peer].version;
   if (!log_.reaches(known) && options_.rules.falls_back_to_summary()) {
     add_summary(gossip);
@@ -314,7 +317,7 @@ void Replica::send(NodeId to, wire::Gossip&& gossip) {
   env_.send(to, std::move(gossip));
 }
 
-void Replica::tell_everybody(const std::vector<Update>& updates) {
+void Replica::broadcast(const std::vector<Update>& updates) {
   wire::Gossip gossip;
   stamp(&gossip);
   for (const Update& update : updates) store(update, gossip.add_updates());
@@ -324,36 +327,37 @@ void Replica::tell_everybody(const std::vector<Update>& updates) {
   }
 }
 
-void Replica::take_in(NodeId peer, const wire::Gossip& gossip) {
+void Replica::on_gossip(NodeId peer, const wire::Gossip& gossip) {
   if (clock_) {
     const ReplicaId process{gossip.process()};
     clock_->receive(options_.rules.learned(version_from(gossip.clock()), process));
   }
-  hear(gossip);
-  perhaps_take_new_name();
+  merge_gossip(gossip);
+  rename_if_retired();
   if (options_.version == Version::k1) return;
   if (gossip.has_state() && gossip.self() == 0) {
     env_.reached("crdt.heard_version_1");
     of_version_1_.insert(peer);
   }
   if (gossip.summary_size() > 0 && !gossip.has_state()) ask_for_differences(peer, gossip);
-  if (gossip.wanted_size() > 0 && !gossip.has_state()) tell_objects(peer, gossip);
+  if (gossip.wanted_size() > 0 && !gossip.has_state()) send_objects(peer, gossip);
   if (!gossip.has_durable()) return;
   of_version_1_.erase(peer);
   note_confirmed(peer, gossip);
-  // Whoever asks is told what it lacks, and what is here; then it tells in turn, and that is all.
+  // Push-pull in three messages: the request, a reply with a delta and this replica's version, and
+  // a final delta from the requester.
   if (gossip.asks()) {
-    wire::Gossip answer = what_it_has();
-    add_news(peer, &answer);
+    wire::Gossip answer = acknowledgement();
+    add_delta(peer, &answer);
     send(peer, std::move(answer));
-  } else if (wire::Gossip news; !gossip.has_state() && add_news(peer, &news)) {
+  } else if (wire::Gossip news; !gossip.has_state() && add_delta(peer, &news)) {
     news.set_self(clocks::number(self_));
     send(peer, std::move(news));
   }
 }
 
-// Takes in what is new in it.
-void Replica::hear(const wire::Gossip& gossip) {
+// Applies the state and the updates in `gossip`, and any buffered updates that they unblock.
+void Replica::merge_gossip(const wire::Gossip& gossip) {
   const uint64_t known = shown_.seen().updates();
   Keys changed;
   if (gossip.has_state() &&
@@ -377,8 +381,8 @@ void Replica::hear(const wire::Gossip& gossip) {
   if (shown_.seen().updates() != known) report(changed);
 }
 
-// What a replica has confirmed it has for good, whatever late messages say; but one that comes back
-// without its disk has another name, and nothing.
+// Acknowledgements only grow, even if messages are reordered. They are reset when the peer's name
+// changes, because it may have lost its disk.
 void Replica::note_confirmed(NodeId peer, const wire::Gossip& gossip) {
   Confirmed& confirmed = confirmed_[peer];
   if (confirmed.by != ReplicaId{gossip.self()}) confirmed = {ReplicaId{gossip.self()}, {}};
@@ -398,11 +402,11 @@ void Replica::learn(Update update, Keys* changed) {
 bool Replica::apply(const Update& update, Keys* changed) {
   if (!shown_.apply(update)) return false;
   for (const auto& [path, part] : update.change) changed->emplace(outermost(path));
-  if (clock_) look_for_conflict(update);
+  if (clock_) report_conflict(update);
   return true;
 }
 
-void Replica::look_for_conflict(const Update& update) {
+void Replica::report_conflict(const Update& update) {
   if (update.change.empty()) return;
   const auto [latest, is_first] =
       latest_.try_emplace(std::string(outermost(update.change.begin()->first)), update);
@@ -429,13 +433,13 @@ void Replica::learn(const Store& theirs, Keys* changed) {
   has_unsaved_.notify_all();
 }
 
-// --- Replicas that come and go ---
+// --- Membership ---
 
 void Replica::operate(std::string_view order, NodeId about) {
   if (order == "remove_server" && about != env_.self()) to_retire_.insert(about);
 }
 
-// All who hear the operator write the same down, and so does whoever hears of it later.
+// Records the removal in a replicated set, so that replicas that missed the order learn of it too.
 void Replica::retire(NodeId replica) {
   const auto confirmed = confirmed_.find(replica);
   if (confirmed == confirmed_.end() || is_retired(replica)) return;
@@ -456,15 +460,15 @@ bool Replica::is_retired(NodeId replica) const {
   });
 }
 
-void Replica::perhaps_take_new_name() {
+void Replica::rename_if_retired() {
   if (retired_.empty()) return;
   if (std::find(retired_.begin(), retired_.end(), to_string(self_)) == retired_.end()) return;
   env_.reached("crdt.took_new_name");
-  // Not the name of a later incarnation, which would take it again if it found the disk empty.
+  // The new name must differ from the name that a later incarnation takes on an empty disk.
   self_ = clocks::renamed(self_, env_.incarnation());
 }
 
-void Replica::forget_what_all_have() {
+void Replica::prune_log() {
   VersionVector all_have = durable_;
   for (const NodeId replica : options_.replicas) {
     if (replica == env_.self() || is_retired(replica)) continue;
@@ -473,7 +477,7 @@ void Replica::forget_what_all_have() {
   log_.forget(all_have);
 }
 
-// --- What it says of itself ---
+// --- Reports for the checks ---
 
 Replica::Keys Replica::all_objects() const {
   Keys keys;
@@ -496,7 +500,7 @@ Replica::Keys Replica::unreported_objects() {
   return keys;
 }
 
-void Replica::look_at(const std::string& key) {
+void Replica::refresh_object(const std::string& key) {
   const uint64_t share = share_of(key);
   hash_ += share - std::exchange(shares_[key], share);
   if (key == kRetired) retired_ = GrowOnlySet(shown_, kRetired).elements();
@@ -506,7 +510,7 @@ void Replica::report(const Keys& changed) {
   report_.Clear();
   store(shown_.seen(), report_.mutable_seen());
   for (const std::string& key : changed) {
-    look_at(key);
+    refresh_object(key);
     wire::Object& object = *report_.add_objects();
     object.set_key(key);
     object.set_value(value_of(shown_, key));

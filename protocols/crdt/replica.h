@@ -1,12 +1,13 @@
-// Replica: one server of all replicated data types. It answers every client on its own, however
-// many of the others it can reach, and now and then tells the others what they do not know yet.
+// Replica: a server for all the replicated data types. It serves clients without contacting its
+// peers, and propagates updates by periodic anti-entropy (Almeida, Shoker, Baquero: "Delta State
+// Replicated Data Types", JPDC 2018, algorithm 2).
 //
-//   client ──Change──> make an update ──> disk ──> show it, answer ──Gossip──> the others
+//   client ──Change──> create update ──> disk ──> make visible, reply ──Gossip──> peers
 //
-// Updates have numbers, which others know them by. So an update is on the disk before anybody hears
-// of it: a replica that forgot one would give its number to another, and nobody would take that in.
-// Therefore it has two stores. `ahead_` has its own updates at once, and makes the next ones;
-// `shown_` has them when they are durable, and is all that clients and replicas see.
+// An update must be durable before it is visible. A replica that lost a visible update in a crash
+// would reuse its dot, and its peers would discard the new update as a duplicate. So a replica has
+// two stores. `ahead_` gets local updates at once, and is the context of the next ones. `shown_`
+// gets them once they are durable, and is the only store that clients and peers see.
 #pragma once
 
 #include <functional>
@@ -30,40 +31,40 @@
 
 namespace seedbed::crdt {
 
-// Replicas of both may be live at once, and start from each other's disks.
+// Versions of the code. They can run side by side, and start from each other's disks.
 enum class Version {
-  k1,  // tells all there is, every time
-  k2,  // tells the others what they lack
+  k1,  // always sends its full state
+  k2,  // sends deltas
 };
 
 struct ReplicaOptions {
-  std::vector<NodeId> replicas;  // all of them
+  std::vector<NodeId> replicas;  // including this one
   Duration gossip_interval = 50ms;
   wire::Synchronisation synchronisation = wire::DELTAS;
-  size_t most_kept = 0;           // updates, for those who lack them; 0: all
-  size_t checkpoint_every = 100;  // records of its log
+  size_t most_kept = 0;           // updates retained for peers; 0: no limit
+  size_t checkpoint_every = 100;  // log records between two checkpoints
   bool clocks = false;            // messages and updates carry vector clocks
-  bool keeps_name = false;        // also if it has lost its disk
+  bool keeps_name = false;        // even after losing its disk (CRDT-A1)
   Version version = Version::k2;
   Rules rules = Rules();
-  size_t most_waiting = 1024;  // updates that are held until their predecessors arrive
+  size_t most_waiting = 1024;  // updates buffered until their predecessors arrive
 };
 
 class Replica final : public Process {
  public:
   Replica(Env& env, ReplicaOptions options);
 
-  // Blocks until the disk has been read; nothing is served before.
+  // Blocks until the state is recovered from the disk. No request is served before that.
   void start() override;
-  // An operator takes a server out (remove_server): the others do not keep updates for it any more.
-  // If it comes back, it takes another name.
+  // Handles the order remove_server: this replica stops retaining updates for the node `about`. If
+  // that node returns, it takes a new name.
   void operate(std::string_view order, NodeId about) override;
 
  private:
-  // An update on its way to the disk, or a state that was merged.
+  // A log record that is not durable yet: an update or a merged state.
   struct Record {
     wire::Logged logged;
-    std::optional<Update> own;  // to be shown once it is durable
+    std::optional<Update> own;  // a local update, made visible once it is durable
   };
   struct Confirmed {
     ReplicaId by{};
@@ -75,48 +76,50 @@ class Replica final : public Process {
   void restore(const wire::Saved& saved);
   void replay(const wire::Logged& logged);
 
-  // Blocks until the change is durable and shown.
+  // Blocks until the change is durable and visible.
   Result<wire::Change::Response> change(NodeId client, const wire::Change::Request& request);
   bool make(NodeId client, const wire::Change::Request& request);
   wire::Read::Response read(const wire::Read::Request& request) const;
 
-  // Writes out whatever has come meanwhile, again and again.
+  // The fiber that appends unsaved_ to the log, in batches (group commit).
   void keep_saving();
-  // Blocks until it is durable, or ends the process.
+  // Blocks until `records` are durable. Stops the process if the disk fails.
   void save(const std::vector<Record>& records);
   void show(const std::vector<Record>& records);
   void checkpoint();
 
   void keep_gossiping();
   void retire(NodeId replica);
-  // Whether the updates that it has not confirmed are kept no longer.
+  // True if an operator has removed `replica`, so that no updates are retained for it.
   bool is_retired(NodeId replica) const;
-  void perhaps_take_new_name();
-  wire::Gossip what_it_has() const;
-  bool add_news(NodeId peer, wire::Gossip* gossip);
-  // In replica_summary.cc: a peer that lacks what is not kept any more.
+  void rename_if_retired();
+  wire::Gossip acknowledgement() const;
+  bool add_delta(NodeId peer, wire::Gossip* gossip);
+  // In replica_summary.cc: synchronisation with a peer that lacks pruned updates.
   void add_summary(wire::Gossip* gossip) const;
   void ask_for_differences(NodeId peer, const wire::Gossip& summary);
-  void tell_objects(NodeId peer, const wire::Gossip& request);
-  // What the peer has, whole; nothing if it has told only a part, and the rest has changed since.
+  void send_objects(NodeId peer, const wire::Gossip& request);
+  // Returns the sender's full state. If `gossip` has only some objects, the rest is taken from
+  // shown_; returns nullopt if that rest no longer matches the sender's summary.
   std::optional<Store> state_in(const wire::Gossip& gossip) const;
   void stamp(wire::Gossip* gossip);
   void send(NodeId to, wire::Gossip&& gossip);
-  void tell_everybody(const std::vector<Update>& updates);
-  void take_in(NodeId peer, const wire::Gossip& gossip);
-  void hear(const wire::Gossip& gossip);
+  void broadcast(const std::vector<Update>& updates);
+  void on_gossip(NodeId peer, const wire::Gossip& gossip);
+  void merge_gossip(const wire::Gossip& gossip);
   void note_confirmed(NodeId peer, const wire::Gossip& gossip);
   void learn(Update update, Keys* changed);
-  // To `shown_` alone. False if it was known.
+  // Applies `update` to shown_ only. Returns false if it is a duplicate.
   bool apply(const Update& update, Keys* changed);
   void learn(const Store& theirs, Keys* changed);
-  // Says whether it is concurrent with the last update of its object, by their vector clocks.
-  void look_for_conflict(const Update& update);
-  void forget_what_all_have();
-  // `changed`: all objects that it has learned anything of since the last report.
+  // Emits a probe that says whether the vector clocks of `update` and of the previous update of its
+  // object are concurrent.
+  void report_conflict(const Update& update);
+  void prune_log();
+  // Emits the probe Shown. `changed` lists the objects updated since the last report.
   void report(const Keys& changed);
-  // Brings what is derived from that object in `shown_` up to date.
-  void look_at(const std::string& key);
+  // Updates hash_, shares_ and retired_ after the object `key` has changed in shown_.
+  void refresh_object(const std::string& key);
   Keys all_objects() const;
   // The objects whose state is not the one last reported, although no update has named them since.
   Keys unreported_objects();
@@ -133,27 +136,27 @@ class Replica final : public Process {
   ReplicaId self_{};
   Store ahead_;
   Store shown_;
-  UpdateLog log_;                                // of what is shown
-  clocks::CausalInbox<Update> waiting_;          // for what their makers had seen
-  std::map<NodeId, uint64_t> last_operations_;   // of clients
-  std::map<NodeId, uint64_t> shown_operations_;  // of them, those that are durable
-  std::map<NodeId, Confirmed> confirmed_;        // what the others will not forget
-  VersionVector durable_;                        // what this one will not
-  std::optional<clocks::VectorClock> clock_;     // of this process, if it has one
-  std::map<std::string, Update> latest_;         // with a clock: the last of each object
-  std::set<NodeId> to_retire_;                   // an operator has said so
-  std::set<NodeId> of_version_1_;                // by their latest word
+  UpdateLog log_;                                // the visible updates, for peers
+  clocks::CausalInbox<Update> waiting_;          // updates that lack a predecessor
+  std::map<NodeId, uint64_t> last_operations_;   // the last request of each client
+  std::map<NodeId, uint64_t> shown_operations_;  // the last durable request of each client
+  std::map<NodeId, Confirmed> confirmed_;        // what each peer has acknowledged
+  VersionVector durable_;                        // the updates on this replica's disk
+  std::optional<clocks::VectorClock> clock_;     // only with the option `clocks`
+  std::map<std::string, Update> latest_;         // with clock_: each object's last update
+  std::set<NodeId> to_retire_;                   // pending remove_server orders
+  std::set<NodeId> of_version_1_;                // peers last seen to run version 1
   std::vector<Record> unsaved_;
-  uint64_t made_ = 0;   // updates of its own since it was started
-  uint64_t saved_ = 0;  // of them, those that are shown
-  size_t records_ = 0;  // since the last checkpoint
+  uint64_t made_ = 0;   // local updates created since the process started
+  uint64_t saved_ = 0;  // how many of those are visible
+  size_t records_ = 0;  // log records since the last checkpoint
   Signal has_unsaved_;
   Signal has_saved_;
-  // Of shown_, as it was last reported.
-  std::map<std::string, uint64_t> shares_;  // of each object in hash_
-  uint64_t hash_ = 0;                       // their sum
-  std::vector<std::string> retired_;        // names
-  wire::Shown report_;                      // kept for its memory
+  // Derived from shown_, as of the last report.
+  std::map<std::string, uint64_t> shares_;  // each object's term of hash_
+  uint64_t hash_ = 0;                       // the sum of shares_
+  std::vector<std::string> retired_;        // the names of removed replicas
+  wire::Shown report_;                      // reused to avoid allocations
   VersionVector audited_;                   // the version at which unreported_objects() last looked
 };
 

@@ -1,5 +1,5 @@
-// What a replica must find again after a restart, described for the check Recovered. Every field is
-// read from the tables that the replica works with, never through wire.h.
+// Describes the state that a replica must recover, for the check Recovered. Every field is read
+// from the replica's working structures, never through wire.h.
 #include <fmt/format.h>
 
 #include "protocols/crdt/replica.h"
@@ -17,7 +17,7 @@ void describe_store(const Store& store, StateFields& fields) {
   for (const auto& [path, text] : store.texts()) fields.add(path, text.content());
 }
 
-// The updates that the log either holds or knows to have dropped. A restart may bring dropped ones
+// Returns the updates that `log` either holds or has pruned. A restart may bring pruned updates
 // back, but must not leave a gap.
 VersionVector covered_by(const UpdateLog& log) {
   VersionVector covered = log.forgotten();

@@ -1,5 +1,5 @@
-// A replica that was away for so long that nobody has kept the updates it lacks. It gets the
-// objects that differ, and not all there is.
+// Synchronisation with a replica that lacks pruned updates. It receives only the objects whose
+// hashes differ, not the full state.
 #include <algorithm>
 #include <utility>
 
@@ -15,7 +15,7 @@ void store(const Summary& summary, wire::Gossip* gossip) {
     object.set_key(key);
     object.set_hash(hash);
   }
-  // So that it is told from none if there is no object.
+  // An empty entry distinguishes the summary of an empty store from an absent summary.
   if (summary.empty()) gossip->add_summary();
 }
 
@@ -40,12 +40,12 @@ void Replica::ask_for_differences(NodeId peer, const wire::Gossip& summary) {
   for (std::string& key : differing(summary_of(shown_), summary_from(summary))) {
     request.add_wanted(std::move(key));
   }
-  // All that is there may be the same, and what was taken away, too: then that is to be told.
+  // The versions can differ although all objects are equal. An empty key requests the version only.
   if (request.wanted_size() == 0) request.add_wanted("");
   send(peer, std::move(request));
 }
 
-void Replica::tell_objects(NodeId peer, const wire::Gossip& request) {
+void Replica::send_objects(NodeId peer, const wire::Gossip& request) {
   env_.reached("crdt.told_objects");
   wire::Gossip objects;
   objects.set_self(clocks::number(self_));

@@ -151,11 +151,11 @@ std::unique_ptr<Checker> carts_as_left(const Setup& setup, CartsAsLeft::Word wor
   return std::make_unique<CartsAsLeft>(word, shown_of(setup), history_of(setup));
 }
 
-// Of what some scenarios ask for.
+// Checks that apply only with certain options or workloads.
 std::vector<CheckSpec> checks_of_options() {
   return {
       {"ClocksTellOrder",
-       "of two updates, their vector clocks say exactly whether one happened before the other",
+       "for any two updates, vector clocks decide exactly whether one happened before the other",
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!setup.options_as<wire::Options>().clocks()) return nullptr;
@@ -177,10 +177,10 @@ std::vector<CheckSpec> checks_of_options() {
          }
          return std::make_unique<LatestWriteWins>(history_of(setup), clocks_differ(setup));
        }},
-      {"NothingLost", "what a device has put into a cart is there, whoever else changed it",
+      {"NothingLost", "an article added to a cart stays in it, despite concurrent changes",
        Evidence::kWorld,
        [](const Setup& setup) { return carts_as_left(setup, CartsAsLeft::Word::kPutIn); }},
-      {"NothingComesBack", "what a device has taken out of a cart is gone, whoever else changed it",
+      {"NothingComesBack", "an article removed from a cart stays out, despite concurrent changes",
        Evidence::kWorld,
        [](const Setup& setup) { return carts_as_left(setup, CartsAsLeft::Word::kTakenOut); }},
       {"ToldOnlyNews", "no replica is sent an update that it has acknowledged", Evidence::kWorld,
@@ -196,8 +196,8 @@ std::vector<CheckSpec> checks_of_options() {
   };
 }
 
-// These find a mistake before it does harm. They come last, so that a verdict names the harm if the
-// run shows both.
+// These checks find a bug before it has a visible effect. They come last, so that the verdict names
+// the effect if the run shows both.
 std::vector<CheckSpec> checks_of_causes() {
   return {
       {"AcksDurable", "what a replica acknowledges to a client or a peer is on its disk",
@@ -223,7 +223,7 @@ std::vector<CheckSpec> checks_of_causes() {
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs{
       {"AsHistorySays",
-       "an object has the value that follows from the updates its replica has seen",
+       "an object has the value that its type specifies for the updates its replica has seen",
        Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<AsHistorySays>(shown_of(setup), history_of(setup));
@@ -233,7 +233,7 @@ std::vector<CheckSpec> checks() {
          return std::make_unique<Causal>(shown_of(setup), history_of(setup));
        }},
       {"Coherent",
-       "replicas that have seen the same updates hold the same, and none forgets while it is up",
+       "replicas with the same updates have the same state, and none loses an update while up",
        Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<CoherenceChecker>(
@@ -244,7 +244,7 @@ std::vector<CheckSpec> checks() {
                        // A wiped replica has fewer of its own updates than others have.
                        .sources_are_replicas = !survives_wipes(setup)});
        }},
-      {"UpdatesDurable", "a replica shows its own updates only once they are on its disk",
+      {"UpdatesDurable", "a replica makes its own updates visible only once they are durable",
        Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<UpdatesDurable>(shown_of(setup), history_of(setup),
@@ -255,7 +255,7 @@ std::vector<CheckSpec> checks() {
        [](const Setup& setup) {
          return std::make_unique<ConfirmedKept>(shown_of(setup), history_of(setup));
        }},
-      {"RequestsOnce", "a request that arrives twice is carried out once", Evidence::kWorld,
+      {"RequestsOnce", "a duplicated request is executed once", Evidence::kWorld,
        [](const Setup& setup) {
          return std::make_unique<RequestsOnce>(history_of(setup), disks_of(setup));
        }},
@@ -264,7 +264,7 @@ std::vector<CheckSpec> checks() {
        [](const Setup& setup) {
          return std::make_unique<ReadsAreHeld>(shown_of(setup), cart_type(setup));
        }},
-      {"ReadsArePossible", "a read finds nothing that no client has asked for", Evidence::kClients,
+      {"ReadsArePossible", "a read returns only what some client wrote", Evidence::kClients,
        [](const Setup& setup) {
          return std::make_unique<ReadsArePossible>(!survives_wipes(setup));
        }},
@@ -285,18 +285,18 @@ std::vector<CheckSpec> checks() {
 
 std::vector<ProbeSpec> probes() {
   return {
-      {"crdt.recovered", "a replica found its state on its disk"},
+      {"crdt.recovered", "a replica recovered its state from its disk"},
       {"crdt.refused_to_start", "a replica found its log damaged, and did not start"},
       {"crdt.checkpoint", "a replica replaced its log by a checkpoint"},
       {"crdt.saved_several_at_once", "group commit: one disk write covered several updates"},
       {"crdt.request_came_again", "a request arrived twice, or after a later one"},
-      {"crdt.heard_version_1", "a replica of version 2 heard from one of version 1"},
-      {"crdt.replica_retired", "updates were no longer kept for a replica that was taken out"},
-      {"crdt.took_new_name", "a replica that had been taken out came back under another name"},
-      {"crdt.update_came_early", "an update waited for others that its maker had seen"},
-      {"crdt.told_summary", "a replica had been away for so long that its updates were not kept"},
+      {"crdt.heard_version_1", "a replica of version 2 got gossip from one of version 1"},
+      {"crdt.replica_retired", "a replica stopped retaining updates for a removed peer"},
+      {"crdt.took_new_name", "a removed replica returned under a new name"},
+      {"crdt.update_came_early", "an update was buffered until its causal predecessors arrived"},
+      {"crdt.told_summary", "a replica sent a summary to a peer that lacked pruned updates"},
       {"crdt.told_objects", "two replicas exchanged the objects in which they differed"},
-      {"crdt.objects_changed_meanwhile", "they had changed again before the exchange was over"},
+      {"crdt.objects_changed_meanwhile", "objects changed during an exchange of summaries"},
   };
 }
 
@@ -322,7 +322,7 @@ ProtocolSpec spec() {
     return make_process(env, setup, Version::k2);
   };
   spec.earlier = {
-      {"1", "gossip sends the full state, not what the other lacks",
+      {"1", "gossip sends the full state, not deltas",
        [](Env& env, const Setup& setup) { return make_process(env, setup, Version::k1); }}};
   spec.orders = {"remove_server"};
   spec.make_client = [](Env& env, const Setup& setup) {
@@ -338,15 +338,12 @@ ProtocolSpec spec() {
   spec.probes = probes();
   spec.weaknesses = {
       {"CRDT-A1",
-       "a replica that has lost its disk and keeps its name never agrees with the others",
+       "a replica that has lost its disk and keeps its name never converges with its peers",
        std::nullopt},
-      {"CRDT-W1",
-       "of two values written at the same time, the last writer's stays, and the other is lost",
+      {"CRDT-W1", "of two concurrent writes, the last writer wins and the other write is lost",
        std::nullopt},
-      {"CRDT-W2", "an article that was removed reappears, as another device had not heard of that",
-       std::nullopt},
-      {"CRDT-W5", "with skewed clocks, an earlier write beats a later one that had not seen it",
-       std::nullopt},
+      {"CRDT-W2", "a removed article reappears because of a concurrent update", std::nullopt},
+      {"CRDT-W5", "with skewed clocks, the earlier of two concurrent writes wins", std::nullopt},
   };
   spec.caption = caption;
   spec.content = content;

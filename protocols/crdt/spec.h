@@ -1,4 +1,4 @@
-// Replicated data types, as the testbed knows them.
+// The ProtocolSpec of the replicated data types.
 #pragma once
 
 #include "sim/run/protocol.h"

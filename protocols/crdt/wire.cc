@@ -8,7 +8,7 @@
 namespace seedbed::crdt {
 namespace {
 
-// By pointers: each access to such a field by its index is a call into the library.
+// Uses raw pointers, because each indexed access to a repeated field is a library call.
 template <class Visit>
 void for_each_dot(const wire::Version& message, Visit visit) {
   const int size = std::min(message.replicas_size(), message.numbers_size());

@@ -1,4 +1,4 @@
-// The types of core/ as messages, and back.
+// Conversions between the types of core/ and their protobuf messages.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ Dot dot_from(const wire::Name& name);
 
 void store(const VersionVector& version, wire::Version* message);
 VersionVector version_from(const wire::Version& message);
-// As version->merge(version_from(message)). True if that is something new.
+// Like version->merge(version_from(message)). Returns true if `version` grew.
 bool merge(const wire::Version& message, VersionVector* version);
 
 void store(const Update& update, wire::Update* message);

@@ -10,7 +10,7 @@
 namespace seedbed::crdt {
 namespace {
 
-// "n2:5[3]": the fourth character that this update typed.
+// "n2:5[3]" is the character at offset 3 of the run that update n2:5 began.
 template <class Named>
 std::string character_text(const Named& name, const char* none = "") {
   if (name.number() == 0) return none;

@@ -1,4 +1,4 @@
-// What replicas and clients say to each other, in words, for diagrams and traces.
+// Formats messages and probes for diagrams and traces.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ std::string caption(const TraceEvent& event);  // of a probe: "set:k1={"red"}"
 std::string content(const TraceEvent& event);  // of a message: "add(set:k1,"red")"
 
 Operation operation_of(const wire::Change::Request& request);
-// insert(text:k1,"sea " at 4)
+// Formats an operation: insert(text:k1,"sea " at 4)
 std::string in_words(const wire::Change::Request& request);
 std::string in_words(const Operation& change);
 

@@ -6,7 +6,7 @@
 namespace seedbed::text {
 namespace {
 
-// The offset behind a range.
+// Returns the offset one past the end of a range.
 uint64_t end_of(const Character& first, uint32_t count) { return uint64_t{first.offset} + count; }
 
 }  // namespace
@@ -23,7 +23,7 @@ bool CharacterSet::add(const Character& first, uint32_t count) {
       at = before;
     }
   }
-  // One range of all that it touches.
+  // Merges all overlapping and adjacent ranges into one.
   while (at != ranges_.end() && at->first.run == first.run && at->first.offset <= end) {
     begin = std::min<uint64_t>(begin, at->first.offset);
     end = std::max(end, end_of(at->first, at->second));

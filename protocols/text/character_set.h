@@ -1,8 +1,8 @@
-// CharacterSet: characters of texts by name, kept as ranges: those of a run are often together.
+// CharacterSet: a set of character ids, stored as ranges of consecutive offsets within a run.
 //
 //   CharacterSet erased;
 //   erased.add({run, 3}, 4);       // the characters 3 to 6 of the run
-//   erased.take({run, 0}, 5);      // {3, 2}: 3 and 4 were there
+//   erased.take({run, 0}, 5);      // {3, 2}: removes the characters 3 and 4
 #pragma once
 
 #include <compare>
@@ -16,8 +16,8 @@
 
 namespace seedbed::text {
 
-// A character's name, the same for everybody: the update that began its run, and where it stands in
-// the run.
+// The id of a character, equal on all replicas: the dot of the update that began its run, and its
+// offset in the run.
 struct Character {
   clocks::Dot run;
   uint32_t offset = 0;
@@ -27,12 +27,13 @@ struct Character {
 
 class CharacterSet {
  public:
-  // The first character of each range, and how many there are.
+  // Maps the first character of each range to the length of the range.
   using Ranges = std::map<Character, uint32_t>;
 
-  // False if all were there already.
+  // Adds `count` characters from `first` on. Returns false if the set already had all of them.
   bool add(const Character& first, uint32_t count);
-  // Takes out the first range of those that are in the set.
+  // Removes and returns the first range of the set that lies within the `count` characters from
+  // `first` on; nullopt if the set has none of them.
   std::optional<std::pair<Character, uint32_t>> take(const Character& first, uint32_t count);
 
   size_t size() const;  // in characters

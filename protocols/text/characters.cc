@@ -6,7 +6,8 @@
 namespace seedbed::text {
 namespace {
 
-// The length of the character that the text begins with; 0 if it is none. (Unicode 15, table 3-7.)
+// Returns the length in bytes of the first character of `text`, or 0 if that is not well-formed
+// UTF-8 (Unicode 15, table 3-7).
 size_t first_character(std::string_view text) {
   const auto byte = [&](size_t at) -> uint32_t {
     return at < text.size() ? static_cast<unsigned char>(text[at]) : 0;
@@ -18,8 +19,8 @@ size_t first_character(std::string_view text) {
   if (lead < 0x80) return 1;
   if (lead >= 0xC2 && lead <= 0xDF) return follows(1) ? 2 : 0;
   if (lead >= 0xE0 && lead <= 0xEF) {
-    const uint32_t low = lead == 0xE0 ? 0xA0 : 0x80;   // nothing longer than it need be
-    const uint32_t high = lead == 0xED ? 0x9F : 0xBF;  // no halves of UTF-16
+    const uint32_t low = lead == 0xE0 ? 0xA0 : 0x80;   // no overlong encodings
+    const uint32_t high = lead == 0xED ? 0x9F : 0xBF;  // no surrogates
     return follows(1, low, high) && follows(2) ? 3 : 0;
   }
   if (lead >= 0xF0 && lead <= 0xF4) {

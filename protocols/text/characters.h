@@ -1,4 +1,4 @@
-// UTF-8 by characters: code points, whatever a reader takes for one sign.
+// UTF-8 helpers. A character is a code point, not a grapheme cluster.
 #pragma once
 
 #include <cstddef>
@@ -10,13 +10,13 @@ namespace seedbed::text {
 constexpr bool begins_character(char byte) {
   return (static_cast<unsigned char>(byte) & 0xC0) != 0x80;
 }
-// One byte for each character.
+// True if every character of `text` is one byte long.
 bool is_ascii(std::string_view text);
-// How many characters the text has.
+// Returns the number of code points in `text`.
 size_t count_characters(std::string_view text);
-// How many bytes the first `count` characters take.
+// Returns the length in bytes of the first `count` characters of `text`.
 size_t bytes_of(std::string_view text, size_t count);
-// The same text if it is UTF-8. What is none becomes U+FFFD, the sign for it.
+// Returns `text` with each byte that is not valid UTF-8 replaced by U+FFFD.
 std::string whole_characters(std::string_view text);
 
 }  // namespace seedbed::text

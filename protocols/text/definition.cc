@@ -9,7 +9,7 @@ int find(const std::vector<int>& list, int edit) {
   return static_cast<int>(std::find(list.begin(), list.end(), edit) - list.begin());
 }
 
-// Nothing, which is the start and the end, is always there.
+// A negative edit stands for the start or the end, which every list has.
 bool is_in(const std::vector<int>& list, int edit) {
   return edit < 0 || std::find(list.begin(), list.end(), edit) != list.end();
 }
@@ -26,7 +26,7 @@ int Definition::insert(int replica, const View& seen, size_t position) {
   if (position > 0) edit.left_origin = text(seen)[position - 1];
   const size_t next = edit.left_origin == kNone ? 0 : find(all, edit.left_origin) + 1;
   if (next < all.size()) edit.right_origin = all[next];
-  // Algorithm 1: on the right side of the left origin, unless that has children there.
+  // Algorithm 1: a right child of the left origin, unless that already has right children.
   const bool taken = std::any_of(all.begin(), all.end(), [&](int other) {
     return edits_[other].parent == edit.left_origin && edits_[other].side == Side::kRight;
   });
@@ -56,7 +56,7 @@ std::vector<int> Definition::list(const View& seen) const {
     if (!is_in(list, it.left_origin) || !is_in(list, it.right_origin)) continue;
     Children& parent = tree[it.parent + 1];
     auto& siblings = it.side == Side::kLeft ? parent.left : parent.right;
-    // Definition 6: on the right side, the one with the last right origin first; then by name.
+    // Definition 6: right children are in reverse order of their right origins; ties go by id.
     const auto after = [&](int sibling) {
       const int right = find(list, it.right_origin);
       const int other = find(list, edits_[sibling].right_origin);  // the end comes last
@@ -92,10 +92,10 @@ std::string Definition::interleaved(const std::vector<int>& list) const {
       return edits_[other].right_origin == edit.right_origin;
     };
     const auto here = list.begin() + at;
-    // 1. The first character with a left origin stands right behind it.
+    // 1. The first character with a given left origin directly follows that origin.
     const int left = edit.left_origin == kNone ? -1 : find(list, edit.left_origin);
     if (std::none_of(list.begin(), here, same_left) && at != left + 1) return "forwards";
-    // 2. The last one with a right origin stands right before it, unless 1 forbids that.
+    // 2. The last character with a given right origin directly precedes it, unless 1 forbids that.
     const int right = edit.right_origin == kNone ? size : find(list, edit.right_origin);
     if (std::none_of(here + 1, list.end(), same_right) && at != right - 1) {
       const bool other_left = right < size && edits_[list[right]].left_origin != edit.left_origin;
@@ -103,7 +103,7 @@ std::string Definition::interleaved(const std::vector<int>& list) const {
                                        [&](int c) { return !descends(c, edit.left_origin); });
       if (!other_left || !between) return "backwards";
     }
-    // 3. Of two with the same origins, the one with the smaller name comes first.
+    // 3. Of two characters with the same origins, the one with the smaller id comes first.
     for (auto other = here + 1; other != list.end(); ++other) {
       if (same_left(*other) && same_right(*other) && edits_[*other].replica < edit.replica) {
         return "names";

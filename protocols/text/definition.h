@@ -1,8 +1,9 @@
-// FugueMax as the paper defines it, character by character: slow, and short enough to be compared
-// with it. Also what the paper proves of it, as a check of any list.
+// A reference implementation of FugueMax that follows the paper character by character. It is slow,
+// and short enough to be checked against the paper. It also tests a list for maximal
+// non-interleaving, the property that the paper proves.
 //
 //   Definition all;
-//   const int a = all.insert(1, {}, 0);       // replica 1, which has seen nothing, types at 0
+//   const int a = all.insert(1, {}, 0);       // replica 1 inserts at 0 into an empty view
 //   const int b = all.insert(2, {}, 0);
 //   all.list(View().set(a).set(b));           // {a, b}: the smaller replica comes first
 #pragma once
@@ -14,19 +15,20 @@
 
 namespace seedbed::text {
 
-// Which edits somebody has heard of: of a definition, which takes no more than there is room for.
+// The set of edits that a replica has received. Its size limits the edits of a Definition.
 using View = std::bitset<1024>;
 
 class Definition {
  public:
-  // An edit is a character that is typed, or one that is erased. Both return its number.
+  // An edit inserts or deletes one character, at `position` in the text of the view `seen`. Both
+  // functions return the number of the new edit.
   int insert(int replica, const View& seen, size_t position);
   int erase(int replica, const View& seen, size_t position);
 
-  // All characters that were typed, erased ones as well, in their order; but for those that were
-  // typed beside one that is missing.
+  // Returns the inserted characters of `seen` in list order, including tombstones. Omits a
+  // character whose origin is missing.
   std::vector<int> list(const View& seen) const;
-  // Those that are there.
+  // Like list(), without the tombstones.
   std::vector<int> text(const View& seen) const;
 
   int size() const { return static_cast<int>(edits_.size()); }
@@ -34,7 +36,8 @@ class Definition {
   const View& seen_by(int edit) const { return edits_[edit].seen; }
   bool erases(int edit) const { return edits_[edit].erased >= 0; }
 
-  // What of definition 4, maximal non-interleaving, the list breaks; "" if nothing.
+  // Returns the condition of maximal non-interleaving (definition 4) that `list` violates:
+  // "forwards", "backwards" or "names". Returns "" if it violates none.
   std::string interleaved(const std::vector<int>& list) const;
 
  private:

@@ -1,7 +1,8 @@
-// 1. A piece follows `previous` and precedes `next`; that of 0 is before the first and after the
-//    last. order_ has them in that order, with the characters that are there as weight.
-// 2. names_ has them by run and offset. The pieces of a run have all its characters, each once.
-// 3. No piece with text is longer than kLongest, so that counting within one takes no time.
+// Invariants:
+//   1. The pieces form a circular list with the sentinel 0. order_ has them in the same order,
+//      weighted by their visible characters.
+//   2. names_ has the pieces by run and offset. Each character of a run is in exactly one piece.
+//   3. A visible piece has at most kMaxLength characters, so a scan within it takes constant time.
 #include "protocols/text/pieces.h"
 
 #include <algorithm>
@@ -13,12 +14,12 @@
 namespace seedbed::text {
 namespace {
 
-constexpr uint32_t kLongest = 256;
-// What is erased is cleared from the store when it is more than what is there, and this.
+constexpr uint32_t kMaxLength = 256;
+// The store is compacted when its garbage exceeds its live bytes by more than this.
 constexpr size_t kSlack = 4096;
 constexpr size_t kLargestStore = UINT32_MAX;
 
-// Where a character of the text begins. Most text has one byte for each.
+// Returns the byte offset of character `offset` in `text`, which has `length` characters.
 uint32_t byte_of(std::string_view text, uint32_t length, uint32_t offset) {
   return text.size() == length ? offset : static_cast<uint32_t>(bytes_of(text, offset));
 }
@@ -70,11 +71,11 @@ Pieces::Item Pieces::insert(Item after, const Place& first, uint32_t count, std:
   CHECK(store_.size() + text.size() <= kLargestStore);
   Piece more{.first = first};
   for (uint32_t left = count; left > 0; left -= more.length, more.first.offset += more.length) {
-    more.length = text.empty() ? left : std::min(left, kLongest);
+    more.length = text.empty() ? left : std::min(left, kMaxLength);
     more.bytes = byte_of(text, left, more.length);
     Piece& last = pieces_[after];
-    if (after != 0 && goes_on(last, more)) {
-      if (!last.erased()) to_the_end_of_the_store(last);
+    if (after != 0 && can_join(last, more)) {
+      if (!last.erased()) move_to_end_of_store(last);
       last.length += more.length;
       last.bytes += more.bytes;
       if (!last.erased()) order_.set_weight(after, last.length);
@@ -86,12 +87,12 @@ Pieces::Item Pieces::insert(Item after, const Place& first, uint32_t count, std:
     live_ += more.bytes;
     text.remove_prefix(more.bytes);
   }
-  tidy_store();
+  compact_store();
   return after;
 }
 
 void Pieces::erase(Item piece, uint32_t offset, uint32_t count) {
-  if (move_border(piece, offset, count)) return tidy_store();
+  if (move_border(piece, offset, count)) return compact_store();
   split(piece, offset + count);
   if (offset > 0) piece = pieces_[split(piece, offset)].next;
   Piece& erased = pieces_[piece];
@@ -100,7 +101,7 @@ void Pieces::erase(Item piece, uint32_t offset, uint32_t count) {
   order_.set_weight(piece, 0);
   join(piece);
   join(erased.previous);
-  tidy_store();
+  compact_store();
 }
 
 bool Pieces::move_border(Item item, uint32_t offset, uint32_t count) {
@@ -131,7 +132,7 @@ bool Pieces::move_border(Item item, uint32_t offset, uint32_t count) {
 void Pieces::join(Item piece) {
   Piece& left = pieces_[piece];
   const Item next = left.next;
-  if (piece == 0 || next == 0 || !goes_on(left, pieces_[next])) return;
+  if (piece == 0 || next == 0 || !can_join(left, pieces_[next])) return;
   const Piece right = pieces_[next];
   if (!left.erased() && left.text + left.bytes != right.text) return;
   remove(next);
@@ -149,9 +150,9 @@ bool Pieces::is_next(const Piece& piece, const Piece& next) {
          piece.first.offset + piece.length == next.first.offset;
 }
 
-bool Pieces::goes_on(const Piece& piece, const Piece& next) {
+bool Pieces::can_join(const Piece& piece, const Piece& next) {
   return is_next(piece, next) && piece.erased() == next.erased() &&
-         (piece.erased() || piece.length + next.length <= kLongest);
+         (piece.erased() || piece.length + next.length <= kMaxLength);
 }
 
 Pieces::Item Pieces::add(Item after, const Piece& piece, Item before_by_name) {
@@ -182,14 +183,14 @@ void Pieces::remove(Item piece) {
   unused_ = piece;
 }
 
-void Pieces::to_the_end_of_the_store(Piece& piece) {
+void Pieces::move_to_end_of_store(Piece& piece) {
   if (piece.text + piece.bytes == store_.size()) return;
   const auto end = static_cast<uint32_t>(store_.size());
   store_.append(store_, piece.text, piece.bytes);
   piece.text = end;
 }
 
-void Pieces::tidy_store() {
+void Pieces::compact_store() {
   if (store_.size() <= 2 * live_ + kSlack) return;
   std::string tidy = text();
   uint32_t at = 0;

@@ -1,6 +1,6 @@
-// Pieces: all characters that were ever typed into a text, in their order. Erased ones keep their
-// place and lose their text. This file knows nothing of replicas: characters come where they are
-// put, and are called by the number of their run and where they stand in it.
+// Pieces: a piece table of all characters ever inserted into a text, in list order. A deleted
+// character stays as a tombstone without content. The class knows nothing of replicas: the caller
+// chooses each position, and addresses a character by run number and offset.
 //
 //   Pieces pieces;
 //   pieces.insert(0, {1, 0}, 5, "hello");     // run 1 begins the text
@@ -17,9 +17,9 @@
 
 namespace seedbed::text {
 
-// A character within one value of a text.
+// The address of a character within one Text. Run numbers are local to that Text.
 struct Place {
-  uint32_t run = 0;  // 0: none, which is the start or the end of the text
+  uint32_t run = 0;  // 0 stands for the start or the end of the text
   uint32_t offset = 0;
 
   bool operator==(const Place&) const = default;
@@ -29,11 +29,11 @@ class Pieces {
  public:
   using Item = SplayTree::Item;
 
-  // Characters of one run, one behind the other, that are all there or all erased.
+  // Consecutive characters of one run that are either all visible or all deleted.
   struct Piece {
     Place first;
     uint32_t length = 0;
-    uint32_t text = 0;   // where it begins in the store
+    uint32_t text = 0;   // the offset of the content in store_
     uint32_t bytes = 0;  // 0 if the characters are erased
     Item next = 0;
     Item previous = 0;
@@ -46,55 +46,56 @@ class Pieces {
     uint32_t offset = 0;
   };
 
-  // How many characters are there.
+  // The number of visible characters.
   uint32_t size() const { return order_.weight(); }
-  // The first piece is the one after 0, and the last the one before 0.
+  // Item 0 is the sentinel of a circular list: its `next` is the first piece.
   const Piece& operator[](Item piece) const { return pieces_[piece]; }
   std::string_view text_of(const Piece& piece) const {
     return std::string_view(store_).substr(piece.text, piece.bytes);
   }
   std::string text() const;
 
-  // The character at `position`, which must be less than size().
+  // Finds the visible character at `position`, which must be less than size().
   Spot at(uint32_t position);
-  // The piece that has the character.
+  // Returns the piece that contains `place`.
   Item holder(const Place& place);
-  // Whether `a` comes before `b`.
+  // True if `a` precedes `b` in the text.
   bool before(const Place& a, const Place& b);
 
-  // Cuts a piece in two, unless one would be empty. Returns the one that ends before `offset`.
+  // Splits `piece` at `offset`, unless one half would be empty. Returns the piece that ends just
+  // before `offset`.
   Item split(Item piece, uint32_t offset);
-  // Puts characters behind a piece. Without text they are erased ones. Returns the last piece of
-  // them, which may be the one before if they go on where it ends.
+  // Inserts `count` characters after the piece `after`; tombstones if `text` is empty. Returns the
+  // piece that holds the last of them, which is `after` itself if they extend that piece.
   Item insert(Item after, const Place& first, uint32_t count, std::string_view text);
-  // The characters of the piece must be there.
+  // Deletes `count` characters of `piece` from `offset` on. The piece must be visible.
   void erase(Item piece, uint32_t offset, uint32_t count);
-  // Makes one piece of two, if the second goes on where the first ends.
+  // Merges `piece` with its successor, if the successor continues it.
   void join(Item piece);
 
-  // How much memory it takes.
+  // The memory in use, in bytes.
   size_t bytes() const;
 
  private:
-  // `before_by_name` is the one before it in names_.
+  // `before_by_name` is the predecessor of the new piece in names_.
   Item add(Item after, const Piece& piece, Item before_by_name);
   void remove(Item piece);
-  // Erases at an end of a piece, where what comes next in the run is erased already. False if it is
-  // not so.
+  // Deletes at one end of a piece by growing the adjacent tombstone of the same run. Returns false
+  // if there is no such tombstone.
   bool move_border(Item item, uint32_t offset, uint32_t count);
-  // Whether the characters of `next` follow those of `piece` in their run, ...
+  // True if the characters of `next` directly follow those of `piece` in their run.
   static bool is_next(const Piece& piece, const Piece& next);
-  // ... and both can be one piece.
-  static bool goes_on(const Piece& piece, const Piece& next);
-  void to_the_end_of_the_store(Piece& piece);
-  void tidy_store();
+  // True if is_next() holds and the two can be stored as one piece.
+  static bool can_join(const Piece& piece, const Piece& next);
+  void move_to_end_of_store(Piece& piece);
+  void compact_store();
 
   SplayTree order_;
   SplayTree names_;  // the same pieces, by run and offset
   std::vector<Piece> pieces_ = std::vector<Piece>(1);
-  Item unused_ = 0;    // a piece that is free, and by `next` the others
-  std::string store_;  // the text of all pieces, and what is left of erased ones
-  size_t live_ = 0;    // the bytes of pieces
+  Item unused_ = 0;    // the head of the free list, linked by `next`
+  std::string store_;  // the content of all pieces, and garbage from deletions
+  size_t live_ = 0;    // the bytes of store_ that are not garbage
 };
 
 }  // namespace seedbed::text

@@ -1,13 +1,13 @@
-// Where characters go: definition 6 of the paper, FugueMax.
+// The position of a remote insertion: FugueMax, definition 6 of the paper.
 //
-// The paper has a tree. A character is a child of its left origin, on the right side, unless that
-// had one when it was typed; then it is a child of its right origin, on the left side. Siblings on
-// the left are ordered by name, those on the right by their right origins, the last one first, and
-// only then by name. The text is that tree, read from left to right.
+// The paper defines a tree. A character is a right child of its left origin, unless that origin
+// already had a right child when the character was typed. It is then a left child of its right
+// origin. Left siblings are ordered by id. Right siblings are in reverse order of their right
+// origins, with ties broken by id. The text is the in-order traversal of the tree.
 //
-// Here the tree is read already, as pieces in a row. Its edges are the origins: whatever has the
-// same left origin is a sibling on the right, or below one of them on its left, and siblings on the
-// left have the same right origin as well.
+// This code stores only the traversal, as a list of pieces, and infers the edges from the origins.
+// Characters with the same left origin are right siblings, or left descendants of such a sibling.
+// Left siblings also share their right origin.
 #include "protocols/text/text.h"
 
 namespace seedbed::text {
@@ -19,9 +19,9 @@ Place Text::left_origin(const Place& place) const {
 
 Pieces::Item Text::place(const Run& run, Pieces::Item left) {
   const Pieces::Item next = pieces_[left].next;
-  // Nobody else has typed between the two.
+  // No concurrent insertion lies between the two origins.
   if (pieces_[next].first == run.right) return left;
-  // A child of its right origin, which has no other on that side: that would end right before it.
+  // The run is the only left child of its right origin. Another would end just before that origin.
   if (run.right.run != 0 && left_origin(run.right) == run.left) {
     const Pieces::Item before = pieces_[pieces_.holder(run.right)].previous;
     if (runs_[pieces_[before].first.run].right != run.right) return before;
@@ -30,9 +30,9 @@ Pieces::Item Text::place(const Run& run, Pieces::Item left) {
 }
 
 Pieces::Item Text::among_siblings(const Run& run, Pieces::Item left) {
-  // A sibling with an earlier right origin goes after the run; but what looks like one may be below
-  // a later sibling, on its left side, and the run goes after both. So the place is kept until the
-  // next sibling tells.
+  // A sibling with an earlier right origin goes after the run. But an apparent sibling may be a
+  // left descendant of a later sibling that precedes the run. So `found` stays a candidate until
+  // the next sibling decides.
   Pieces::Item found = left;
   bool sure = true;
   Pieces::Item last = left;
@@ -50,7 +50,7 @@ Pieces::Item Text::among_siblings(const Run& run, Pieces::Item left) {
         sure = ends_before(run.right, sibling.right);
       }
     } else if (starts_before(origin, run.left)) {
-      return found;  // no longer below the left origin
+      return found;  // the scan has left the subtree of the left origin
     }
   }
   return sure ? last : found;

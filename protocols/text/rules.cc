@@ -3,25 +3,25 @@
 namespace seedbed::text {
 
 bool Rules::right_origins_decide() const {
-  // By names alone, what somebody typed before a word is torn from that word by what others typed
-  // there (figure 7 of the paper).
+  // The bug: ordered by id alone, text typed in front of a word is separated from that word by
+  // concurrent insertions (figure 7 of the paper).
   return mutant_ != Mutant::kNoRightOrigin;
 }
 
 bool Rules::goes_first(const Dot& arriving, const Dot& known) const {
-  // Two replicas hear of the two in different orders, and never agree again.
+  // The bug: replicas that receive the two runs in different orders diverge permanently.
   if (mutant_ == Mutant::kArrival) return true;
   return arriving < known;
 }
 
 bool Rules::waits() const {
-  // Taken for the start or the end of the text, a character that is missing here is somewhere else
-  // for others.
+  // The bug: a missing origin is treated as the start or the end of the text, so this replica
+  // inserts the run at another position than its peers do.
   return mutant_ != Mutant::kNoWaiting;
 }
 
 bool Rules::erases_by_name() const {
-  // What others have typed before it meanwhile has moved it: another character is hit.
+  // The bug: concurrent insertions shift the position, so the wrong character is deleted.
   return mutant_ != Mutant::kByPosition;
 }
 

@@ -1,5 +1,4 @@
-// The rules by which all replicas come to the same text, each beside the mistake that breaks it
-// (rules.cc).
+// The rules that make replicas of a text converge. rules.cc has the planted bug that breaks each.
 #pragma once
 
 #include "protocols/clocks/dot.h"
@@ -8,29 +7,29 @@ namespace seedbed::text {
 
 using clocks::Dot;
 
-// Mistakes that were made elsewhere. A mutant exists to be caught.
+// Planted bugs, modelled on those of real implementations.
 enum class Mutant {
   kNone,
   kNoRightOrigin,  // the right origin is ignored
   kArrival,        // ties are broken by arrival
-  kNoWaiting,      // a change is applied before the character that it hangs on is there
-  kByPosition,     // an erase is by position instead of by name
+  kNoWaiting,      // a change is applied before its origins have arrived
+  kByPosition,     // a deletion is applied by position instead of by character id
 };
 
 class Rules {
  public:
   explicit Rules(Mutant mutant = Mutant::kNone) : mutant_(mutant) {}
 
-  // Whether of two runs behind the same character the one with the later right origin goes first.
+  // True if, of two runs with the same left origin, the one with the later right origin is first.
   bool right_origins_decide() const;
 
-  // Which of two runs with the same origins goes first: true if it is the one that arrives now.
+  // Breaks the tie between two runs with the same origins. True if `arriving` precedes `known`.
   bool goes_first(const Dot& arriving, const Dot& known) const;
 
-  // Whether a change waits for the characters that it names.
+  // True if a change is buffered until its origins have arrived.
   bool waits() const;
 
-  // Whether an erase means the characters that its author saw, wherever they are now.
+  // True if a deletion identifies its characters by id, not by position.
   bool erases_by_name() const;
 
  private:

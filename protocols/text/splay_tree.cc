@@ -19,7 +19,7 @@ void SplayTree::rotate(Item item) {
   const Item above = nodes_[parent].parent;
   const int side = nodes_[parent].child[1] == item ? 1 : 0;
   const Item inner = nodes_[item].child[1 - side];
-  // All that the parent had below it is now below the item.
+  // The item becomes the root of its parent's subtree, and takes over that subtree's weight.
   const uint32_t sum = nodes_[parent].sum;
   nodes_[parent].sum = sum - nodes_[item].sum + nodes_[inner].sum;
   nodes_[item].sum = sum;

@@ -1,11 +1,11 @@
-// SplayTree: numbered items in an order, each with a weight. Finds the item at a distance from the
-// start, and which of two items comes first, in logarithmic time (amortised). What was asked for
-// lately is near the root, so that work in one place costs next to nothing.
+// SplayTree: a sequence of numbered, weighted items. It finds the item at a cumulative weight, and
+// compares the positions of two items, in amortised logarithmic time. Recently used items are near
+// the root, so repeated edits at one position are fast.
 //
 //   SplayTree words;
 //   words.insert_after(0, 1, 5);     // item 1 is the first, and weighs 5
 //   words.insert_after(1, 2, 3);
-//   words.find(6);                   // item 2, 1 into it
+//   words.find(6);                   // item 2, at distance 1 from its start
 //
 // Sleator, Tarjan: "Self-Adjusting Binary Search Trees", JACM 32(3), 1985.
 #pragma once
@@ -24,23 +24,22 @@ class SplayTree {
 
   struct Found {
     Item item = 0;
-    uint32_t distance = 0;  // from its start
+    uint32_t distance = 0;  // from the start of the item
   };
 
   uint32_t weight() const { return nodes_[root_].sum; }
-  size_t bytes() const { return nodes_.capacity() * sizeof(Node); }  // of memory
+  size_t bytes() const { return nodes_.capacity() * sizeof(Node); }  // memory in use
 
-  // The item becomes the first after `before`, or of all if that is 0.
+  // Inserts `item` directly after `before`, or at the front if `before` is 0.
   void insert_after(Item before, Item item, uint32_t weight);
   void erase(Item item);
   void set_weight(Item item, uint32_t weight);
 
-  // The item that holds the unit at `distance`, which must be less than weight().
+  // Finds the item that covers the cumulative weight `distance`, which must be less than weight().
   Found find(uint32_t distance);
-  // Whether `a` comes before `b`, which is another one.
+  // True if `a` precedes `b`. The two must differ.
   bool before(Item a, Item b);
-  // The last item for which `holds`, or 0. It must hold for all items up to some place, and for
-  // none after it.
+  // Returns the last item that satisfies `holds`, or 0. The items that do must form a prefix.
   template <typename Predicate>
   Item last_where(Predicate holds) {
     Item best = 0;
@@ -58,17 +57,17 @@ class SplayTree {
  private:
   struct Node {
     Item parent = 0;
-    std::array<Item, 2> child{};  // before it, after it
-    uint32_t sum = 0;             // the weight of the item and of all below it
+    std::array<Item, 2> child{};  // left, right
+    uint32_t sum = 0;             // the total weight of the subtree
   };
 
-  // Makes it the root.
+  // Moves `item` to the root.
   void splay(Item item);
   void rotate(Item item);
   void attach(Item parent, int side, Item child);
   void add_up(Item item, uint32_t weight);
 
-  std::vector<Node> nodes_ = std::vector<Node>(1);  // that of 0 stands for an empty tree
+  std::vector<Node> nodes_ = std::vector<Node>(1);  // node 0 stands for an empty subtree
   Item root_ = 0;
 };
 

@@ -1,13 +1,13 @@
-// Whole texts: merged, written and read.
+// Merging, serialization and parsing of the full state of a text.
 //
-// In a State, runs have numbers from 1 in the order of their names, which all replicas agree on:
-//   replicas  for each replica its id, and how many runs it has
-//   runs      for each run its update's number, less that of the one before it of that replica; its
-//             left origin; its right one. An origin is 0 for none, or else 1 + the distance to its
-//             run, and the offset there.
-//   pieces    in the order of the text, for each the distance to the run of the one before, and
-//             twice its length, plus 1 if it is erased. The pieces of a run are in its order.
-// Distances can be negative: 0, -1, 1, -2 are 0, 1, 2, 3.
+// A State numbers the runs from 1 in the order of their dots, which is the same on all replicas:
+//   replicas  per replica: its id and its number of runs.
+//   runs      per run: its update number minus that of the replica's previous run, then its left
+//             and its right origin. An origin is 0 if absent. Otherwise it is 1 + the distance to
+//             the origin's run, followed by the offset in that run.
+//   pieces    per piece, in text order: the distance from the previous piece's run, then twice the
+//             length, plus 1 for a tombstone. The pieces of a run appear in order of offset.
+// A distance is a difference of run numbers in zigzag encoding: 0, -1, 1, -2 become 0, 1, 2, 3.
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -20,11 +20,11 @@ namespace {
 
 using Numbers = google::protobuf::RepeatedField<uint64_t>;
 
-uint64_t folded(int64_t distance) {
+uint64_t to_zigzag(int64_t distance) {
   return distance < 0 ? ~static_cast<uint64_t>(distance) * 2 + 1
                       : static_cast<uint64_t>(distance) * 2;
 }
-int64_t unfolded(uint64_t number) {
+int64_t from_zigzag(uint64_t number) {
   const auto half = static_cast<int64_t>(number / 2);
   return number % 2 == 0 ? half : ~half;
 }
@@ -66,7 +66,7 @@ class StateWriter {
       state_.add_runs(run.dot.number - previous);
       previous = run.dot.number;
       for (const Place& origin : {run.left, run.right}) {
-        state_.add_runs(origin.run == 0 ? 0 : 1 + folded(distance(number, origin.run)));
+        state_.add_runs(origin.run == 0 ? 0 : 1 + to_zigzag(distance(number, origin.run)));
         if (origin.run != 0) state_.add_runs(origin.offset);
       }
     }
@@ -84,7 +84,7 @@ class StateWriter {
       } while (pieces[at].first ==
                    Place{first.first.run, first.first.offset + static_cast<uint32_t>(length)} &&
                pieces[at].erased() == first.erased());
-      state_.add_pieces(folded(distance(previous, first.first.run)));
+      state_.add_pieces(to_zigzag(distance(previous, first.first.run)));
       state_.add_pieces(length * 2 + (first.erased() ? 1 : 0));
       previous = first.first.run;
     }
@@ -95,11 +95,11 @@ class StateWriter {
   }
 
   const Text& text_;
-  std::vector<uint32_t> numbers_;  // of runs, by their names
+  std::vector<uint32_t> numbers_;  // maps the text's run numbers to the state's
   State state_;
 };
 
-// Reads a state that anything may be wrong with.
+// Parses and validates a state, which may be malformed.
 class StateReader {
  public:
   explicit StateReader(const State& state, Text& text) : state_(state), text_(text) {}
@@ -128,7 +128,7 @@ class StateReader {
     uint32_t length = 0;
     bool erased = false;
   };
-  // The next number of a list; none after its end.
+  // Returns the number at `at` and advances `at`; nullopt at the end of the list.
   static std::optional<uint64_t> next(const Numbers& numbers, int& at) {
     if (at >= numbers.size()) return std::nullopt;
     return numbers[at++];
@@ -161,9 +161,9 @@ class StateReader {
            (origin.offset = static_cast<uint32_t>(*offset), true);
   }
 
-  // The run at a distance from another.
+  // Sets `run` to `from` plus the encoded `distance`. Returns false if that is out of range.
   static bool step(size_t from, uint64_t distance, uint32_t& run) {
-    const int64_t to = static_cast<int64_t>(from) + unfolded(distance);
+    const int64_t to = static_cast<int64_t>(from) + from_zigzag(distance);
     run = static_cast<uint32_t>(to);
     return to > 0 && to <= UINT32_MAX;
   }
@@ -187,7 +187,8 @@ class StateReader {
     return visible == count_characters(state_.text());
   }
 
-  // Each after those of its origins. False if there is no such order.
+  // Adds the runs in topological order of their origins. Returns false if a run is empty, or if an
+  // origin is invalid or part of a cycle.
   bool add_runs() {
     enum class Mark : uint8_t { kNew, kBegun, kDone };
     std::vector<Mark> marks(runs_.size(), Mark::kNew);
@@ -223,9 +224,9 @@ class StateReader {
 
   const State& state_;
   Text& text_;
-  std::vector<Text::Run> runs_;  // as the state numbers them
+  std::vector<Text::Run> runs_;  // indexed by the state's run numbers
   std::vector<Part> parts_;
-  std::vector<uint32_t> numbers_;  // what the text calls them
+  std::vector<uint32_t> numbers_;  // maps the state's run numbers to the text's
 };
 
 State Text::state() const { return StateWriter(*this).write(); }
@@ -245,13 +246,13 @@ bool Text::merge(const Text& other) {
   for (Pieces::Item at = other.pieces_[0].next; at != 0; at = other.pieces_[at].next) {
     pieces.push_back(at);
   }
-  // The runs of others are in an order in which they can be put in.
+  // In the order of the run numbers of `other`, every run comes after its origins.
   std::sort(pieces.begin(), pieces.end(), [&](Pieces::Item a, Pieces::Item b) {
     const Place& first = other.pieces_[a].first;
     const Place& second = other.pieces_[b].first;
     return std::tie(first.run, first.offset) < std::tie(second.run, second.offset);
   });
-  bool news = false;
+  bool changed = false;
   std::vector<Change> ready;
   std::vector<uint32_t> numbers(other.runs_.size());
   const auto here = [&](const Place& place) { return Place{numbers[place.run], place.offset}; };
@@ -267,19 +268,21 @@ bool Text::merge(const Text& other) {
     const uint32_t known = std::clamp(runs_[number].length, piece.first.offset, end);
     if (known < end) {
       const std::string_view text = other.pieces_.text_of(piece);
-      go_on(number, end - known, text.substr(bytes_of(text, known - piece.first.offset)), ready);
-      news = true;
+      extend_run(number, end - known, text.substr(bytes_of(text, known - piece.first.offset)),
+                 ready);
+      changed = true;
     }
     if (piece.erased()) {
-      news |= strike({run.dot, piece.first.offset}, known - piece.first.offset);
+      changed |= erase_range({run.dot, piece.first.offset}, known - piece.first.offset);
     }
   }
-  put_in_all(std::move(ready));
+  integrate_all(std::move(ready));
   for (const auto& [missing, changes] : other.waiting_) {
-    for (const auto& [name, change] : changes) news |= apply(change);
+    for (const auto& [name, change] : changes) changed |= apply(change);
   }
-  for (const auto& [first, count] : other.erased_ahead_.ranges()) news |= strike(first, count);
-  return news;
+  for (const auto& [first, count] : other.erased_ahead_.ranges())
+    changed |= erase_range(first, count);
+  return changed;
 }
 
 size_t Text::memory() const {

@@ -1,6 +1,7 @@
-// 1. runs_ has a run behind those of its origins, and all characters of a run up to its length are
-//    in pieces_.
-// 2. What is in waiting_ waits for a character that is not here, and is not here itself.
+// Invariants:
+//   1. In runs_, a run comes after the runs of its origins. pieces_ holds all characters of a run
+//      up to its length.
+//   2. A change in waiting_ waits for a missing character, and has not been integrated.
 #include "protocols/text/text.h"
 
 #include <algorithm>
@@ -65,7 +66,8 @@ Change Text::insert(const Dot& update, size_t position, std::string_view text) {
   }
   const auto count = static_cast<uint32_t>(count_characters(change.text()));
   if (count == 0) return change;
-  // Algorithm 1, insert: between the character before the position, and the next one, be it erased.
+  // Algorithm 1: the origins are the character before `position` and its successor, which may be a
+  // tombstone.
   Pieces::Item before = 0;
   if (position > 0 && size() > 0) {
     const auto spot = pieces_.at(static_cast<uint32_t>(std::min(position, size())) - 1);
@@ -74,9 +76,9 @@ Change Text::insert(const Dot& update, size_t position, std::string_view text) {
   const Place left = before == 0 ? Place() : pieces_[before].last();
   const Place right = pieces_[pieces_[before].next].first;
   uint32_t run = left.run;
-  const bool goes_on = runs_[run].dot.replica == update.replica && runs_[run].right == right &&
-                       runs_[run].length == left.offset + 1;
-  if (!goes_on) {
+  const bool extends_run = runs_[run].dot.replica == update.replica && runs_[run].right == right &&
+                           runs_[run].length == left.offset + 1;
+  if (!extends_run) {
     INVARIANT(run_of(update) == 0, "{} has typed already", clocks::to_string(update));
     run = add_run({.dot = update, .left = left, .right = right});
     if (left.run != 0) write(runs_[left.run].dot, left.offset, *change.mutable_left());
@@ -97,14 +99,14 @@ Change Text::erase(const Dot& /*update*/, size_t position, size_t count) {
     const auto spot = pieces_.at(static_cast<uint32_t>(position));
     const Pieces::Piece& piece = pieces_[spot.piece];
     const auto some = static_cast<uint32_t>(std::min<size_t>(count, piece.length - spot.offset));
-    tell({piece.first.run, piece.first.offset + spot.offset}, some, change);
+    append_erased({piece.first.run, piece.first.offset + spot.offset}, some, change);
     pieces_.erase(spot.piece, spot.offset, some);
     count -= some;
   }
   return change;
 }
 
-void Text::tell(const Place& first, uint32_t count, Change& change) const {
+void Text::append_erased(const Place& first, uint32_t count, Change& change) const {
   const Dot& dot = runs_[first.run].dot;
   if (change.erased_size() > 0) {
     Erased& last = *change.mutable_erased(change.erased_size() - 1);
@@ -123,15 +125,16 @@ void Text::tell(const Place& first, uint32_t count, Change& change) const {
 
 bool Text::apply(const Change& change) {
   std::vector<Change> ready;
-  bool news = !change.text().empty() && put_in(change, ready);
-  put_in_all(std::move(ready));
+  bool changed = !change.text().empty() && integrate(change, ready);
+  integrate_all(std::move(ready));
   for (const Erased& erased : change.erased()) {
     if (!rules_.erases_by_name()) {
       return erase({}, change.position(), erased.count()).erased_size() > 0;
     }
-    news |= strike({dot_of(erased.replica(), erased.number()), erased.offset()}, erased.count());
+    changed |=
+        erase_range({dot_of(erased.replica(), erased.number()), erased.offset()}, erased.count());
   }
-  return news;
+  return changed;
 }
 
 std::optional<Character> Text::missing_for(const Change& change) const {
@@ -145,7 +148,7 @@ std::optional<Character> Text::missing_for(const Change& change) const {
   return std::nullopt;
 }
 
-bool Text::put_in(const Change& change, std::vector<Change>& ready) {
+bool Text::integrate(const Change& change, std::vector<Change>& ready) {
   const Dot dot = dot_of(change.replica(), change.number());
   uint32_t run = run_of(dot);
   const auto count = static_cast<uint32_t>(count_characters(change.text()));
@@ -160,19 +163,20 @@ bool Text::put_in(const Change& change, std::vector<Change>& ready) {
   }
   const uint32_t known = runs_[run].length - change.offset();
   const std::string_view text = change.text();
-  go_on(run, count - known, text.substr(bytes_of(text, known)), ready);
+  extend_run(run, count - known, text.substr(bytes_of(text, known)), ready);
   return true;
 }
 
-void Text::put_in_all(std::vector<Change> ready) {
+void Text::integrate_all(std::vector<Change> ready) {
   while (!ready.empty()) {
     const Change change = std::move(ready.back());
     ready.pop_back();
-    put_in(change, ready);
+    integrate(change, ready);
   }
 }
 
-void Text::go_on(uint32_t run, uint32_t count, std::string_view text, std::vector<Change>& ready) {
+void Text::extend_run(uint32_t run, uint32_t count, std::string_view text,
+                      std::vector<Change>& ready) {
   const Place first{run, runs_[run].length};
   Run more = runs_[run];
   more.left = left_origin(first);
@@ -187,8 +191,8 @@ void Text::go_on(uint32_t run, uint32_t count, std::string_view text, std::vecto
   wake(run, first.offset, ready);
 }
 
-bool Text::strike(const Character& first, uint32_t count) {
-  bool news = false;
+bool Text::erase_range(const Character& first, uint32_t count) {
+  bool changed = false;
   Place at{run_of(first.run), first.offset};
   const uint32_t end = first.offset + std::min(count, UINT32_MAX - first.offset);
   const uint32_t known = std::min(end, runs_[at.run].length);
@@ -200,16 +204,16 @@ bool Text::strike(const Character& first, uint32_t count) {
     at.offset += some;
     if (piece.erased()) continue;
     pieces_.erase(holder, offset, some);
-    news = true;
+    changed = true;
   }
-  return erased_ahead_.add({first.run, at.offset}, end - at.offset) || news;
+  return erased_ahead_.add({first.run, at.offset}, end - at.offset) || changed;
 }
 
 void Text::wake(uint32_t run, uint32_t from, std::vector<Change>& ready) {
   const Character first{runs_[run].dot, from};
   const Character end{runs_[run].dot, runs_[run].length};
   while (const auto erased = erased_ahead_.take(first, end.offset - from)) {
-    strike(erased->first, erased->second);
+    erase_range(erased->first, erased->second);
   }
   for (auto at = waiting_.lower_bound(first); at != waiting_.end() && at->first < end;
        at = waiting_.erase(at)) {

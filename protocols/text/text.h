@@ -1,5 +1,5 @@
-// Text: a text that several people change at the same time, without waiting for each other. All who
-// have heard of the same changes, in any order and as often as they like, have the same text.
+// Text: a sequence CRDT for collaborative editing. Replicas that have applied the same changes, in
+// any order and any number of times, have the same text.
 //
 //   Text mine, yours;
 //   yours.apply(mine.insert({me, 1}, 0, "fugue"));
@@ -8,25 +8,25 @@
 //   mine.apply(mine.erase({me, 3}, 1, 1));
 //   mine.apply(louder);                              // "Fugue!"
 //
-// What happens when two people change it at once:
-//   - Both type at one place: one's text stands behind the other's, whole, whether they typed
-//     forwards, or backwards with each word before the last. Who has the smaller name comes first.
-//   - One types into what the other erases: what was typed stays, where it was typed.
-//   - Both erase the same: it is erased once.
-//   - One replaces a word while the other does: both new words are there.
-// What is erased never comes back. Characters are code points: none is ever torn, but a sign that
-// is made of several can be.
+// Concurrent edits merge as follows:
+//   - Insertions at the same position are not interleaved, whether they were typed forwards or
+//     backwards. The text of the replica with the smaller id comes first.
+//   - An insertion into a concurrently deleted range is kept, at its position.
+//   - A character that both replicas delete is deleted once.
+//   - If both replicas replace the same word, both new words are kept.
+// A deleted character never reappears. Characters are code points: a merge never splits one, but it
+// can split a grapheme cluster.
 //
 // The algorithm is FugueMax: Weidner, Kleppmann: "The Art of the Fugue: Minimizing Interleaving in
-// Collaborative Text Editing", IEEE TPDS 36(11), 2025. It interleaves no more than any algorithm
-// must (theorem 9), and all that do so give the same text (theorem 10). Of the paper,
-//   - insert() has what the author does in algorithm 1, the left and the right origin;
-//   - place.cc has where others put it, the order of siblings (definition 6);
-//   - runs and pieces are section 5's: what is typed in one go is kept together.
+// Collaborative Text Editing", IEEE TPDS 36(11), 2025. It is maximally non-interleaving (theorem
+// 9), and all algorithms with that property give the same order (theorem 10). In this code,
+//   - insert() chooses the left and the right origin (algorithm 1);
+//   - place.cc orders siblings when a remote insertion arrives (definition 6);
+//   - runs and pieces store consecutively typed characters together (section 5).
 //
-// A value: no clock, no world. Whoever sends others only what they miss keeps the changes: a text
-// does not know which update erased what. A text that is removed from a map is best erased and
-// kept, as others may have typed into it meanwhile.
+// Text is a plain value without clocks or I/O. It does not record which update deleted a character,
+// so a caller that sends deltas must keep the changes itself. To remove a text from a map, delete
+// its content and keep the object, because other replicas may be inserting concurrently.
 #pragma once
 
 #include <cstddef>
@@ -47,70 +47,73 @@ namespace seedbed::text {
 
 class Text {
  public:
-  // `rules` is for tests that bend them.
+  // `rules` selects a planted bug, for tests.
   explicit Text(Rules rules = Rules()) : rules_(rules) {}
 
-  // Both change this value, and return what to tell others. `update` must be a new one of this
-  // replica, whose own updates are all in this value. A position behind the end is the end, and
-  // less is erased if there is less. Bytes that are no UTF-8 become U+FFFD.
+  // Both functions edit the text and return the change to send to other replicas. `update` must be
+  // a new dot of this replica, and the text must contain all of the replica's earlier updates.
+  // `position` and `count` are clamped to the text. Bytes that are not valid UTF-8 become U+FFFD.
   Change insert(const Dot& update, size_t position, std::string_view text);
   Change erase(const Dot& update, size_t position, size_t count);
 
-  // Learns of a change. False if there was nothing new in it. What names a character that is not
-  // here yet waits for it.
+  // Applies a remote change. Returns false if it was a duplicate. A change that refers to a missing
+  // character is buffered until that character arrives.
   bool apply(const Change& change);
-  // Learns all that `other` knows. False if that was nothing new.
+  // Merges the state of `other`. Returns false if this text did not change.
   bool merge(const Text& other);
 
   std::string content() const { return pieces_.text(); }
-  // In characters.
+  // The length in characters.
   size_t size() const { return pieces_.size(); }
-  // How many characters wait to be put in or erased, as others are missing.
+  // The number of characters whose insertion or deletion is buffered.
   size_t waiting() const;
 
-  // All of it. Texts that have heard of the same changes give the same bytes.
+  // Returns the full state. Texts that have applied the same changes serialize to the same bytes.
   State state() const;
-  // Nothing if no text has such a state.
+  // The inverse of state(). Returns nullopt if `state` is malformed.
   static std::optional<Text> from(const State& state, Rules rules = Rules());
 
-  // The same text, and the same to come of it: whatever both hear from now on, they stay equal.
+  // Compares the full states, including tombstones and buffered changes.
   bool operator==(const Text& other) const;
 
-  // How much memory it takes, in bytes.
+  // The memory in use, in bytes.
   size_t memory() const;
 
  private:
-  // What a replica typed in one go: each character behind the one before it.
+  // Characters that one replica typed consecutively. Each but the first has its predecessor as left
+  // origin, and all share the right origin.
   struct Run {
     Dot dot;
-    Place left;   // the origins of the first character; those of the others are the one before
-    Place right;  // them, and the same
+    Place left;  // the left origin of the first character
+    Place right;
     uint32_t length = 0;
   };
 
   static Character named(const Name& name);
-  uint32_t run_of(const Dot& dot) const;  // 0 if it is not here
+  uint32_t run_of(const Dot& dot) const;  // 0 if the run is unknown
   bool is_here(const Character& character) const;
-  Place place_of(const Character& character) const;  // none if it is not here
+  Place place_of(const Character& character) const;  // run 0 if the character is unknown
   uint32_t add_run(const Run& run);
-  // Adds a range to what a change erases.
-  void tell(const Place& first, uint32_t count, Change& change) const;
+  // Appends a range to the deletions of `change`.
+  void append_erased(const Place& first, uint32_t count, Change& change) const;
 
-  // In place.cc. The piece behind which a run goes whose left origin ends the piece `left`.
+  // In place.cc. Returns the piece after which `run` belongs. Its left origin ends the piece
+  // `left`.
   Pieces::Item place(const Run& run, Pieces::Item left);
   Pieces::Item among_siblings(const Run& run, Pieces::Item left);
   Place left_origin(const Place& place) const;
-  bool starts_before(const Place& a, const Place& b);  // left origins: none is the start
-  bool ends_before(const Place& a, const Place& b);    // right origins: none is the end
+  bool starts_before(const Place& a, const Place& b);  // for left origins: run 0 is the start
+  bool ends_before(const Place& a, const Place& b);    // for right origins: run 0 is the end
 
-  // What is missing here before the change can be put in.
+  // Returns a character that must arrive before `change` can be integrated, if there is one.
   std::optional<Character> missing_for(const Change& change) const;
-  // `ready` gets what has waited for it.
-  bool put_in(const Change& change, std::vector<Change>& ready);
-  void put_in_all(std::vector<Change> ready);
-  // Puts in what follows the characters of the run that are here. Without text they are erased.
-  void go_on(uint32_t run, uint32_t count, std::string_view text, std::vector<Change>& ready);
-  bool strike(const Character& first, uint32_t count);
+  // Integrates or buffers an insertion, and moves the changes that it unblocks to `ready`. Returns
+  // false if it is a duplicate.
+  bool integrate(const Change& change, std::vector<Change>& ready);
+  void integrate_all(std::vector<Change> ready);
+  // Appends `count` characters to `run`. They are tombstones if `text` is empty.
+  void extend_run(uint32_t run, uint32_t count, std::string_view text, std::vector<Change>& ready);
+  bool erase_range(const Character& first, uint32_t count);
   void wake(uint32_t run, uint32_t from, std::vector<Change>& ready);
 
   // In state.cc.
@@ -119,9 +122,9 @@ class Text {
 
   Rules rules_;
   Pieces pieces_;
-  std::vector<Run> runs_ = std::vector<Run>(1);  // in an order in which they can be put in
+  std::vector<Run> runs_ = std::vector<Run>(1);  // each run after those of its origins
   std::map<clocks::ReplicaId, std::vector<uint32_t>> runs_by_replica_;  // sorted by number
-  // By the character that is missing, and by their own first one.
+  // Buffered insertions, by the character that they wait for and then by their first character.
   std::map<Character, std::map<Character, Change>> waiting_;
   CharacterSet erased_ahead_;
 };

@@ -1,5 +1,5 @@
-// Carts as the checks read them. They share no code with core/carts.h, so that a mistake there does
-// not cancel out.
+// The checks' own parsing and merging of carts. It shares no code with core/carts.h, so that a bug
+// there cannot cancel out.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +16,9 @@ using Quantities = std::map<std::string, int64_t>;  // by article
 
 // The articles that an `add` lists: "apple plum".
 std::vector<std::string> listed_articles(std::string_view list);
-// Of a cart that is kept as one value: "apple=2 pear=1".
+// Parses a cart that is stored as one value: "apple=2 pear=1".
 Quantities quantities_in(std::string_view cart);
-// The inverse. Articles with a quantity of 0 are left out.
+// The inverse of quantities_in(). Articles with a quantity of 0 are left out.
 std::string cart_text(const Quantities& quantities);
 // The greatest positive quantity of each article.
 Quantities union_of_carts(const std::vector<std::string>& carts);

@@ -17,8 +17,8 @@ std::vector<std::string> articles_of(const Operation& operation) {
   return {operation.key.substr(operation.key.rfind('/') + 1)};
 }
 
-// Whether the article stands in the value of a cart, however the cart is kept: {apple: 2},
-// "apple=2" or {"apple=2", "pear=1"}. Articles have no spaces and no quotation marks.
+// True if the cart `value` has `article`, in any representation: {apple: 2}, "apple=2" or
+// {"apple=2", "pear=1"}. Articles contain no spaces and no quotation marks.
 bool is_in(std::string_view key, std::string value, const std::string& article) {
   if (type_named_by(key) == "cart") {
     value.front() = ' ';
@@ -69,7 +69,7 @@ void CartsAsLeft::judge(const ShownState& state, const std::string& article, con
   if (is_in(key, value, article) == puts_in) return;
   const std::string left = state.values.contains(key) ? value : "empty";
   const std::string message =
-      fmt::format("{} was the last word on {} in the cart of {}, which is {}", last.in_words(),
+      fmt::format("{} was the last operation on {} in the cart of {}, which is {}", last.in_words(),
                   article, cart, left);
   std::vector<Fact> facts{fact(last, "makes " + last.in_words())};
   Contrast contrast{.actual = left,
@@ -81,8 +81,7 @@ void CartsAsLeft::judge(const ShownState& state, const std::string& article, con
     conclude(CheckStatus::kViolation, message, std::move(facts), last.event, std::move(contrast));
     return;
   }
-  facts.push_back(
-      fact(*rival, fmt::format("makes {}, and has not heard of it", rival->in_words())));
+  facts.push_back(fact(*rival, fmt::format("makes {} concurrently", rival->in_words())));
   excuse_by(puts_in ? "CRDT-W1" : "CRDT-W2", CheckStatus::kViolation, message, std::move(facts),
             std::max(last.event, rival->event), std::move(contrast));
 }
@@ -151,8 +150,8 @@ void OrderedOnce::finish() {
                fmt::format("the cart of {} was ordered twice: {} and {}", cart, first.argument,
                            second.argument),
                {ordered(first), ordered(second)}, second.event,
-               {.actual = "two orders that had not seen each other",
-                .expected = "whoever orders has seen all earlier orders",
+               {.actual = "two concurrent checkouts",
+                .expected = "each checkout has seen all earlier ones",
                 .decided = ordered(second)});
       return;
     }

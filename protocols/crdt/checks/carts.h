@@ -1,4 +1,4 @@
-// What customers expect of their carts, and do not always get: by what is left at the end.
+// Checks of what customers expect of their carts. They judge the final state of a run.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,13 @@
 
 namespace seedbed::crdt {
 
-// The last word on an article stands. If not, another device must have changed the cart without
-// having heard of that. Evaluates articles.
+// The last operation on an article decides whether the final cart has it. Evaluates articles.
 //
-//   NothingLost         what was put into a cart is in it at the end; otherwise that is CRDT-W1
-//   NothingComesBack    what was taken out is not; otherwise that is CRDT-W2
+//   NothingLost         an article that was last added is in the cart; the weakness is CRDT-W1
+//   NothingComesBack    an article that was last removed is not; the weakness is CRDT-W2
 //
-// The excuse is a concurrent update of the same cart that says the opposite about that article.
-// Only a last-writer register may lose an article: the other representations have no excuse.
+// The weakness excuses a finding only if a concurrent update of the same cart has the opposite
+// effect on that article. Only a last-writer register may lose an article.
 class CartsAsLeft final : public Checker {
  public:
   enum class Word : uint8_t { kPutIn, kTakenOut };
@@ -38,12 +37,12 @@ class CartsAsLeft final : public Checker {
  private:
   using Deeds = std::vector<const Deed*>;
 
-  // What the replica shows at the end that has seen most.
+  // Returns the final state of the replica that has seen the most updates.
   const ShownState& left_over() const;
-  // `deeds`: all that it has seen of that cart.
+  // `deeds` are the updates of the cart that `state` has seen; `last` is the last one on `article`.
   void judge(const ShownState& state, const std::string& article, const Deed& last,
              const Deeds& deeds);
-  // The update that excuses what is left of `article`; nullptr if there is none.
+  // Returns the concurrent update that excuses the final state of `article`, or nullptr.
   const Deed* find_rival(const ShownState& state, const std::string& article, const Deed& last,
                          const Deeds& deeds) const;
 
@@ -52,8 +51,8 @@ class CartsAsLeft final : public Checker {
   std::shared_ptr<TrueHistory> history_;
 };
 
-// Whoever orders a cart has seen all orders of it before: so nothing is ordered twice. A wiped disk
-// takes the orders on it along. Evaluates carts.
+// Each checkout of a cart has observed all earlier ones, so nothing is ordered twice. Orders lost
+// with a wiped disk are exempt. Evaluates carts.
 class OrderedOnce final : public Checker {
  public:
   OrderedOnce(std::shared_ptr<TrueHistory> history, std::shared_ptr<Disks> disks)

@@ -1,5 +1,5 @@
-// Disks: which updates each replica would find again if it lost power now, by the bytes on its disk
-// alone. The checks share one (sim/check/shared_views.h).
+// Disks: the updates that each replica would recover if it lost power now, read from the durable
+// bytes of its disk. The checks share one instance (sim/check/shared_views.h).
 #pragma once
 
 #include <cstdint>
@@ -21,11 +21,11 @@ class Disks {
   static EventKinds interests() {
     return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kFaultBegin);
   }
-  // The same event again changes nothing.
+  // Idempotent, so every check may pass the same event.
   void follow(const TraceEvent& event);
 
   const clocks::VersionVector& of(NodeId replica) const;
-  clocks::VersionVector all() const;  // of all replicas together
+  clocks::VersionVector all() const;  // the join over all replicas
   // True if the replica's disk was wiped after the event `since`, and before `until`.
   bool was_wiped(NodeId replica, EventIndex since, EventIndex until = EventIndex{UINT64_MAX}) const;
 

@@ -12,7 +12,7 @@
 namespace seedbed::crdt {
 namespace {
 
-// Which entry of the later clock is to blame.
+// Describes the clock that `second` should have, given its true order relative to `first`.
 std::string what_is_due(const HappenedBefore::Update& first, const HappenedBefore::Update& second) {
   if (!second.follows(first)) {
     return fmt::format(
@@ -22,7 +22,7 @@ std::string what_is_due(const HappenedBefore::Update& first, const HappenedBefor
   for (const auto& [process, count] : first.clock.entries()) {
     if (second.clock.of(process) >= count) continue;
     return fmt::format(
-        "at least {} for {}, not {}: the clocks of the messages that it received had that", count,
+        "at least {} for {}, not {}: a message that the process received carried that count", count,
         to_string(process), second.clock.of(process));
   }
   return "greater than " + to_string(first.clock);
@@ -35,8 +35,8 @@ void ClocksTellOrder::on_event(const TraceEvent& event) {
   if (payload_as<wire::Made>(event) == nullptr) return;
   const auto& updates = order_->updates();
   const HappenedBefore::Update& latest = updates.back();
-  // The clocks of one process grow, which is checked here too. So three of its updates stand for
-  // all: the last that happened before the new one, the first that did not, and its last.
+  // A process's clocks increase, which is also checked. So it suffices to compare with three
+  // updates of each process: the last that happened before the new one, the next, and the latest.
   std::set<size_t> positions;
   for (size_t process = 0; process < order_->by_process().size(); ++process) {
     const std::vector<size_t>& made = order_->by_process()[process];
@@ -77,7 +77,8 @@ void ClocksTellOrder::judge(const HappenedBefore::Update& first,
 
 void ConflictsAreReal::on_event(const TraceEvent& event) {
   order_->follow(event);
-  // Whoever is told whole states, or one update of each object, has nothing to compare.
+  // Updates count as evaluated, because a replica that receives only full states, or one update per
+  // object, never compares clocks.
   if (payload_as<wire::Made>(event) != nullptr) evaluated();
   const auto* compared = payload_as<wire::Compared>(event);
   if (compared == nullptr) return;
@@ -88,7 +89,7 @@ void ConflictsAreReal::on_event(const TraceEvent& event) {
   if (first->position > second->position) std::swap(first, second);
   if (compared->conflict() != second->follows(*first)) return;
   const std::string said = compared->conflict() ? "concurrent" : "ordered";
-  const std::string deed = fmt::format("takes the clocks {} and {} for {}", to_string(first->clock),
+  const std::string deed = fmt::format("treats the clocks {} and {} as {}", to_string(first->clock),
                                        to_string(second->clock), said);
   violate(
       event, fmt::format("n{} {}", number(event.node), deed),

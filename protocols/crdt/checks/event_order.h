@@ -1,4 +1,4 @@
-// What replicas conclude from vector clocks, held against what really happened before what.
+// Checks that compare the replicas' vector clocks with the true happened-before relation.
 #pragma once
 
 #include <memory>
@@ -9,8 +9,8 @@
 
 namespace seedbed::crdt {
 
-// Of any two updates, their clocks say exactly whether one happened before the other. Evaluates
-// pairs of updates.
+// For any two updates, the vector clocks decide exactly whether one happened before the other.
+// Evaluates pairs of updates.
 class ClocksTellOrder final : public Checker {
  public:
   explicit ClocksTellOrder(

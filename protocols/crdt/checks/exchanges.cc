@@ -66,7 +66,7 @@ void AcksDurable::judge_answer(const TraceEvent& event, uint64_t operation) {
   const bool exists = deed != nullptr && deed->client == event.peer && deed->operation == operation;
   if (exists && disks_->of(event.node).contains(deed->dot)) return;
   const std::string request = fmt::format("request {} of {}", operation, client_name(event.peer));
-  const std::string state = exists ? "is not on its disk" : "it has not carried out";
+  const std::string state = exists ? "is not on its disk" : "it has not executed";
   std::vector<Fact> facts;
   if (exists) facts.push_back(fact(*deed, "makes " + deed->in_words()));
   facts.push_back(fact(event, "acknowledges " + request));
@@ -152,7 +152,7 @@ void UpdatesAsAsked::judge_cart_write(const TraceEvent& event, const Deed& write
         write.read ? fmt::format("before it has {}, which the device read", to_string(*write.read))
                    : "without the version that the device read";
     return note_finding(
-        event, fmt::format("{} carries out {} {}", server_name(event.node), what, problem),
+        event, fmt::format("{} executes {} {}", server_name(event.node), what, problem),
         {fact(event, fmt::format("makes {} when it has {}", what, to_string(write.seen)))},
         {.actual = "the write is made " + problem,
          .expected = "a write replaces exactly the carts that its device read"});

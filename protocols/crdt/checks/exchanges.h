@@ -1,5 +1,5 @@
-// Checks of what replicas and clients say to each other. A mistake there is often repaired by
-// another replica or a later message before any state shows it.
+// Checks of the messages between replicas and clients. A bug there is often masked by another
+// replica or a later message before any state shows it.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@
 
 namespace seedbed::crdt {
 
-// Reports its first finding when the run is over. The run goes on until then, so that another check
-// can show what harm the mistake does.
+// A checker that reports its first finding only at the end of the run. The run continues, so that
+// another check can show the effect of the bug.
 class DeferredChecker : public Checker {
  public:
   using Checker::Checker;
@@ -69,8 +69,8 @@ class ToldAllNews final : public DeferredChecker {
   Acknowledgements acknowledgements_;
 };
 
-// An update does what the client's user asked for. Where a cart is one value, the device writes the
-// cart that it read with that one change, and names the version that it read. Evaluates updates.
+// An update does what the user requested. If a cart is one value, the device writes the cart that
+// it read with that one change, and passes the version that it read. Evaluates updates.
 class UpdatesAsAsked final : public DeferredChecker {
  public:
   explicit UpdatesAsAsked(std::shared_ptr<TrueHistory> history)

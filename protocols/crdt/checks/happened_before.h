@@ -1,5 +1,6 @@
-// HappenedBefore: between which updates there is a way through processes and messages. Only the
-// world knows that: it has seen every message leave and arrive. The checks of clocks share one.
+// HappenedBefore: Lamport's happened-before relation between updates, computed from the simulator's
+// send and receive events and not from the replicas' clocks. The checks of clocks share one
+// instance.
 //
 //   order.follow(event);
 //   order.updates()[5].follows(order.updates()[2]);
@@ -16,12 +17,12 @@ namespace seedbed::crdt {
 
 class HappenedBefore {
  public:
-  // The updates from which there is a way to here. They are a prefix of the updates of each
-  // process, so this is a count for each process.
+  // The causal past of an event. It contains a prefix of each process's updates, so it is stored as
+  // one count per process.
   using Past = std::vector<size_t>;
   struct Update {
     size_t position = 0;
-    clocks::VersionVector clock;  // as its replica says
+    clocks::VersionVector clock;  // as reported by its replica
     Past past;
     Fact fact;
     size_t process = 0;
@@ -36,14 +37,14 @@ class HappenedBefore {
     return EventKinds(EventKind::kSend, EventKind::kReceive, EventKind::kDrop, EventKind::kProbe,
                       EventKind::kStart);
   }
-  // The same event again changes nothing.
+  // Idempotent, so every check may pass the same event.
   void follow(const TraceEvent& event);
 
-  // In the order of their making.
+  // All updates, in order of creation.
   const std::vector<Update>& updates() const { return updates_; }
   // For each process that has made updates, their positions.
   const std::vector<std::vector<size_t>>& by_process() const { return by_process_; }
-  // The latest of that name; nullptr: nobody has made it.
+  // Returns the latest update with that dot, or nullptr if there is none.
   const Update* find(const clocks::Dot& dot) const;
 
  private:
@@ -54,8 +55,8 @@ class HappenedBefore {
   std::vector<std::vector<size_t>> by_process_;
   std::map<NodeId, size_t> indexes_;  // in by_process_, of the running processes
   std::map<NodeId, Past> processes_;
-  std::map<uint64_t, Past> messages_;  // as they were sent
-  // The last message that arrived: whether anybody listened, the next event tells.
+  std::map<uint64_t, Past> messages_;  // the sender's past, by message id
+  // The last message that arrived. It counts as received unless the next event drops it.
   uint64_t received_ = 0;
   NodeId receiver_{};
   EventIndex last_ = kNoEvent;

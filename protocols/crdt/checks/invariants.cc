@@ -17,13 +17,13 @@ namespace {
 
 std::string name_of(NodeId node) { return fmt::format("n{}", number(node)); }
 
-// With what decides its effect: whom it had not seen, and when it was by its clock.
+// Describes `deed` with what decides its effect: its time stamp and the concurrent `updates`.
 std::string making_of(const Deed& deed, const std::vector<const Deed*>& updates) {
   std::string text = fmt::format("made {}, {}", to_string(deed.dot), deed.in_words());
   if (deed.function != deed.asked.function && deed.function == "write")
     text += ", as " + in_quotes(deed.argument);
   if (type_of(deed.key) == "register")
-    text += fmt::format(", clock {} us, due stamp {}", deed.clock, deed.stamp);
+    text += fmt::format(", clock {} us, expected stamp {}", deed.clock, deed.stamp);
   std::set<std::string> unseen;
   for (const Deed* other : updates) {
     if (other->event < deed.event && !deed.replaces(*other)) unseen.insert(to_string(other->dot));
@@ -75,10 +75,10 @@ void AsHistorySays::contradict(const TraceEvent& event, const std::string& key,
   }
   facts.push_back(fact(event, fmt::format("shows {} = {}", key, found)));
   Contrast contrast{.actual = fmt::format("{} = {}", key, found),
-                    .expected = fmt::format("{}, by the updates that it has seen", expected),
+                    .expected = fmt::format("{}, given the updates that it has seen", expected),
                     .decided = std::nullopt};
   violate(event,
-          fmt::format("{} shows {} = {}, but the updates that it has seen make {}",
+          fmt::format("{} shows {} = {}, but the updates that it has seen yield {}",
                       name_of(event.node), key, found, expected),
           std::move(facts), std::move(contrast));
 }
@@ -101,7 +101,8 @@ void UpdatesDurable::on_event(const TraceEvent& event) {
         fmt::format("{} shows its update {}, which is not on its disk", name_of(event.node), what),
         {fact(event, fmt::format("shows {}", what))},
         {.actual = fmt::format("{} is shown", what),
-         .expected = fmt::format("first it is on the disk of {}", name_of(event.node)),
+         .expected = fmt::format("the update is on the disk of {} before it is visible",
+                                 name_of(event.node)),
          .decided = std::nullopt});
   }
 }
@@ -137,14 +138,14 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
     const Deed* deed = history_->find({.replica = replica, .number = count});
     lost = deed == nullptr ? to_string(clocks::Dot{replica, count}) : deed->in_words();
   }
-  violate(
-      event,
-      fmt::format("{} had told others that it has {}, and has lost it", name_of(event.node), lost),
-      {told, fact(event, fmt::format("has {}", to_string(seen)))},
-      {.actual = fmt::format("{} has {}", name_of(event.node), to_string(seen)),
-       .expected = fmt::format("all that it has confirmed, {}: nobody tells it that again",
-                               to_string(word->second.version)),
-       .decided = told});
+  violate(event,
+          fmt::format("{} has lost the update {}, which it had acknowledged", name_of(event.node),
+                      lost),
+          {told, fact(event, fmt::format("has {}", to_string(seen)))},
+          {.actual = fmt::format("{} has {}", name_of(event.node), to_string(seen)),
+           .expected = fmt::format("at least {}: peers do not resend acknowledged updates",
+                                   to_string(word->second.version)),
+           .decided = told});
 }
 
 void RequestsOnce::on_event(const TraceEvent& event) {
@@ -166,12 +167,12 @@ void RequestsOnce::on_event(const TraceEvent& event) {
   const Deed* first = history_->find(place->second);
   const Deed* second = history_->find(dot);
   violate(event,
-          fmt::format("{} carried out {} of c{} twice", name_of(event.node), second->in_words(),
+          fmt::format("{} executed {} of c{} twice", name_of(event.node), second->in_words(),
                       made->client()),
           {fact(*first, fmt::format("made it as {}", to_string(first->dot))),
            fact(event, fmt::format("made it again, as {}", to_string(dot)))},
-          {.actual = "the request was carried out twice",
-           .expected = "the second one is recognised by its number, and answered",
+          {.actual = "the request was executed twice",
+           .expected = "the duplicate is recognised by its number, and only answered",
            .decided = std::nullopt});
 }
 
@@ -201,11 +202,11 @@ void ReadsAreHeld::on_event(const TraceEvent& event) {
     if (answer.ok()) evaluated();
     if (answer.ok() && !held) {
       violate(event,
-              fmt::format("a client read {} = {}, which no replica showed while it asked",
+              fmt::format("a client read {} = {}, which no replica showed during the read",
                           read->second.key, found),
-              {fact(event, fmt::format("is told {}", found))},
+              {fact(event, fmt::format("reads {}", found))},
               {.actual = found,
-               .expected = "what some replica showed while it asked",
+               .expected = "a value that some replica showed during the read",
                .decided = std::nullopt});
     }
     running_.erase(read);
@@ -222,13 +223,14 @@ void Causal::on_event(const TraceEvent& event) {
     const Deed* deed = history_->find({.replica = replica, .number = number});
     if (deed == nullptr || seen.contains(deed->seen)) continue;
     violate(event,
-            fmt::format("{} has {} of {}, and not all that {} had seen", name_of(event.node),
-                        deed->in_words(), name_of(deed->node), name_of(deed->node)),
+            fmt::format("{} has {} of {}, but not all its causal predecessors", name_of(event.node),
+                        deed->in_words(), name_of(deed->node)),
             {fact(*deed, fmt::format("made {} when it had seen {}", deed->in_words(),
                                      to_string(deed->seen))),
              fact(event, fmt::format("has seen {}", to_string(seen)))},
             {.actual = "it has seen " + to_string(seen),
-             .expected = fmt::format("with that update all of {}", to_string(deed->seen)),
+             .expected =
+                 fmt::format("at least {}, the causal past of that update", to_string(deed->seen)),
              .decided = std::nullopt});
   }
 }
@@ -262,7 +264,7 @@ void NoUpdateLost::finish() {
              fmt::format("{} was acknowledged, and is on no disk at the end", what),
              std::move(facts), last_,
              {.actual = "no disk has it",
-              .expected = "whoever acknowledged it keeps it",
+              .expected = "the replica that acknowledged the update keeps it",
               .decided = std::nullopt});
     return;
   }

@@ -1,4 +1,4 @@
-// What replicated data types promise, held against a run.
+// The safety checks of the replicated data types.
 #pragma once
 
 #include <map>
@@ -21,7 +21,8 @@ using Shown = std::shared_ptr<ShownStates>;
 using History = std::shared_ptr<TrueHistory>;
 using DisksPtr = std::shared_ptr<Disks>;
 
-// Whatever a replica shows follows from the updates that it has seen. Evaluates objects.
+// Each visible object has the value that its type specifies for the updates that the replica has
+// seen. Evaluates objects.
 class AsHistorySays final : public Checker {
  public:
   AsHistorySays(Shown shown, History history)
@@ -38,7 +39,7 @@ class AsHistorySays final : public Checker {
   std::map<NodeId, clocks::VersionVector> judged_;  // of each replica, the version last judged
 };
 
-// A replica's own updates are on its disk before anybody sees them. Evaluates what is shown.
+// A replica's own updates are durable before they are visible. Evaluates state reports.
 class UpdatesDurable final : public Checker {
  public:
   UpdatesDurable(Shown shown, History history, DisksPtr disks)
@@ -55,8 +56,8 @@ class UpdatesDurable final : public Checker {
   DisksPtr disks_;
 };
 
-// A replica keeps what it has told others to have, as nobody tells it that again. Evaluates what is
-// shown.
+// A replica keeps every update that it has acknowledged, because its peers will not resend it.
+// Evaluates state reports.
 class ConfirmedKept final : public Checker {
  public:
   ConfirmedKept(Shown shown, History history)
@@ -68,9 +69,9 @@ class ConfirmedKept final : public Checker {
 
  private:
   struct Word {
-    uint64_t name = 0;  // of the replica then
+    uint64_t name = 0;  // the replica's name when it acknowledged
     clocks::VersionVector version;
-    Fact moment;  // without its text
+    Fact moment;  // the latest acknowledgement; its text is empty
     NodeId to{};
   };
 
@@ -79,8 +80,7 @@ class ConfirmedKept final : public Checker {
   std::map<NodeId, Word> words_;
 };
 
-// What a client has asked for once is done once, however often the request arrives. Evaluates
-// updates.
+// A request is executed once, however often it arrives. Evaluates updates.
 class RequestsOnce final : public Checker {
  public:
   RequestsOnce(History history, DisksPtr disks)
@@ -91,11 +91,11 @@ class RequestsOnce final : public Checker {
  private:
   History history_;
   DisksPtr disks_;
-  // By client and operation. What a crash takes before it is on a disk was never made.
+  // By client and operation. An update that a crash loses before it is durable is removed.
   std::map<std::pair<uint32_t, uint64_t>, clocks::Dot> made_;
 };
 
-// A read returns a value that some replica showed while the client asked. Evaluates reads.
+// A read returns a value that some replica showed between call and return. Evaluates reads.
 class ReadsAreHeld final : public Checker {
  public:
   // `cart_type`: the type of the objects in which carts are kept, such as "siblings".
@@ -117,7 +117,7 @@ class ReadsAreHeld final : public Checker {
   std::map<uint64_t, Read> running_;  // by operation
 };
 
-// Whoever has an update has all that its maker had seen. Evaluates what is shown.
+// A replica that has an update has all its causal predecessors. Evaluates state reports.
 class Causal final : public Checker {
  public:
   Causal(Shown shown, History history)
@@ -130,8 +130,8 @@ class Causal final : public Checker {
   History history_;
 };
 
-// At the end some disk has each update that was acknowledged, unless the disk of its maker was
-// wiped since. Evaluates those updates.
+// At the end of the run, each acknowledged update is on some disk, unless the disk of its origin
+// replica was wiped since. Evaluates acknowledged updates.
 class NoUpdateLost final : public Checker {
  public:
   NoUpdateLost(History history, DisksPtr disks)
@@ -145,13 +145,13 @@ class NoUpdateLost final : public Checker {
  private:
   History history_;
   DisksPtr disks_;
-  // Of each client, the latest of its operations that was carried out. It has one at a time.
+  // The latest executed operation of each client. A client has one operation in flight at a time.
   std::map<NodeId, std::pair<uint64_t, clocks::Dot>> latest_;
   std::vector<clocks::Dot> acknowledged_;
   EventIndex last_ = kNoEvent;
 };
 
-// What a replica shows, for CoherenceChecker and ConvergenceChecker.
+// Convert a replica's state report for CoherenceChecker and ConvergenceChecker.
 void views_of(ShownStates* shown, const TraceEvent& event, ReplicaViews* to);
 std::optional<std::string> digest_of(ShownStates* shown, const TraceEvent& event);
 

@@ -8,6 +8,7 @@
 
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
+#include "sim/history/long_values.h"
 
 namespace seedbed::crdt {
 
@@ -43,17 +44,19 @@ void LatestWriteWins::lost(const TraceEvent& event, const Deed& winner, const De
       "{} on n{} loses to a write that n{} made {} ms earlier, with a time stamp {} ms later",
       later.in_words(), number(later.node), number(winner.node), (later.time - winner.time) / 1ms,
       (winner.stamp - later.stamp) / 1000);
-  std::vector<Fact> facts{made(winner), made(later), fact(event, "has both, and shows the first")};
-  Contrast contrast{.actual = in_quotes(winner.argument),
-                    .expected = in_quotes(later.argument) + ", which was written last",
-                    .decided = made(winner),
-                    .keys = {winner.key}};
+  std::vector<Fact> facts{made(winner), made(later),
+                          fact(event, "has both writes, and shows the first")};
+  Contrast contrast{
+      .actual = in_quotes_beside(winner.argument, later.argument),
+      .expected = in_quotes_beside(later.argument, winner.argument) + ", which was written last",
+      .decided = made(winner),
+      .keys = {winner.key}};
   if (clock_was_disturbed(winner.stamped_by, winner.event) ||
       clock_was_disturbed(later.node, later.event)) {
     excuse_by("CRDT-W5", CheckStatus::kViolation, std::move(message), std::move(facts), event.index,
               std::move(contrast));
   } else if (winner.clock > later.clock) {
-    // Otherwise the two were made within the few microseconds that stamps are pushed ahead.
+    // If the clock readings are in order, the logical part of a stamp decided, which is correct.
     violate(event, message + ", although both clocks are right", std::move(facts),
             std::move(contrast));
   }

@@ -1,8 +1,8 @@
-// LatestWriteWins: "the last writer" of a register is the one who really wrote last. Time stamps
-// come from the replicas' clocks, so of two concurrent writes an earlier one wins if its clock is
-// far enough ahead: CRDT-W5. That replicas go by those stamps is a matter of AsHistorySays.
+// LatestWriteWins: of two concurrent writes of a register, the later one in real time wins. Time
+// stamps come from the replicas' clocks, so the earlier write wins if its clock is far enough ahead
+// (CRDT-W5). AsHistorySays checks that replicas obey the stamps.
 //
-// That is the excuse only if one of the two clocks involved could be wrong when it was read.
+// CRDT-W5 excuses a finding only if one of the two clocks could be wrong when it was read.
 #pragma once
 
 #include <map>

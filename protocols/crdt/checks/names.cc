@@ -52,9 +52,8 @@ void NamesGivenTwice::note_update(const TraceEvent& event, const wire::Made& mad
   if (wiped_.contains(event.node)) {
     affected_.insert({earlier->second, owner});
     if (!first_reuse_) {
-      first_reuse_ = fact(event, fmt::format("calls an update {}, which others take for an "
-                                             "earlier one",
-                                             to_string(dot)));
+      first_reuse_ =
+          fact(event, fmt::format("reuses the dot {} of an earlier update", to_string(dot)));
     }
   }
   earlier->second = owner;
@@ -79,7 +78,7 @@ std::optional<Excuse> NamesGivenTwice::excuse(const CheckResult& /*broken*/) {
   std::sort(facts.begin(), facts.end(),
             [](const Fact& a, const Fact& b) { return a.event < b.event; });
   return Excuse{.weakness = "CRDT-A1",
-                .because = "a replica that had lost its disk went on under its old name",
+                .because = "a replica that had lost its disk kept its old name",
                 .facts = std::move(facts)};
 }
 

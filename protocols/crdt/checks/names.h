@@ -1,9 +1,9 @@
-// Names that are given twice: a replica that has lost its disk, and makes its next updates under
-// the name that it had, numbers them as others already know them. Nobody takes those in, nor tells
-// it what it had under that name, and no two replicas agree again (CRDT-A1).
+// NamesGivenTwice: the excuse for reused dots. A replica that loses its disk and keeps its name
+// numbers its updates from 1 again. Its peers discard them as duplicates and do not resend its
+// earlier updates, so the replicas never converge (CRDT-A1).
 //
-// That excuses two kinds of disagreement only: any of the wiped replica itself, and one about an
-// object that an update with a reused dot has changed. The other replicas must agree on the rest.
+// CRDT-A1 excuses only a divergence of the wiped replica itself, or of an object that an update
+// with a reused dot has changed. The other replicas must agree on all other objects.
 #pragma once
 
 #include <functional>
@@ -36,10 +36,10 @@ class NamesGivenTwice final : public ExcusedChecker {
   std::optional<std::string> unaffected_digest(const TraceEvent& event) const;
 
   std::shared_ptr<ShownStates> shown_;
-  std::unique_ptr<Checker> unaffected_;          // convergence of what no excuse covers
+  std::unique_ptr<Checker> unaffected_;          // checks what the excuse does not cover
   std::map<NodeId, Fact> wiped_;                 // the first wipe of each replica
   std::map<clocks::Dot, std::string> owners_;    // name_of() the object that each update changed
-  std::set<std::string, std::less<>> affected_;  // the same, of updates that share a dot
+  std::set<std::string, std::less<>> affected_;  // the owners of updates that share a dot
   std::optional<Fact> first_reuse_;
 };
 

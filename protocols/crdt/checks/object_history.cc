@@ -19,7 +19,7 @@ bool makes_obsolete(const Deed& later, const Deed& earlier) {
   }
   if (later.key != earlier.key) return false;
   if (later.function == "write") return later.replaces(earlier);
-  // What is left are sets and flags. A removal from a two-phase set is for good.
+  // The remaining types are sets and flags. A removal from a two-phase set is permanent.
   if (!later.sees(earlier) || later.argument != earlier.argument) return false;
   return type_named_by(later.key) != "once-set" || earlier.function != "remove";
 }

@@ -2,7 +2,7 @@
 // seen a given version. TrueHistory applies the definition of a type to these live updates only, so
 // a query takes time in proportion to the object's state and not to the length of the run.
 //
-// An update is obsolete once a visible update has made it irrelevant for good: Baquero, Almeida,
+// An update is obsolete once a visible update has made it permanently irrelevant: Baquero, Almeida,
 // Shoker: "Pure Operation-Based Replicated Data Types", 2017 (causal redundancy).
 #pragma once
 
@@ -22,7 +22,7 @@ struct Deed;
 
 // True if `key` names a field of `outer`, at any depth.
 bool lies_in(std::string_view key, std::string_view outer);
-// "set", of "map:ann/set:tags". An article of a cart is a "counter".
+// Returns "set" for "map:ann/set:tags", and "counter" for an article of a cart.
 std::string_view type_named_by(std::string_view key);
 
 class ObjectHistory {
@@ -32,7 +32,7 @@ class ObjectHistory {
   // The object as of one version.
   struct Snapshot {
     clocks::VersionVector version;     // of each replica, its last update of this object
-    Deeds live;                        // in the order of their making
+    Deeds live;                        // in order of creation
     std::optional<std::string> value;  // a cache for the caller
     size_t applied = 0;                // updates, obsolete ones included
     uint64_t last_use = 0;
@@ -43,7 +43,7 @@ class ObjectHistory {
   // Removes an update that a crash has lost.
   void forget(const clocks::Dot& dot);
 
-  // The updates in `seen` that are not in `known`, in the order of their making.
+  // The updates in `seen` that are not in `known`, in order of creation.
   Deeds between(const clocks::VersionVector& known, const clocks::VersionVector& seen) const;
   // The result is valid until the next call of a function that is not const.
   Snapshot& at(const clocks::VersionVector& seen);

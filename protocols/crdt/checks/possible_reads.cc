@@ -13,7 +13,7 @@
 namespace seedbed::crdt {
 namespace {
 
-// The value that begins behind the quotation mark at `at`, which is moved behind its end.
+// Parses the quoted value that starts at `*at`, and moves `*at` past its closing quotation mark.
 std::string unquoted(std::string_view text, size_t* at) {
   std::string value;
   for (++*at; *at < text.size() && text[*at] != '"'; ++*at) {
@@ -47,7 +47,7 @@ void ReadsArePossible::on_event(const TraceEvent& event) {
     if (event.name == kInsert) {
       for (const char byte : operation.argument) ++asked.typed[byte];
     }
-    // "apple pear": one of each.
+    // An add of "apple pear" increments each listed article.
     const auto words = std::count(operation.argument.begin(), operation.argument.end(), ' ') + 1;
     if (event.name == kAdd) asked.counted_up += words;
     if (event.name == kIncrement) asked.counted_up += operation.amount;
@@ -64,8 +64,10 @@ void ReadsArePossible::on_event(const TraceEvent& event) {
     const std::string wrong = asked.is_text ? untyped(found, asked) : impossible(found, asked);
     if (!wrong.empty()) {
       violate(event, fmt::format("a client read {} = {}: {}", read->second, found, wrong),
-              {fact(event, "is told so")},
-              {.actual = found, .expected = "what clients have asked for, or less", .decided = {}});
+              {fact(event, "reads that value")},
+              {.actual = found,
+               .expected = "a value that the clients' operations can produce",
+               .decided = {}});
     }
   }
   reads_.erase(read);
@@ -74,10 +76,10 @@ void ReadsArePossible::on_event(const TraceEvent& event) {
 std::string ReadsArePossible::untyped(std::string_view found, const Asked& asked) const {
   std::map<char, int64_t> left = asked.typed;
   for (size_t at = 0; at < found.size();) {
-    if (found[at] != '"') return "that is no text";
+    if (found[at] != '"') return "the value is not a text";
     for (const char byte : unquoted(found, &at)) {
       if (at_most_once_ ? --left[byte] < 0 : left[byte] == 0)
-        return fmt::format("nobody has typed so many of '{}'", byte);
+        return fmt::format("it has more of '{}' than clients inserted", byte);
     }
   }
   return "";
@@ -87,16 +89,16 @@ std::string ReadsArePossible::impossible(std::string_view found, const Asked& as
   for (size_t at = 0; at < found.size();) {
     if (found[at] == '"') {
       const std::string value = unquoted(found, &at);
-      // Of carts nobody writes a text, or only for the program that he uses.
+      // The client composes the string of a cart itself, so no operation has it as an argument.
       if (asked.is_cart || asked.values.contains(value)) continue;
-      return fmt::format("nobody has written \"{}\"", value);
+      return fmt::format("no client wrote \"{}\"", value);
     } else if (at_most_once_ && begins_number(found, at)) {
       int64_t number = 0;
       const char* end = std::from_chars(&found[at], found.data() + found.size(), number).ptr;
       at = static_cast<size_t>(end - found.data()) + 1;
       if (number > asked.counted_up) return fmt::format("only {} were added", asked.counted_up);
       if (-number > asked.counted_down) {
-        return fmt::format("only {} were taken away", asked.counted_down);
+        return fmt::format("only {} were subtracted", asked.counted_down);
       }
     } else {
       ++at;

@@ -1,5 +1,5 @@
-// ReadsArePossible: a read finds nothing that nobody has asked for. That is all that a client can
-// complain about: it cannot know what has reached the replica that it reads from.
+// ReadsArePossible: a read returns only what some client wrote. Clients can verify no more than
+// that, because they cannot know which updates have reached the replica that they read from.
 #pragma once
 
 #include <cstdint>
@@ -25,17 +25,17 @@ class ReadsArePossible final : public Checker {
   void on_event(const TraceEvent& event) override;
 
  private:
-  // Of an object with all that lies in it.
+  // The operations invoked on one object, including its fields.
   struct Asked {
     bool is_cart = false;
     bool is_text = false;
-    std::map<char, int64_t> typed;  // how often each byte, into a text
+    std::map<char, int64_t> typed;  // for a text: how often each byte was inserted
     std::set<std::string, std::less<>> values;
     int64_t counted_up = 0;
     int64_t counted_down = 0;
   };
 
-  // What in the answer nobody can have asked for; empty: nothing.
+  // Both return why `found` cannot result from the operations `asked`, or "" if it can.
   std::string impossible(std::string_view found, const Asked& asked) const;
   std::string untyped(std::string_view found, const Asked& asked) const;
 

@@ -1,5 +1,5 @@
-// ShownStates: what each replica lets others see at the moment, by what it says whenever that
-// changes. The checks share one (sim/check/shared_views.h).
+// ShownStates: the visible state of each replica, rebuilt from its Shown probes. The checks share
+// one instance (sim/check/shared_views.h).
 #pragma once
 
 #include <map>
@@ -14,7 +14,7 @@ namespace seedbed::crdt {
 
 struct ShownState {
   clocks::VersionVector seen;
-  // By object, without those that are as if nobody had changed them.
+  // By key. Objects that have their initial value are left out.
   std::map<std::string, std::string, std::less<>> values;
 
   std::string value(const std::string& key) const;
@@ -23,9 +23,9 @@ struct ShownState {
 class ShownStates {
  public:
   static EventKinds interests() { return EventKinds(EventKind::kProbe, EventKind::kStart); }
-  // The same event again changes nothing.
+  // Idempotent, so every check may pass the same event.
   void follow(const TraceEvent& event);
-  // Whether the last event told something new, and of which objects.
+  // The state report of the last event, or nullptr if that event was not a report.
   const wire::Shown* latest() const { return latest_; }
   const std::map<NodeId, ShownState>& all() const { return states_; }
   const ShownState& of(NodeId replica) const;

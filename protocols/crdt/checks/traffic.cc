@@ -37,10 +37,12 @@ void ToldOnlyNews::on_event(const TraceEvent& event) {
     if (!acknowledgements_.heard_by_sender(event).contains(dot)) continue;
     const std::string what = to_string(dot);
     violate(event,
-            fmt::format("n{} sends n{} the update {}, which n{} had said to have",
+            fmt::format("n{} sends n{} the update {}, which n{} had acknowledged",
                         number(event.node), number(event.peer), what, number(event.peer)),
             {fact(event, "sends " + what)},
-            {.actual = what + " is sent again", .expected = "what the other lacks", .decided = {}});
+            {.actual = what + " is sent again",
+             .expected = "only updates that the peer lacks",
+             .decided = {}});
     return;
   }
 }

@@ -1,6 +1,5 @@
-// ToldOnlyNews: no replica is sent an update that it has acknowledged. So replicas that all have
-// the same send each other nothing but that, and what a partition costs when it ends is what was
-// missed.
+// ToldOnlyNews: no replica is sent an update that it has acknowledged. So converged replicas
+// exchange only version vectors, and healing a partition transfers only the missed updates.
 #pragma once
 
 #include <utility>
@@ -11,27 +10,27 @@
 
 namespace seedbed::crdt {
 
-// Which updates each process has heard its peers acknowledge.
+// The acknowledgements that each process has received from its peers.
 class Acknowledgements {
  public:
   static EventKinds interests() {
     return EventKinds(EventKind::kSend, EventKind::kReceive, EventKind::kProbe, EventKind::kStart);
   }
   void follow(const TraceEvent& event);
-  // What the sender of a message has heard from its receiver.
+  // Returns the updates that the receiver of `send` has acknowledged to its sender.
   const clocks::VersionVector& heard_by_sender(const TraceEvent& send) {
     return heard_[{send.node, send.peer}].version;
   }
 
  private:
-  // What a process has heard that another replica has, under the name that it had then.
+  // The updates that a peer has acknowledged, and the peer's name at that time.
   struct Heard {
     uint64_t name = 0;
     clocks::VersionVector version;
   };
 
   HashMap<std::pair<NodeId, NodeId>, Heard> heard_;  // by receiver and sender
-  HashMap<NodeId, bool> listens_;                    // from the moment on that it shows its state
+  HashMap<NodeId, bool> listens_;                    // true from a process's first report on
 };
 
 // Evaluates gossip.

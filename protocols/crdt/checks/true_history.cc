@@ -23,7 +23,7 @@ bool seen_by_any(const Deed& deed, const Deeds& others, std::string_view functio
   });
 }
 
-// The live updates at that very key. Those that a removal sees are obsolete, and not among them.
+// Returns the live updates of exactly `key`. Updates that a removal sees are not live.
 Deeds standing(std::string_view key, const Deeds& live) {
   Deeds standing;
   standing.reserve(live.size());
@@ -39,7 +39,7 @@ std::vector<std::string> sorted(std::vector<std::string> values) {
   return values;
 }
 
-// What the two functions of a set are called.
+// The names of a set's add and remove functions.
 struct Verbs {
   std::string_view add = "add";
   std::string_view remove = "remove";
@@ -94,7 +94,7 @@ int64_t sum_of(const Deeds& deeds) {
   return sum;
 }
 
-// "apple pear" in a cart.
+// Splits an add of "apple pear" to a cart into one increment per article.
 std::vector<Deed> one_of_each(const Deed& deed) {
   std::vector<Deed> deeds;
   for (const std::string& article : listed_articles(deed.argument)) {
@@ -158,7 +158,7 @@ void TrueHistory::follow(const TraceEvent& event) {
   add(std::move(deeds));
 }
 
-// Takes all there is, and puts it where the orders are.
+// Splits a checkout into a deletion of the cart and an addition to the owner's orders.
 std::vector<Deed> TrueHistory::order(const Deed& deed) {
   std::vector<Deed> deeds{deed, deed};
   deeds.front().function = "delete";
@@ -175,7 +175,7 @@ void TrueHistory::add(std::vector<Deed> deeds) {
     deed.sequence = ++sequence_;
     deed.stamped_by = deed.node;
     if (type_named_by(deed.key) != "register" || deed.function != "write") continue;
-    // Later than all that its writer had seen.
+    // The stamp exceeds the stamps of all writes that the replica had seen.
     for (const Deed* before : concurrent_writes(deed.key, deed.seen)) {
       if (before->stamp < deed.stamp) continue;
       deed.stamp = before->stamp + 1;
@@ -183,7 +183,7 @@ void TrueHistory::add(std::vector<Deed> deeds) {
     }
   }
   std::vector<Deed>& kept = deeds_[dot];
-  // A crash took that update before anybody knew of it, and its name is given again.
+  // If the dot is in use, a crash lost the earlier update before it was visible.
   for (const Deed& lost : kept) {
     of_object_[object_of(lost.key)].forget(dot);
     if (type_named_by(lost.key) == "text") texts_[lost.key].forget(dot);
@@ -260,8 +260,8 @@ std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) co
   return text_of_register(last == nullptr ? std::nullopt : std::optional(last->argument));
 }
 
-// A field is there as long as there is something in it: of a counter, that somebody has counted.
-// Where removals win, a removal is something, too.
+// A field exists while it has an entry. Increments that sum to zero are entries, and so are the
+// removals of a remove-wins or two-phase type.
 std::string TrueHistory::value_of_map(std::string_view key, const Deeds& visible) const {
   std::vector<std::string> names;
   for (const Deed* deed : visible) {

@@ -10,7 +10,7 @@
 namespace seedbed::crdt {
 namespace {
 
-// The characters of a text that is UTF-8.
+// Splits UTF-8 `text` into code points.
 std::vector<std::string> split(const std::string& text) {
   std::vector<std::string> characters;
   for (const char c : text) {

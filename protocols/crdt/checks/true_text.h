@@ -1,6 +1,6 @@
-// TrueText: what a text must be after a set of edits. It keeps one FugueMax tree of all characters
-// that anybody typed (Weidner, Kleppmann: "The Art of the Fugue", 2025, algorithm 1 and definition
-// 6). A replica's text is that tree without the characters that it has not seen, or knows erased.
+// TrueText: the expected value of a text after a set of edits. It keeps one FugueMax tree of all
+// inserted characters (Weidner, Kleppmann: "The Art of the Fugue", 2025, algorithm 1 and definition
+// 6). A replica's text is the characters whose insertion it has seen and whose deletion it has not.
 //
 // It shares no code with protocols/text/text.h. A test compares it with the literal definition in
 // protocols/text/definition.h, which is too slow for long runs.
@@ -46,7 +46,7 @@ class TrueText {
   View view_of(const clocks::VersionVector& seen) const;
   // The characters that are typed and not erased in `view`, in order.
   std::vector<size_t> text_in(const View& view) const;
-  // Adds the characters of the latest edit, behind the character `left`.
+  // Adds the characters of the latest edit, after the character `left`.
   void insert(const std::string& text, size_t left, const View& view);
   void attach(size_t character, size_t parent, bool on_the_right);
   size_t rank_of_right_origin(size_t character) const;

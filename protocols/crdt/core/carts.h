@@ -1,5 +1,5 @@
-// A whole cart as one value, for stores that know no carts: "apple=2 pear=1". Two devices that
-// change it at the same time leave two carts behind, and somebody has to make one of them.
+// A cart stored as one opaque value: "apple=2 pear=1". Concurrent writes leave siblings, which the
+// client or the replica must merge.
 //
 //   to_text(united({"apple=2", "apple=1 pear=1"}))      // "apple=2 pear=1"
 //
@@ -14,16 +14,16 @@
 
 namespace seedbed::crdt {
 
-using Cart = std::map<std::string, int64_t>;  // articles, and how many of each; none with 0
+using Cart = std::map<std::string, int64_t>;  // the quantity of each article
 
-// "apple pear": each of the two.
+// Splits `text` at spaces.
 std::vector<std::string_view> words_in(std::string_view text);
 
 Cart cart_from(std::string_view text);
 std::string to_text(const Cart& cart);
 
-// Of each article as many as the fullest of the carts has. So nothing is lost that was put into one
-// of them; but what was taken out of one comes back from another (CRDT-W2).
+// Merges `carts` by taking the greatest quantity of each article. No addition is lost, but an
+// article removed from one cart reappears if another cart has it (CRDT-W2).
 Cart united(const std::vector<std::string>& carts);
 
 }  // namespace seedbed::crdt

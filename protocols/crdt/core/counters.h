@@ -1,14 +1,12 @@
-// Counters whose replicas never wait. Everybody's counting adds up. They differ in what becomes of
-// a reset:
+// Counter CRDTs. The value is the sum of the increments of all replicas.
 //
 //   TotalCounter        cannot be reset, and keeps one sum for each replica
-//   ResettableCounter   a reset takes away what it has seen; what others count meanwhile stays
+//   ResettableCounter   a reset cancels the increments it has observed, but not concurrent ones
 //
-// The latter keeps what was counted one by one. A sum has in it what a reset had seen, and one more
-// increment at the same time would bring all of it back.
+// ResettableCounter keeps one entry per increment. With one sum per replica, an increment that is
+// concurrent with a reset would restore the whole sum.
 //
-// Shapiro et al.: INRIA RR-7506, 2011, section 3.1. Counters that are never overdrawn are in
-// protocols/crdt_counter.
+// Shapiro et al.: INRIA RR-7506, 2011, section 3.1. Bounded counters are in protocols/crdt_counter.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +22,7 @@ class TotalCounter {
   TotalCounter(const Store& store, std::string_view path) : path_(path), entries_(store.at(path)) {}
 
   int64_t value() const;
-  // By `replica`, whose store it is; a negative amount counts down.
+  // `replica` must own the store. `amount` may be negative.
   Change add(int64_t amount, ReplicaId replica) const;
 
  private:
@@ -38,7 +36,7 @@ class ResettableCounter {
       : path_(path), entries_(store.at(path)), rules_(store.rules()) {}
 
   int64_t value() const;
-  // By `replica`, whose store it is; a negative amount counts down.
+  // `replica` must own the store. `amount` may be negative.
   Change add(int64_t amount, ReplicaId replica) const;
   Change reset() const;
 

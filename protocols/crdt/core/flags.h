@@ -1,5 +1,5 @@
-// Flags whose replicas never wait: sets (sets.h) that can hold one element. If one replica enables
-// the flag while another disables it, it is on with EnableWinsFlag, and off with DisableWinsFlag.
+// Flag CRDTs, built as sets (sets.h) with one possible element. After a concurrent enable and
+// disable, an EnableWinsFlag is on and a DisableWinsFlag is off.
 #pragma once
 
 #include <string_view>

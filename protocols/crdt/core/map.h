@@ -1,10 +1,9 @@
-// A map whose replicas never wait: each field is a value of some type, which may be a map again. If
-// one replica removes a field while another changes it, what the removal had seen is gone, and the
-// change stays: of a set the new elements, of a counter what was counted meanwhile. A field is
-// there as long as there is anything in it.
+// An observed-remove map. Each field holds a CRDT, which may be another map. Removing a field
+// cancels only the updates that the removal has observed, so concurrent updates survive: the new
+// elements of a set, the new increments of a counter. A field exists while it has any entry.
 //
-// A cart is a map from articles to counters. An article that is removed while somebody orders more
-// of it is there again afterwards (CRDT-W2), with what was ordered meanwhile.
+// A cart is a map from articles to counters. An article that is concurrently removed and
+// incremented stays in the cart, with the quantity of the increment (CRDT-W2).
 //
 // Almeida, Shoker, Baquero: JPDC 2018, section 7.4.3 (ORMap).
 #pragma once
@@ -22,9 +21,9 @@ class Map {
   // An empty path is the store itself.
   Map(const Store& store, std::string_view path) : store_(store), path_(path) {}
 
-  // The names of its fields, sorted. That of "cart/apple" in "cart" is "apple".
+  // Returns the sorted names of the fields. The field "cart/apple" of "cart" is named "apple".
   std::vector<std::string> fields() const;
-  // Takes away all there is in that field, however it is nested.
+  // Returns a change that removes every entry of `field`, at any depth.
   Change remove(std::string_view field) const;
 
  private:

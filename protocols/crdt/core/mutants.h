@@ -1,5 +1,5 @@
-// The bug zoo of replicated data types: mistakes that rules.h can be told to make. A mutant exists
-// to be caught, by the check that it names.
+// The planted bugs of the replicated data types. rules.cc implements them, and mutants.cc names the
+// check that must catch each.
 #pragma once
 
 #include <optional>
@@ -12,26 +12,26 @@ namespace seedbed::crdt {
 
 enum class Mutant {
   kNone,
-  kB02,                      // a state that has seen less is taken for an older one
-  kB03,                      // taking away one field takes away what the same update put elsewhere
+  kB02,                      // a state with fewer updates is treated as older
+  kB03,                      // removing a field removes all entries with the same dot
   kB04,                      // a counter in a map keeps a sum
-  kB06,                      // updates are taken in with gaps between them
-  kB07,                      // updates are told before they are on the disk
-  kB08,                      // what the log has forgotten is not told any more
-  kB10,                      // what was removed from a set cannot be added again
-  kB12,                      // of many updates the latest are sent, and no others
-  kB14,                      // a request that arrives twice is carried out twice
-  kB15,                      // a removal is not told
-  kOneSibling,               // VC-B10: a write replaces one of the values that its client had read
-  kTextByName,               // of a text (protocols/text/rules.h): the right origin is ignored
-  kTextByArrival,            // of a text: ties are broken by arrival
-  kTextByPosition,           // of a text: an erase is by position instead of by name
-  kSenderOnly,               // VC-B08: a vector clock takes over the entry of the sender alone
-  kOrdersAnywhere,           // any replica takes orders
-  kConfirmsHeard,            // what is not on the disk yet is confirmed
+  kB06,                      // updates are applied out of causal order
+  kB07,                      // updates are sent before they are durable
+  kB08,                      // a peer that lacks pruned updates gets no summary
+  kB10,                      // an element removed from a set cannot be added again
+  kB12,                      // a delta has only the latest of the missing updates
+  kB14,                      // a duplicated request is executed twice
+  kB15,                      // a removal is not propagated
+  kOneSibling,               // VC-B10: a write replaces only one of the siblings read
+  kTextByName,               // text (protocols/text/rules.h): the right origin is ignored
+  kTextByArrival,            // text: ties are broken by arrival
+  kTextByPosition,           // text: a deletion is applied by position, not by id
+  kSenderOnly,               // VC-B08: a receipt merges only the sender's clock entry
+  kOrdersAnywhere,           // any replica accepts a checkout
+  kConfirmsHeard,            // updates are acknowledged before they are durable
   kB05,                      // equal states are hashed in different orders
   kB09,                      // of two writes with one time stamp, a replica prefers its own
-  kB11,                      // an edit does not wait for the characters that it was typed beside
+  kB11,                      // an edit is applied before its origins have arrived
   kAbsentIsNotZero,          // VC-B01: clocks with different entries count as concurrent
   kReceiptCountedTwice,      // VC-B02: a receipt also advances the entry of the sender
   kComparedBySum,            // VC-B03: the clock with more events counts as the later one

@@ -80,7 +80,7 @@ std::string value_of_united(const Store& store, std::string_view key) {
   return quoted(to_text(cart));
 }
 
-// Each order stands for itself, also if another one was the same.
+// Orders are a multiset: equal orders are listed separately.
 std::string value_of_orders(const Store& store, std::string_view key) {
   std::vector<std::string> orders;
   for (const Entry& entry : store.at(key)) orders.push_back(entry.value);
@@ -95,7 +95,7 @@ MaybeChange change_counter(const Wish& wish, const Store& store, ReplicaId repli
   return std::nullopt;
 }
 
-// As a field it could be removed, which a sum does not survive.
+// A total cannot be a field of a map, because per-replica sums do not support removal.
 MaybeChange change_total(const Wish& wish, const Store& store, ReplicaId replica) {
   if (!surrounding(wish.key).empty()) return std::nullopt;
   const TotalCounter counter(store, wish.key);
@@ -112,9 +112,9 @@ std::string value_of_counter(const Store& store, std::string_view key) {
   return text_of_counter(ResettableCounter(store, key).value());
 }
 
-// `amount` is where; what is erased is as many characters as `argument` says.
+// `amount` is the position. For an erase, `argument` is the number of characters.
 MaybeChange change_text(const Wish& wish, const Store&, ReplicaId) {
-  if (!surrounding(wish.key).empty()) return std::nullopt;  // it could not be removed
+  if (!surrounding(wish.key).empty()) return std::nullopt;  // a map cannot remove a text
   Edit edit{.position = static_cast<size_t>(std::max<int64_t>(0, wish.amount))};
   if (wish.function == "insert") {
     edit.typed = wish.argument;
@@ -134,10 +134,10 @@ std::string value_of_text(const Store& store, std::string_view key) {
   return quoted(text == store.texts().end() ? "" : text->second.content());
 }
 
-// Of a map itself nothing can be changed, only of its fields.
+// A map has no functions of its own; only its fields can be updated.
 MaybeChange change_map(const Wish&, const Store&, ReplicaId) { return std::nullopt; }
 
-// "apple pear": one more of each, as one update.
+// Adds one of each listed article ("apple pear") in a single update.
 MaybeChange change_cart(const Wish& wish, const Store& store, ReplicaId replica) {
   if (wish.function != "add") return std::nullopt;
   Cart added;
@@ -176,7 +176,7 @@ constexpr std::array kTypes = {
     Type{"cart", change_cart, value_of_map},
 };
 
-// Takes all there is, and puts it where the orders are.
+// A checkout: empties the cart `key` and adds its content to the owner's orders.
 Change order(const std::string& key, const Store& store) {
   Change change = Map(store, "").remove(key);
   const std::string value = value_of(store, key);

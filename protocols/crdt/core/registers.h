@@ -1,15 +1,14 @@
-// Registers whose replicas never wait. They differ in what a read finds if two have written at the
-// same time:
+// Register CRDTs. They differ in what a read returns after two concurrent writes:
 //
-//   MultiValueRegister   both values: whoever writes next replaces those that it has seen
-//   LastWriterRegister   that with the later time stamp; the other write is lost
+//   MultiValueRegister   both values; a later write replaces the values that it has observed
+//   LastWriterRegister   the value with the later time stamp; the other write is lost
 //
-// A write replaces what its writer had read, which he says by a version vector; without one, all
-// that the replica has.
+// A write replaces the values in its causal context, a version vector from the writer's read.
+// Without a context it replaces all values that the replica has.
 //
-// A time stamp is later than all that its replica holds, however its clock goes (Kulkarni et al.:
-// "Logical Physical Clocks", 2014). But of two writers who had not heard of each other, the one
-// whose clock is fast wins, even if it wrote long before (CRDT-W5).
+// A new time stamp exceeds all stamps in the replica's register, whatever the wall clock shows
+// (Kulkarni et al.: "Logical Physical Clocks", 2014). But of two concurrent writes, the one from
+// the faster clock can win even if it was made much earlier (CRDT-W5).
 //
 // Shapiro et al.: INRIA RR-7506, 2011, section 3.2.
 #pragma once
@@ -29,7 +28,7 @@ class MultiValueRegister {
   MultiValueRegister(const Store& store, std::string_view path)
       : path_(path), entries_(store.at(path)), rules_(store.rules()) {}
 
-  // Sorted; none if nobody has written.
+  // Returns the distinct values, sorted. Empty before the first write.
   std::vector<std::string> values() const;
   Change write(std::string value, const std::optional<VersionVector>& read = {}) const;
 
@@ -45,13 +44,13 @@ class LastWriterRegister {
       : path_(path), entries_(store.at(path)), rules_(store.rules()) {}
 
   std::optional<std::string> value() const;
-  // `now`: microseconds by the writer's clock.
+  // `now` is the writer's wall clock, in microseconds.
   Change write(std::string_view value, int64_t now,
                const std::optional<VersionVector>& read = {}) const;
 
  private:
   std::string path_;
-  const Entries& entries_;  // the time stamp, a space, and the value
+  const Entries& entries_;  // each value is "STAMP VALUE"
   Rules rules_;
 };
 

@@ -16,19 +16,19 @@ clocks::VersionVector three_largest(clocks::VersionVector::Entries entries) {
 }  // namespace
 
 bool Rules::may_take_in(bool has_causes) const {
-  // CRDT-B06: the version says then that the updates before it were seen, too. They never come, and
-  // what they put there counts as taken away.
+  // CRDT-B06: the version vector then covers the skipped updates too. They are never applied, and
+  // their entries count as removed.
   return has_causes || mutant_ == Mutant::kB06;
 }
 
 bool Rules::edits_wait() const {
-  // CRDT-B11: the edit lands at the start or the end here, and in its place everywhere else.
+  // CRDT-B11: this replica inserts the edit at the start or the end, unlike its peers.
   return mutant_ != Mutant::kB11;
 }
 
 bool Rules::has_all(const clocks::VersionVector& mine, const clocks::VersionVector& theirs) const {
-  // CRDT-B02: whoever has seen more need not have seen the same. What the other has taken away
-  // stays.
+  // CRDT-B02: a version with more updates need not contain the other. The peer's updates, such as
+  // its removals, are then never merged.
   if (mutant_ == Mutant::kB02) return mine.updates() >= theirs.updates();
   return mine.contains(theirs);
 }
@@ -39,33 +39,34 @@ bool Rules::dot_is_key() const {
 }
 
 bool Rules::tells_what_was_taken() const {
-  // CRDT-B15: it is gone here, and stays everywhere else.
+  // CRDT-B15: the element is removed on this replica only.
   return mutant_ != Mutant::kB15;
 }
 
 bool Rules::adds_again() const {
-  // CRDT-B10: what was removed once can never be there again.
+  // CRDT-B10: a removed element can never be added again.
   return mutant_ != Mutant::kB10;
 }
 
 bool Rules::replaces_all_siblings() const {
-  // VC-B10: the client had read both, and one comes back.
+  // VC-B10: a sibling that the client had read survives the write.
   return mutant_ != Mutant::kOneSibling;
 }
 
 bool Rules::counts_one_by_one() const {
-  // CRDT-B04: the sum that a replica keeps has in it what a removal had seen. One more increment at
-  // the same time brings all of it back.
+  // CRDT-B04: a replica's sum includes the increments that a removal has observed. One concurrent
+  // increment restores them all.
   return mutant_ != Mutant::kB04;
 }
 
 bool Rules::stamps_after_what_it_read() const {
-  // VC-B05: what a fast clock has written cannot be overwritten until the others have caught up.
+  // VC-B05: a value from a fast clock cannot be overwritten until the other clocks catch up.
   return mutant_ != Mutant::kWallClock;
 }
 
 bool Rules::loses_tie(const clocks::Dot& write, const clocks::Dot& other) const {
-  // CRDT-B09: ties are common, as all who overwrite a value from a fast clock add one to its stamp.
+  // CRDT-B09: ties are common, because every write over a value from a fast clock gets that value's
+  // stamp plus one.
   if (mutant_ == Mutant::kB09 && is_own(write) != is_own(other)) return is_own(other);
   return write < other;
 }
@@ -81,28 +82,28 @@ bool Rules::hashed_first(const clocks::Dot& entry) const {
 }
 
 bool Rules::durable_before_told() const {
-  // CRDT-B07: after a crash the same number stands for another update, which others take for the
-  // one they know.
+  // CRDT-B07: after a crash the replica reuses a dot, and its peers discard the new update as a
+  // duplicate.
   return mutant_ != Mutant::kB07;
 }
 
 bool Rules::confirms_durable() const {
-  // Nobody tells it again what it forgets in a crash.
+  // The bug: peers never resend an acknowledged update that the replica loses in a crash.
   return mutant_ != Mutant::kConfirmsHeard;
 }
 
 bool Rules::checkpoints_sessions() const {
-  // After a restart, a duplicate of a request from before the checkpoint is carried out again.
+  // The bug: after a restart, a duplicate of a request from before the checkpoint is executed.
   return mutant_ != Mutant::kCheckpointOmitsSessions;
 }
 
 size_t Rules::told_at_once() const {
-  // CRDT-B12: the latest are sent, and wait for those before them, which are never sent.
+  // CRDT-B12: the receiver buffers the latest updates, and never gets their predecessors.
   return mutant_ == Mutant::kB12 ? 4 : 0;
 }
 
 bool Rules::falls_back_to_summary() const {
-  // CRDT-B08: whoever was away for long is told the rest, and waits for what nobody has any more.
+  // CRDT-B08: a lagging replica buffers the retained updates, and waits for pruned ones for ever.
   return mutant_ != Mutant::kB08;
 }
 
@@ -117,25 +118,25 @@ text::Rules Rules::of_text() const {
 }
 
 bool Rules::one_takes_orders() const {
-  // Both sides of a partition order the same cart. No merge takes an order back.
+  // The bug: both sides of a partition order the same cart, and no merge can undo an order.
   return mutant_ != Mutant::kOrdersAnywhere;
 }
 
 bool Rules::carries_out(uint64_t last_operation, uint64_t operation) const {
-  // CRDT-B14: updates may arrive twice, as they have names. Requests have none but their number.
+  // CRDT-B14: dots make updates idempotent, but only its number identifies a duplicated request.
   return operation > last_operation || mutant_ == Mutant::kB14;
 }
 
 clocks::ReplicaId Rules::clock_entry(NodeId node, Incarnation incarnation) const {
-  // VC-B04: what it does after a restart looks older than what it did before.
+  // VC-B04: events after a restart appear to precede events before it.
   return clocks::replica_of(node, mutant_ == Mutant::kClockRestarts ? 1 : number(incarnation));
 }
 
 clocks::VersionVector Rules::learned(const clocks::VersionVector& sent,
                                      clocks::ReplicaId sender) const {
-  // VC-B08: what the sender had heard from others happened before, too.
+  // VC-B08: causality is not transitive if the sender's entries for other processes are dropped.
   if (mutant_ == Mutant::kSenderOnly) return clocks::VersionVector({{sender, sent.of(sender)}});
-  // VC-B07: what the processes of the dropped entries did looks concurrent.
+  // VC-B07: the events of processes whose entries were dropped appear concurrent.
   if (mutant_ == Mutant::kPrunesLive) return three_largest(sent.entries());
   clocks::VersionVector learned = sent;
   // VC-B02: the receiver claims to know the sender's next event.

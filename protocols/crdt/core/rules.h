@@ -1,4 +1,4 @@
-// The rules on which replicated data types rest, each beside the mistake that breaks it (rules.cc).
+// The safety rules of the replicated data types. rules.cc has the planted bug that breaks each.
 #pragma once
 
 #include <cstdint>
@@ -12,71 +12,71 @@ namespace seedbed::crdt {
 
 class Rules {
  public:
-  // `here`: where they are applied. Only mistakes depend on that.
+  // `here` is the node that applies the rules. Only planted bugs depend on it.
   explicit Rules(Mutant mutant = Mutant::kNone, NodeId here = kWorld)
       : mutant_(mutant), here_(here) {}
 
-  // --- What a store takes in ---
+  // --- Delivery and merging ---
 
-  // Whether an update may be taken in, given whether all is there that its maker had seen.
+  // True if an update may be applied. `has_causes`: the store has all its causal predecessors.
   bool may_take_in(bool has_causes) const;
-  // Whether an edit of a text waits for the edits of others that its author had seen.
+  // True if a text edit waits for its causal predecessors from other replicas.
   bool edits_wait() const;
-  // Whether nothing can be learned from a state that has seen `theirs`.
+  // True if merging a state with the version `theirs` would change nothing.
   bool has_all(const clocks::VersionVector& mine, const clocks::VersionVector& theirs) const;
-  // Whether what is taken away at one path is taken away at all, if one update put it there.
+  // True if removing an entry also removes the entries with the same dot at other paths (a bug).
   bool dot_is_key() const;
 
-  // --- What updates of a type take away ---
+  // --- The entries that an update removes ---
 
-  // Whether others are told what a removal takes away.
+  // True if a removal is propagated to other replicas.
   bool tells_what_was_taken() const;
-  // Whether an addition takes back the removals that it has seen, where removals win.
+  // True if an addition to a remove-wins set cancels the removals that it has observed.
   bool adds_again() const;
-  // Whether what is written replaces all values that were there, or one of them.
+  // True if a write replaces all siblings that it has observed, not just one.
   bool replaces_all_siblings() const;
-  // Whether what a counter holds below a removed path was counted one by one.
+  // True if a resettable counter keeps one entry per increment, not one sum per replica.
   bool counts_one_by_one() const;
 
-  // Whether a write is stamped later than the values that it replaces, whatever the clock shows.
+  // True if a write is stamped later than the values that it replaces, whatever the clock shows.
   bool stamps_after_what_it_read() const;
 
-  // --- What is the same on all replicas ---
+  // --- Decisions that must be equal on all replicas ---
 
-  // Of two writes with the same time stamp, whether the first loses.
+  // True if `write` loses to `other`, which has the same time stamp.
   bool loses_tie(const clocks::Dot& write, const clocks::Dot& other) const;
-  // Whether the quantities in that cart go before those in concurrent ones.
+  // True if the quantities of the sibling `cart` override those of concurrent siblings (a bug).
   bool overrides_other_carts(const clocks::Dot& cart) const;
-  // Whether an entry is hashed ahead of its place in the order of dots.
+  // True if `entry` is hashed before the others, out of dot order (a bug).
   bool hashed_first(const clocks::Dot& entry) const;
 
   // The rules of texts.
   text::Rules of_text() const;
 
-  // --- What a replica does ---
+  // --- The replica ---
 
-  // Whether an update is on the disk before anybody hears of it.
+  // True if a local update is durable before it is acknowledged or sent.
   bool durable_before_told() const;
-  // Whether a replica confirms what its disk has, and not all that it has heard.
+  // True if a replica acknowledges only durable updates to its peers.
   bool confirms_durable() const;
-  // Whether a checkpoint holds the last request of each client.
+  // True if a checkpoint holds the last request of each client.
   bool checkpoints_sessions() const;
-  // How many updates a message has at most, of so many; 0: all.
+  // The most updates in one delta; 0: no limit.
   size_t told_at_once() const;
-  // Whether somebody who lacks what the log has forgotten gets a summary instead.
+  // True if a peer that lacks pruned updates gets a summary.
   bool falls_back_to_summary() const;
-  // Whether one replica alone takes the orders of a cart.
+  // True if only one replica accepts the checkouts of a cart.
   bool one_takes_orders() const;
-  // Whether a client's request is carried out, given the last of its operations that was.
+  // True if request `operation` is executed, given the client's last executed request.
   bool carries_out(uint64_t last_operation, uint64_t operation) const;
 
   // --- Vector clocks ---
 
   // The entry in which that incarnation of a node counts its events.
   clocks::ReplicaId clock_entry(NodeId node, Incarnation incarnation) const;
-  // What a vector clock learns from a message that `sender` has sent with that time.
+  // Returns the entries that a receiver merges from the timestamp `sent` of a message of `sender`.
   clocks::VersionVector learned(const clocks::VersionVector& sent, clocks::ReplicaId sender) const;
-  // What the first clock is to the second.
+  // Returns the order of `first` relative to `second`.
   clocks::Order order(const clocks::VersionVector& first,
                       const clocks::VersionVector& second) const;
 

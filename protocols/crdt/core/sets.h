@@ -1,16 +1,16 @@
-// Sets whose replicas never wait. They differ in what becomes of an element that one replica adds
-// while another removes it:
+// Set CRDTs. They differ in what happens to an element that one replica adds while another removes
+// it:
 //
 //   GrowOnlySet     nothing can be removed
-//   AddWinsSet      it stays: a removal takes away the additions that it has seen, and no other
-//   RemoveWinsSet   it is gone: an addition takes back the removals that it has seen, and no other
-//   TwoPhaseSet     it is gone for good: no addition takes a removal back, not even a later one
+//   AddWinsSet      it stays: a removal cancels only the additions that it has observed
+//   RemoveWinsSet   it is removed: an addition cancels only the removals that it has observed
+//   TwoPhaseSet     it is removed permanently: not even a later addition cancels a removal
 //
-// Each is a view of a path in a store (store.h). What changes it returns a change for
-// Store::make().
+// Each set is a view of one path in a store (store.h). A mutator returns a Change, which the caller
+// passes to Store::make().
 //
 // Shapiro et al.: INRIA RR-7506, 2011, section 3.3; Bieniusa et al.: "An Optimized Conflict-free
-// Replicated Set", 2012 (nothing is kept of what was removed).
+// Replicated Set", 2012 (no tombstones).
 #pragma once
 
 #include <string>
@@ -28,9 +28,9 @@ class SetView {
       : path_(path), entries_(store.at(path)), rules_(store.rules()) {}
 
  protected:
-  // Takes away all entries of those values, and puts one there, if there is one.
+  // Returns a change that removes all entries with one of `values`, and adds `put` if it is set.
   Change replace(const std::vector<std::string>& values, std::optional<std::string> put) const;
-  // Each once, sorted.
+  // Returns the distinct values of the entries, sorted.
   std::vector<std::string> values() const;
   bool has(std::string_view value) const;
   const Rules& rules() const { return rules_; }

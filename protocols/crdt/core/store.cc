@@ -1,5 +1,5 @@
-// Invariant: whoever has seen an update has seen all that its maker had seen. So what a store holds
-// follows from what it has seen, and two that have seen the same are equal.
+// Invariant: seen_ is causally closed. So seen_ determines the content of a store, and two stores
+// with equal versions are equal.
 #include "protocols/crdt/core/store.h"
 
 #include <algorithm>
@@ -11,8 +11,8 @@
 namespace seedbed::crdt {
 namespace {
 
-// Of `mine`, those that are in `theirs`, too, or that they have not seen.
-void keep_what_they_kept(const Entries* theirs, const VersionVector& they_saw, Entries* mine) {
+// Removes from `mine` the entries that the other store has seen and no longer holds.
+void drop_removed_entries(const Entries* theirs, const VersionVector& they_saw, Entries* mine) {
   std::erase_if(*mine, [&](const Entry& entry) {
     if (!they_saw.contains(entry.dot)) return false;
     return theirs == nullptr ||
@@ -103,8 +103,8 @@ bool Store::join(const Store& other) {
   if (seen_.contains(other.seen_)) return false;
   for (auto& [path, mine] : paths_) {
     const auto theirs = other.paths_.find(path);
-    keep_what_they_kept(theirs == other.paths_.end() ? nullptr : &theirs->second, other.seen_,
-                        &mine);
+    drop_removed_entries(theirs == other.paths_.end() ? nullptr : &theirs->second, other.seen_,
+                         &mine);
   }
   for (const auto& [path, theirs] : other.paths_) {
     for (const Entry& entry : theirs) {

@@ -1,20 +1,19 @@
-// Store: the state of all types here, however they are nested. It holds what somebody has put
-// somewhere and nobody has taken away who had seen it.
+// Store: the state of all types in this folder, at any nesting depth. It is a dot store with a
+// causal context: it holds every entry that an update has added and no update has removed.
 //
 //   Store a, b;
 //   a.make(n1, AddWinsSet(a, "tags").add("red"));
 //   b.join(a);
-//   b.make(n2, AddWinsSet(b, "tags").remove("red"));    // takes away what it has seen
-//   a.make(n1, AddWinsSet(a, "tags").add("red"));       // ... and this it has not
+//   b.make(n2, AddWinsSet(b, "tags").remove("red"));    // removes the observed addition
+//   a.make(n1, AddWinsSet(a, "tags").add("red"));       // a concurrent addition
 //   a.join(b);
 //   AddWinsSet(a, "tags").elements();                   // {"red"}
 //
-// Each entry has the name of the update that put it there (a dot), and the store knows which
-// updates it has seen. So of an entry that only one of two stores has, the other one knows whether
-// it is new or was taken away. That is the whole join, the same for every type, and nothing is kept
-// of what was taken away. What a type is, is decided by what its updates take away, and by how it
-// reads what is left. Only a text keeps more, and merges by itself: it must remember where
-// characters stood that are gone.
+// Each entry carries the dot of the update that added it, and the store's version vector lists the
+// updates it has seen. If only one of two stores has an entry, the other can therefore tell whether
+// the entry is new or was removed. This join is the same for every type, and needs no tombstones. A
+// type only defines which entries its updates remove and how the remaining entries are read. A text
+// is the exception: it keeps tombstones for positions, and has its own merge.
 //
 // Almeida, Shoker, Baquero: "Delta State Replicated Data Types", JPDC 2018, section 7 (causal
 // CRDTs); Baquero, Almeida, Shoker: "Pure Operation-Based Replicated Data Types", 2017.
@@ -43,48 +42,49 @@ struct Entry {
 
   bool operator==(const Entry&) const = default;
 };
-using Entries = std::vector<Entry>;  // sorted by dot, and each has its own
+using Entries = std::vector<Entry>;  // sorted by dot; the dots are distinct
 
-// What somebody does to a text (protocols/text): some of it is erased, and some typed there.
+// A local edit of a text (protocols/text): deletes `erased` characters at `position`, then inserts
+// `typed` there.
 struct Edit {
   size_t position = 0;  // in characters
   size_t erased = 0;
   std::string typed;
 };
 
-// What an update does at one path.
+// The effect of an update on one path.
 struct Part {
-  std::vector<Dot> taken;          // of the entries that were there
-  std::optional<std::string> put;  // gets the dot of the update
-  std::optional<Edit> edit;        // of a text, here; what others are told of it is `edited`
+  std::vector<Dot> taken;          // the dots of the entries to remove
+  std::optional<std::string> put;  // the value to add, under the update's dot
+  std::optional<Edit> edit;        // a local edit; make() turns it into `edited`
   std::optional<text::Change> edited;
 };
 using Change = std::map<std::string, Part, std::less<>>;  // by path
 
 struct Update {
   Dot dot;
-  // What its maker had seen by then, and had not when it made its update before this one: whoever
-  // takes in the updates of each replica in their order need look no further.
+  // The causal dependencies that are new since the origin replica's previous update. That is
+  // enough, because each replica's updates are applied in order.
   VersionVector after;
   Change change;
-  VersionVector clock = {};  // the vector clock of its making, where replicas keep such clocks
+  VersionVector clock = {};  // its vector timestamp, with the option `clocks`
 };
 
 class Store {
  public:
-  using Paths = std::map<std::string, Entries, std::less<>>;  // none without entries
+  using Paths = std::map<std::string, Entries, std::less<>>;  // no path is empty
   using Texts = std::map<std::string, text::Text, std::less<>>;
 
   explicit Store(Rules rules = Rules()) : rules_(rules) {}
 
-  // Makes the change as the next update of `replica`, whose store this must be. What it returns is
-  // to be told to others.
+  // Applies `change` as the next update of `replica`, which must own this store. Returns the update
+  // to send to other replicas.
   Update make(ReplicaId replica, Change change);
-  // Whether all is here that the update's maker had seen. If not, it has to wait.
+  // True if the store has all causal predecessors of `update`.
   bool is_ready_for(const Update& update) const;
-  // The store must be ready for it. False if it was known.
+  // Applies `update`, for which is_ready_for() must hold. Returns false if it is a duplicate.
   bool apply(const Update& update);
-  // Learns all that `other` knows. True if that is something new.
+  // Merges `other` into this store. Returns true if that added any update.
   bool join(const Store& other);
 
   const Entries& at(std::string_view path) const;
@@ -93,7 +93,7 @@ class Store {
   const VersionVector& seen() const { return seen_; }
   const Rules& rules() const { return rules_; }
 
-  // As it was saved.
+  // Builds a store from its saved parts.
   static Store restored(Paths paths, Texts texts, VersionVector seen, Rules rules);
   bool operator==(const Store& other) const {
     return seen_ == other.seen_ && paths_ == other.paths_ && texts_ == other.texts_;
@@ -110,7 +110,7 @@ class Store {
   Paths paths_;
   Texts texts_;
   VersionVector seen_;
-  VersionVector last_made_after_;  // what had been seen when the last update was made here
+  VersionVector last_made_after_;  // seen_ at the time of the last make()
 };
 
 }  // namespace seedbed::crdt

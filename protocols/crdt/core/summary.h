@@ -1,10 +1,10 @@
-// Summary: a hash for each object, so that two replicas that have much in common tell each other
-// only where they differ. For whoever was away for so long that nobody has the updates any more.
+// Summary: a hash of each object, so that two replicas exchange only the objects that differ. It
+// serves a replica B that lacks updates which its peer A has pruned.
 //
-//   one, to the other:     summary_of(store)                      // and what it has seen
-//   the other, back:       differing(summary_of(mine), theirs)    // the objects that it wants
-//   one, to the other:     those objects, and its summary again
-//   the other:             mine.join(*completed(part, wanted, theirs, mine));
+//   A to B:   summary_of(store)
+//   B to A:   differing(summary_of(mine), theirs)    // the objects that B requests
+//   A to B:   those objects, A's version, and A's current summary
+//   B:        mine.join(*completed(part, wanted, theirs, mine));
 #pragma once
 
 #include <cstdint>
@@ -18,17 +18,18 @@
 
 namespace seedbed::crdt {
 
-// By key. Equal hashes stand for equal entries, by name and value.
+// Maps each object's key to a hash of the dots and values of its entries.
 using Summary = std::map<std::string, uint64_t, std::less<>>;
 
 Summary summary_of(const Store& store);
-// What that says of one object; nothing if there is none.
+// Returns the summary's hash for the object `key`; nullopt if the store has no such object.
 std::optional<uint64_t> hash_of(const Store& store, std::string_view key);
-// The objects that only one of them has, or that are not the same.
+// Returns the keys that are in only one summary, or whose hashes differ.
 std::vector<std::string> differing(const Summary& mine, const Summary& theirs);
 
-// The whole state of somebody who has told only the objects `told`, and whose summary is `theirs`:
-// the others are as they are here. Nothing if they are not, as both go on changing.
+// Reconstructs a peer's full state. `part` has the peer's objects `told`; the rest is copied from
+// `mine`. Returns nullopt if that rest does not match the peer's summary `theirs`, which happens
+// when a store changes during the exchange.
 std::optional<Store> completed(const Store& part, const std::vector<std::string>& told,
                                const Summary& theirs, const Store& mine);
 

@@ -1,16 +1,15 @@
-// UpdateLog: the updates that a replica keeps for others, until they all have them.
+// UpdateLog: the updates that a replica retains until all its peers have acknowledged them.
 //
 //   UpdateLog log(64);
-//   log.add(update);                                 // its own, and those of others
-//   log.beyond(known)                                // what is told to somebody who has `known`
-//   log.forget(what_all_have);
+//   log.add(update);                                 // local and remote updates
+//   log.beyond(known)                                // the delta for a peer at `known`
+//   log.forget(acknowledged_by_all);
 //
-// Whoever has less than what was forgotten cannot be told in updates, and gets a summary
-// (summary.h).
+// A peer that lacks a pruned update cannot be sent a delta, and gets a summary (summary.h).
 //
-// Almeida, Shoker, Baquero: JPDC 2018, algorithm 2: the sequence D of deltas, in which a replica
-// keeps those of others, too. What is told to a peer follows on what the peer has confirmed (the
-// causal delta-merging condition), so that its state is always one that a replica can have.
+// Almeida, Shoker, Baquero: JPDC 2018, algorithm 2: the sequence D of deltas, which includes those
+// received from other replicas. A delta starts at the version that the peer has acknowledged (the
+// causal delta-merging condition), so the peer's state stays causally consistent.
 #pragma once
 
 #include <cstddef>
@@ -23,17 +22,19 @@ namespace seedbed::crdt {
 
 class UpdateLog {
  public:
-  // `most`: of the updates that it keeps for whoever is away; 0: all of them.
+  // Retains at most `most` updates, pruning the oldest; 0: no limit.
   explicit UpdateLog(size_t most = 0) : most_(most) {}
 
-  // In the order in which they were applied.
+  // Appends `update`. Updates must be added in the order in which they were applied.
   void add(Update update);
-  // Whoever had seen `before` has learned all of `seen` at once, without updates.
+  // Records that a replica at version `before` merged a full state with version `seen`. The new
+  // updates are not in the log, so they count as pruned.
   void skip(const VersionVector& before, const VersionVector& seen);
 
-  // Whether it has all that somebody lacks who has seen `known`.
+  // True if no update that a peer at version `known` lacks has been pruned.
   bool reaches(const VersionVector& known) const { return known.contains(forgotten_); }
-  // In an order in which they can be applied. They live until the next change of the log.
+  // Returns the updates that are not in `known`, in causal order. The pointers are valid until the
+  // log changes.
   std::vector<const Update*> beyond(const VersionVector& known) const;
   void forget(const VersionVector& everybody_has);
 
