@@ -39,6 +39,8 @@ struct Availability {
   Predicate is_answer = {};
   // How long recovery or an answer may take, counted from the healing at the earliest.
   Duration timeout = std::chrono::seconds(4);
+  // Selects the types of probes, requests and answers (EventSink::needs). Empty: all types.
+  std::function<bool(Topic topic)> needs = {};
 };
 
 // Evaluates starts and requests.
@@ -47,6 +49,9 @@ class AvailabilityChecker final : public Checker {
   AvailabilityChecker(std::string name, Availability availability);
 
   EventKinds interests() const override;
+  bool needs(Topic topic) const override {
+    return !availability_.needs || availability_.needs(topic);
+  }
   void on_event(const TraceEvent& event) override;
   void finish() override;
 
