@@ -34,8 +34,8 @@ std::optional<Counters> reported_state(const TraceEvent& event) {
   return counters_from(report->counters());
 }
 
-const ReportedStates::State& ReportedStates::in(const TraceEvent& event) {
-  if (std::exchange(asked_, event.index) == event.index && event.index != kNoEvent) return answer_;
+const ReportedStates::State& ReportedStates::read(const TraceEvent& event) {
+  asked_ = event.index;
   const auto* report = event.kind == EventKind::kProbe ? payload_as<StateReport>(event) : nullptr;
   if (report == nullptr) return answer_ = nullptr;
   Last& last = last_[event.node];
@@ -72,16 +72,14 @@ std::optional<std::string> digest(const TraceEvent& event) {
 
 std::vector<Asked> asked_of(const TraceEvent& event) {
   const auto* payload = payload_if<history::Operation>(event);
-  if (payload == nullptr) return {};
-  const Operation what = operation_from(event.name, *payload);
-  if (what.amount <= 0) return {};
-  const auto amount = static_cast<uint64_t>(what.amount);
-  if (event.name == kIncrement) return {{.key = what.key, .amount = amount}};
+  if (payload == nullptr || payload->amount() <= 0) return {};
+  const auto amount = static_cast<uint64_t>(payload->amount());
+  if (event.name == kIncrement) return {{.key = payload->key(), .amount = amount}};
   std::vector<Asked> changes;
   if (event.name == kDecrement || event.name == kWithdraw || event.name == kTransfer) {
-    changes.push_back({.key = what.key, .amount = amount, .taken = true});
+    changes.push_back({.key = payload->key(), .amount = amount, .taken = true});
   }
-  if (event.name == kTransfer) changes.push_back({.key = what.argument, .amount = amount});
+  if (event.name == kTransfer) changes.push_back({.key = payload->argument(), .amount = amount});
   return changes;
 }
 
@@ -178,9 +176,9 @@ const SavedStates::Content& SavedStates::of(NodeId replica) {
 
 bool SavedStates::read(std::string_view file, Content* own) {
   if (!pieces_from(file, &pieces_)) return false;
-  Content found{.counters = tallies_after(own->counters, pieces_.counters()),
+  Content found{.counters = tallies_after(own->counters, pieces_.counters(), piece_),
                 .last_operations = last_operations_from(pieces_.sessions()),
-                .learned = tallies_after(own->learned, pieces_.learned())};
+                .learned = tallies_after(own->learned, pieces_.learned(), piece_)};
   if (found.counters == nullptr || found.learned == nullptr) return false;
   *own = std::move(found);
   return true;
@@ -212,6 +210,11 @@ void OwnEntriesDurable::on_event(const TraceEvent& event) {
                                    in_words(own_in(kept, event.node))),
              .expected = "on its disk before anybody sees it"});
   }
+}
+
+bool RequestsRemembered::needs(Topic topic) const {
+  return topic.kind != EventKind::kSend ||
+         is_about<Increment::Response, Decrement::Response, Move::Response>(topic);
 }
 
 void RequestsRemembered::on_event(const TraceEvent& event) {

@@ -29,7 +29,9 @@ class ReportedStates {
   using State = std::shared_ptr<const Tallies>;
   // The state in that event; nullptr if it is no StateReport. The very same object as long as the
   // node reports the same. The reference is valid until the next call.
-  const State& in(const TraceEvent& event);
+  const State& in(const TraceEvent& event) {
+    return asked_ == event.index && event.index != kNoEvent ? answer_ : read(event);
+  }
   // digest() of that event.
   std::optional<std::string> digest_in(const TraceEvent& event);
 
@@ -38,6 +40,8 @@ class ReportedStates {
     State state;
     std::string digest;  // once somebody has asked for it
   };
+  const State& read(const TraceEvent& event);
+
   std::map<NodeId, Last> last_;
   EventIndex asked_ = kNoEvent;  // the last event: every check asks about it
   State answer_;
@@ -133,6 +137,7 @@ class SavedStates {
 
   std::map<NodeId, Kept> kept_;
   StoredPieces pieces_;  // the last ones, kept for their memory
+  Counter piece_;        // reused to parse each changed piece
   EventIndex seen_ = kNoEvent;
 };
 using Saved = std::shared_ptr<SavedStates>;
@@ -168,6 +173,7 @@ class RequestsRemembered final : public Checker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kDurable, EventKind::kStart, EventKind::kSend);
   }
+  bool needs(Topic topic) const override;
   void on_event(const TraceEvent& event) override;
 
  private:

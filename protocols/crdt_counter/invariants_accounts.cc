@@ -165,6 +165,10 @@ class StaleReadsExcused final : public ExcusedChecker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kInvoke, EventKind::kReturn, EventKind::kProbe, EventKind::kSend);
   }
+  bool needs(Topic topic) const override {
+    return topic.kind != EventKind::kSend || is_about<ReadAll::Response>(topic) ||
+           ExcusedChecker::interests().contains(EventKind::kSend);
+  }
   void on_event(const TraceEvent& event) override {
     ExcusedChecker::on_event(event);
     switch (event.kind) {

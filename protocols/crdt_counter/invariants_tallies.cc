@@ -34,24 +34,53 @@ void add(const VersionPart& part, StateVersion* version) {
   }
 }
 
+size_t number_of_fields(const Counter& counter) {
+  return 1 + 3 * static_cast<size_t>(counter.entries_size() + counter.gifts_size());
+}
+
+// Returns Tally::fields of `counter`.
+std::vector<uint64_t> fields_of(const Counter& counter) {
+  std::vector<uint64_t> fields(number_of_fields(counter));
+  auto field = fields.begin();
+  *field++ = static_cast<uint64_t>(counter.entries_size());
+  for (const Entry& entry : counter.entries()) {
+    *field++ = entry.replica();
+    *field++ = entry.added();
+    *field++ = entry.taken();
+  }
+  for (const Gift& gift : counter.gifts()) {
+    *field++ = gift.from();
+    *field++ = gift.to();
+    *field++ = gift.amount();
+  }
+  return fields;
+}
+
 // Whether read() would give the same. In doubt it says no, and that is read.
 bool is(const Tally& tally, const Counter& counter) {
-  auto next = tally.version.begin();
-  bool same = tally.key == counter.key();
-  for_each_part(counter, [&](const VersionPart& part) {
-    same = same && next != tally.version.end() && *next++ == part;
-  });
-  return same && next == tally.version.end();
+  if (tally.fields.size() != number_of_fields(counter)) return false;
+  const uint64_t* field = tally.fields.data();
+  if (*field++ != static_cast<uint64_t>(counter.entries_size())) return false;
+  for (const Entry& entry : counter.entries()) {
+    if (field[0] != entry.replica() || field[1] != entry.added() || field[2] != entry.taken()) {
+      return false;
+    }
+    field += 3;
+  }
+  for (const Gift& gift : counter.gifts()) {
+    if (field[0] != gift.from() || field[1] != gift.to() || field[2] != gift.amount()) return false;
+    field += 3;
+  }
+  return tally.key == counter.key();
 }
 bool is(const Tally& tally, const std::string& bytes) {
   return !bytes.empty() && tally.bytes == bytes;
 }
 
 std::optional<Tally> read(const Counter& counter) {
-  return Tally{.key = counter.key(), .version = version_of(counter)};
+  return Tally{.key = counter.key(), .version = version_of(counter), .fields = fields_of(counter)};
 }
-std::optional<Tally> read(const std::string& bytes) {
-  Counter counter;
+std::optional<Tally> read(const std::string& bytes, Counter& counter) {
   if (!counter.ParseFromString(bytes)) return std::nullopt;
   return Tally{.key = counter.key(), .version = version_of(counter), .bytes = bytes};
 }
@@ -69,6 +98,7 @@ void put(Tally tally, Tallies* state) {
   if (place != all.cend() && (*place)->key == tally.key) {
     for (const VersionPart& part : (*place)->version) add(part, &tally.version);
     tally.bytes.clear();
+    tally.fields.clear();
     place = all.erase(place);
   }
   all.insert(place, std::make_shared<const Tally>(std::move(tally)));
@@ -79,9 +109,10 @@ void put(Tally tally, Tallies* state) {
   }
 }
 
-template <class Field>
+// `scratch` is passed on to read().
+template <class Field, class... Scratch>
 std::shared_ptr<const Tallies> after(const std::shared_ptr<const Tallies>& last,
-                                     const Field& counters) {
+                                     const Field& counters, Scratch&... scratch) {
   const Tallies none;
   const Tallies& before = last ? *last : none;
   auto [old, listed] =
@@ -98,7 +129,7 @@ std::shared_ptr<const Tallies> after(const std::shared_ptr<const Tallies>& last,
       now.all.push_back(*old++);
       continue;
     }
-    std::optional<Tally> tally = read(*listed);
+    std::optional<Tally> tally = read(*listed, scratch...);
     if (!tally) return nullptr;
     for (; old != before.all.end() && (*old)->key <= tally->key; ++old) {
       const bool kept = (*old)->key == tally->key && contains(tally->version, (*old)->version);
@@ -161,7 +192,13 @@ std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies
 
 std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
                                              const PiecesField& counters) {
-  return after(last, counters);
+  Counter scratch;
+  return after(last, counters, scratch);
+}
+
+std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
+                                             const PiecesField& counters, Counter& scratch) {
+  return after(last, counters, scratch);
 }
 
 }  // namespace seedbed::crdt_counter

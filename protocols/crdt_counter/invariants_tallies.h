@@ -50,6 +50,9 @@ struct Tally {
   std::string key;
   StateVersion version;
   std::string bytes = {};  // from which it was read, if it was on a disk
+  // If it was read from a report: the numbers of that Counter, for a quick comparison with the next
+  // report. The first is the number of entries; three follow for each entry and each gift.
+  std::vector<uint64_t> fields = {};
 };
 
 // One state.
@@ -75,5 +78,8 @@ std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies
 // The same; null if a piece is not a Counter.
 std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
                                              const PiecesField& counters);
+// Like the above, but parses into `scratch`, whose memory is reused from call to call.
+std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
+                                             const PiecesField& counters, Counter& scratch);
 
 }  // namespace seedbed::crdt_counter

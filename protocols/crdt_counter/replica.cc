@@ -212,7 +212,7 @@ void Replica::take_in(NodeId peer, const Gossip& gossip) {
     const PNCounter* mine = visible_.find(told.key());
     if (mine != nullptr && !is_news(told, *mine, options_.rules)) continue;
     const PNCounter theirs = counter_from(told);
-    if (!options_.rules.merges(value_of(told.key()), theirs.value())) continue;
+    if (!options_.rules.merges(mine == nullptr ? 0 : mine->value(), theirs.value())) continue;
     is_new |= visible_.merge(told.key(), theirs, options_.rules);
   }
   learned(is_new);

@@ -181,7 +181,8 @@ uint64_t request_number(const TraceEvent& event) {
 }
 
 bool is_answer(const TraceEvent& event) {
-  return !payload_as<Read::Response>(event) && !payload_as<ReadAll::Response>(event);
+  return payload_as<Increment::Response>(event) || payload_as<Decrement::Response>(event) ||
+         payload_as<Move::Response>(event);
 }
 
 std::unique_ptr<Checker> available(const Setup& setup) {
@@ -191,7 +192,10 @@ std::unique_ptr<Checker> available(const Setup& setup) {
           .replicas = setup.servers,
           .is_ready = [](const TraceEvent& probe) { return payload_as<StateReport>(probe); },
           .request_number = request_number,
-          .is_answer = is_answer});
+          .is_answer = is_answer,
+          .needs =
+              is_about<StateReport, Increment::Request, Increment::Response, Decrement::Request,
+                       Decrement::Response, Move::Request, Move::Response>});
 }
 
 std::optional<Objection> objection_to(const Setup& setup) {
@@ -277,11 +281,16 @@ std::vector<ProbeSpec> probes() {
 
 // "k1=3 k2=-1"
 std::string caption(const TraceEvent& event) {
-  const std::optional<Counters> state = reported_state(event);
+  const auto* report = payload_as<StateReport>(event);
   std::string text;
-  if (!state) return text;
-  for (const auto& [key, counter] : *state) {
-    text += fmt::format("{}{}={}", text.empty() ? "" : " ", key, counter.value());
+  if (report == nullptr) return text;
+  for (const Counter& counter : report->counters()) {
+    uint64_t value = 0;
+    for (const Entry& entry : counter.entries()) value += entry.added() - entry.taken();
+    if (!text.empty()) text += ' ';
+    text.append(counter.key())
+        .append("=")
+        .append(fmt::format_int(static_cast<int64_t>(value)).c_str());
   }
   return text;
 }

@@ -1,7 +1,11 @@
 #include "protocols/crdt_counter/words.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
+#include <string_view>
+
+#include "protocols/crdt_counter/counters.h"
 #include "protocols/crdt_counter/crdt_counter.pb.h"
 #include "protocols/crdt_counter/own_file.h"
 #include "sim/check/payload.h"
@@ -10,19 +14,40 @@ namespace seedbed::crdt_counter {
 namespace {
 
 // "k1 n1:+3-0 n2:+1-0": whose counting, and how much.
-template <class Counters>
-std::string in_words(const Counters& counters) {
-  std::string text;
-  for (const Counter& counter : counters) {
-    text += (text.empty() ? "" : "; ") + counter.key();
-    for (const Entry& entry : counter.entries()) {
-      text += fmt::format(" n{}:+{}-{}", entry.replica(), entry.added(), entry.taken());
-    }
-    for (const Gift& gift : counter.gifts()) {
-      text += fmt::format(" n{}>n{}:{}", gift.from(), gift.to(), gift.amount());
-    }
+void append(const Counter& counter, fmt::memory_buffer& text) {
+  if (text.size() > 0) text.append(std::string_view("; "));
+  text.append(counter.key());
+  for (const Entry& entry : counter.entries()) {
+    fmt::format_to(fmt::appender(text), FMT_COMPILE(" n{}:+{}-{}"), entry.replica(), entry.added(),
+                   entry.taken());
   }
-  return text.empty() ? "no news" : text;
+  for (const Gift& gift : counter.gifts()) {
+    fmt::format_to(fmt::appender(text), FMT_COMPILE(" n{}>n{}:{}"), gift.from(), gift.to(),
+                   gift.amount());
+  }
+}
+
+std::string or_no_news(const fmt::memory_buffer& text) {
+  return text.size() == 0 ? "no news" : fmt::to_string(text);
+}
+
+std::string in_words(const CountersField& counters) {
+  fmt::memory_buffer text;
+  for (const Counter& counter : counters) append(counter, text);
+  return or_no_news(text);
+}
+
+// Formats the replica's own counters in the file `bytes`. Returns "" if the file is corrupt.
+std::string own_counters_in(std::string_view bytes) {
+  StoredPieces pieces;
+  if (!pieces_from(bytes, &pieces)) return "";
+  fmt::memory_buffer text;
+  Counter counter;
+  for (const std::string& piece : pieces.counters()) {
+    if (!counter.ParseFromString(piece)) return "";
+    append(counter, text);
+  }
+  return or_no_news(text);
 }
 
 std::string in_words(const Move::Request& request) {
@@ -36,13 +61,7 @@ std::string in_words(const Move::Request& request) {
 }  // namespace
 
 std::string content(const TraceEvent& event) {
-  if (event.kind == EventKind::kDurable) {
-    const Result<OwnState> own = own_state_from(event.bytes);
-    if (!own) return "";
-    StoredState stored;
-    store(own->counters, stored.mutable_counters());
-    return in_words(stored.counters());
-  }
+  if (event.kind == EventKind::kDurable) return own_counters_in(event.bytes);
   if (const auto* more = payload_as<Increment::Request>(event)) {
     return fmt::format("{}+{} (operation {})", more->key(), more->amount(), more->operation());
   }
