@@ -5,13 +5,6 @@
 #include <algorithm>
 
 namespace seedbed::clocks {
-namespace {
-
-bool comes_before(const std::pair<ReplicaId, uint64_t>& entry, ReplicaId replica) {
-  return entry.first < replica;
-}
-
-}  // namespace
 
 VersionVector::VersionVector(Entries entries) : entries_(std::move(entries)) {
   if (!std::is_sorted(entries_.begin(), entries_.end()))
@@ -30,7 +23,8 @@ bool VersionVector::contains(const VersionVector& other) const {
 
 void VersionVector::add(const Dot& dot) {
   if (dot.number == 0) return;
-  const auto place = std::lower_bound(entries_.begin(), entries_.end(), dot.replica, comes_before);
+  auto place = entries_.begin();
+  while (place != entries_.end() && place->first < dot.replica) ++place;  // there are few entries
   if (place == entries_.end() || place->first != dot.replica) {
     entries_.insert(place, {dot.replica, dot.number});
   } else {

@@ -32,6 +32,9 @@ constexpr std::string_view kRetired = "log:retired-replicas";
 // Types of the log's records.
 constexpr uint8_t kLogged = 1;
 
+// The term that an object with that hash adds to the hash of the whole state.
+uint64_t hash_term(std::string_view key, uint64_t hash) { return mix(hash_bytes(key), hash); }
+
 Wish wish_of(const wire::Change::Request& request, WallTime now) {
   Wish wish{.key = request.key(),
             .function = request.function(),
@@ -295,6 +298,7 @@ wire::Gossip Replica::acknowledgement() const {
 // pruned. Returns false if there is nothing to send.
 bool Replica::add_delta(NodeId peer, wire::Gossip* gossip) {
   const VersionVector& known = confirmed_[peer].version;
+  if (known.contains(shown_.seen())) return false;
   if (!log_.reaches(known) && options_.rules.falls_back_to_summary()) {
     add_summary(gossip);
     return true;
@@ -358,6 +362,7 @@ void Replica::on_gossip(NodeId peer, const wire::Gossip& gossip) {
 
 // Applies the state and the updates in `gossip`, and any buffered updates that they unblock.
 void Replica::merge_gossip(const wire::Gossip& gossip) {
+  if (!gossip.has_state() && gossip.updates().empty() && waiting_.size() == 0) return;
   const uint64_t known = shown_.seen().updates();
   Keys changed;
   if (gossip.has_state() &&
@@ -488,12 +493,16 @@ Replica::Keys Replica::all_objects() const {
 
 uint64_t Replica::share_of(const std::string& key) const {
   const std::optional<uint64_t> object = hash_of(shown_, key);
-  return object ? mix(hash_bytes(key), *object) : 0;
+  return object ? hash_term(key, *object) : 0;
 }
 
 Replica::Keys Replica::unreported_objects() {
   if (audited_ == shown_.seen()) return {};
   audited_ = shown_.seen();
+  // Almost always the sum of the hashes is as reported, and no object has to be looked up.
+  uint64_t sum = 0;
+  for_each_hash(shown_, [&](std::string_view key, uint64_t hash) { sum += hash_term(key, hash); });
+  if (sum == hash_) return {};
   Keys keys = all_objects();
   for (const auto& [key, share] : shares_) keys.insert(key);
   std::erase_if(keys, [&](const std::string& key) { return shares_[key] == share_of(key); });

@@ -143,7 +143,8 @@ std::unique_ptr<Checker> available(const Setup& setup) {
           .is_ready = [](const TraceEvent& probe) { return payload_as<wire::Shown>(probe); },
           .request_number = request_number,
           .is_answer =
-              [](const TraceEvent& sent) { return !payload_as<wire::Read::Response>(sent); }});
+              [](const TraceEvent& sent) { return payload_as<wire::Change::Response>(sent); },
+          .needs = is_about<wire::Shown, wire::Change::Request, wire::Change::Response>});
 }
 
 std::unique_ptr<Checker> carts_as_left(const Setup& setup, CartsAsLeft::Word word) {
@@ -186,7 +187,7 @@ std::vector<CheckSpec> checks_of_options() {
       {"ToldOnlyNews", "no replica is sent an update that it has acknowledged", Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!sends_updates(setup)) return nullptr;
-         return std::make_unique<ToldOnlyNews>();
+         return std::make_unique<ToldOnlyNews>(setup.views->get<Acknowledgements>());
        }},
       {"OrderedOnce", "nothing in a cart is ordered twice", Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
@@ -209,7 +210,8 @@ std::vector<CheckSpec> checks_of_causes() {
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!sends_updates(setup)) return nullptr;
-         return std::make_unique<ToldAllNews>(shown_of(setup));
+         return std::make_unique<ToldAllNews>(shown_of(setup),
+                                              setup.views->get<Acknowledgements>());
        }},
       {"UpdatesAsAsked", "an update makes the change that its client asked for, and no other",
        Evidence::kWorld,

@@ -48,14 +48,22 @@ VersionVector version_from(const wire::Version& message) {
   return VersionVector(std::move(entries));
 }
 
-bool merge(const wire::Version& message, VersionVector* version) {
-  bool news = false;
+bool contains(const VersionVector& version, const wire::Version& message) {
+  // Both usually list the same replicas in the same order, which saves the search.
+  auto entry = version.entries().begin();
+  const auto end = version.entries().end();
+  bool has_all = true;
   for_each_dot(message, [&](const Dot& dot) {
-    if (version->contains(dot)) return;
-    version->add(dot);
-    news = true;
+    const bool is_aligned = entry != end && entry->first == dot.replica;
+    if ((is_aligned ? (entry++)->second : version.of(dot.replica)) < dot.number) has_all = false;
   });
-  return news;
+  return has_all;
+}
+
+bool merge(const wire::Version& message, VersionVector* version) {
+  if (contains(*version, message)) return false;
+  for_each_dot(message, [&](const Dot& dot) { version->add(dot); });
+  return true;
 }
 
 void store(const Update& update, wire::Update* message) {

@@ -14,6 +14,8 @@ Dot dot_from(const wire::Name& name);
 
 void store(const VersionVector& version, wire::Version* message);
 VersionVector version_from(const wire::Version& message);
+// Like version.contains(version_from(message)), without building a vector.
+bool contains(const VersionVector& version, const wire::Version& message);
 // Like version->merge(version_from(message)). Returns true if `version` grew.
 bool merge(const wire::Version& message, VersionVector* version);
 

@@ -13,6 +13,8 @@
 #include "protocols/crdt/checks/last_writer.h"
 #include "protocols/crdt/checks/names.h"
 #include "protocols/crdt/wire.h"
+#include "protocols/storage/files.h"
+#include "protocols/storage/format.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/core/limits.h"
 #include "tests/check/message_event.h"
@@ -98,12 +100,27 @@ class Play {
   Play& fault(uint32_t node, const char* name) {
     return event({.kind = EventKind::kFaultBegin, .node = NodeId{node}, .name = name});
   }
+  // The checkpoint file of `node` becomes durable.
+  Play& checkpoints(uint32_t node, const wire::Saved& saved) {
+    const std::string bytes = storage::encode_checkpoint(1, saved.SerializeAsString());
+    const storage::FileNames names("crdt");
+    const auto change = [&](DurableChange what) {
+      return TraceEvent{.kind = EventKind::kDurable,
+                        .node = NodeId{node},
+                        .peer = NodeId{static_cast<uint32_t>(what)},
+                        .id = 1,
+                        .name = names.checkpoint(),
+                        .bytes = bytes};
+    };
+    return event(change(DurableChange::kWrite)).event(change(DurableChange::kLink));
+  }
   Play& heals() { return event({.kind = EventKind::kHeal}); }
   CheckStatus status() {
     event({.kind = EventKind::kEnd, .value = static_cast<uint64_t>(RunEnd::kCompleted)});
     checker_->finish();
     return checker_->result().status;
   }
+  Contrast contrast() const { return checker_->result().contrast; }
 
   Shown shown = std::make_shared<ShownStates>();
   std::shared_ptr<TrueHistory> history = std::make_shared<TrueHistory>();
@@ -168,6 +185,21 @@ TEST(LatestWriteWins, IsExcusedOnlyByAnEarlierFaultOfAClockThatWasRead) {
   EXPECT_EQ(with_jump(3, true), kViolated);
 }
 
+TEST(LatestWriteWins, ShowsWhereTwoLongValuesDiffer) {
+  Play play([](Play& on) { return std::make_unique<LatestWriteWins>(on.history, true); });
+  const std::string padding(200, 'x');
+  for (const uint32_t writer : {1, 2}) {
+    const std::string value = padding + (writer == 1 ? "early" : "later") + padding;
+    wire::Made made =
+        update_of(writer, {}, {.function = "write", .key = "register:a", .argument = value});
+    made.set_now(writer == 1 ? 9000 : 1000);
+    play.makes(made);
+  }
+  ASSERT_EQ(play.shows(3, {1, 1}, {{"register:a", R"("")"}}).status(), kExcused);
+  EXPECT_NE(play.contrast().actual.find("early"), std::string::npos);
+  EXPECT_NE(play.contrast().expected.find("later"), std::string::npos);
+}
+
 // n1 gives its first dot to an update of set:a, and later to another one. n2 and n3 end up with
 // different values of `differing`.
 CheckStatus after_reused_dot(const char* fault, const std::string& differing) {
@@ -210,6 +242,62 @@ TEST(AcksDurable, FindsAnAcknowledgementOfWhatIsOnNoDisk) {
   wire::Gossip gossip;
   store_counts({1}, gossip.mutable_durable());
   EXPECT_EQ(after(gossip), kViolated);
+}
+
+TEST(AcksDurable, FindsASessionInACheckpointThatLacksItsUpdate) {
+  const auto with_checkpoint = [](const Counts& seen, uint64_t last_operation) {
+    wire::Made made = update_of(1, {}, more("apple"));
+    made.set_client(5);
+    made.mutable_request()->set_operation(7);
+    wire::Saved saved;
+    store_counts(seen, saved.mutable_state()->mutable_seen());
+    wire::Session& session = *saved.add_sessions();
+    session.set_client(5);
+    session.set_last_operation(last_operation);
+    Play play([](Play& on) {
+      return std::make_unique<AcksDurable>(on.history, std::make_shared<Disks>());
+    });
+    return play.makes(made).checkpoints(1, saved).sends(1, wire::Gossip()).status();
+  };
+  EXPECT_EQ(with_checkpoint({1}, 7), CheckStatus::kPass);
+  EXPECT_EQ(with_checkpoint({}, 0), CheckStatus::kPass);
+  EXPECT_EQ(with_checkpoint({}, 7), kViolated);
+  EXPECT_EQ(with_checkpoint({1}, 8), kViolated);
+}
+
+TEST(NoUpdateLost, FindsALostUpdateWhoseDotWasReused) {
+  const auto with_reuse = [](bool is_reused) {
+    Play play([](Play& on) {
+      return std::make_unique<NoUpdateLost>(on.history, std::make_shared<Disks>());
+    });
+    wire::Made made = update_of(1, {}, more("apple"));
+    made.set_client(5);
+    play.makes(made);
+    if (is_reused) play.makes(1, {}, more("plum"));
+    play.event({.kind = EventKind::kReturn,
+                .node = NodeId{5},
+                .value = static_cast<uint64_t>(Outcome::kOk),
+                .name = kIncrement});
+    wire::Saved saved;
+    store_counts({1}, saved.mutable_state()->mutable_seen());
+    return play.checkpoints(1, saved).status();
+  };
+  EXPECT_EQ(with_reuse(false), CheckStatus::kPass);
+  EXPECT_EQ(with_reuse(true), kViolated);
+}
+
+TEST(Wire, ComparesAVersionWithAMessageThatListsOtherReplicas) {
+  const std::vector<Counts> all{{}, {1}, {0, 1}, {1, 2}, {2, 1}, {1, 0, 3}, {0, 2, 3}, {2, 2, 3}};
+  for (const Counts& first : all) {
+    for (const Counts& second : all) {
+      wire::Version mine;
+      wire::Version theirs;
+      store_counts(first, &mine);
+      store_counts(second, &theirs);
+      EXPECT_EQ(contains(version_from(mine), theirs),
+                version_from(mine).contains(version_from(theirs)));
+    }
+  }
 }
 
 TEST(ToldAllNews, FindsAGapInADelta) {

@@ -58,6 +58,7 @@ class OrderedOnce final : public Checker {
   OrderedOnce(std::shared_ptr<TrueHistory> history, std::shared_ptr<Disks> disks)
       : Checker("OrderedOnce"), history_(std::move(history)), disks_(std::move(disks)) {}
   EventKinds interests() const override { return Disks::interests().with(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return TrueHistory::needs(topic); }
   void on_event(const TraceEvent& event) override;
   void finish() override;
 

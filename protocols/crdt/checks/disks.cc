@@ -21,17 +21,21 @@ void Disks::follow(const TraceEvent& event) {
   Disk& disk = disks_[event.node];
   disk.image.apply(event);
   disk.log.look(disk.image);
-  read(&disk);
+  read(event.index, &disk);
   disk.image.settle();
 }
 
-void Disks::read(Disk* disk) {
+void Disks::read(EventIndex event, Disk* disk) {
   if (disk->log.take_restart()) {
     disk->has = clocks::VersionVector();
     wire::Saved saved;
     const auto checkpoint = disk->log.checkpoint();
     if (checkpoint && saved.ParseFromString(std::string(checkpoint->state))) {
       disk->has = version_from(saved.state().seen());
+      disk->checkpoint = {.event = event, .seen = disk->has, .sessions = {}};
+      for (const wire::Session& session : saved.sessions()) {
+        disk->checkpoint.sessions.emplace_back(NodeId{session.client()}, session.last_operation());
+      }
     }
   }
   wire::Logged logged;
@@ -48,12 +52,18 @@ void Disks::read(Disk* disk) {
 
 const clocks::VersionVector& Disks::of(NodeId replica) const {
   static const clocks::VersionVector kNothing;
-  const auto disk = disks_.find(replica);
+  const auto* disk = disks_.find(replica);
   return disk == disks_.end() ? kNothing : disk->second.has;
 }
 
+const Disks::Checkpoint* Disks::checkpoint_read_at(const TraceEvent& event) const {
+  const auto* disk = disks_.find(event.node);
+  if (disk == disks_.end() || disk->second.checkpoint.event != event.index) return nullptr;
+  return &disk->second.checkpoint;
+}
+
 bool Disks::was_wiped(NodeId replica, EventIndex since, EventIndex until) const {
-  const auto disk = disks_.find(replica);
+  const auto* disk = disks_.find(replica);
   return disk != disks_.end() &&
          std::any_of(disk->second.wipes.begin(), disk->second.wipes.end(),
                      [&](EventIndex wipe) { return since < wipe && wipe < until; });
@@ -61,7 +71,7 @@ bool Disks::was_wiped(NodeId replica, EventIndex since, EventIndex until) const 
 
 clocks::VersionVector Disks::all() const {
   clocks::VersionVector all;
-  for (const auto& [replica, disk] : disks_) all.merge(disk.has);
+  for (const auto* disk : disks_.in_order()) all.merge(disk->second.has);
   return all;
 }
 

@@ -3,13 +3,14 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
+#include <utility>
 #include <vector>
 
 #include "protocols/clocks/version_vector.h"
 #include "protocols/storage/invariants_durable_log.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"
+#include "sim/core/hash_map.h"
 
 namespace seedbed::crdt {
 
@@ -18,6 +19,12 @@ bool is_wipe(const TraceEvent& event);
 
 class Disks {
  public:
+  struct Checkpoint {
+    EventIndex event = kNoEvent;  // at which it was last read from the disk
+    clocks::VersionVector seen;
+    std::vector<std::pair<NodeId, uint64_t>> sessions;  // each client's last request
+  };
+
   static EventKinds interests() {
     return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kFaultBegin);
   }
@@ -26,6 +33,8 @@ class Disks {
 
   const clocks::VersionVector& of(NodeId replica) const;
   clocks::VersionVector all() const;  // the join over all replicas
+  // The checkpoint of `event.node`, if following `event` read it from the disk; else nullptr.
+  const Checkpoint* checkpoint_read_at(const TraceEvent& event) const;
   // True if the replica's disk was wiped after the event `since`, and before `until`.
   bool was_wiped(NodeId replica, EventIndex since, EventIndex until = EventIndex{UINT64_MAX}) const;
 
@@ -35,10 +44,11 @@ class Disks {
     storage::DurableLog log{"crdt"};
     clocks::VersionVector has;
     std::vector<EventIndex> wipes;
+    Checkpoint checkpoint;
   };
-  static void read(Disk* disk);
+  static void read(EventIndex event, Disk* disk);
 
-  std::map<NodeId, Disk> disks_;
+  HashMap<NodeId, Disk> disks_;
   EventIndex last_ = kNoEvent;
 };
 

@@ -42,20 +42,30 @@ void DeferredChecker::finish() {
            finding_->contrast);
 }
 
+bool AcksDurable::needs(Topic topic) const {
+  return is_about<wire::Made, wire::Change::Response, wire::Gossip>(topic);
+}
+
 void AcksDurable::on_event(const TraceEvent& event) {
-  history_->follow(event);
-  disks_->follow(event);
-  if (const auto* made = payload_as<wire::Made>(event)) {
-    made_[{event.node, NodeId{made->client()}, made->request().operation()}] =
-        dot_from(made->name());
+  if (event.kind != EventKind::kSend) {
+    history_->follow(event);
+    disks_->follow(event);
+    if (const auto* made = payload_as<wire::Made>(event)) {
+      made_[{event.node, NodeId{made->client()}, made->request().operation()}] =
+          dot_from(made->name());
+    } else if (const Disks::Checkpoint* checkpoint = disks_->checkpoint_read_at(event)) {
+      judge_checkpoint(event, *checkpoint);
+    }
+    return;
   }
-  if (event.kind != EventKind::kSend || has_finding()) return;
+  if (has_finding()) return;
   if (const auto* answer = payload_as<wire::Change::Response>(event)) {
     evaluated();
     if (!answer->refused() && answer->ask() == 0) judge_answer(event, answer->operation());
   } else if (const auto* gossip = payload_as<wire::Gossip>(event)) {
     evaluated();
-    if (gossip->has_durable()) judge_gossip(event, version_from(gossip->durable()));
+    if (!gossip->has_durable() || contains(disks_->of(event.node), gossip->durable())) return;
+    report_gossip(event, version_from(gossip->durable()));
   }
 }
 
@@ -77,9 +87,9 @@ void AcksDurable::judge_answer(const TraceEvent& event, uint64_t operation) {
                 .expected = "the update is on the disk before the acknowledgement leaves"});
 }
 
-void AcksDurable::judge_gossip(const TraceEvent& event, const clocks::VersionVector& acknowledged) {
+void AcksDurable::report_gossip(const TraceEvent& event,
+                                const clocks::VersionVector& acknowledged) {
   const clocks::VersionVector& durable = disks_->of(event.node);
-  if (durable.contains(acknowledged)) return;
   const std::string claim =
       fmt::format("tells {} that it has {}", server_name(event.peer), to_string(acknowledged));
   note_finding(
@@ -90,25 +100,50 @@ void AcksDurable::judge_gossip(const TraceEvent& event, const clocks::VersionVec
        .expected = fmt::format("at most {}, which is on its disk", to_string(durable))});
 }
 
+void AcksDurable::judge_checkpoint(const TraceEvent& event, const Disks::Checkpoint& checkpoint) {
+  for (const auto& [client, operation] : checkpoint.sessions) {
+    if (operation == 0) continue;  // the client has no executed request
+    const auto made = made_.find({event.node, client, operation});
+    if (made != made_.end() && checkpoint.seen.contains(made->second)) continue;
+    const std::string request = fmt::format("request {} of {}", operation, client_name(client));
+    std::vector<Fact> facts;
+    if (const Deed* deed = made == made_.end() ? nullptr : history_->find(made->second)) {
+      facts.push_back(
+          fact(*deed, fmt::format("makes {} as {}", deed->in_words(), to_string(deed->dot))));
+    }
+    facts.push_back(fact(event, "has a durable checkpoint at " + to_string(checkpoint.seen)));
+    return note_finding(
+        event,
+        fmt::format("the checkpoint of {} records {} as executed, but lacks its update",
+                    server_name(event.node), request),
+        std::move(facts),
+        {.actual = fmt::format("a session for {} without the update", request),
+         .expected = "both or neither: after a crash, a retry would be acknowledged and lost"});
+  }
+}
+
 void ToldAllNews::on_event(const TraceEvent& event) {
-  shown_->follow(event);
-  acknowledgements_.follow(event);
-  if (event.kind != EventKind::kSend || has_finding()) return;
+  if (event.kind != EventKind::kSend) {
+    if (event.kind != EventKind::kReceive) shown_->follow(event);
+    acknowledgements_->follow(event);
+    return;
+  }
+  if (has_finding()) return;
   const auto* gossip = payload_as<wire::Gossip>(event);
   if (gossip == nullptr) return;
   evaluated();
   if (!is_delta(*gossip)) return;
-  const clocks::VersionVector& acknowledged = acknowledgements_.heard_by_sender(event);
+  const clocks::VersionVector& acknowledged = acknowledgements_->heard_by_sender(event);
   const clocks::VersionVector& seen = shown_->of(event.node).seen;
   if (acknowledged.contains(seen)) return;
-  clocks::VersionVector covered = acknowledged;
+  covered_ = acknowledged;
   for (const wire::Update& update : gossip->updates()) {
     const clocks::Dot dot = dot_from(update.name());
-    if (dot == covered.next(dot.replica)) covered.add(dot);
+    if (dot == covered_.next(dot.replica)) covered_.add(dot);
   }
   for (const auto& [replica, number] : seen.entries()) {
-    if (covered.of(replica) >= number) continue;
-    const std::string missing = to_string(covered.next(replica));
+    if (covered_.of(replica) >= number) continue;
+    const std::string missing = to_string(covered_.next(replica));
     const std::string peer = server_name(event.peer);
     return note_finding(
         event,

@@ -36,7 +36,9 @@ class DeferredChecker : public Checker {
 };
 
 // What a replica acknowledges, to a client or to another replica, is on its disk at that moment.
-// Evaluates the messages that replicas send.
+// A session in a checkpoint counts as an acknowledgement, because after a restart the replica
+// acknowledges a retry of that request without executing it. So the checkpoint must contain the
+// request's update. Evaluates the messages that replicas send.
 class AcksDurable final : public DeferredChecker {
  public:
   AcksDurable(std::shared_ptr<TrueHistory> history, std::shared_ptr<Disks> disks)
@@ -44,11 +46,13 @@ class AcksDurable final : public DeferredChecker {
   EventKinds interests() const override {
     return Disks::interests().with(EventKind::kProbe).with(EventKind::kSend);
   }
+  bool needs(Topic topic) const override;
   void on_event(const TraceEvent& event) override;
 
  private:
   void judge_answer(const TraceEvent& event, uint64_t operation);
-  void judge_gossip(const TraceEvent& event, const clocks::VersionVector& acknowledged);
+  void report_gossip(const TraceEvent& event, const clocks::VersionVector& acknowledged);
+  void judge_checkpoint(const TraceEvent& event, const Disks::Checkpoint& checkpoint);
 
   std::shared_ptr<TrueHistory> history_;
   std::shared_ptr<Disks> disks_;
@@ -59,14 +63,20 @@ class AcksDurable final : public DeferredChecker {
 // causal delta-merging condition of Almeida, Shoker, Baquero 2018). Evaluates gossip.
 class ToldAllNews final : public DeferredChecker {
  public:
-  explicit ToldAllNews(std::shared_ptr<ShownStates> shown)
-      : DeferredChecker("ToldAllNews"), shown_(std::move(shown)) {}
+  explicit ToldAllNews(
+      std::shared_ptr<ShownStates> shown,
+      std::shared_ptr<Acknowledgements> acknowledgements = std::make_shared<Acknowledgements>())
+      : DeferredChecker("ToldAllNews"),
+        shown_(std::move(shown)),
+        acknowledgements_(std::move(acknowledgements)) {}
   EventKinds interests() const override { return Acknowledgements::interests(); }
+  bool needs(Topic topic) const override { return Acknowledgements::needs(topic); }
   void on_event(const TraceEvent& event) override;
 
  private:
   std::shared_ptr<ShownStates> shown_;
-  Acknowledgements acknowledgements_;
+  std::shared_ptr<Acknowledgements> acknowledgements_;
+  clocks::VersionVector covered_;  // what the peer has after the current delta; reused
 };
 
 // An update does what the user requested. If a cart is one value, the device writes the cart that
@@ -78,6 +88,7 @@ class UpdatesAsAsked final : public DeferredChecker {
   EventKinds interests() const override {
     return EventKinds(EventKind::kInvoke, EventKind::kProbe);
   }
+  bool needs(Topic topic) const override { return TrueHistory::needs(topic); }
   void on_event(const TraceEvent& event) override;
 
  private:

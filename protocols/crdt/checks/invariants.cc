@@ -51,12 +51,12 @@ void AsHistorySays::on_event(const TraceEvent& event) {
   }
   // An object that the replica does not mention has its earlier value, which may be wrong by now.
   std::vector<std::string_view> changed;
+  changed.reserve(2 * static_cast<size_t>(shown->objects_size()));
   clocks::VersionVector& judged = judged_[event.node];
   history_->add_changed_objects(judged, state.seen, changed);
   judged = state.seen;
-  std::set<std::string_view> unmentioned(changed.begin(), changed.end());
-  for (const wire::Object& object : shown->objects()) unmentioned.erase(object.key());
-  for (const std::string_view object : unmentioned) {
+  for (const wire::Object& object : shown->objects()) std::erase(changed, object.key());
+  for (const std::string_view object : std::set(changed.begin(), changed.end())) {
     const std::string key(object);
     judge(key, state.value(key));
   }
@@ -107,10 +107,11 @@ void UpdatesDurable::on_event(const TraceEvent& event) {
   }
 }
 
+bool ConfirmedKept::needs(Topic topic) const {
+  return is_about<wire::Gossip, wire::Made, wire::Shown>(topic);
+}
+
 void ConfirmedKept::on_event(const TraceEvent& event) {
-  history_->follow(event);
-  shown_->follow(event);
-  if (is_wipe(event)) words_.erase(event.node);
   if (event.kind == EventKind::kSend) {
     const auto* gossip = payload_as<wire::Gossip>(event);
     if (gossip == nullptr || !gossip->has_durable()) return;
@@ -123,6 +124,9 @@ void ConfirmedKept::on_event(const TraceEvent& event) {
     word.to = event.peer;
     return;
   }
+  history_->follow(event);
+  shown_->follow(event);
+  if (is_wipe(event)) words_.erase(event.node);
   if (shown_->latest() == nullptr) return;
   evaluated();
   const auto word = words_.find(event.node);
@@ -238,28 +242,43 @@ void Causal::on_event(const TraceEvent& event) {
 void NoUpdateLost::on_event(const TraceEvent& event) {
   history_->follow(event);
   disks_->follow(event);
-  last_ = event.index;
+  if (event.kind != EventKind::kProbe) last_ = event.index;  // needs() hides most probes
   if (const auto* made = payload_as<wire::Made>(event); made && event.kind == EventKind::kProbe) {
-    auto& latest = latest_[NodeId{made->client()}];
+    const NodeId client{made->client()};
+    Execution& latest = latest_[client];
     const uint64_t operation = made->request().operation();
-    if (operation >= latest.first) latest = {operation, dot_from(made->name())};
+    if (operation >= latest.operation) {
+      latest = {.operation = operation,
+                .dot = dot_from(made->name()),
+                .event = event.index,
+                .time = event.time,
+                .client = client};
+    }
   }
   if (event.kind != EventKind::kReturn || event.name == kRead) return;
   const auto latest = latest_.find(event.node);
   if (latest == latest_.end() || outcome_from(event.value) != Outcome::kOk) return;
-  acknowledged_.push_back(latest->second.second);
+  acknowledged_.push_back(latest->second);
 }
 
 void NoUpdateLost::finish() {
   const clocks::VersionVector known = disks_->all();
-  for (const clocks::Dot& dot : acknowledged_) {
+  for (const Execution& made : acknowledged_) {
     evaluated();
-    if (known.contains(dot)) continue;
-    const Deed* deed = history_->find(dot);
-    if (deed != nullptr && disks_->was_wiped(deed->node, deed->event)) continue;
-    const std::string what = deed == nullptr ? to_string(dot) : deed->in_words();
-    std::vector<Fact> facts;
-    if (deed != nullptr) facts.push_back(fact(*deed, fmt::format("made {}", what)));
+    const Deed& holder = *history_->find(made.dot);
+    // A replica that loses an update in a crash gives its dot to the next one.
+    const bool is_reused = holder.event != made.event;
+    if (known.contains(made.dot) && !is_reused) continue;
+    const NodeId replica = clocks::node_of(made.dot.replica);
+    if (disks_->was_wiped(replica, made.event)) continue;
+    const std::string what =
+        is_reused ? fmt::format("request {} of c{}", made.operation, number(made.client))
+                  : holder.in_words();
+    std::vector<Fact> facts{{made.event, made.time, replica, "made " + what}};
+    if (is_reused) {
+      facts.push_back(fact(
+          holder, fmt::format("reuses the dot {} for {}", to_string(made.dot), holder.in_words())));
+    }
     conclude(CheckStatus::kViolation,
              fmt::format("{} was acknowledged, and is on no disk at the end", what),
              std::move(facts), last_,
@@ -280,6 +299,7 @@ void views_of(ShownStates* shown, const TraceEvent& event, ReplicaViews* to) {
     view.version.push_back({.source = clocks::number(replica), .count = number});
   }
   view.value = shown->latest()->hash();
+  view.changed.reserve(shown->latest()->objects_size());
   for (const wire::Object& object : shown->latest()->objects()) {
     view.changed.push_back({.key = object.key(), .value = object.value()});
   }

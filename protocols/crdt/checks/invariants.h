@@ -65,6 +65,7 @@ class ConfirmedKept final : public Checker {
   EventKinds interests() const override {
     return ShownStates::interests().with(EventKind::kSend).with(EventKind::kFaultBegin);
   }
+  bool needs(Topic topic) const override;
   void on_event(const TraceEvent& event) override;
 
  private:
@@ -86,6 +87,7 @@ class RequestsOnce final : public Checker {
   RequestsOnce(History history, DisksPtr disks)
       : Checker("RequestsOnce"), history_(std::move(history)), disks_(std::move(disks)) {}
   EventKinds interests() const override { return Disks::interests().with(EventKind::kProbe); }
+  bool needs(Topic topic) const override { return TrueHistory::needs(topic); }
   void on_event(const TraceEvent& event) override;
 
  private:
@@ -139,15 +141,24 @@ class NoUpdateLost final : public Checker {
   EventKinds interests() const override {
     return Disks::interests().with(EventKind::kProbe).with(EventKind::kReturn);
   }
+  bool needs(Topic topic) const override { return TrueHistory::needs(topic); }
   void on_event(const TraceEvent& event) override;
   void finish() override;
 
  private:
+  struct Execution {
+    uint64_t operation = 0;
+    clocks::Dot dot;
+    EventIndex event = kNoEvent;
+    Time time{};
+    NodeId client{};
+  };
+
   History history_;
   DisksPtr disks_;
   // The latest executed operation of each client. A client has one operation in flight at a time.
-  std::map<NodeId, std::pair<uint64_t, clocks::Dot>> latest_;
-  std::vector<clocks::Dot> acknowledged_;
+  std::map<NodeId, Execution> latest_;
+  std::vector<Execution> acknowledged_;
   EventIndex last_ = kNoEvent;
 };
 

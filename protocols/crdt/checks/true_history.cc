@@ -130,6 +130,8 @@ std::string name_of(std::string_view key) {
   return std::string(object.substr(object.find(':') + 1));
 }
 
+bool TrueHistory::needs(Topic topic) { return is_about<wire::Made>(topic); }
+
 void TrueHistory::follow(const TraceEvent& event) {
   if (event.index == last_ && event.index != kNoEvent) return;
   const auto* made = payload_as<wire::Made>(event);

@@ -70,6 +70,7 @@ class TrueHistory {
   TrueHistory(const TrueHistory&) = delete;
   TrueHistory& operator=(const TrueHistory&) = delete;
 
+  static bool needs(Topic topic);
   // Records the update of a Made probe, and ignores other events. Idempotent.
   void follow(const TraceEvent& event);
   // Records the operations of one update. They share its dot.

@@ -48,6 +48,20 @@ std::optional<uint64_t> hash_of(const Store& store, std::string_view key) {
   return hash;
 }
 
+void for_each_hash(const Store& store,
+                   const std::function<void(std::string_view, uint64_t)>& visit) {
+  const Store::Paths& paths = store.paths();
+  for (auto place = paths.begin(); place != paths.end();) {
+    const std::string_view key = outermost(place->first);
+    uint64_t hash = 0;
+    do {
+      hash = with_path(hash, *place, store.rules());
+    } while (++place != paths.end() && outermost(place->first) == key);
+    visit(key, hash);
+  }
+  for (const auto& [path, text] : store.texts()) visit(path, hash_of(text));
+}
+
 std::vector<std::string> differing(const Summary& mine, const Summary& theirs) {
   std::vector<std::string> keys;
   for (const auto& [key, hash] : theirs) {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -24,6 +25,10 @@ using Summary = std::map<std::string, uint64_t, std::less<>>;
 Summary summary_of(const Store& store);
 // Returns the summary's hash for the object `key`; nullopt if the store has no such object.
 std::optional<uint64_t> hash_of(const Store& store, std::string_view key);
+// Calls `visit` with the key and the hash of each object, in one pass and without allocating keys.
+// If another object's paths sort between those of an object, it is called for each part of it.
+void for_each_hash(const Store& store,
+                   const std::function<void(std::string_view, uint64_t)>& visit);
 // Returns the keys that are in only one summary, or whose hashes differ.
 std::vector<std::string> differing(const Summary& mine, const Summary& theirs);
 
