@@ -95,5 +95,21 @@ TEST(TrueText, HoldsALongTextAndForgetsALostEdit) {
   EXPECT_EQ(model.value(seen), "");
 }
 
+TEST(TrueText, TakesAListOfEditsInPlaceOfAVersion) {
+  Deed first;
+  first.dot = {clocks::replica_of(NodeId{1}, 1), 1};
+  first.function = "insert";
+  first.argument = "ac";
+  Deed second = first;
+  second.dot.replica = clocks::replica_of(NodeId{2}, 1);
+  second.argument = "b";
+  second.amount = 1;
+  TrueText text;
+  text.add(first, {});
+  text.add(second, {&first});
+  EXPECT_EQ(text.value(TrueText::Deeds{&first}), "ac");
+  EXPECT_EQ(text.value(TrueText::Deeds{&first, &second}), "abc");
+}
+
 }  // namespace
 }  // namespace seedbed::crdt

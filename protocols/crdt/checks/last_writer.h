@@ -18,7 +18,7 @@ namespace seedbed::crdt {
 class LatestWriteWins final : public Checker {
  public:
   // `clocks_differ`: the replicas' clocks have offsets or drift from the start of the run.
-  LatestWriteWins(std::shared_ptr<TrueHistory> history, bool clocks_differ)
+  explicit LatestWriteWins(std::shared_ptr<TrueHistory> history, bool clocks_differ = true)
       : Checker("LatestWriteWins"), history_(std::move(history)), clocks_differ_(clocks_differ) {}
   EventKinds interests() const override {
     return EventKinds(EventKind::kProbe, EventKind::kFaultBegin);

@@ -23,7 +23,8 @@ namespace seedbed::crdt {
 class NamesGivenTwice final : public ExcusedChecker {
  public:
   // `converged` is a ConvergenceChecker.
-  NamesGivenTwice(std::unique_ptr<Checker> converged, std::shared_ptr<ShownStates> shown);
+  explicit NamesGivenTwice(std::unique_ptr<Checker> converged,
+                           std::shared_ptr<ShownStates> shown = std::make_shared<ShownStates>());
 
   EventKinds interests() const override {
     return ExcusedChecker::interests().with(EventKind::kFaultBegin);

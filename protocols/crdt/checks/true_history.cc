@@ -207,11 +207,12 @@ Deeds TrueHistory::updates_of(std::string_view key, const clocks::VersionVector&
   return object == of_object_.end() ? Deeds() : object->second.between({}, seen);
 }
 
-Deeds TrueHistory::live_updates(std::string_view key, const clocks::VersionVector& seen) {
+Deeds TrueHistory::live_updates(std::string_view key, const clocks::VersionVector& seen) const {
   return of_object_[object_of(key)].at(seen).live;
 }
 
-Deeds TrueHistory::concurrent_writes(std::string_view key, const clocks::VersionVector& seen) {
+Deeds TrueHistory::concurrent_writes(std::string_view key,
+                                     const clocks::VersionVector& seen) const {
   return latest(standing(key, live_updates(key, seen)));
 }
 

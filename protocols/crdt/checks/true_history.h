@@ -86,9 +86,10 @@ class TrueHistory {
                                       const clocks::VersionVector& seen) const;
   // Like updates_of(), but only the writes of the register `key` that no other write replaces.
   std::vector<const Deed*> concurrent_writes(std::string_view key,
-                                             const clocks::VersionVector& seen);
+                                             const clocks::VersionVector& seen) const;
   // Like updates_of(), but without obsolete updates (object_history.h).
-  std::vector<const Deed*> live_updates(std::string_view key, const clocks::VersionVector& seen);
+  std::vector<const Deed*> live_updates(std::string_view key,
+                                        const clocks::VersionVector& seen) const;
   // Adds the objects changed by the updates that are in `seen` and not in `known`.
   void add_changed_objects(const clocks::VersionVector& known, const clocks::VersionVector& seen,
                            std::vector<std::string_view>& objects) const;
@@ -101,9 +102,9 @@ class TrueHistory {
   std::string value_of(std::string_view key, const Deeds& visible) const;
   std::string value_of_map(std::string_view key, const Deeds& visible) const;
 
-  std::map<clocks::Dot, std::vector<Deed>> deeds_;  // an update may have several operations
-  HashMap<std::string, ObjectHistory> of_object_;
-  uint64_t sequence_ = 0;  // of the latest deed
+  std::map<clocks::Dot, std::vector<Deed>> deeds_;         // an update may have several operations
+  mutable HashMap<std::string, ObjectHistory> of_object_;  // queries fill their caches
+  uint64_t sequence_ = 0;                                  // of the latest deed
   std::map<std::string, TrueText, std::less<>> texts_;
   EventIndex last_ = kNoEvent;
 };

@@ -21,7 +21,21 @@ std::vector<std::string> split(const std::string& text) {
   return characters;
 }
 
+clocks::VersionVector version_of_edits(const TrueText::Deeds& edits) {
+  clocks::VersionVector version;
+  for (const Deed* edit : edits) version.add(edit->dot);
+  return version;
+}
+
 }  // namespace
+
+void TrueText::add(const Deed& deed, const Deeds& seen) {
+  Deed in_context = deed;
+  in_context.seen = version_of_edits(seen);
+  add(in_context);
+}
+
+std::string TrueText::value(const Deeds& seen) const { return value(version_of_edits(seen)); }
 
 TrueText::View TrueText::view_of(const clocks::VersionVector& seen) const {
   View view(edits_.size());

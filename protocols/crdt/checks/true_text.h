@@ -26,6 +26,11 @@ class TrueText {
   // The text of a replica that has seen that version.
   std::string value(const clocks::VersionVector& seen) const;
 
+  // Like the above, with a list of edits in place of a version. The list must be causally closed.
+  using Deeds = std::vector<const Deed*>;
+  void add(const Deed& deed, const Deeds& seen);
+  std::string value(const Deeds& seen) const;
+
  private:
   static constexpr size_t kRoot = 0;  // the start of the text; as a right origin, its end
 
