@@ -14,7 +14,7 @@ namespace {
 constexpr Site kDelay("choreography.bus.delay", ChoiceClass::kAmbient);
 constexpr Site kDetour("choreography.bus.detour", ChoiceClass::kAmbient);
 constexpr Site kJitter("choreography.bus.jitter", ChoiceClass::kAmbient);
-// It delivers once more what was taken, as if it had crashed before it wrote that down.
+// A buggify site: the bus repeats an acknowledged delivery, as it would after a crash.
 constexpr Site kTwice("choreography.bus.delivers_twice", ChoiceClass::kFault);
 constexpr uint64_t kMostFailures = 3;
 
@@ -57,7 +57,7 @@ void Bus::operate(std::string_view order, NodeId /*about*/) {
 }
 
 void Bus::take(const wire::Publish::Request& request) {
-  std::vector<services::Event> events;  // what the letters refer to: it must not move
+  std::vector<services::Event> events;  // `letters` has views into it, so it must not reallocate
   events.reserve(static_cast<size_t>(request.events_size()));
   std::vector<LetterView> letters;
   letters.reserve(events.capacity() * options_.listeners.size());
@@ -67,7 +67,7 @@ void Bus::take(const wire::Publish::Request& request) {
     std::vector<std::string_view> listeners = listeners_of(options_.definition, news);
     listeners.emplace_back(options_.all);
     for (const std::string_view listener : listeners) {
-      // One slow answer, and all would be full of copies.
+      // Skip duplicates: otherwise each retried Publish would add another copy of every delivery.
       if (keeper_.state().has(listener, told.key)) continue;
       letters.push_back({.to = listener, .event = {.key = told.key, .body = told.body}});
     }
@@ -87,7 +87,7 @@ void Bus::send_behind(uint64_t before) {
 
 void Bus::deliver(uint64_t number) {
   if (options_.rules.delivers_only_durable()) keeper_.await();
-  // Most events are on their way for a moment, and some for long.
+  // Most deliveries are delayed briefly, and one in twenty for much longer.
   const uint64_t longest = env_.random(kDetour, 20) == 0 ? 400'000 : 3'000;
   env_.sleep(std::chrono::microseconds(env_.random(kDelay, longest)));
   services::Pauses pauses(env_, kJitter);

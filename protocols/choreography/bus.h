@@ -1,11 +1,11 @@
-// Bus: brings what services tell to those who listen: at least once, in any order, and late. It
-// keeps each event until whoever listens has it on his disk.
+// Bus: delivers published events to their subscribers, at least once, in any order and with delays.
+// It keeps each event until the subscriber has acknowledged it as durable.
 //
 //   Bus bus(env, {.definition = order_saga(),
 //                 .listeners = {{"payment", n3}, ...}, .all = "monitor"});
 //
-// Who fails with an event three times gets it no more: that is a dead letter, until an operator
-// has seen to it that it can be taken.
+// After a subscriber has failed on an event three times, the delivery becomes a dead letter. The
+// bus keeps it, but does not retry it until an operator has fixed the cause.
 #pragma once
 
 #include <cstdint>
@@ -22,15 +22,15 @@
 
 namespace seedbed::choreography {
 
-// The directory of its log.
+// The directory of the bus's log.
 inline constexpr std::string_view kBusDirectory = "bus";
-// What an operator says: what is dead can be delivered now.
+// The operator's command that redelivers all dead letters.
 inline constexpr std::string_view kReviveOrder = "write_off";
 
 struct BusOptions {
-  saga::Definition definition;              // says who needs what
+  saga::Definition definition;              // determines the subscribers of each event
   std::map<std::string, NodeId> listeners;  // by name
-  std::string all;                          // who listens to everything
+  std::string all;                          // the subscriber that receives every event
   uint64_t checkpoint_every = 48;           // records
   Rules rules = Rules();
 };
@@ -44,9 +44,9 @@ class Bus final : public Process {
 
  private:
   void take(const wire::Publish::Request& request);
-  // Has each letter behind that number delivered.
+  // Starts delivering each letter after `number`, except dead letters.
   void send_behind(uint64_t number);
-  // Blocks until the letter is delivered, or dead.
+  // Blocks until the letter `number` is acknowledged, or has become a dead letter.
   void deliver(uint64_t number);
   Result<wire::Deliver::Response> hand_over(const LetterView& letter);
 

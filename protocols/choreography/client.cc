@@ -14,7 +14,7 @@ namespace {
 
 constexpr Site kJitter("choreography.client.jitter", ChoiceClass::kAmbient);
 constexpr Duration kAnswerTime = 250ms;
-// Who is in haste waits so long.
+// An impatient customer cancels the order after this time.
 constexpr Duration kHaste = 60ms;
 
 }  // namespace

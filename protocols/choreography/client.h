@@ -1,5 +1,5 @@
-// ShopClient: tells the bus what its customer orders, and asks the monitor until it knows what has
-// become of it.
+// ShopClient: publishes a customer's order on the bus, and polls the monitor until it learns the
+// outcome.
 #pragma once
 
 #include "sim/workload/client.h"
@@ -21,7 +21,7 @@ class ShopClient final : public Client {
   bool retries_are_safe() const override { return true; }
 
  private:
-  // What is left of an attempt.
+  // Returns the time that remains of an attempt that started at `begun`.
   Duration left_of(NodeTime begun);
 
   Env& env_;

@@ -8,7 +8,7 @@
 namespace seedbed::choreography {
 namespace {
 
-// A customer who hears nothing for so long asks again.
+// The longest time that a customer's request waits for an outcome. The customer then retries.
 constexpr Duration kHold = 80ms;
 constexpr Duration kRound = 250ms;
 
@@ -75,7 +75,7 @@ wire::Ask::Response Monitor::answer(const std::string& order) {
   for (;;) {
     wire::Ask::Response response = fate_of(order);
     if (response.fate() != wire::FATE_OPEN || env_.now() >= until) return response;
-    // What is left may be too short for a clock that drifts.
+    // With clock drift, the remaining time may round to zero, so stop at the first timeout.
     if (!heard_.wait_for(until - env_.now())) return fate_of(order);
   }
 }

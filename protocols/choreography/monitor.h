@@ -1,5 +1,5 @@
-// Monitor: hears everything, and does nothing. Customers ask it what has become of their orders;
-// it finds the orders that are stuck, and says so.
+// Monitor: a passive subscriber to all events. It answers customers' queries about their orders,
+// and reports orders that are stuck.
 //
 //   Monitor monitor(env, {.definition = order_saga(), .stuck_after = 1500ms});
 #pragma once
@@ -22,7 +22,7 @@ namespace seedbed::choreography {
 
 struct MonitorOptions {
   saga::Definition definition;
-  Duration stuck_after{};          // without news of it
+  Duration stuck_after{};          // the time without events after which an order is stuck
   uint64_t checkpoint_every = 48;  // records
   Rules rules = Rules();
 };
@@ -34,14 +34,14 @@ class Monitor final : public Process {
   void start() override;
 
  private:
-  // An order that is not over.
+  // An order that has not ended.
   struct Watched {
-    NodeTime last{};  // news
+    NodeTime last{};  // when its last event arrived
     bool stuck = false;
   };
 
   void hear(const NewsView& news);
-  // Blocks for a moment, if nothing is certain yet.
+  // Returns the outcome of `order`. Blocks briefly if the order is not decided yet.
   wire::Ask::Response answer(const std::string& order);
   wire::Ask::Response fate_of(const std::string& order) const;
   void watch(std::string_view order);

@@ -1,7 +1,7 @@
 // Invariants:
-//   1. An event is taken when it stands in the inbox on the disk.
-//   2. What is done and the event that tells of it are in one transaction.
-//   3. The bus is told what the disk has, in the order of the numbers, up to where none is missing.
+//   1. An event is acknowledged only once it is durable in the inbox.
+//   2. A step and the event that reports it are committed in one transaction.
+//   3. Only durable events are published, in order of their numbers, up to the first open number.
 #include "protocols/choreography/participant.h"
 
 #include <algorithm>
@@ -22,7 +22,7 @@ using services::Transaction;
 
 constexpr Site kWork("choreography.transaction.work", ChoiceClass::kAmbient);
 constexpr Site kJitter("choreography.tell.jitter", ChoiceClass::kAmbient);
-// How long a transaction works at most, beside others.
+// The longest duration of a transaction. Transactions overlap.
 constexpr uint64_t kLongestWork = 6'000;  // us
 
 }  // namespace
@@ -51,7 +51,7 @@ void Participant::start() {
       });
 }
 
-// --- What others tell ---
+// --- Receiving events ---
 
 wire::Deliver::Response Participant::on_event(const wire::Deliver::Request& request) {
   wire::Deliver::Response response;
@@ -112,7 +112,7 @@ void Participant::resume_timers() {
   }
 }
 
-// --- What it does ---
+// --- Executing steps ---
 
 void Participant::perform(const News& cause, const Deed& deed) {
   const Request request = request_for(cause, deed);
@@ -120,7 +120,8 @@ void Participant::perform(const News& cause, const Deed& deed) {
     const uint64_t number = begin_transaction();
     const Answer answer = commit(request, deed.why, number);
     end_transaction(number);
-    // Somebody outside has yet to answer, or others may give back what it needs.
+    // Retry only if the step waits for goods that other orders have reserved. ask_outside()
+    // finishes a step that waits for the provider.
     if (answer.reply != Reply::kLater || status(request.key) != Status::kNone) return;
     env_.reached("choreography.waited_for_others");
     if (first && request.action == options_.expires) expire_later(cause);
@@ -131,7 +132,7 @@ void Participant::perform(const News& cause, const Deed& deed) {
 Answer Participant::commit(const Request& request, const std::string& why, uint64_t number) {
   const Status before = status(request.key);
   const bool withdraws = request.undo && is_pivot(request.action);
-  // What is decided stays decided.
+  // A request to abort has no effect once the pivot is decided.
   if (withdraws && before != Status::kNone) return Answer::done();
   if (request.undo && !withdraws && !options_.rules.minds_refusal(before != Status::kNone)) {
     return Answer::done();
@@ -189,7 +190,8 @@ void Participant::expire_later(const News& cause) {
   env_.spawn("expiry", [this, reservation] { watch_expiry(reservation); });
 }
 
-// It may stand, or still wait for what others have reserved.
+// Requests an abort if the order is undecided at the timeout, whether it holds its reservation or
+// still waits for one.
 void Participant::watch_expiry(const News& reservation) {
   env_.sleep(options_.expires_after);
   const Known known(keeper_.state(), reservation.order);
@@ -211,7 +213,7 @@ void Participant::watch_expiry(const News& reservation) {
   end_transaction(number);
 }
 
-// --- What it tells ---
+// --- Publishing events ---
 
 uint64_t Participant::begin_transaction() {
   const uint64_t number = sequence_.begin();
@@ -263,7 +265,7 @@ std::optional<News> Participant::news_of(const Request& request, Status status,
   return news;
 }
 
-// --- Small things ---
+// --- Helpers ---
 
 Request Participant::request_for(const News& cause, const Deed& deed) const {
   const std::string& step = options_.definition.steps()[deed.step].name;

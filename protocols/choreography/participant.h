@@ -1,11 +1,13 @@
-// Participant: a service that nobody asks. It hears what others have done, does its part, and tells
-// them: what it changes, and the event that says so, are one transaction (protocols/services).
+// Participant: a service in a choreographed saga. It receives other services' events, executes its
+// own steps, and publishes the results. A step and its event are one transaction
+// (protocols/services).
 //
 //   Participant payment(env, {.name = "payment", .definition = order_saga(), .actions = actions,
 //                             .bus = n1, .outside = provider});
 //
-// An event is taken when it stands in the inbox. What follows from it (core/reactions.h) is done
-// afterwards, and after a crash again: the desk (services/desk.h) knows what it has done.
+// An event is acknowledged once it is durable in the inbox. Its reactions (core/reactions.h) run
+// afterwards, and again after a crash; the request handler (services/desk.h) skips those that are
+// already done.
 #pragma once
 
 #include <functional>
@@ -32,11 +34,11 @@ struct ParticipantOptions {
   saga::Definition definition;
   services::Actions actions;  // by step
   NodeId bus{};
-  NodeId outside{};          // who does what is done outside
-  std::string expires = {};  // a step that others wait for: not for ever
+  NodeId outside{};          // the external provider
+  std::string expires = {};  // the step whose reservation expires; empty if none
   Duration expires_after{};
   uint64_t checkpoint_every = 48;  // records
-  // Whether it fails with an event this time; empty: never.
+  // Draws whether the service fails on a new event. Null if it never fails.
   std::function<bool()> fails = nullptr;
   Rules rules = Rules();
   int batch_events = 32;  // in one message to the bus
@@ -51,30 +53,31 @@ class Participant final : public Process {
  private:
   wire::Deliver::Response on_event(const wire::Deliver::Request& request);
   bool fails_with(const std::string& event);
-  // Begins to do what follows from the news.
+  // Starts the steps and compensations that `news` triggers.
   void follow(const NewsView& news);
-  // Whoever has reserved something, or waits for it, does not do so for ever.
+  // Starts the timer that limits a reservation, or the wait for one.
   void expire_later(const News& cause);
-  // Goes on with whatever a crash has interrupted.
+  // Restart the reactions and the timers that a crash has interrupted.
   void resume();
   void resume_timers();
 
-  // These block.
+  // These four functions block.
   void perform(const News& cause, const Deed& deed);
   void ask_outside(uint64_t post);
   void watch_expiry(const News& reservation);
   void keep_telling();
 
-  // One transaction: the deed, and the event that tells of it under that number. What the desk has
-  // answered.
+  // Commits the step or compensation `request` together with its event, which gets `number`.
+  // Returns the request handler's answer.
   services::Answer commit(const services::Request& request, const std::string& why,
                           uint64_t number);
   void write(services::Transaction transaction, const std::optional<News>& news, uint64_t number);
   services::Request request_for(const News& cause, const Deed& deed) const;
-  // What there is to tell of a request that has come to that; nothing if it is not decided.
+  // Returns the event that reports `status` for `request`, or nothing if the request is still
+  // pending.
   std::optional<News> news_of(const services::Request& request, services::Status status,
                               const std::string& why) const;
-  // Blocks as long as a transaction works. The number of its event.
+  // Blocks for the duration of a transaction's work. Returns the number for its event.
   uint64_t begin_transaction();
   void end_transaction(uint64_t number);
   bool is_pivot(const std::string& step) const;
@@ -85,9 +88,9 @@ class Participant final : public Process {
   services::Rules service_rules_;
   services::Keeper<services::PackedStore> keeper_;
   services::Sequence sequence_;
-  Signal committed_;                    // or a number has come to nothing
-  Signal freed_;                        // rows have changed: who had to wait may try again
-  HashMap<std::string, bool> failing_;  // events with which it fails in this life
+  Signal committed_;                    // a transaction has committed or aborted
+  Signal freed_;                        // rows have changed, so waiting steps may retry
+  HashMap<std::string, bool> failing_;  // whether it fails on each event, in this incarnation
 };
 
 }  // namespace seedbed::choreography

@@ -1,5 +1,5 @@
-// Where everybody is: first the bus, then the four services and the payment provider, then the
-// monitor. But for the bus it is as with an orchestrator (protocols/saga/shop/places.h).
+// The servers: first the bus, then the four services and the payment provider, then the monitor.
+// The bus takes the orchestrator's place in protocols/saga/shop/places.h.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@ inline constexpr std::string_view kMonitor = "monitor";
 
 inline NodeId bus_of(const saga::Places& places) { return places.orchestrators.front(); }
 
-// The monitor is one of the services.
+// Assigns the roles to `servers`. The monitor is listed among the services.
 inline saga::Places places_of(const std::vector<NodeId>& servers) {
   constexpr NodeId kPlace{7};
   saga::Places places = saga::places_of(servers, 1);

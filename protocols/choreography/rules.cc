@@ -3,37 +3,37 @@
 namespace seedbed::choreography {
 
 bool Rules::resumes() const {
-  // CHO-B01: the event is in the inbox, and nobody looks there.
+  // CHO-B01: the event is in the inbox, but its reaction never runs.
   return mutant_ != Mutant::kB01;
 }
 
 bool Rules::tells_in_transaction() const {
-  // CHO-B02: two writes, and a crash in between.
+  // CHO-B02: a crash between the commit and the publication loses the event.
   return mutant_ != Mutant::kB02;
 }
 
 bool Rules::minds_refusal(bool has_come) const {
-  // CHO-B04: the order comes a moment later, and its reservation stays for ever.
+  // CHO-B04: the order arrives after the refusal, and its reservation is never released.
   return has_come || mutant_ != Mutant::kB04;
 }
 
 bool Rules::asks_before_release() const {
-  // CHO-B07: the goods are on the shelf again, and the parcel is on its way.
+  // CHO-B07: the goods return to the shelf although the parcel is dispatched.
   return mutant_ != Mutant::kB07;
 }
 
 bool Rules::keeps_timers() const {
-  // CHO-B09: the customer never pays, and nobody else can have the goods.
+  // CHO-B09: if the customer never pays, the goods stay reserved forever.
   return mutant_ != Mutant::kB09;
 }
 
 bool Rules::keeps_dead_letters() const {
-  // CHO-B10: the queue is empty, and everything seems to be in order.
+  // CHO-B10: the event is lost, and the empty queue hides the failure.
   return mutant_ != Mutant::kB10;
 }
 
 bool Rules::watches(bool certain) const {
-  // The customer has been told that he gets it, and nobody sees that he does not.
+  // The customer was promised the goods, and a later step that is stuck goes unreported.
   return !certain || mutant_ != Mutant::kLooksAway;
 }
 

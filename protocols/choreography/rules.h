@@ -1,5 +1,5 @@
-// The rules on which services rest that only hear of each other, each a small function with a name.
-// Each mutant is written beside the rule that it breaks, in rules.cc; those of any service are in
+// The safety rules of choreographed services, as one small function each. rules.cc has each mutant
+// beside the rule that it breaks. The rules common to all services are in
 // protocols/services/rules.h.
 #pragma once
 
@@ -15,29 +15,29 @@ class Rules {
  public:
   explicit Rules(Mutant mutant = Mutant::kNone) : mutant_(mutant) {}
 
-  // Whether a service that restarts goes on with what it had heard.
+  // True if a restarted service resumes the reactions to the events in its inbox.
   bool resumes() const;
-  // Whether what a service tells is in the transaction that it tells of.
+  // True if an event is committed in the transaction that it reports.
   bool tells_in_transaction() const;
-  // Whether a service minds that a step is to be taken back, given whether it has heard of it.
+  // True if a service acts on a compensation. `has_come`: the step itself has arrived.
   bool minds_refusal(bool has_come) const;
-  // Whether a reservation that expires is released only if the order is refused as a whole.
+  // True if an expired reservation is released only after the whole order is aborted.
   bool asks_before_release() const;
-  // Whether a reservation expires in spite of a crash.
+  // True if expiry timers are restarted after a crash.
   bool keeps_timers() const;
-  // Whether the bus keeps an event with which its listener fails again and again.
+  // True if the bus keeps an event on which a subscriber fails repeatedly.
   bool keeps_dead_letters() const;
-  // Whether the monitor watches an order that is not over, given whether it is behind its pivot.
+  // True if the monitor watches an open order. `certain`: the order is past its pivot.
   bool watches(bool certain) const;
 
-  // Whether the bus delivers an event only once its own disk has it.
+  // True if the bus delivers an event only once it is durable there.
   bool delivers_only_durable() const;
-  // Whether the bus delivers a letter as fixed by an operator. `operated`: an operator has revived
-  // some letters since the bus started.
+  // True if the bus delivers a letter in `state` as fixed by an operator. `operated`: an operator
+  // has revived some letters since the bus started.
   bool is_fixed(LetterState state, bool operated) const;
-  // The checkpoint of the bus.
+  // Encodes the checkpoint of the bus.
   std::string checkpoint(const PackedLetters& letters) const;
-  // Those of any service.
+  // The rules common to all services, with this mutant if it is one of theirs.
   services::Rules of_services() const;
 
  private:

@@ -29,7 +29,7 @@ namespace {
 
 constexpr Site kUndeliverable("choreography.shipping.undeliverable", ChoiceClass::kAmbient);
 constexpr Site kUnconfirmed("choreography.provider.unconfirmed", ChoiceClass::kAmbient);
-// It fails with an event each time that it comes, until somebody sees to it.
+// A buggify site: a poison message. The service fails on each delivery until an operator fixes it.
 constexpr Site kPoisoned("choreography.poisoned", ChoiceClass::kFault);
 
 // The servers that have a role (places.h).
@@ -79,7 +79,7 @@ uint64_t checkpoint_every(const Setup& setup) {
   return static_cast<uint64_t>(options_of(setup).checkpoint_every());
 }
 
-// --- Who is there ---
+// --- Processes ---
 
 services::Actions actions_of(Env& env, const Setup& setup, std::string_view service) {
   const wire::Options& options = options_of(setup);
@@ -110,7 +110,7 @@ std::unique_ptr<Process> make_participant(Env& env, const Setup& setup, std::str
                               .batch_events = options.batch_events()});
 }
 
-// Some customers never confirm what they are to pay, and he waits for them.
+// Some customers never confirm their payment. The provider then keeps answering "pending".
 std::unique_ptr<Process> make_provider(Env& env, const Setup& setup) {
   const wire::Options& options = options_of(setup);
   services::Actions actions = saga::provider(env, options.declined_percent());
@@ -151,7 +151,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   return make_provider(env, setup);
 }
 
-// --- What they promise ---
+// --- Checks ---
 
 DisksPtr disks_of(const Setup& setup) {
   return setup.views->get<Disks>(places_of(setup.servers), saga::order_saga());
@@ -162,7 +162,7 @@ saga::Terms terms_of(const Setup& setup) {
   return {.pieces = options.pieces(), .locks = !options.without_locks()};
 }
 
-// That nothing is lost on the way from one service to the next.
+// The checks that no event is lost between services.
 std::vector<CheckSpec> checks_of_events() {
   return {
       {"Outbox", "a service's changes and the event that tells of them are one transaction",

@@ -1,4 +1,4 @@
-// Sagas without an orchestrator, as the testbed knows them.
+// Registers choreographed sagas with the testbed.
 #pragma once
 
 #include "sim/run/protocol.h"

@@ -1,4 +1,4 @@
-// News to and from messages.
+// Conversions between events and messages.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace seedbed::choreography {
 
-// Valid as long as the message.
+// The result is valid as long as `message`.
 NewsView view_of(const wire::Event& message);
 void to_wire(const NewsView& news, wire::Event* message);
 wire::Publish::Request publish(const NewsView& news);

@@ -1,4 +1,4 @@
-// What is in messages and writes, in a few words, for people who read reports.
+// Short descriptions of the choreography's messages, disk writes and probes, for reports.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace seedbed::choreography {
 
-// Of a `send` event, or of a `durable` one; empty: its name is enough.
+// Describes a `send` or `durable` event. Returns an empty string if the event's name suffices.
 std::string content(const TraceEvent& event);
-// Of a probe; empty: nothing to show.
+// Describes a probe. Returns an empty string if there is nothing to show.
 std::string caption(const TraceEvent& event);
 
 }  // namespace seedbed::choreography

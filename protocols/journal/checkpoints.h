@@ -1,4 +1,4 @@
-// How a server keeps its journal short.
+// Periodic checkpoints, which keep a server's journal short.
 //
 //   env.spawn("checkpoint", [&] {
 //     keep_checkpointing(env, journal, changed, 48, [&] { return encode(state); });
@@ -14,8 +14,9 @@
 
 namespace seedbed::journal {
 
-// Blocks for ever. Whenever so many records have come, `state`, which is what all that was appended
-// amounts to, takes their place. `changed` is notified whenever something is appended.
+// Blocks forever. After each `every` records, replaces the journal's records with a checkpoint.
+// `state()` must return the encoded state after all appended records. The caller notifies `changed`
+// after each append.
 [[noreturn]] void keep_checkpointing(Env& env, Journal& journal, Signal& changed, uint64_t every,
                                      const std::function<std::string()>& state);
 

@@ -1,4 +1,4 @@
-// DiskJournal: a journal on the disk of its server, in the write-ahead log of protocols/storage.
+// DiskJournal: a journal on the server's own disk, in the write-ahead log of protocols/storage.
 //
 //   auto journal = std::make_unique<DiskJournal>(env, 16 << 10);
 #pragma once
@@ -13,7 +13,7 @@ namespace seedbed::journal {
 // The directory of the log on a server's disk.
 inline constexpr std::string_view kDirectory = "journal";
 
-// What it says of its recovery, under names that a protocol lists (ProtocolSpec::probes).
+// The probes that recovery reaches. A protocol lists these names in ProtocolSpec::probes.
 struct JournalProbes {
   ProbeName torn = "journal.torn_tail_recovered";
   ProbeName from_checkpoint = "journal.recovered_from_checkpoint";
@@ -36,7 +36,7 @@ class DiskJournal final : public Journal {
   }
   Place end() const override { return wal_.end(); }
   uint32_t life() const override { return number(env_.incarnation()); }
-  // Nobody else has this disk.
+  // No other server can write to this disk, so there is nothing to confirm.
   void confirm() override {}
 
  private:

@@ -13,7 +13,7 @@ Result<JournalContents> GroupJournal::recover() {
   return machine_.contents();
 }
 
-// Nobody else appends as long as this member leads: the records come in the order of these calls.
+// Only the leader appends, so the log holds the records in the order of these calls.
 Place GroupJournal::append(std::vector<JournalRecord> records) {
   if (!member_.propose(encode_append(records))) env_.fail_stop("its group does not follow it");
   end_ += records.size();
@@ -32,7 +32,7 @@ bool GroupJournal::checkpoint(Place place, std::string_view state) {
 
 namespace {
 
-// Checks go by it (invariants_journal.h).
+// Turns on the commit probes that DurableJournal (invariants_journal.h) reads.
 raft::GroupOptions telling(raft::GroupOptions options) {
   options.tells_commits = true;
   return options;

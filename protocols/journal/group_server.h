@@ -1,7 +1,7 @@
-// GroupServer: a server that a group of machines stands for (Gray, Lamport: "Consensus on
+// GroupServer: one logical server, replicated on a Raft group (Gray, Lamport: "Consensus on
 // Transaction Commit", ACM TODS 31(1), 2006; Corbett et al.: "Spanner", OSDI 2012, section 2). All
-// keep its journal by Raft; whoever leads the group is the server, until it is deposed. Nothing
-// else is different: the server writes to its journal, and need not know how that is kept.
+// members replicate the journal, and the leader runs the server until it is deposed. The server
+// uses the Journal interface, and does not know that it is replicated.
 //
 //   GroupServer coordinator(env, {.config = config}, [&](std::unique_ptr<Journal> journal) {
 //     return std::make_unique<Coordinator>(env, roles, options, std::move(journal));
@@ -18,10 +18,11 @@
 
 namespace seedbed::journal {
 
-// A journal that is a group's log. For the leader, in one term.
+// A journal stored in a Raft log. Only the leader uses it, and only for one term.
 class GroupJournal final : public Journal {
  public:
-  // All of these must outlive it. `applied` is notified whenever the machine has changed.
+  // The arguments must outlive the journal. The caller notifies `applied` whenever `machine`
+  // changes.
   GroupJournal(Env& env, raft::GroupMember& member, const JournalMachine& machine, Signal& applied,
                raft::Term term);
 
@@ -44,10 +45,10 @@ class GroupJournal final : public Journal {
 
 class GroupServer final : public Process, private raft::GroupService {
  public:
-  // What the group stands for, over the journal.
+  // Creates the server that the leader runs on the replicated journal.
   using MakeServer = std::function<std::unique_ptr<Process>(std::unique_ptr<Journal> journal)>;
 
-  // `took_over` is reached whenever this machine begins to lead.
+  // The probe `took_over` is reached whenever this member becomes the leader.
   GroupServer(Env& env, raft::GroupOptions options, MakeServer make_server,
               ProbeName took_over = "journal.took_over");
 
@@ -66,7 +67,7 @@ class GroupServer final : public Process, private raft::GroupService {
   JournalMachine machine_;
   Signal applied_;
   raft::GroupMember member_;
-  std::unique_ptr<Process> server_;  // while it leads
+  std::unique_ptr<Process> server_;  // null unless this member is the leader
 };
 
 }  // namespace seedbed::journal

@@ -1,12 +1,11 @@
-// DurableJournal: what a journal can never lose any more, by the disks alone, for the checks of
-// protocols that keep one.
+// DurableJournal: the durable contents of a journal, derived from disk events, for checks.
 //
-//   DurableJournal journal(members);           // one machine: its disk; several: their group
+//   DurableJournal journal(members);           // one node: its disk; several: their Raft log
 //   journal.follow(event,
-//                  [&](std::string_view state, Place place) { ... },   // it begins anew, behind it
-//                  [&](const storage::RecordView& record) { ... });    // the next one
+//                  [&](std::string_view state, Place place) { ... },   // a checkpoint
+//                  [&](const storage::RecordView& record) { ... });    // the next record
 //
-// Places are those of Journal: a record's lsn is that behind it.
+// Positions are those of Journal: a record's lsn is the position after that record.
 #pragma once
 
 #include <string>
@@ -27,13 +26,13 @@ class DurableJournal {
   explicit DurableJournal(std::vector<NodeId> members)
       : grouped_(members.size() > 1), group_(members) {}
 
-  // Of them follow() must see all.
+  // The kinds of event that follow() must see.
   static EventKinds interests() {
     return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kProbe);
   }
-  // Takes in such an event of one of its machines. `begin(state, place)`: what was
-  // told before is void; `state` is the checkpoint behind which the journal begins, and empty, with
-  // place 0, if there is none. `take(record)`: the next record behind that.
+  // Processes one event of a member. Calls `begin(state, place)` when the journal restarts from the
+  // checkpoint `state` at position `place`, which supersedes all records reported so far; without a
+  // checkpoint, `state` is empty and `place` is 0. Calls `take(record)` for each following record.
   template <class Begin, class Take>
   void follow(const TraceEvent& event, Begin begin, Take take) {
     if (grouped_) {
@@ -43,7 +42,7 @@ class DurableJournal {
     }
   }
 
-  // Of a group: the term of the last record. Whoever led it earlier can add nothing any more.
+  // For a group: the term of the last record. Leaders of earlier terms can no longer append.
   raft::Term term() const { return group_.term(); }
 
  private:
@@ -79,10 +78,10 @@ class DurableJournal {
   }
 
   bool grouped_;
-  DurableImage image_;                                // alone: its disk
-  storage::DurableLog log_{std::string(kDirectory)};  // on it
-  raft::SettledLog group_;                            // of the disks of several
-  JournalMachine machine_;                            // in that log
+  DurableImage image_;                                // single node: its disk
+  storage::DurableLog log_{std::string(kDirectory)};  // single node: the log on that disk
+  raft::SettledLog group_;                            // group: the committed Raft log
+  JournalMachine machine_;                            // group: the journal in that log
 };
 
 }  // namespace seedbed::journal

@@ -1,11 +1,11 @@
-// Journal: what a server must find again after a crash.
+// Journal: the log from which a server recovers its state after a crash.
 //
 //   journal.force({encode(Prepared{...})});                   // Blocks until it is durable.
-//   const Place end = journal.append({encode(End{...})});     // some time later it will be
+//   const Place end = journal.append({encode(End{...})});     // durable some time later
 //   journal.checkpoint(end, state);
 //
-// How it is kept is nobody's business: on a disk (disk_journal.h), or by a group of servers. The
-// one promise is that records are kept in the order in which they were appended, without a gap.
+// A journal is stored on a disk (disk_journal.h) or replicated on a Raft group (group_server.h).
+// Both keep records in the order in which they were appended, without gaps.
 #pragma once
 
 #include <cstdint>
@@ -18,42 +18,42 @@
 
 namespace seedbed::journal {
 
-// A record as the journal sees it: the type is the owner's.
+// One record. The journal's user defines the types, and the journal does not interpret them.
 struct JournalRecord {
   uint8_t type = 0;
   std::string bytes;
 };
 
-// Behind some record of the journal. Later places are greater.
+// A position in the journal, just after a record. Later positions are greater.
 using Place = uint64_t;
 
 struct JournalContents {
-  std::string checkpoint;              // empty: there is none
-  std::vector<JournalRecord> records;  // behind it
+  std::string checkpoint;              // empty if there is none
+  std::vector<JournalRecord> records;  // after the checkpoint
 };
 
 class Journal {
  public:
   virtual ~Journal() = default;
 
-  // Blocks. What is there; call it first, and once. kCorrupt if something was lost that had been
-  // durable: do not serve.
+  // Blocks. Returns the durable contents. Call it once, before any other function. Fails with
+  // kCorrupt if durable data was lost; the server must then not serve.
   virtual Result<JournalContents> recover() = 0;
-  // Appends the records behind all others, all of them or none. Never blocks.
+  // Appends `records` atomically, and returns the position after them. Never blocks.
   virtual Place append(std::vector<JournalRecord> records) = 0;
-  // Blocks until the journal is durable through there. If nobody can know that any more, it never
-  // returns: the process ends.
+  // Blocks until the journal is durable through `place`. If the outcome can no longer be
+  // determined, the process ends and the call does not return.
   virtual void await(Place place) = 0;
-  // Blocks until `state`, which is that behind `place`, has taken the place of all records up to
-  // there. False if that could not be done now.
+  // Blocks until `state`, the state at `place`, has replaced all records through `place`. Returns
+  // false if the checkpoint could not be written; the caller may retry.
   virtual bool checkpoint(Place place, std::string_view state) = 0;
-  // Behind all that was appended.
+  // The position after the last appended record.
   virtual Place end() const = 0;
-  // Of whoever keeps it: what was not in the journal of an earlier life is gone. No two lives have
-  // the same number.
+  // The writer's incarnation, or its term in a group. Each writer has a different number. Records
+  // that an earlier writer failed to make durable never appear later.
   virtual uint32_t life() const = 0;
-  // Blocks until it is certain that nobody else had begun to keep this journal when this was
-  // called. If somebody had, it never returns: the process ends.
+  // Blocks until it is certain that no other writer had taken over at the time of the call. If one
+  // had, the process ends and the call does not return.
   virtual void confirm() = 0;
 
   // Blocks until the records are durable.

@@ -1,10 +1,10 @@
-// JournalMachine: what a journal amounts to that a group of servers keeps in its log. Pure: every
-// member has one, and all that applied the same commands have the same.
+// JournalMachine: a journal as the replicated state machine of a Raft group. Pure: members that
+// have applied the same commands have the same state.
 //
 //   JournalMachine machine;
 //   machine.apply(encode_append({encode(Prepared{...})}));
 //   machine.apply(encode_checkpoint(machine.end(), state));
-//   machine.contents();                       // what a server finds that begins to lead
+//   machine.contents();                       // what a new leader recovers from
 #pragma once
 
 #include <string>
@@ -15,22 +15,24 @@
 
 namespace seedbed::journal {
 
-// Commands of the log.
+// Encodes the command that appends `records`.
 std::string encode_append(const std::vector<JournalRecord>& records);
-// `state` takes the place of all records up to there.
+// Encodes the command that replaces all records through `place` with the checkpoint `state`.
 std::string encode_checkpoint(Place place, std::string_view state);
 
 class JournalMachine {
  public:
-  // False, and nothing changes, if no server can have written that command here.
+  // Applies one command. Returns false and changes nothing if the command is malformed, or is a
+  // checkpoint at a position outside [begin(), end()].
   bool apply(std::string_view command);
 
   const JournalContents& contents() const { return contents_; }
-  // Behind the checkpoint, and behind all records.
+  // The position of the checkpoint, and the position after the last record.
   Place begin() const { return begin_; }
   Place end() const { return begin_ + contents_.records.size(); }
 
-  // All of this as bytes, and back. False, and nothing changes, if the bytes are none of that.
+  // Encodes and decodes the state. restore() returns false and changes nothing if `bytes` is
+  // malformed.
   std::string snapshot() const;
   bool restore(std::string_view bytes);
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr Site kJitter("saga.client.jitter", ChoiceClass::kAmbient);
 constexpr Duration kAnswerTime = 250ms;
-// Who is in haste waits so long.
+// An impatient customer cancels the order after this time.
 constexpr Duration kHaste = 60ms;
 
 }  // namespace

@@ -1,5 +1,5 @@
-// SagaClient: orders something, and asks under the same number until it knows what has become of
-// it.
+// SagaClient: places an order, and retries under the same operation number until it learns the
+// outcome.
 #pragma once
 
 #include <string>
@@ -11,21 +11,21 @@
 
 namespace seedbed::saga {
 
-// Speaks to the orchestrators, whoever of them leads.
+// Calls the orchestrators, and finds their leader by trying each in turn.
 class Customer {
  public:
   Customer(Env& env, std::vector<NodeId> orchestrators, Duration timeout)
       : env_(env), orchestrators_(std::move(orchestrators)), timeout_(timeout) {}
 
-  // Blocks until it is certain what becomes of the saga that does `input`, or for too long: then
-  // that is FATE_OPEN. `in_haste`: it cancels, unless that is certain soon.
+  // Blocks. Starts the saga `operation` with `input`, and returns its outcome, or FATE_OPEN after
+  // the timeout. With `in_haste`, cancels the saga if it is not decided soon.
   wire::Order::Response settle(uint64_t operation, const std::string& input, bool in_haste);
 
  private:
   Env& env_;
   std::vector<NodeId> orchestrators_;
   Duration timeout_;
-  size_t leader_ = 0;  // who is believed to be it
+  size_t leader_ = 0;  // index of the presumed leader
 };
 
 class SagaClient final : public Client {

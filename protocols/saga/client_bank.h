@@ -1,5 +1,5 @@
-// BankClient: has amounts transferred, and cash paid, by sagas, and asks each branch what is on its
-// accounts. No moment is that of all branches.
+// BankClient: runs transfers and withdrawals as sagas, and reads balances from each branch in turn.
+// A read is therefore not a snapshot across branches.
 #pragma once
 
 #include <string>
@@ -25,7 +25,8 @@ class BankClient final : public Client {
 
  private:
   Response read_all(const std::vector<std::string>& accounts);
-  // Takes in what the branch says of those among them that it has. False: it said nothing.
+  // Blocks. Appends to `balances` those of `accounts` that `branch` holds. Returns false if the
+  // branch has not answered by `deadline`.
   bool read_at(const std::string& branch, const std::vector<std::string>& accounts,
                NodeTime deadline, std::vector<Balance>& balances);
 

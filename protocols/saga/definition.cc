@@ -9,7 +9,7 @@
 namespace seedbed::saga {
 namespace {
 
-// Of a step that was not declared before.
+// The index of a dependency that was not declared earlier.
 constexpr uint32_t kNowhere = UINT32_MAX;
 
 }  // namespace
@@ -36,7 +36,7 @@ Definition& Definition::add(std::string_view step, const How& how, StepKind kind
   return *this;
 }
 
-// Steps come after earlier ones only, so that this ends.
+// A step depends only on earlier steps, so the recursion terminates.
 bool Definition::waits_for(uint32_t later, uint32_t earlier) const {
   const std::vector<uint32_t>& after = steps_[later].after;
   return std::any_of(after.begin(), after.end(), [&](uint32_t step) {

@@ -1,4 +1,4 @@
-// Definition: a saga, declared as the business process that it is.
+// Definition: the steps of a saga and their dependencies.
 //
 //   const Definition order = Definition("order")
 //       .compensatable("reserve", {.by = "inventory"})
@@ -6,14 +6,14 @@
 //       .pivot("dispatch", {.by = "shipping", .after = {"charge"}})
 //       .retriable("notify", {.by = "notification", .after = {"dispatch"}});
 //
-// Three kinds of steps (Richardson, "Microservices Patterns", 2nd edition, section 9.2.2): what can
-// be taken back; the pivot, with which it is decided that the saga will be completed; and what is
-// asked for again until it succeeds. A step begins when those are done after which it comes; steps
-// that do not wait for each other run at the same time. If the saga turns back, each step is taken
-// back after those that came after it.
+// There are three kinds of step (Richardson, "Microservices Patterns", 2nd edition, section 9.2.2).
+// A compensatable step can be undone. The pivot is the point of no return: once it succeeds, the
+// saga will complete. A retriable step is retried until it succeeds. A step starts when all its
+// dependencies are done, and independent steps run concurrently. If the saga aborts, each step is
+// compensated after the steps that depend on it.
 //
-// A definition is a value that goes into the log with the saga: one that has begun ends by the
-// definition by which it began, whatever the code says by then.
+// The definition is logged with each saga, so a running saga keeps its definition across upgrades
+// of the code.
 #pragma once
 
 #include <cstddef>
@@ -29,17 +29,17 @@ enum class StepKind : uint8_t { kCompensatable = 1, kPivot, kRetriable };
 
 struct Step {
   std::string name;
-  std::string service;  // who does it
+  std::string service;  // the service that executes it
   StepKind kind{};
-  std::vector<uint32_t> after;  // steps, by their places
+  std::vector<uint32_t> after;  // indices of the steps that it depends on
 
   bool operator==(const Step&) const = default;
 };
 
-// How a step is declared.
+// The arguments of a step's declaration.
 struct How {
   std::string_view by;                       // the service
-  std::vector<std::string_view> after = {};  // steps that are declared before it
+  std::vector<std::string_view> after = {};  // its dependencies, which must be declared earlier
 };
 
 class Definition {
@@ -55,13 +55,13 @@ class Definition {
 
   const std::string& name() const { return name_; }
   const std::vector<Step>& steps() const { return steps_; }
-  // Whether `later` waits for `earlier`, perhaps through others.
+  // True if the step `later` depends on the step `earlier`, directly or transitively.
   bool waits_for(uint32_t later, uint32_t earlier) const;
-  // What makes it no saga, in a sentence; empty if it is one.
+  // Returns a sentence that says why the definition is invalid, or an empty string if it is valid.
   std::string mistake() const;
 
   std::string bytes() const;
-  // Nothing if the bytes are no definition, or one with a mistake.
+  // Decodes a definition. Returns nothing if `bytes` is malformed or the definition is invalid.
   static std::optional<Definition> from(std::string_view bytes);
 
   bool operator==(const Definition&) const = default;

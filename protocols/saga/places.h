@@ -1,5 +1,5 @@
-// Places: which machine does what. First the orchestrators, then the services in the order of their
-// names, then somebody outside, if the services need one.
+// Places: the role of each server. The orchestrators come first, then the services in the order in
+// which they are listed, then the external provider, if there is one.
 //
 //   const Places places = places_of(servers, 1, {"airline", "hotel"});
 //   places.services.at("hotel")                                          // n3
@@ -18,13 +18,13 @@ namespace seedbed::saga {
 struct Places {
   std::vector<NodeId> orchestrators;
   std::map<std::string, NodeId> services;  // by name
-  NodeId provider = kWorld;                // of payments; kWorld: there is none
-  bool complete = true;  // a script may have left out some; then nothing gets done
+  NodeId provider = kWorld;                // the payment provider; kWorld if there is none
+  bool complete = true;  // false if the run lacks a required server; then no saga can finish
 
   bool is_orchestrator(NodeId node) const {
     return std::find(orchestrators.begin(), orchestrators.end(), node) != orchestrators.end();
   }
-  // Empty if none of the services is there.
+  // Returns the name of the service on `node`, or an empty string if there is none.
   std::string service_at(NodeId node) const {
     for (const auto& [service, place] : services) {
       if (place == node) return service;
@@ -33,7 +33,8 @@ struct Places {
   }
 };
 
-// Whatever is sent to somebody who was left out goes to another one, who has no use for it.
+// Assigns the roles to `servers`. The role of a missing server is mapped to another server, which
+// ignores its messages.
 inline Places places_of(const std::vector<NodeId>& servers, int32_t orchestrators,
                         const std::vector<std::string>& names) {
   Places places;

@@ -5,33 +5,33 @@
 namespace seedbed::saga {
 
 bool Rules::takes_back(bool done) const {
-  // ORC-B01: the service has charged the customer, and its answer was lost.
+  // ORC-B01: the service has charged the customer, but its answer was lost, so no refund follows.
   return done || (mutant_ != Mutant::kB01 && mutant_ != Mutant::kCh09);
 }
 
 bool Rules::reverses_order() const {
-  // ORC-B04: goods are back on the shelf while their buyer still pays for them.
+  // ORC-B04: the goods are released while the customer is still charged for them.
   return mutant_ != Mutant::kB04;
 }
 
 bool Rules::may_turn(bool past_pivot) const {
-  // ORC-B13: the parcel is on its way, and the money goes back.
+  // ORC-B13: the customer is refunded although the parcel has been dispatched.
   return !past_pivot || mutant_ == Mutant::kB13;
 }
 
 bool Rules::ends(bool took_back) const {
-  // ORC-B10: each recovery finds it, and has nothing to do for it.
+  // ORC-B10: the saga stays open in every recovery, with nothing left to do.
   return took_back || mutant_ != Mutant::kB10;
 }
 
 size_t Rules::reads(size_t records) const {
-  // ORC-B08: the log has more than one page.
+  // ORC-B08: records after the first page are ignored.
   constexpr size_t kPage = 16;
   return mutant_ == Mutant::kB08 ? std::min(records, kPage) : records;
 }
 
 const Definition& Rules::definition(const Definition& logged, const Definition& today) const {
-  // ORC-B09: by today's definition, step 2 is another one.
+  // ORC-B09: a logged step number refers to a different step in the current definition.
   return mutant_ == Mutant::kB09 ? today : logged;
 }
 
@@ -41,12 +41,12 @@ bool Rules::resumes() const {
 }
 
 bool Rules::keeps_progress() const {
-  // ORC-B11: the whole is tried again, and with it what had succeeded.
+  // ORC-B11: the whole saga is retried, including the steps that had succeeded.
   return mutant_ != Mutant::kB11;
 }
 
 bool Rules::restarts_deadlines() const {
-  // The saga holds its reservations for as long as a service is away.
+  // The saga holds its reservations for as long as a service is unavailable.
   return mutant_ != Mutant::kDeadlineInMemory;
 }
 
@@ -56,40 +56,40 @@ bool Rules::checkpoints_reasons() const {
 }
 
 bool Rules::logs_first() const {
-  // ORC-B02: after a crash nobody knows that the service was asked.
+  // ORC-B02: after a crash, the log does not show that the request was sent.
   return mutant_ != Mutant::kB02;
 }
 
 bool Rules::logs_turn() const {
-  // ORC-B12: a replay at another time finds that there is time left, and goes on.
+  // ORC-B12: recovery finds no abort in the log, and continues the saga.
   return mutant_ != Mutant::kB12;
 }
 
 std::string Rules::key(const std::string& key, uint64_t attempt, uint64_t token) const {
-  // ORC-B03: the service takes it for another request, and charges again.
+  // ORC-B03: the service treats the retry as a new request, and charges again.
   if (mutant_ == Mutant::kB03 && attempt > 1) return key + "#" + std::to_string(attempt);
-  // ORC-B11: as it does with those of another run.
+  // ORC-B11: a restarted saga uses new keys, with the same result.
   if (mutant_ == Mutant::kB11) return key + "@" + std::to_string(token);
   return key;
 }
 
 bool Rules::insists() const {
-  // ORC-B06: the error is in some log file, and the customer's money is gone.
+  // ORC-B06: the compensation is abandoned, and the customer is never refunded.
   return mutant_ != Mutant::kB06;
 }
 
 bool Rules::silence_is_failure() const {
-  // A time-out is an exception like any other.
+  // A step that timed out is assumed to have failed, although it may have been executed.
   return mutant_ == Mutant::kCh09;
 }
 
 bool Rules::tells_late() const {
-  // After a crash the saga may end otherwise.
+  // A crash can erase the outcome, and the saga may then end differently.
   return mutant_ != Mutant::kToldEarly;
 }
 
 bool Rules::writes_off(bool escalated) const {
-  // Steps that no operator has seen count as settled, and nobody carries them out.
+  // Steps that no operator has seen count as resolved, and are never executed.
   return escalated || mutant_ == Mutant::kWritesOffEverything;
 }
 

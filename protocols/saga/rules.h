@@ -1,5 +1,5 @@
-// The rules on which an orchestrator rests, each a small function with a name. Each mutant is
-// written beside the rule that it breaks, in rules.cc.
+// The safety rules of the orchestrator, as one small function each. rules.cc has each mutant beside
+// the rule that it breaks.
 #pragma once
 
 #include <cstddef>
@@ -15,47 +15,48 @@ class Rules {
  public:
   explicit Rules(Mutant mutant = Mutant::kNone) : mutant_(mutant) {}
 
-  // --- What the log says comes next ---
+  // --- Choosing the next step ---
 
-  // Whether a step is taken back that has begun, given whether it is known to be done.
+  // True if a started step is compensated. `done`: its success is logged.
   bool takes_back(bool done) const;
-  // Whether a step is taken back only after those that came after it.
+  // True if a step is compensated only after the steps that depend on it.
   bool reverses_order() const;
-  // Whether a saga may turn back, given whether it is behind its pivot.
+  // True if a saga may be aborted. `past_pivot`: its pivot has succeeded, or may have.
   bool may_turn(bool past_pivot) const;
-  // Whether it ends, having turned, given whether anything was taken back.
+  // True if an aborted saga ends. `took_back`: at least one step was compensated.
   bool ends(bool took_back) const;
 
   // --- Recovery ---
 
-  // How many of so many records behind the checkpoint are read.
+  // Returns how many of the `records` after the checkpoint are replayed.
   size_t reads(size_t records) const;
-  // By which definition a saga goes on: that with which it began, or that of today.
+  // Returns the definition that a saga follows: the `logged` one, or the current one, `today`.
   const Definition& definition(const Definition& logged, const Definition& today) const;
-  // Whether sagas that were open go on.
+  // True if open sagas are resumed.
   bool resumes() const;
-  // Whether they go on from where they were.
+  // True if a resumed saga keeps the progress that it had logged.
   bool keeps_progress() const;
-  // Whether the deadlines of open sagas start again.
+  // True if the deadlines of open sagas are restarted.
   bool restarts_deadlines() const;
-  // Whether a checkpoint holds the reason why a client's last saga was aborted.
+  // True if a checkpoint holds the reason why a client's last saga was aborted.
   bool checkpoints_reasons() const;
 
-  // --- Asking ---
+  // --- Requests and replies ---
 
-  // Whether a service is asked only when the log has it.
+  // True if a request is sent only once it is durably logged.
   bool logs_first() const;
-  // Whether it is written down that a saga turns back because it took too long.
+  // True if an abort after a timeout or a cancellation is logged.
   bool logs_turn() const;
-  // The key under which a service is asked, from attempt 1, by an orchestrator of that token.
+  // Returns the idempotency key for an attempt under the fencing token `token`. Attempts count from
+  // 1.
   std::string key(const std::string& key, uint64_t attempt, uint64_t token) const;
-  // Whether a compensation is asked for until it is done.
+  // True if a compensation is retried until it succeeds.
   bool insists() const;
-  // Whether no answer is an answer.
+  // True if a timeout is treated as a refusal.
   bool silence_is_failure() const;
-  // Whether a client is told only what the log has.
+  // True if a client gets an outcome only once it is durable.
   bool tells_late() const;
-  // Whether an operator's write-off covers a pending step, given whether that was escalated.
+  // True if an operator's write-off covers a pending step. `escalated`: the step was escalated.
   bool writes_off(bool escalated) const;
 
  private:

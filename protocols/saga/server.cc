@@ -1,6 +1,6 @@
 // Invariants:
-//   1. A service is asked only for what the log has.
-//   2. A client is told only what the log has.
+//   1. A request is sent to a service only after it is durable in the log.
+//   2. An outcome is sent to a client only after it is durable in the log.
 #include "protocols/saga/server.h"
 
 #include <utility>
@@ -14,9 +14,9 @@ namespace seedbed::saga {
 namespace {
 
 constexpr Site kJitter("saga.ask.jitter", ChoiceClass::kAmbient);
-// It turns back although there is time left, as a busy one might.
+// A buggify site: the saga's deadline expires early.
 constexpr Site kImpatient("saga.impatient", ChoiceClass::kFault);
-// A client that hears nothing for so long asks again.
+// The longest time that a client's request waits for an outcome. The client then retries.
 constexpr Duration kHold = 80ms;
 
 std::vector<Record> decode(const std::vector<journal::JournalRecord>& records, bool& whole) {
@@ -105,7 +105,7 @@ Result<wire::Order::Response> Server::on_order(const wire::Order::Request& reque
   }
   const NodeTime until = env_.now() + kHold;
   while (orchestrator_.outcome(id).fate == Fate::kOpen && env_.now() < until) {
-    // What is left may be too short for a clock that drifts.
+    // With clock drift, the remaining time may round to zero, so stop at the first timeout.
     if (!changed_.wait_for(until - env_.now())) break;
   }
   const Outcome outcome = orchestrator_.outcome(id);
@@ -193,7 +193,7 @@ bool Server::take_in(const Ask& ask, const Result<services::wire::Perform::Respo
   if (!answer || answer->reply == Reply::kLater) return false;
   if (answer->reply == Reply::kStale) env_.fail_stop("another orchestrator has taken over");
   const bool done = answer->reply == Reply::kDone;
-  // What must succeed is not refused for good.
+  // A compensation or a retriable step must succeed, so a refusal is retried.
   const bool retriable =
       orchestrator_.wants(ask) &&
       orchestrator_.open().at(ask.saga).definition().steps()[ask.step].kind == StepKind::kRetriable;

@@ -1,11 +1,11 @@
-// Server: the process around the orchestrator (core/orchestrator.h). It writes to the log what that
-// decides, asks services until they answer, and tells clients what became of their sagas.
+// Server: the process that runs the orchestrator (core/orchestrator.h). It logs the orchestrator's
+// records, retries requests to services until they are answered, and reports outcomes to clients.
 //
 //   Server server(env, {.definition = order, .services = {{"inventory", n2}, ...}}, journal);
 //
-// The log is a journal: on its own disk, or that of a group. Then whoever leads the group carries
-// on, under a new token. One that was paused may believe for a while that it still leads: services
-// refuse its token, and it ends itself.
+// The log is a journal, on the local disk or in a Raft group. In a group, each new leader continues
+// the sagas under a greater fencing token. A deposed leader may not know that it was replaced; it
+// exits when a service refuses its token.
 #pragma once
 
 #include <functional>
@@ -24,23 +24,23 @@
 
 namespace seedbed::saga {
 
-// What an operator says: whatever he was called for is settled by hand.
+// The operator's command that marks all escalated steps as resolved manually.
 inline constexpr std::string_view kWriteOffOrder = "write_off";
 
-// Which service does a part of a saga, where that depends on what the saga is about: "the payer's
-// branch".
+// Maps a step's role, such as "the payer's branch", to the name of a service, given the saga's
+// input.
 using Who = std::function<std::string(const std::string& part, const std::string& input)>;
 
 struct ServerOptions {
-  Definition definition;                   // of the sagas that begin from now on
+  Definition definition;                   // for new sagas
   std::map<std::string, NodeId> services;  // by name
-  Who who = nullptr;                       // empty: each step has the name of a service
-  Duration deadline = 2s;                  // then a saga turns back, if it still can
-  Duration operator_after = 2500ms;  // an operator is called for what must succeed and does not
-  uint64_t checkpoint_every = 48;    // records
+  Who who = nullptr;                       // null if each step names its service directly
+  Duration deadline = 2s;                  // then a saga is aborted, if it still can be
+  Duration operator_after = 2500ms;        // then a request that must succeed is escalated
+  uint64_t checkpoint_every = 48;          // records
   Rules rules = Rules();
-  // Describes its state for the check Recovered. Not for a group's journal: there, a position that
-  // was never committed may hold other records later.
+  // True if the server describes its state for the check Recovered. Leave it false for a replicated
+  // journal, where an uncommitted position may later hold a different record.
   bool reports_state = false;
 };
 
@@ -53,14 +53,15 @@ class Server final : public Process {
 
  private:
   Result<wire::Order::Response> on_order(const wire::Order::Request& request);
-  // Appends the records, and has the services asked once they are durable.
+  // Appends the records of `effects`, and sends its requests once the records are durable.
   void carry_out(const Effects& effects);
-  // These block. Until the service has answered, or need not be asked any more:
+  // Blocks. Retries `ask` until the service answers or the request is no longer pending.
   void ask(const Ask& ask);
   services::Request request_for(const Ask& ask, uint64_t attempt) const;
   NodeId service_for(const Ask& ask) const;
-  // True if that was an answer that decides.
+  // Passes `response` to the orchestrator. Returns true if it is final, false if a retry is needed.
   bool take_in(const Ask& ask, const Result<services::wire::Perform::Response>& response);
+  // Blocks until the deadline of the saga `id`, and then aborts the saga if that is still possible.
   void watch_deadline(const SagaId& id);
   void report_state();
 

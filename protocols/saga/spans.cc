@@ -30,7 +30,8 @@ class SpansOfBank final : public EventSink {
   }
 
  private:
-  // Where money leaves for good, nobody knows what there should be.
+  // A read of accounts that exchange money with other accounts has no fixed sum, and counts as
+  // correct.
   bool adds_up(const BalancesRead& read) const {
     int64_t gained = 0;
     for (const Balance& balance : read.balances) {

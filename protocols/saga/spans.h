@@ -1,6 +1,6 @@
-// What it costs the bank that its branches commit independently, for those who measure: "money on
-// its way" from the moment on at which it has left an account until it is on one; and "sum without
-// it", a read of accounts that does not add up for that reason.
+// Measures the cost of independent commits in the bank. Calls `went_on` with two kinds of span:
+// "money on its way", from the debit of a transfer to its credit; and "sum without it", a read
+// whose sum is wrong because of money in transit.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
-// The shop, whose orders are sagas, and beside it the bank (spec_bank.h): the workload says which
-// of them is open.
+// The protocol `saga` has two applications, the shop and the bank (spec_bank.h). The workload
+// selects one.
 #include "protocols/saga/spec.h"
 
 #include <algorithm>
@@ -58,8 +58,8 @@ Terms terms_of(const Setup& setup) {
   return {.pieces = options.pieces(), .locks = !options.without_locks()};
 }
 
-// Adds those of one business, which are asked for in its runs only. What several businesses
-// promise by the same name, each is held to in its own way.
+// Adds the checks `more` to `specs`, for runs of the bank if `bank` is true, else for runs of the
+// shop. If both have a check of the same name, each run uses its own application's version.
 void add_checks_of(bool bank, std::vector<CheckSpec> more, std::vector<CheckSpec>& specs) {
   for (CheckSpec& spec : more) {
     const auto same = std::find_if(specs.begin(), specs.end(),
@@ -79,7 +79,7 @@ void add_checks_of(bool bank, std::vector<CheckSpec> more, std::vector<CheckSpec
   }
 }
 
-// Those that name what is wrong come before those that see what comes of it.
+// Checks that find a cause are listed before checks that find its consequences.
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs =
       checks_by_disks({"LogBeforeAct", "AnswerDurable", "OneToken", "NoWayBack", "NoWayForward",

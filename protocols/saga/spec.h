@@ -1,4 +1,4 @@
-// Sagas as the testbed knows them.
+// Registers orchestrated sagas with the testbed.
 #pragma once
 
 #include "sim/run/protocol.h"

@@ -23,14 +23,14 @@ TransfersPtr transfers_of(const Setup& setup) {
   return setup.views->get<Transfers>(disks_of_bank(setup));
 }
 
-// Which branch does the payer's part of a transfer, and which the payee's.
+// Maps the payer's and the payee's role in a transfer to their branches.
 Who branches_of(const Places& places) {
   return [branches = places.services.size()](const std::string& part, const std::string& input) {
     return branch_for(part, transfer_from(input).value_or(Transfer()), branches);
   };
 }
 
-// By the books of the branches. Of accounts from which one alone pays, none is overdrawn.
+// AddsUp for the branches' ledgers. An account that no other account covers must not be overdrawn.
 std::unique_ptr<Checker> make_books_of_branches(const Setup& setup) {
   return make_adds_up(disks_of_bank(setup), [](const std::string& row) {
     const std::string account = row.substr(row.find('/') + 1);
@@ -48,7 +48,7 @@ CheckSpec seen_by_clients(std::string_view name, std::string promise,
           }};
 }
 
-// One branch has all accounts that such a check looks at, so money on its way excuses nothing.
+// For a check whose accounts are all at one branch, so that money in transit excuses nothing.
 template <class T>
 CheckSpec within_one_branch(std::string_view name, std::string promise) {
   return {std::string(name), std::move(promise), Evidence::kClients,

@@ -1,5 +1,4 @@
-// The bank whose transfers are sagas, for the spec: who is there, what clients ask, and what is
-// promised.
+// The bank's part of the spec: its roles, processes, client and checks.
 #pragma once
 
 #include <memory>

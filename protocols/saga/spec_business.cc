@@ -17,7 +17,7 @@
 namespace seedbed::saga {
 namespace {
 
-// What is wrong with it, in a sentence; empty if nothing is.
+// Returns a sentence that says why `business` is invalid, or an empty string if it is valid.
 std::string mistake_in(const Business& business) {
   const std::string mistake = business.saga.mistake();
   if (!mistake.empty()) return mistake;
@@ -70,8 +70,8 @@ std::vector<CheckSpec> checks_of(const Business& business, const DisksOf& disks_
   return on_disks_that_keep(std::move(specs));
 }
 
-// Planted bugs of the orchestrator and of services, whatever they are about; not those that need
-// the shop's locks, its provider, or another version of its saga.
+// The mutants that apply to any saga. The others need the shop's locks, its provider, or a second
+// version of its definition.
 std::vector<MutantSpec> mutants_of_any_business() {
   std::vector<MutantInfo> any;
   std::copy_if(
@@ -107,7 +107,7 @@ ProtocolSpec spec_of(Business business) {
   spec.checks = checks_of(
       business, [=](const Setup& setup) { return setup.views->get<Disks>(places_for(setup)); });
   spec.mutants = mutants_of_any_business();
-  spec.weaknesses.clear();  // what a refusal costs others, no check of these knows
+  spec.weaknesses.clear();  // no check here judges isolation
   spec.guarantees = {{Guarantee::kCoherence, {"AddsUp", "EachStepOnce"}, ""},
                      {Guarantee::kIsolation, {}, "sagas are not isolated from each other"},
                      {Guarantee::kDurability, {"LogBeforeAct", "AnswerDurable", "ToldTrue"}, ""}};

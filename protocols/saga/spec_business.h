@@ -1,5 +1,5 @@
-// Business: a saga of your own, with what each of its services does, as a protocol that the testbed
-// runs, breaks and checks.
+// Business: turns your own saga and its services' actions into a protocol that the testbed runs
+// with faults and checks.
 //
 //   Business trips{.name = "trips", .summary = "a seat, a room, and the money for both"};
 //   trips.saga = Definition("trip")
@@ -9,15 +9,15 @@
 //   trips.actions["pay"] = {.perform = pay};
 //   const std::vector<ProtocolSpec> protocols{spec_of(trips)};       // for run_command_line()
 //
-// An action changes rows of its service, or refuses. It need not know how often it is asked, or who
-// crashes. Rows are numbers, and count from what was there at first; whatever leaves one row comes
-// to another of the same kind ("seats/free", "seats/c7.12"), so that each kind adds up to nothing.
-// A row that ends in the name of a saga (Request::work) belongs to it, and does not fall below 0.
+// An action changes rows of its service, or refuses. It need not handle duplicates or crashes. A
+// row is a number, relative to its initial value. An amount that leaves one row must be added to
+// another row of the same kind ("seats/free", "seats/c7.12"), so that each kind sums to zero. A row
+// whose name ends in a saga's name (Request::work) belongs to that saga, and must not be negative.
 //
-// Clients order by the workload "purchases": order_of(request) says what, for whom, and how much.
+// Clients use the workload "purchases": order_of(request) returns the item, customer and quantity.
 //
-// Machines: as many orchestrators as the option says, then the services in the order in which the
-// saga names them first. The options are those of the protocol `saga` (saga.proto).
+// Servers: first `options.orchestrators` orchestrators, then the services in the order of their
+// first steps. The options are those of the protocol `saga` (saga.proto).
 #pragma once
 
 #include <string>
@@ -34,11 +34,12 @@ struct Business {
   std::string name;
   std::string summary;
   Definition saga = {};
-  services::Actions actions = {};  // what each step does, and how it is taken back; by step
-  services::Rows stock = {};       // what is there at first, of rows that can be used up
+  services::Actions actions = {};  // each step's action and compensation, by step name
+  services::Rows stock = {};       // initial values of the rows that can be used up
 };
 
-// Throws ConfigError if the saga is none, or a step has no action, or one that does not fit it.
+// Throws ConfigError if the saga is invalid, or a step's action is missing or does not fit its
+// kind.
 ProtocolSpec spec_of(Business business);
 
 }  // namespace seedbed::saga

@@ -1,5 +1,5 @@
-// What all protocols that carry sagas out say of themselves in the same words: what they survive,
-// and what they promise.
+// The parts of a spec that orchestrated and choreographed sagas share: fault tolerance, checks and
+// options.
 //
 //   std::vector<CheckSpec> specs = checks_by_disks({"NoWayBack", "AllEnd"}, disks_of);
 #pragma once
@@ -19,22 +19,22 @@
 
 namespace seedbed::saga {
 
-// Whatever crashes must come back: each service is there once.
+// Any server may crash, but each must return, because services are not replicated.
 Tolerance survives(const Setup& setup);
 
-// The disks of a run, as its checks share them.
+// Returns the view of a run's disks that its checks share.
 using DisksOf = std::function<DisksPtr(const Setup& setup)>;
 
-// Those of these names that need nothing but the disks, in that order.
+// Returns the checks called `names`, in that order. Each must be a check that needs only the disks.
 std::vector<CheckSpec> checks_by_disks(std::initializer_list<std::string_view> names,
                                        const DisksOf& disks_of);
 
-// On which terms a shop sells.
+// The shop's configuration, as its checks need it.
 struct Terms {
-  int64_t pieces = 0;  // of each item, at first
-  bool locks = true;   // what is reserved for others is not yet sold
+  int64_t pieces = 0;  // initial stock of each item
+  bool locks = true;   // true if reserved goods do not count as sold
 };
-// What only a shop promises, of whom goods and money are.
+// The checks that are specific to the shop: those of its goods and money.
 std::vector<CheckSpec> checks_of_shop(const DisksOf& disks_of,
                                       const std::function<Terms(const Setup& setup)>& terms_of);
 
@@ -43,13 +43,13 @@ CheckSpec check_of_requests(const DisksOf& disks_of, InputMatches matches);
 // PublishedDurable. `bus_of` is empty where there is no bus.
 CheckSpec check_of_outboxes(const DisksOf& disks_of,
                             const std::function<BusView(const Setup& setup)>& bus_of);
-// For checks of timers.
+// The clock bounds of the scenario, for checks of timers.
 ClockBounds clocks_of(const Setup& setup);
 
-// Progress, where each service is there once.
+// The check Progress, for unreplicated services.
 CheckSpec check_of_progress(const DisksOf& disks_of);
 
-// All of them rest on disks that keep what they have confirmed.
+// Marks each of `specs` as assuming that disks keep synced data.
 std::vector<CheckSpec> on_disks_that_keep(std::vector<CheckSpec> specs);
 
 // The options that describe the shop and its provider, its clients and its checkpoints.

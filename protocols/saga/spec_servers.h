@@ -1,5 +1,5 @@
-// What every protocol is made of whose sagas an orchestrator leads: its processes, by the options
-// of a scenario, and what it says of itself whatever its sagas are about.
+// The parts of a spec that all orchestrated sagas share: processes configured by a scenario's
+// options, and the fields that do not depend on the application.
 //
 //   ProtocolSpec spec = orchestrated("trips", "a seat, a room, and the money for both");
 //   spec.make_process = [](Env& env, const Setup& setup) { ... make_orchestrator(...) ... };
@@ -25,14 +25,14 @@ namespace seedbed::saga {
 const wire::Options& options_of(const Setup& setup);
 Mutant mutant_of(const Setup& setup);
 
-// The orchestrator, or a member of the group that stands for it.
+// Creates the orchestrator, or one member of its Raft group.
 std::unique_ptr<Process> make_orchestrator(Env& env, const Setup& setup, const Places& places,
                                            const Definition& saga, const Who& who = nullptr);
-// One of the others. `outside`: who does what is done outside.
+// Creates a service. `outside` is its external provider, if it has one.
 std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Actions actions,
                                       NodeId outside = kWorld);
 
-// Without processes, clients, checks and guarantees: they depend on what the sagas are about.
+// Returns a spec without processes, clients, checks and guarantees, which the application adds.
 ProtocolSpec orchestrated(std::string name, std::string summary);
 
 // Sets what depends on where the servers are: `survives`, `needs_server` and `objects_to`. Beside

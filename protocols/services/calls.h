@@ -1,11 +1,11 @@
-// How one part calls another: with a deadline, and until then again and again, with pauses that
-// grow and that chance spreads, so that those whom one outage has brought into step do not come
-// back all at once (Brooker, "Exponential Backoff and Jitter", AWS Architecture Blog, 2015).
+// Calls that are retried until a deadline, with exponential backoff and jitter. Jitter keeps
+// callers that one outage has synchronized from retrying all at once (Brooker, "Exponential Backoff
+// and Jitter", AWS Architecture Blog, 2015).
 //
 //   const auto answer = call_until<wire::Select>(env, kJitter, {database, deadline},
 //                                                [&](uint64_t attempt) { return request; });
 //
-// Whatever is called so must be idempotent.
+// The request must be idempotent.
 #pragma once
 
 #include <algorithm>
@@ -14,11 +14,12 @@
 
 namespace seedbed::services {
 
-// For one attempt.
+// The timeout of one attempt.
 inline constexpr Duration kAnswerTime = 120ms;
-// Between two attempts.
+// The longest backoff between two attempts.
 inline constexpr Duration kLongestPause = 160ms;
 
+// Exponential backoff with full jitter.
 class Pauses {
  public:
   Pauses(Env& env, const Site& jitter) : env_(env), jitter_(jitter) {}
@@ -39,13 +40,15 @@ class Pauses {
   uint64_t attempt_ = 0;
 };
 
+// The target and the deadline of a call.
 struct Errand {
   NodeId to{};
   NodeTime deadline{};
 };
 
-// Blocks until there is an answer, or until the deadline: then kTimeout, and nobody knows what
-// happened. `make_request(attempt)`, from 1.
+// Blocks until a response arrives, and returns it. Fails with kTimeout at the deadline; the request
+// may then have been executed or not. `make_request(attempt)` builds each request, counting
+// attempts from 1.
 template <class Rpc, class MakeRequest>
 Result<typename Rpc::Response> call_until(Env& env, const Site& jitter, const Errand& errand,
                                           MakeRequest make_request) {

@@ -1,7 +1,7 @@
 // Invariants:
-//   1. Of the requests with one key, one is performed; it is taken back once, and only then.
-//   2. Once a request was taken back, it is never performed, also if it comes later.
-//   3. Whoever has been replaced changes nothing.
+//   1. A request is executed at most once per key. It is undone at most once, and only if executed.
+//   2. A request that arrives after its compensation is never executed.
+//   3. A request with a stale fencing token changes nothing.
 #include "protocols/services/desk.h"
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace seedbed::services {
 namespace {
 
-// What somebody outside has not answered yet about that key.
+// Returns the numbers of the outbox entries for `key`, which the provider has not yet answered.
 std::vector<uint64_t> posts_about(const PackedStore& store, const std::string& key) {
   std::vector<uint64_t> about;
   for (const auto& [number, post] : store.posts()) {
@@ -20,7 +20,7 @@ std::vector<uint64_t> posts_about(const PackedStore& store, const std::string& k
   return about;
 }
 
-// A request at the desk, and the transaction that it comes to.
+// One request being handled, and the transaction that it produces.
 struct Case {
   const PackedStore& store;
   const Action& action;

@@ -1,13 +1,13 @@
-// The desk of a service: decides what a request comes to, whatever came before it: a copy of it,
-// its own cancellation, an answer that got lost. Pure: what it decides is a transaction for the
-// store.
+// The idempotent request handler of a service. It decides the outcome of a request, given any
+// earlier duplicate or compensation (Helland, "Idempotence Is Not a Medical Condition", ACM Queue
+// 10(4), 2012). Pure: the result is an answer and a transaction for the store.
 //
 //   const Actions payment{{"charge", {.perform = charge, .undo = pay_back, .outside = true}}};
 //   const Verdict verdict = decide(store, payment, request, Rules());
 //   if (verdict.transaction) store.take(kTransaction, encode(*verdict.transaction));
 //
-// What a service does is written as functions that change rows. That each happens once, or is taken
-// back, is none of their business.
+// Business logic is a set of functions that change rows. The handler deduplicates requests and
+// compensations, so those functions need not.
 #pragma once
 
 #include <functional>
@@ -24,7 +24,7 @@
 
 namespace seedbed::services {
 
-// The rows of a store, and what a transaction will change of them.
+// A store's rows, overlaid with the uncommitted changes of one transaction.
 class Draft {
  public:
   explicit Draft(const Rows& rows) : rows_(&rows) {}
@@ -32,20 +32,21 @@ class Draft {
 
   int64_t at(const std::string& row) const;
   void add(const std::string& row, int64_t amount);
-  // What one row loses, the other one gains.
+  // Subtracts `amount` from the row `from`, and adds it to the row `to`.
   void move(const std::string& from, const std::string& to, int64_t amount) {
     add(from, -amount);
     add(to, amount);
   }
-  // Of all rows whose names begin so.
+  // Returns the sum of all rows whose names start with `prefix`.
   int64_t sum(std::string_view prefix) const;
   const Rows& changed() const { return changed_; }
-  // The same, for a transaction; the draft begins anew.
+  // Returns the changed rows, and resets the draft.
   Rows take_changed() { return std::exchange(changed_, {}); }
+  // Discards the changes.
   void take_back() { changed_.clear(); }
 
  private:
-  // What the row holds without the changes.
+  // Returns the committed value of `row`.
   int64_t kept(const std::string& row) const;
 
   std::variant<const Rows*, const RowTable*> rows_;
@@ -55,11 +56,11 @@ class Draft {
 enum class Reply : uint8_t { kDone = 1, kRefused, kLater, kStale };
 struct Answer {
   static Answer done() { return {.reply = Reply::kDone, .reason = {}}; }
-  // For good.
+  // A final refusal: a retry gets the same answer.
   static Answer refuse(std::string reason) {
     return {.reply = Reply::kRefused, .reason = std::move(reason)};
   }
-  // It cannot be said yet. Nothing changes, and whoever asks will ask again.
+  // The request cannot be decided yet. Nothing changes, and the caller retries.
   static Answer later() { return {.reply = Reply::kLater, .reason = {}}; }
 
   bool operator==(const Answer&) const = default;
@@ -69,26 +70,29 @@ struct Answer {
 };
 
 struct Action {
-  // Changes rows, or says why not: then what it has changed does not count.
+  // Executes the request by changing `rows`. The changes are discarded unless the answer is kDone.
   std::function<Answer(const Request& request, Draft& rows)> perform;
-  // Takes back what `perform` has done. Without, it cannot be taken back.
+  // Compensates `perform`. Null if the action cannot be compensated.
   std::function<void(const Request& request, Draft& rows)> undo = nullptr;
-  // Somebody outside does it, and takes it back, under the same key. The rows change when he has
-  // done it, and when he is asked to take it back.
+  // True if an external provider executes and compensates the action, under the same idempotency
+  // key. `perform` runs when the provider confirms, and `undo` runs when the compensation is
+  // requested.
   bool outside = false;
 };
 using Actions = std::map<std::string, Action>;  // by name
 
 struct Verdict {
   Answer answer;
-  std::optional<Transaction> transaction;  // to be durable before anybody is answered
+  std::optional<Transaction> transaction;  // must be durable before the answer is sent
 };
+// Decides `request`, a step or its compensation, against the state in `store`.
 Verdict decide(const Store& store, const Actions& actions, const Request& request,
                const Rules& rules);
 Verdict decide(const PackedStore& store, const Actions& actions, const Request& request,
                const Rules& rules);
 
-// Somebody outside has answered a post, kDone or kRefused. Nothing if the post is gone.
+// Returns the transaction that records the provider's `answer` (kDone or kRefused) to the outbox
+// entry `post`. Returns nothing if that entry has left the outbox.
 std::optional<Transaction> settle(const Store& store, const Actions& actions, uint64_t post,
                                   const Answer& answer);
 std::optional<Transaction> settle(const PackedStore& store, const Actions& actions, uint64_t post,

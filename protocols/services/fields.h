@@ -1,12 +1,12 @@
-// Fields: values that are read where their bytes lie, without a copy.
+// Fields: values that are decoded in place, without copying.
 //
 //   write_field(out, std::pair(std::string_view("apples"), int64_t{7}));
 //   const auto rows = List<std::pair<std::string_view, int64_t>>::read(in);
 //   for (const auto& [name, value] : rows) ...
 //
-// A field is a string_view, an integer of 64 bits, a pair of fields, or a struct with
-// `static T read(ByteReader&)` and `void write(ByteWriter&) const`. Views are valid as long as what
-// they were read from.
+// A field is a string_view, a 64-bit integer, a pair of fields, or a struct with `static T
+// read(ByteReader&)` and `void write(ByteWriter&) const`. A decoded view is valid as long as the
+// bytes that it was read from.
 #pragma once
 
 #include <cstdint>
@@ -46,12 +46,12 @@ void write_field(ByteWriter& out, const T& field) {
   }
 }
 
-// A count, and so many fields. It is its own iterator.
+// An encoded list: a count, followed by that many fields. It is its own iterator.
 template <class T>
 class List {
  public:
   List() = default;
-  // Passes over them. Of no use unless `in` is ok afterwards.
+  // Reads a list, and advances `in` past it. The result is valid only if `in.ok()` afterwards.
   [[gnu::always_inline]] static List read(ByteReader& in) {
     const uint64_t count = in.u64();
     const char* const first = in.raw(0).data();

@@ -1,6 +1,6 @@
-// Progress, for protocols in which each service is there once: after healing every client is served
-// again (sim/check/replicas/progress.h), unless a script has left out a service without which
-// nothing is promised.
+// The check Progress for protocols whose services are not replicated: after healing, every client
+// is served again (sim/check/replicas/progress.h). It passes if the run lacks a required service,
+// because progress is then not promised.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace seedbed::services {
 
 class ServedAgain final : public Checker {
  public:
-  // `complete`: all services are there.
+  // `complete`: true if the run has all required services.
   ServedAgain(bool complete, std::vector<NodeId> clients, Duration bound)
       : Checker("Progress"), complete_(complete), inner_("Progress", std::move(clients), bound) {}
   EventKinds interests() const override { return inner_.interests(); }

@@ -1,13 +1,13 @@
-// Keeper: a state together with the log that keeps it. A state is a value that is made from
-// records: take(type, payload) says what a record changes, bytes() and restore() are for
-// checkpoints.
+// Keeper: a durable state machine, which is a state together with its write-ahead log.
+// State::take(type, payload) applies a record; State::bytes() and State::restore() encode and
+// decode checkpoints.
 //
 //   Keeper<QueueState> keeper(env, "queue", 64);
 //   if (!keeper.recover()) return;                       // Blocks.
 //   keeper.change(kTaken, encode_number(7));             // in memory
 //   keeper.await();                                      // Blocks until it is durable.
 //
-// Whoever shows others what is in memory must await first: it might yet be forgotten.
+// Call await() before revealing state() to another process: a crash can still lose recent changes.
 //
 // A state that has fields() (field_list.h) is described at crashes and after recovery, for the
 // check Recovered.
@@ -24,7 +24,7 @@
 
 namespace seedbed::services {
 
-// What it says of its recovery, under names that a protocol lists (ProtocolSpec::probes).
+// The probes that recovery reaches. A protocol lists these names in ProtocolSpec::probes.
 struct KeeperProbes {
   ProbeName recovered = "services.recovered";
   ProbeName refused = "services.refused_to_start";
@@ -45,8 +45,8 @@ class Keeper {
         grown_(env.scheduler()),
         checkpoint_every_(checkpoint_every) {}
 
-  // Blocks. False if the disk lost what it had confirmed: do not serve. Ends the process if the
-  // disk fails.
+  // Blocks. Recovers the state from disk. Returns false if the disk lost durable data; the server
+  // must then not serve. Ends the process on a disk error.
   bool recover() {
     const Result<storage::Recovered> found = wal_.recover();
     if (!found && found.error() != Error::kCorrupt) env_.fail_stop("the disk failed");
@@ -66,12 +66,12 @@ class Keeper {
 
   const State& state() const { return state_; }
 
-  // Checkpoints are made by `encode`, instead of State::bytes().
+  // Makes checkpoints use `encode` instead of State::bytes().
   void checkpoint_with(std::function<std::string(const State&)> encode) {
     encode_ = std::move(encode);
   }
 
-  // Takes the record in and appends it. Returns what State::take says of it.
+  // Applies a record to the state, and appends it to the log. Returns the result of State::take().
   auto change(uint8_t type, std::string_view payload) {
     auto changed = state_.take(type, payload);
     ++records_;
@@ -82,7 +82,7 @@ class Keeper {
     return changed;
   }
 
-  // Blocks until all that is in memory now is durable.
+  // Blocks until all changes made so far are durable.
   void await() { wal_.await(wal_.end()); }
 
  private:

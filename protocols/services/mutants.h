@@ -1,21 +1,21 @@
-// Mistakes that the rules of services can be told to make (rules.h). Protocols that stand on them
-// give each a name, and a check that catches it.
+// The bugs that can be planted in the rules of services (rules.h). Each protocol that uses them
+// gives them names, and says which check catches each.
 #pragma once
 
 namespace seedbed::services {
 
 enum class Mutant {
   kNone,
-  kNoInbox,         // does again what it has done, if it is asked again
+  kNoInbox,         // executes a duplicate request again
   kUndoesAgain,     // compensates a step that it has already compensated
-  kUndoesNothing,   // takes back what it has never done
-  kNoTombstone,     // forgets that something was taken back before it came
-  kOldTokens,       // does what somebody asks who was replaced
-  kEarlyAnswer,     // answers before its disk has it
-  kFreshKey,        // asks somebody outside again under another key
-  kForgetsPosts,    // asks somebody outside once, and leaves it at that
-  kPassesOver,      // reads the table of its events past those that are yet to be committed
-  kPublishesEarly,  // sends what its outbox holds before that is durable
+  kUndoesNothing,   // compensates a step that it never executed
+  kNoTombstone,     // forgets a compensation that arrived before its step
+  kOldTokens,       // accepts a stale fencing token
+  kEarlyAnswer,     // answers before the result is durable
+  kFreshKey,        // retries at the provider with a new idempotency key
+  kForgetsPosts,    // never retries a request to the provider
+  kPassesOver,      // reads the outbox past events that are not yet committed
+  kPublishesEarly,  // sends an outbox entry before it is durable
 };
 
 }  // namespace seedbed::services

@@ -7,7 +7,7 @@ namespace seedbed::services {
 namespace {
 
 constexpr Site kJitter("services.post.jitter", ChoiceClass::kAmbient);
-// It asks somebody outside once more who has just answered.
+// A buggify site: the service repeats a request that the provider has just answered.
 constexpr Site kPostsTwice("services.posts_twice", ChoiceClass::kFault);
 
 }  // namespace

@@ -1,4 +1,4 @@
-// How a service asks somebody outside, such as a payment provider, for what stands in its outbox.
+// Sends an outbox entry to an external provider, such as a payment provider, with retries.
 #pragma once
 
 #include <optional>
@@ -16,8 +16,8 @@ struct Outside {
   const Rules& rules;
 };
 
-// Blocks until he has done or refused what the post asks for. Nothing if the post has left the
-// outbox meanwhile, as it was taken back.
+// Blocks until the provider has executed or refused the outbox entry `post`, and returns its
+// answer. Returns nothing if a compensation has removed the entry meanwhile.
 std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Store& store,
                                   uint64_t post);
 std::optional<Answer> ask_outside(Env& env, const Outside& outside, const PackedStore& store,

@@ -79,7 +79,7 @@ FieldList PackedStore::fields() const {
 }
 
 std::string PackedStore::bytes() const {
-  constexpr size_t kRest = 256;  // as a rule
+  constexpr size_t kRest = 256;  // usual size of all else
   ByteWriter out;
   out.reserve(rows_.size_in_bytes() + inbox_.size_in_bytes() + heard_.size_in_bytes() +
               told_.size_in_bytes() + kRest);

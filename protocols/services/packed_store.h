@@ -1,11 +1,11 @@
-// PackedStore: a Store (store.h) that keeps its tables as the bytes of its checkpoint (table.h),
-// and so is much faster. Servers and checks use it.
+// PackedStore: the state of a Store (store.h), with its tables in their checkpoint encoding
+// (table.h), which is faster. Servers and checks use it.
 //
 //   PackedStore store;
 //   store.take(kTransaction, encode(transaction));
 //   store.rows().find("apples/shelf").value_or(0)
 //
-// What is found in its tables are views, which last until the store is changed.
+// Look-ups return views, which are valid until the store changes.
 #pragma once
 
 #include <cstdint>
@@ -24,23 +24,23 @@ using EventTable = Table<std::string_view, std::string_view>;  // bodies by key
 
 class PackedStore {
  public:
-  // False if no service has written the record.
+  // Applies one log record. Returns false if it is malformed.
   bool take(uint8_t type, std::string_view payload);
-  // The same, of a record that has been read.
+  // Applies a decoded record.
   void take(const TransactionView& transaction);
 
   const RowTable& rows() const { return rows_; }
   const Table<std::string_view, EntryView>& inbox() const { return inbox_; }
   EntryView entry(std::string_view key) const;
-  // The outbox: by number, oldest first.
+  // The pending requests to the provider, by number, oldest first.
   const std::map<uint64_t, Request>& posts() const { return posts_; }
   uint64_t last_post() const { return last_post_; }
   uint64_t token() const { return token_; }
-  // What others have told.
+  // The events received from other services.
   const EventTable& heard() const { return heard_; }
-  // What others have yet to be told: by number.
+  // The outbox of events that are not yet published, by number.
   const Table<uint64_t, EventView>& told() const { return told_; }
-  // Up to where that table was read: nobody looks there again.
+  // The outbox cursor: events with this number or a smaller one are never read again.
   uint64_t published() const { return published_; }
   uint64_t last_told() const { return last_told_; }
 
@@ -56,12 +56,12 @@ class PackedStore {
   RowTable rows_;
   Table<std::string_view, EntryView> inbox_;
   std::map<uint64_t, Request> posts_;
-  uint64_t last_post_ = 0;  // number that was given
+  uint64_t last_post_ = 0;  // the last number assigned in posts_
   uint64_t token_ = 0;
   EventTable heard_;
   Table<uint64_t, EventView> told_;
   uint64_t published_ = 0;
-  uint64_t last_told_ = 0;  // number that was committed
+  uint64_t last_told_ = 0;  // the greatest committed event number
 };
 
 }  // namespace seedbed::services

@@ -1,5 +1,5 @@
-// The rules on which a service rests that others ask again and again, each a small function with a
-// name. Each mutant is written beside the rule that it breaks, in rules.cc.
+// The safety rules of a service whose callers retry, as one small function each. rules.cc has each
+// mutant beside the rule that it breaks.
 #pragma once
 
 #include <cstdint>
@@ -14,25 +14,25 @@ class Rules {
  public:
   explicit Rules(Mutant mutant = Mutant::kNone) : mutant_(mutant) {}
 
-  // Whether it does what it has done already.
+  // True if a duplicate request is executed again.
   bool performs_again() const;
-  // Whether it takes back what it has taken back already.
+  // True if a duplicate compensation is executed again.
   bool undoes_again() const;
-  // Whether it takes back what it has never done.
+  // True if a step that was never executed is compensated.
   bool undoes_nothing() const;
-  // Whether it remembers that something was taken back that had not come yet.
+  // True if a compensation that arrives before its step leaves a tombstone.
   bool keeps_tombstones() const;
-  // Whether it listens to somebody with that token, if it has seen this one.
+  // True if a request with the fencing token `token` is accepted; `seen` is the greatest so far.
   bool listens(uint64_t token, uint64_t seen) const;
-  // Whether an answer waits until the disk has what it says.
+  // True if an answer is sent only once its result is durable.
   bool waits_for_disk() const;
-  // Whether an outbox entry is sent only once it is durable.
+  // True if an outbox entry is sent only once it is durable.
   bool publishes_only_durable() const;
-  // Under which key somebody outside is asked, from attempt 1.
+  // Returns the idempotency key for an attempt at the provider. Attempts count from 1.
   std::string key(const std::string& key, uint64_t attempt) const;
-  // Whether somebody outside is asked until he answers.
+  // True if a request to the provider is retried until it is answered.
   bool asks_again() const;
-  // Up to which number the events of a service are read and told.
+  // Returns the greatest event number that may be read from the outbox and published.
   uint64_t reads_to(const Sequence& sequence) const;
 
  private:

@@ -1,15 +1,15 @@
-// Sequence: numbers the rows of a table that is read by position. Transactions overlap: each takes
-// its number when it begins, and commits when it is ready, so that a smaller number may come to the
-// table after a greater one. Whoever reads behind it would never see that row.
+// Sequence: assigns numbers to the rows of a table that is read with a cursor. A transaction takes
+// its number when it begins, and transactions overlap, so a smaller number may commit after a
+// greater one. A reader whose cursor had passed that number would never see the row.
 //
 //   const uint64_t number = sequence.begin();
-//   ...                                           // others begin, and commit
+//   ...                                           // other transactions begin and commit
 //   commit(transaction with number);
 //   sequence.end(number);
 //
-//   read rows up to sequence.settled(), and remember how far
+//   read rows up to sequence.settled(), and store the cursor
 //
-// A number whose transaction came to nothing stays out: a gap does not say that something comes.
+// An aborted transaction leaves a permanent gap, so a reader cannot just wait for gaps to fill.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace seedbed::services {
 
 class Sequence {
  public:
-  // `last`: the greatest number that may have been read, or committed, when it begins.
+  // `last`: the greatest number that may already have been read or committed.
   explicit Sequence(uint64_t last = 0) : last_(last) {}
 
   uint64_t begin() {
@@ -28,14 +28,14 @@ class Sequence {
   }
   void end(uint64_t number) { open_.erase(number); }
 
-  // No row will come up to there.
+  // The greatest number up to which no transaction is still open.
   uint64_t settled() const { return open_.empty() ? last_ : *open_.begin() - 1; }
-  // That was given.
+  // The last number assigned.
   uint64_t last() const { return last_; }
 
  private:
   uint64_t last_;
-  std::set<uint64_t> open_;  // of transactions that may yet commit
+  std::set<uint64_t> open_;  // numbers of the transactions that may still commit
 };
 
 }  // namespace seedbed::services

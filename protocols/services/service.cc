@@ -73,7 +73,7 @@ Result<wire::Perform::Response> Service::on_perform(const wire::Perform::Request
   return response;
 }
 
-// Whoever reads must not see what a crash takes back.
+// The response waits for the disk, so that a reader never sees a value that a crash erases.
 wire::Read::Response Service::on_read(const wire::Read::Request& request) {
   wire::Read::Response response;
   const Draft rows(keeper_.state());

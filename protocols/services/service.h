@@ -1,6 +1,6 @@
-// Service: a server that does its part of work that goes through several of them. It commits
-// locally: what it does, what it answers, and what somebody outside must yet be asked become
-// durable together (store.h), and whoever has no answer asks again.
+// Service: a server that executes steps of a workflow across several services. It commits locally:
+// the changed rows, the answer and any request to an external provider become durable together
+// (store.h). Callers retry until they get an answer.
 //
 //   Service payment(env, {.actions = actions, .outside = provider});
 //   payment.start();
@@ -23,11 +23,11 @@ inline constexpr std::string_view kDirectory = "service";
 
 struct ServiceOptions {
   Actions actions;
-  NodeId outside{};                // who does what is done outside; kWorld: nobody needs him
+  NodeId outside{};                // the external provider; kWorld if no action needs one
   uint64_t checkpoint_every = 48;  // records
   Rules rules = Rules();
-  // Asked before each answer, and may block: false if there is to be none. Empty: it always
-  // answers.
+  // Called before each answer, and may block. If it returns false, the answer is dropped. If it is
+  // null, every answer is sent.
   std::function<bool()> answers = nullptr;
 };
 
@@ -41,7 +41,7 @@ class Service final : public Process {
   Result<wire::Perform::Response> on_perform(const wire::Perform::Request& request);
   wire::Read::Response on_read(const wire::Read::Request& request);
   void commit(const Transaction& transaction);
-  // Blocks until somebody outside has answered the post.
+  // Blocks until the provider has answered the outbox entry `post`, and commits the result.
   void deliver(uint64_t post);
 
   Env& env_;
@@ -49,10 +49,10 @@ class Service final : public Process {
   Keeper<PackedStore> keeper_;
 };
 
-// To and from messages.
+// Conversions from and to messages.
 Request from_wire(const wire::Perform::Request& message);
 wire::Perform::Request to_wire(const Request& request);
-// Only of answers that decide something, or say that it is too early.
+// Returns nothing if the reply is REPLY_UNKNOWN.
 std::optional<Answer> from_wire(const wire::Perform::Response& message);
 
 }  // namespace seedbed::services

@@ -1,4 +1,4 @@
-// The probes of what is in here, for the protocols that are built of services.
+// The probes of this library, for the protocols that are built on it.
 #pragma once
 
 #include <vector>

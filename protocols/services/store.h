@@ -1,18 +1,18 @@
-// Store: what a service keeps, as a value that is made from records. A record is one local
-// transaction, and has all that it changes: rows, the answer in the inbox, and what somebody
-// outside must yet be asked, in the outbox. So a crash leaves all of it or nothing.
+// Store: the state of a service, built from log records. A record is one local transaction and
+// holds all its changes: the rows, the answer in the inbox, and the outbox entries for an external
+// provider. A crash therefore keeps all of them or none.
 //
 //   Store store;
-//   store.take(kTransaction, encode(transaction));     // what a request does, and a recovery
+//   store.take(kTransaction, encode(transaction));     // for a request, and in recovery
 //   store.rows().at("apples/shelf")
 //
-// Rows are numbers, as in an account book: what leaves one row comes to another.
+// Rows are numbers, as in a ledger: an amount that leaves one row is added to another.
 //
-// Services that nobody asks tell each other what they have done. Such events are in the same
-// transaction as the deed, in a table that is read by position. Their numbers are given before the
-// transaction commits (sequence.h).
+// Choreographed services publish events. An event is committed in the transaction that it reports,
+// to an outbox table that is read with a cursor. Its number is assigned before the transaction
+// commits (sequence.h).
 //
-// It shows in maps of strings what a PackedStore holds; who needs no maps takes that alone.
+// Store adds std::map copies of the tables to a PackedStore. Use PackedStore if you need no maps.
 #pragma once
 
 #include <cstdint>
@@ -27,21 +27,21 @@ namespace seedbed::services {
 
 class Store {
  public:
-  // False if no service has written the record.
+  // Applies one log record. Returns false if it is malformed.
   bool take(uint8_t type, std::string_view payload);
 
   const Rows& rows() const { return rows_; }
   const std::map<std::string, Entry>& inbox() const { return inbox_; }
   Entry entry(const std::string& key) const { return packed_.entry(key).copy(); }
-  // The outbox: by number, oldest first.
+  // The pending requests to the provider, by number, oldest first.
   const std::map<uint64_t, Request>& posts() const { return packed_.posts(); }
   uint64_t last_post() const { return packed_.last_post(); }
   uint64_t token() const { return packed_.token(); }
-  // What others have told.
+  // The events received from other services.
   const Events& heard() const { return heard_; }
-  // What others have yet to be told: by number.
+  // The outbox of events that are not yet published, by number.
   const std::map<uint64_t, Event>& told() const { return told_; }
-  // Up to where that table was read: nobody looks there again.
+  // The outbox cursor: events with this number or a smaller one are never read again.
   uint64_t published() const { return packed_.published(); }
   uint64_t last_told() const { return packed_.last_told(); }
 
@@ -55,7 +55,7 @@ class Store {
 
  private:
   PackedStore packed_;
-  // Copies of its tables.
+  // Copies of the tables in packed_.
   Rows rows_;
   std::map<std::string, Entry> inbox_;
   Events heard_;

@@ -1,5 +1,5 @@
 // Invariants:
-//   1. Slots are sorted by key, and no key is there twice.
+//   1. Slots are sorted by key, and keys are unique.
 //   2. Each byte of the pool belongs to one slot, or is counted as dead.
 #include "protocols/services/table.h"
 
@@ -14,17 +14,18 @@ namespace {
 
 constexpr size_t kHeadBytes = 15;
 constexpr size_t kFirstSlots = 4;
-// So many dead bytes are not worth a new pool.
+// The pool is not compacted for fewer dead bytes than this.
 constexpr size_t kFewBytes = 2048;
 
-// The first eight bytes, filled with zeros, as a number that sorts as they do.
+// Returns the first eight bytes, padded with zeros, as a number with the same sort order.
 uint64_t word_of(std::string_view bytes) {
   return __builtin_bswap64(little_endian_word(bytes.data(), std::min<size_t>(bytes.size(), 8)));
 }
 
 }  // namespace
 
-// Of two keys whose first bytes differ in nothing but the filling, the shorter one is the smaller.
+// The head ends with the length, so that of two keys with equal padded bytes the shorter sorts
+// first.
 SortedEntries::Key::Key(std::string_view key) {
   head.high = word_of(key);
   if (key.size() > 8) head.low = word_of(key.substr(8)) & ~uint64_t{0xff};

@@ -1,14 +1,14 @@
-// Table: a sorted map that keeps its entries as the bytes which a checkpoint has of them. So an
-// entry takes no allocation, a search touches one small array, and a checkpoint is mere copying.
+// Table: a sorted map that stores its entries in their checkpoint encoding. An entry needs no
+// allocation of its own, a search touches one small array, and a checkpoint is a copy of the bytes.
 //
 //   Table<std::string_view, int64_t> rows;
 //   rows.put("apples/shelf", 7);
 //   rows.find("apples/shelf").value_or(0)
 //   for (const auto& [name, value] : rows) ...
 //
-// A key is a string_view or a uint64_t; a value is a field (fields.h). The table copies what it is
-// given. What it returns are views, which last, as iterators do, until it is changed: so they must
-// not be put into the same table.
+// A key is a string_view or a uint64_t; a value is a field (fields.h). The table copies its
+// arguments. It returns views, which like iterators are valid until the table changes, so a view
+// must not be passed to put() of the same table.
 #pragma once
 
 #include <compare>
@@ -25,15 +25,15 @@
 
 namespace seedbed::services {
 
-// The part of a Table that knows no types; private to it. An entry begins with its key.
+// The untyped storage of a Table; use it only through Table. An entry's bytes begin with its key.
 class SortedEntries {
  public:
-  // Where a key is, or would be.
+  // The index at which a key is, or would be inserted.
   struct Place {
     size_t index = 0;
     bool found = false;
   };
-  // Sorts as the key does: a number, or the first bytes of a string and how many there are.
+  // A fixed-size prefix that sorts like its key: a number, or a string's first bytes and length.
   struct Head {
     uint64_t high = 0;
     uint64_t low = 0;
@@ -43,14 +43,14 @@ class SortedEntries {
     explicit Key(uint64_t number) : head{.high = number} {}
     explicit Key(std::string_view key);
     Head head;
-    std::string_view text;  // if the head does not hold all of it
+    std::string_view text;  // the whole key, if it is longer than the head; else empty
   };
 
   size_t size() const { return slots_.size(); }
   Place place_of(const Key& key) const;
   std::string_view at(size_t index) const { return bytes_of(slots_[index]); }
 
-  // `write(ByteWriter&)` adds the bytes of the entry.
+  // Inserts or replaces an entry. `write(ByteWriter&)` must append the entry's bytes.
   template <class Write>
   void put(const Key& key, Write write) {
     const size_t offset = pool_.size();
@@ -59,7 +59,7 @@ class SortedEntries {
   }
   void erase(size_t first, size_t count);
 
-  // Of what write() writes.
+  // The number of bytes that write() produces.
   size_t size_in_bytes() const { return sizeof(uint64_t) + pool_.size() - dead_; }
   void write(ByteWriter& out) const;
 
@@ -76,9 +76,9 @@ class SortedEntries {
   void enter(const Key& key, size_t offset);
   void compact_if_due();
 
-  std::vector<Slot> slots_;  // by key
-  ByteWriter pool_;          // entries, as they came
-  size_t dead_ = 0;          // bytes of those that were replaced or erased
+  std::vector<Slot> slots_;  // sorted by key
+  ByteWriter pool_;          // the entries, in order of insertion
+  size_t dead_ = 0;          // bytes in pool_ of replaced and erased entries
 };
 
 template <class Key, class Value>
@@ -120,9 +120,9 @@ class Table {
   Iterator begin() const { return {entries_, 0}; }
   Iterator end() const { return {entries_, size()}; }
   Iterator lower_bound(Key key) const { return {entries_, place_of(key).index}; }
-  // The entries with that key or a greater one.
+  // The entries whose keys are `key` or greater.
   Range from(Key key) const { return {lower_bound(key), end()}; }
-  // The entries whose keys begin so.
+  // The entries whose keys start with `prefix`.
   Range starting_with(std::string_view prefix) const {
     const Iterator first = lower_bound(prefix);
     Iterator last = first;
@@ -136,7 +136,7 @@ class Table {
     return (*Iterator(entries_, index)).second;
   }
 
-  // Adds or replaces.
+  // Inserts or replaces the entry for `key`.
   void put(Key key, const Value& value) {
     entries_.put(SortedEntries::Key(key), [&](ByteWriter& out) {
       write_field(out, key);
@@ -147,16 +147,16 @@ class Table {
     const auto [index, found] = place_of(key);
     if (found) entries_.erase(index, 1);
   }
-  // That key and all smaller ones.
+  // Erases `key` and all smaller keys.
   void erase_through(Key key) {
     const auto [index, found] = place_of(key);
     entries_.erase(0, found ? index + 1 : index);
   }
 
-  // As a List of its entries, in order.
+  // Encodes the table as a List of its entries, in key order.
   void write(ByteWriter& out) const { entries_.write(out); }
   size_t size_in_bytes() const { return entries_.size_in_bytes(); }
-  // Of no use unless `in` is ok afterwards.
+  // Decodes a table. The result is valid only if `in.ok()` afterwards.
   static Table read(ByteReader& in) {
     Table table;
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {

@@ -45,7 +45,7 @@ std::string encode(const Transaction& transaction) {
   out.u64(transaction.settled.size());
   for (const uint64_t post : transaction.settled) out.u64(post);
   out.u64(transaction.token);
-  // Services that tell nobody anything write no more.
+  // The event fields are optional: a transaction without events omits them.
   if (transaction.heard.empty() && transaction.told.empty() && transaction.published == 0) {
     return out.take();
   }

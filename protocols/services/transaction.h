@@ -1,10 +1,10 @@
-// Transaction: all that one local commit of a service changes, and the record that says so.
+// Transaction: the changes of one local commit of a service, and their encoding as a log record.
 //
 //   const std::string record = encode(transaction);
 //   TransactionView view;                              // or a Transaction, to keep it
 //   if (decode(record, view)) for (const auto& [row, value] : view.rows) ...
 //
-// A view owns no strings: it lasts as long as what it was read from.
+// A view owns no strings, and is valid as long as the bytes that it was decoded from.
 #pragma once
 
 #include <cstdint>
@@ -21,32 +21,32 @@
 namespace seedbed::services {
 
 struct Request {
-  std::string work;    // on whose behalf: "c7.12"
-  std::string key;     // of idempotency: "c7.12/charge"
+  std::string work;    // the workflow: "c7.12"
+  std::string key;     // the idempotency key: "c7.12/charge"
   std::string action;  // "charge"
-  bool undo = false;   // it is to be taken back
-  std::string input;   // what the work is about
-  uint64_t token = 0;  // of whoever asks: who takes over has a greater one; 0: nobody competes
+  bool undo = false;   // true for a compensation
+  std::string input;   // the workflow's input, such as an encoded order
+  uint64_t token = 0;  // the caller's fencing token, greater after each failover; 0 if unfenced
 
   static Request read(ByteReader& in);
   void write(ByteWriter& out) const;
   bool operator==(const Request&) const = default;
 };
 
-// What has become of a request, by its key.
+// The state of a request in the inbox.
 enum class Status : uint8_t {
-  kNone,     // it never came
-  kWaits,    // somebody outside has yet to do it
-  kDone,     //
-  kRefused,  // and never will be done
-  kUndoing,  // somebody outside has yet to take it back
-  kUndone,   // or it was taken back before it came
+  kNone,     // not received
+  kWaits,    // the provider has not yet answered
+  kDone,     // executed
+  kRefused,  // refused; it will never be executed
+  kUndoing,  // the provider has not yet confirmed the compensation
+  kUndone,   // compensated, or a tombstone: the compensation arrived first
 };
 std::string_view to_string(Status status);  // "being undone"
 
 struct Entry {
   Status status = Status::kNone;
-  std::string reason;  // kRefused
+  std::string reason;  // why it was refused
 
   bool operator==(const Entry&) const = default;
 };
@@ -64,11 +64,11 @@ struct EntryView {
   }
 };
 
-// Rows that are not there are 0.
+// A missing row has the value 0.
 using Rows = std::map<std::string, int64_t, std::less<>>;
 using RowView = std::pair<std::string_view, int64_t>;
 
-// What a service tells whoever listens. The key says what it is, and to whom it belongs:
+// An event that a service publishes. The key names the workflow, the step and the outcome:
 // "c7.12/charge/done".
 struct Event {
   std::string key;
@@ -92,25 +92,25 @@ struct EventView {
 using Events = std::map<std::string, std::string, std::less<>>;  // by key
 
 struct Transaction {
-  std::string key;                      // whose entry it changes; empty: none
-  Entry entry;                          // from now on
-  Rows rows;                            // what they hold from now on
-  std::vector<Request> posts;           // that come to the outbox
-  std::vector<uint64_t> settled;        // posts that leave it
-  uint64_t token = 0;                   // the greatest one that was seen
-  std::vector<Event> heard = {};        // from others
-  std::map<uint64_t, Event> told = {};  // to others, by number
-  uint64_t published = 0;               // all events up to there have left the table; 0: as before
+  std::string key;                      // the inbox entry to set; empty if none
+  Entry entry;                          // its new value
+  Rows rows;                            // the new values of the changed rows
+  std::vector<Request> posts;           // new requests to the provider
+  std::vector<uint64_t> settled;        // numbers of the requests to remove
+  uint64_t token = 0;                   // the greatest fencing token seen
+  std::vector<Event> heard = {};        // received events
+  std::map<uint64_t, Event> told = {};  // new outbox events, by number
+  uint64_t published = 0;               // the new outbox cursor; 0 if unchanged
 
   bool operator==(const Transaction&) const = default;
 };
 
 enum RecordType : uint8_t { kTransaction = 1 };
 std::string encode(const Transaction& transaction);
-// False if no service has written it.
+// Decodes a record into `transaction`. Returns false if the record is malformed.
 bool decode(std::string_view bytes, Transaction& transaction);
 
-// A transaction in the bytes of its record, which must outlive it.
+// A transaction as a view of its record, which must outlive the view.
 struct TransactionView {
   std::string_view key;
   EntryView entry;
@@ -124,7 +124,7 @@ struct TransactionView {
 
   Transaction copy() const;
 };
-// Into an empty view. False if no service has written it.
+// Decodes a record into an empty view. Returns false if the record is malformed.
 bool decode(std::string_view bytes, TransactionView& transaction);
 
 }  // namespace seedbed::services

@@ -1,4 +1,4 @@
-// What is in messages and writes, in a few words, for people who read reports.
+// Short descriptions of the services' messages and disk writes, for reports.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace seedbed::services {
 
-// Of a `send` event, or of a `durable` one; empty: its name is enough.
+// Describes a `send` or `durable` event. Returns an empty string if the event's name suffices.
 std::string content(const TraceEvent& event);
 
-// "c7.12/charge done, outbox #4 c7.12/charge/done": all but its rows.
+// Describes a transaction without its rows: "c7.12/charge done, outbox #4 c7.12/charge/done".
 std::string in_words(const Transaction& transaction);
 
 }  // namespace seedbed::services

@@ -66,7 +66,7 @@ void Disks::look(const saga::Committed& committed) {
   changed_[*id] = committed.moment;
 }
 
-// Whoever hears of an order first, begins with it.
+// A saga starts when the first service receives an event of its order.
 void Disks::begin(const services::EventView& event, const Moment& moment) {
   const std::optional<NewsView> news = news_in(event.body);
   const std::optional<SagaId> id = news ? saga::saga_from(news->order) : std::nullopt;
@@ -115,11 +115,11 @@ void Disks::conclude() {
   }
 }
 
-// All is done, or nothing stands and nothing can come any more.
+// True if all steps are done, or if no step is in effect and none can still start.
 bool Disks::is_over(const SagaId& id) const {
   const saga::Course& course = *courses().find(id);
   const auto never = never_.find(id);
-  std::bitset<saga::Definition::kMostSteps> open;  // whether it stands, or may yet come
+  std::bitset<saga::Definition::kMostSteps> open;  // steps that are in effect, or may still start
   bool done = true;
   for (uint32_t step = 0; step < definition_.steps().size(); ++step) {
     const std::vector<uint32_t>& after = definition_.steps()[step].after;

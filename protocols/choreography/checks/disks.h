@@ -1,6 +1,6 @@
-// Disks: as with an orchestrator (protocols/saga/checks/disks.h), but nobody keeps a log. What the
-// services commit says how far each order has come, in the same words; so the same checks judge it.
-// It also follows the disk of the bus.
+// Disks: the view of protocols/saga/checks/disks.h for sagas without a log. It translates the
+// services' commits into saga log records, so that the same checks apply. It also follows the disk
+// of the bus.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@
 
 namespace seedbed::choreography {
 
-// A letter has left the bus.
+// A delivery that the bus has removed, or has turned into a dead letter.
 struct Gone {
   std::string to;
   std::string event;  // its key
@@ -32,11 +32,11 @@ class Disks final : public saga::Disks {
   Disks(const saga::Places& places, saga::Definition definition);
 
   bool waits_for_operator(const saga::SagaId& id) const override;
-  // What the bus would find if it lost power now.
+  // The state that the bus would recover if it lost power now.
   const PackedLetters& letters() const { return letters_.state(); }
-  // In the order in which it happened.
+  // The deliveries that the bus has removed, in order.
   const saga::Latest<Gone>& gone() const { return gone_; }
-  // Letters that have become dead letters.
+  // The deliveries that have become dead letters, in order.
   const saga::Latest<Gone>& died() const { return died_; }
 
  private:
@@ -50,12 +50,12 @@ class Disks final : public saga::Disks {
   bool is_over(const saga::SagaId& id) const;
 
   saga::Definition definition_;
-  std::string plan_;                              // its bytes
+  std::string plan_;                              // the encoded definition
   storage::DurableState<PackedLetters> letters_;  // of the bus
   saga::Latest<Gone> gone_;
   saga::Latest<Gone> died_;
-  HashMap<saga::SagaId, uint64_t> never_;         // a bit for each step taken back before it came
-  std::map<saga::SagaId, saga::Moment> changed_;  // by the last event
+  HashMap<saga::SagaId, uint64_t> never_;         // a bit for each step that has a tombstone
+  std::map<saga::SagaId, saga::Moment> changed_;  // sagas that the last event changed
 };
 
 }  // namespace seedbed::choreography

@@ -78,7 +78,7 @@ class Escalation final : public Checker {
   }
 
   DisksPtr disks_;
-  size_t next_ = 0;                                                 // dead letter
+  size_t next_ = 0;                                                 // cursor in died()
   EventIndex commanded_ = kNoEvent;                                 // an operator's last command
   HashMap<std::pair<NodeId, std::string>, Deliveries> deliveries_;  // by subscriber and event
   HashMap<NodeId, int64_t>

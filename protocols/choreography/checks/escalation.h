@@ -1,6 +1,6 @@
 // Escalation: an event becomes a dead letter only after its subscriber has failed on it three
-// times, and an operator's command covers only the events that had got so far. AllEnd exempts an
-// order with a dead letter, so this check keeps that exemption honest.
+// times, and an operator's command covers only such events. AllEnd exempts an order with a dead
+// letter, so this check verifies that the exemption is deserved.
 #pragma once
 
 #include <memory>

@@ -25,7 +25,7 @@ namespace {
 using saga::Committed;
 using services::Status;
 
-// Looks at each transaction of a service once.
+// The base class of checks that examine each transaction of a service once.
 class CommitChecker : public Checker {
  public:
   CommitChecker(std::string name, DisksPtr disks, EventKinds kinds = Disks::interests())
@@ -85,15 +85,15 @@ class NothingLost final : public CommitChecker {
         definition_(std::move(definition)) {}
 
  private:
-  // An event of a service, in its outbox.
+  // An event in a service's outbox.
   struct Told {
     services::Event event;
     saga::Moment moment;  // when it was committed
-    uint64_t behind = 0;  // a greater number that had been committed before; 0: none
+    uint64_t behind = 0;  // a greater number that was committed earlier; 0 if none
   };
 
-  // It has left the outbox, or was committed where nobody reads any more: then the bus has it, for
-  // everybody who listens.
+  // When the outbox cursor passes an event, each subscriber must have it, or the bus must hold it
+  // for that subscriber.
   void look(const TraceEvent& event, const Committed& committed) override {
     if (committed.transaction.told.empty() && committed.transaction.published == 0) return;
     auto& [told, greatest] = outboxes_[committed.service];
@@ -118,7 +118,7 @@ class NothingLost final : public CommitChecker {
     }
   }
 
-  // It has left the bus: then whoever listens has it.
+  // When the bus removes a delivery, the subscriber must have the event on its disk.
   void look(const TraceEvent& event) override {
     if (event.kind == EventKind::kSend) listen(event);
     for (const Gone& gone : disks().gone().since(next_)) {
@@ -128,7 +128,7 @@ class NothingLost final : public CommitChecker {
     }
   }
 
-  // What a service was given last, and when it said that it has it.
+  // Records the last delivery to each service, and its acknowledgement, for reports.
   void listen(const TraceEvent& event) {
     if (const auto* given = payload_as<wire::Deliver::Request>(event)) {
       answers_[event.peer] = {view_of(given->event()).key(), std::nullopt};
@@ -141,8 +141,8 @@ class NothingLost final : public CommitChecker {
     return disks().store(listener).heard().contains(event);
   }
 
-  // It has left the outbox. If its number is smaller than one that was committed before it, whoever
-  // reads by number has not seen it.
+  // Reports an event that left the outbox unpublished. If a greater number was committed before it,
+  // the cursor has skipped it.
   void pass_over(const TraceEvent& event, const Committed& committed,
                  const std::pair<const uint64_t, Told>& told, const std::string& listener) {
     const auto& [number, one] = told;
@@ -192,7 +192,7 @@ class NothingLost final : public CommitChecker {
   saga::Definition definition_;
   struct Outgoing {
     std::map<uint64_t, Told> told;  // by number
-    uint64_t greatest = 0;          // number that was committed
+    uint64_t greatest = 0;          // the greatest committed number
   };
   HashMap<std::string, Outgoing> outboxes_;  // by service
   struct Answer {
@@ -228,7 +228,7 @@ class StuckSeen final : public Checker {
     if (!healed_ || monitor_lost_ || !disks_->places().complete) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
-      // The monitor hears of it a moment later, and makes its rounds.
+      // Allows for the delivery to the monitor, and for the interval between its scans.
       constexpr Duration kSlack = 1s;
       const Time due = std::max(course.last.time, *healed_) + stuck_after_ + kSlack;
       const auto said = said_.find(to_string(id));
@@ -247,7 +247,7 @@ class StuckSeen final : public Checker {
   DisksPtr disks_;
   Duration stuck_after_;
   std::optional<Time> healed_;
-  bool monitor_lost_ = false;  // for good
+  bool monitor_lost_ = false;  // permanently
   TraceEvent end_{};
   std::map<std::string, Time> said_;
 };

@@ -1,5 +1,5 @@
-// What services promise that only hear of each other, besides what any saga promises
-// (protocols/saga/checks/invariants.h): that nothing is lost between them, and nobody forgotten.
+// The checks that choreography adds to those of any saga (protocols/saga/checks/invariants.h): no
+// event is lost, and no stuck order goes unreported.
 #pragma once
 
 #include <memory>
@@ -12,12 +12,12 @@ namespace seedbed::choreography {
 
 using DisksPtr = std::shared_ptr<Disks>;
 
-// Outbox: what a service has done, it tells in the same transaction. Evaluates transactions.
+// Outbox: a service commits a decision and its event in one transaction. Evaluates transactions.
 std::unique_ptr<Checker> make_outbox(DisksPtr disks);
-// NothingLost: at every moment an event is in the outbox of whoever tells it, on the bus, or with
-// whoever listens. Evaluates events that go from one place to the next.
+// NothingLost: at every moment, an event is in its publisher's outbox, on the bus, or in its
+// subscriber's inbox. Evaluates each hand-over of an event.
 std::unique_ptr<Checker> make_nothing_lost(DisksPtr disks, saga::Definition definition);
-// StuckSeen: the monitor says of each order that does not end that it is stuck. Evaluates orders.
+// StuckSeen: the monitor reports each order that does not end as stuck. Evaluates orders.
 std::unique_ptr<Checker> make_stuck_seen(DisksPtr disks, Duration stuck_after);
 
 }  // namespace seedbed::choreography

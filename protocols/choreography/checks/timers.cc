@@ -44,7 +44,7 @@ class TimeoutsFire final : public Checker {
   }
 
  private:
-  // Two transactions take time too: the one that sets the timer, and the one that the timer starts.
+  // Allows for two transactions: the one that sets the timer, and the one that the timer starts.
   static constexpr Duration kTransactionTime = 20ms;
 
   struct Timer {
@@ -97,7 +97,7 @@ class TimeoutsFire final : public Checker {
     }
   }
 
-  // Whether the inventory knows that the order will complete, or never will.
+  // True if the inventory knows that `order` will complete, or that it never will.
   bool is_decided(const std::string& order) const {
     const services::PackedStore& store = disks_->store(saga::kInventory);
     const services::Status status = store.entry(order + "/reserve").status;
@@ -112,7 +112,7 @@ class TimeoutsFire final : public Checker {
   saga::ClockBounds clocks_;
   Duration expires_after_;
   NodeId inventory_;
-  size_t next_ = 0;                             // transaction
+  size_t next_ = 0;                             // cursor in commits()
   std::optional<Time> serving_since_;           // in the inventory's present incarnation
   std::deque<Timer> timers_;                    // not judged yet, oldest first
   HashMap<std::string, Time> first_delivered_;  // to the inventory, by event

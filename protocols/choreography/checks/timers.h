@@ -1,7 +1,7 @@
 // TimeoutsFire: a reservation, or a wait for one, expires unless its order is decided in time, also
 // after the inventory has restarted.
 //
-// A disk may delay a record for any time, so the check goes by the order of the inventory's log: an
+// A disk may delay a record for any time, so the check uses the order of the inventory's log: an
 // event that was first delivered after the expiry must be logged after the request to abort.
 #pragma once
 

@@ -57,7 +57,7 @@ bool PackedLetters::take(uint8_t type, std::string_view payload) {
 void PackedLetters::set_state(uint64_t number, LetterState state) {
   const std::optional<LetterView> letter = letters_.find(number);
   if (!letter) return;
-  const Letter kept = letter->copy();  // a table takes no views of itself
+  const Letter kept = letter->copy();  // put() must not get views into its own table
   letters_.put(
       number,
       {.to = kept.to, .event = {.key = kept.event.key, .body = kept.event.body}, .state = state});

@@ -1,6 +1,7 @@
-// Letters: what the bus keeps, as a value that is made from records. Each event is a letter for
-// everybody who listens. It goes when he has it on his disk, or is put aside when he fails with it
-// again and again: a dead letter, which an operator sees.
+// Letters: the state of the bus, built from log records. A letter is the pending delivery of one
+// event to one subscriber. It is removed when the subscriber acknowledges it. After repeated
+// failures it becomes a dead letter, which waits for an operator (Hohpe and Woolf, "Enterprise
+// Integration Patterns", 2003: dead letter channel).
 //
 //   letters.take(kTaken, encode(new_letters));
 //   letters.take(kDelivered, encode_number(7));
@@ -21,8 +22,8 @@ namespace seedbed::choreography {
 
 enum class LetterState : uint8_t {
   kWaits = 1,  // to be delivered
-  kDead,       // nobody delivers it
-  kByHand,     // an operator has seen to it that it can be taken now
+  kDead,       // a dead letter: not delivered
+  kByHand,     // to be delivered again, after an operator's fix
 };
 struct Letter {
   std::string to;
@@ -31,7 +32,7 @@ struct Letter {
 
   bool operator==(const Letter&) const = default;
 };
-// Its strings are kept by somebody else.
+// A Letter that does not own its strings.
 struct LetterView {
   std::string_view to;
   services::EventView event;
@@ -51,19 +52,19 @@ struct LetterView {
 };
 
 enum LetterRecord : uint8_t { kTaken = 1, kDelivered, kDied, kRevived };
-std::string encode(const std::vector<Letter>& letters);            // of kTaken
-std::string encode_views(const std::vector<LetterView>& letters);  // the same
-std::string encode_number(uint64_t number);                        // of kDelivered and kDied
+std::string encode(const std::vector<Letter>& letters);            // payload of kTaken
+std::string encode_views(const std::vector<LetterView>& letters);  // payload of kTaken
+std::string encode_number(uint64_t number);  // payload of kDelivered and kDied
 
-// As the bus and the checks keep them: as the bytes of their checkpoint. What is found in all()
-// lasts until they are changed.
+// The letters in their checkpoint encoding, as the bus and the checks keep them. Views from all()
+// are valid until the next change.
 class PackedLetters {
  public:
-  // False if no bus has written the record.
+  // Applies one log record. Returns false if it is malformed.
   bool take(uint8_t type, std::string_view payload);
 
   const services::Table<uint64_t, LetterView>& all() const { return letters_; }
-  // Whether there is one for him with that event.
+  // True if there is a letter with the event `key` for the subscriber `to`.
   bool has(std::string_view to, std::string_view key) const;
   uint64_t last() const { return last_; }
 
@@ -77,17 +78,17 @@ class PackedLetters {
   void set_state(uint64_t number, LetterState state);
 
   services::Table<uint64_t, LetterView> letters_;
-  uint64_t last_ = 0;  // number that was given
+  uint64_t last_ = 0;  // the last number assigned
 };
 
-// The same, shown in a map.
+// PackedLetters with a std::map copy of its table.
 class Letters {
  public:
-  // False if no bus has written the record.
+  // Applies one log record. Returns false if it is malformed.
   bool take(uint8_t type, std::string_view payload);
 
   const std::map<uint64_t, Letter>& all() const { return letters_; }
-  // Whether there is one for him with that event.
+  // True if there is a letter with the event `key` for the subscriber `to`.
   bool has(const std::string& to, const std::string& key) const { return packed_.has(to, key); }
   uint64_t last() const { return packed_.last(); }
 
@@ -96,7 +97,7 @@ class Letters {
 
  private:
   PackedLetters packed_;
-  std::map<uint64_t, Letter> letters_;  // a copy of its table
+  std::map<uint64_t, Letter> letters_;  // a copy of the table in packed_
 };
 
 }  // namespace seedbed::choreography

@@ -1,4 +1,5 @@
-// News: what services tell each other of an order. Whoever hears of it knows all that he needs.
+// News: an event about an order. Each event carries the whole order, so a subscriber needs no
+// earlier event to act on it.
 //
 //   const News news{.order = "c7.12", .what = What::kDone, .step = "charge", .input = apples};
 //   news.key()                                        // "c7.12/charge/done"
@@ -14,20 +15,20 @@
 namespace seedbed::choreography {
 
 enum class What : uint8_t {
-  kPlaced = 1,  // a customer has ordered
-  kDone,        // a step is
-  kRefused,     // it has not happened, and never will
-  kUndone,      // it is taken back, or was before it came
-  kUnwanted,    // somebody would rather have the order taken back, if that is still possible
+  kPlaced = 1,  // a customer has placed the order
+  kDone,        // a step was executed
+  kRefused,     // a step was refused, and will never be executed
+  kUndone,      // a step was compensated, possibly before it arrived
+  kUnwanted,    // a request to abort the order, if that is still possible
 };
 std::string_view to_string(What what);  // "done"
 
-// Who orders, and who cancels, in the place of a step.
+// The `step` of the events that a customer publishes: an order and a cancellation.
 inline constexpr std::string_view kCustomer = "customer";
 
 std::string key_of(std::string_view order, std::string_view step, What what);
 
-// News in strings that somebody else keeps: a message, a record or a News.
+// A News that does not own its strings. They belong to a message, a record or a News.
 struct NewsView {
   std::string_view order = {};
   What what{};
@@ -45,10 +46,10 @@ struct News {
   What what{};
   std::string step;
   std::string why = {};
-  std::string input = {};  // what is ordered
+  std::string input = {};  // the encoded order
 
   std::string key() const { return key_of(order, step, what); }
-  // NOLINTNEXTLINE(google-explicit-constructor): as a string is a string_view
+  // NOLINTNEXTLINE(google-explicit-constructor): converts like std::string to std::string_view
   operator NewsView() const { return {order, what, step, why, input}; }
   bool operator==(const News&) const = default;
 };
@@ -56,9 +57,9 @@ struct News {
 News copy_of(const NewsView& news);
 
 services::Event to_event(const News& news);
-// Nothing if no service has told that.
+// Decodes the body of an event. Returns nothing if `body` is malformed.
 std::optional<News> news_from(std::string_view body);
-// The same without a copy: valid as long as the body.
+// Like news_from(), without copying. The result is valid as long as `body`.
 std::optional<NewsView> news_in(std::string_view body);
 
 }  // namespace seedbed::choreography

@@ -17,14 +17,14 @@ bool all_done(const Definition& definition, const Known& known, const Step& step
   });
 }
 
-// Whether it has begun, or may yet.
+// True if `step` has started, or still may.
 bool may_begin(const Definition& definition, const Known& known, uint32_t step) {
   const std::vector<uint32_t>& after = definition.steps()[step].after;
   return std::all_of(after.begin(), after.end(),
                      [&](uint32_t earlier) { return may_stand(definition, known, earlier); });
 }
 
-// Whether nothing rests on it any more.
+// True if no step that depends on `step` is in effect, or still may be.
 bool is_free(const Definition& definition, const Known& known, uint32_t step) {
   for (uint32_t later = step + 1; later < definition.steps().size(); ++later) {
     if (definition.waits_for(later, step) && may_stand(definition, known, later)) return false;
@@ -32,8 +32,8 @@ bool is_free(const Definition& definition, const Known& known, uint32_t step) {
   return true;
 }
 
-// Whether a step can be taken back because of that. What is taken back matters to earlier steps
-// only, so that no circle of services tells each other the same for ever.
+// True if `news` can trigger the compensation of `step`. A compensation triggers only those of
+// earlier steps, so events cannot circulate forever.
 bool may_free(const Definition& definition, const NewsView& news, uint32_t step) {
   if (definition.steps()[step].kind != StepKind::kCompensatable) return false;
   const uint32_t told = find_step(definition, news.step);
@@ -41,7 +41,8 @@ bool may_free(const Definition& definition, const NewsView& news, uint32_t step)
          (told < definition.steps().size() && definition.waits_for(told, step));
 }
 
-// What becomes of a service's own step is known to its desk, whatever has come back to it.
+// True if `news` triggers the step `number`, or its compensation. The step's own state is not
+// consulted, because the request handler deduplicates.
 bool is_due(const Definition& definition, const Known& known, const NewsView& news,
             uint32_t number) {
   const Step& step = definition.steps()[number];

@@ -1,13 +1,14 @@
-// Reactions: what a service does when it hears of an order. Nobody leads: each does its own steps,
-// by the same definition that an orchestrator goes by (protocols/saga/definition.h), and knows only
-// what has come to it, in whatever order.
+// Reactions: how a service responds to an event. There is no coordinator. Each service executes its
+// own steps of the definition (protocols/saga/definition.h), and knows only the events that it has
+// received, in any order. The guarantee is that of Garcia-Molina and Salem, "Sagas", SIGMOD 1987,
+// section 1; choreography is described in Richardson, "Microservices Patterns", 2018, chapter 4.
 //
 //   const Known known(store.heard(), "c7.12");
 //   for (const Deed& deed : react(order_saga(), "payment", known, news)) ...      // charge
 //
-// Forward: a step begins when all those are done after which it comes. Back: a step is taken back
-// when none of those that come after it can stand any more. The pivot decides: whoever wants an
-// order taken back asks its service, which refuses the step if it has not done it yet.
+// A step starts when all its dependencies are done. A step is compensated when no step that depends
+// on it is in effect, or still can be. A request to abort goes to the pivot's service, which
+// refuses the pivot unless it has already executed it.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@
 
 namespace seedbed::choreography {
 
-// What somebody has heard of one order. Must not outlive the events.
+// The events of one order that a service has received. Must not outlive those events.
 class Known {
  public:
   Known(const services::Events& heard, std::string order)
@@ -36,13 +37,13 @@ class Known {
 
   bool has(const std::string& step, What what) const;
   const std::string& order() const { return order_; }
-  // Why it will not be completed; nothing as long as nobody has refused a step.
+  // Returns the reason why the order was aborted, or nothing if no step is known to be refused.
   std::optional<std::string> refusal() const;
-  // What is ordered; empty if nobody has said so.
+  // Returns the encoded order, or an empty string if no received event carries it.
   std::string input() const;
 
  private:
-  // The first event that says so.
+  // Returns the first event for which `says_so` is true.
   std::optional<NewsView> find(bool (*says_so)(const NewsView& news)) const;
 
   using OfOrder = services::EventTable::Range;  // a handful
@@ -51,36 +52,37 @@ class Known {
   std::variant<const services::Events*, OfOrder> heard_;
 };
 
+// A step to execute or to compensate.
 struct Deed {
   uint32_t step = 0;
   bool undo = false;
-  std::string why = {};  // the pivot is to be refused
+  std::string why = {};  // the reason, if the pivot is to be refused
 
   bool operator==(const Deed&) const = default;
 };
 
-// What `service` does for its steps, now that it has heard that.
+// Returns the steps that `service` must execute or compensate on receiving `news`.
 std::vector<Deed> react(const saga::Definition& definition, std::string_view service,
                         const Known& known, const News& news);
-// The same, of news that somebody else keeps.
+// Like react(), for a view.
 std::vector<Deed> deeds_for(const saga::Definition& definition, std::string_view service,
                             const Known& known, const NewsView& news);
 
-// The services for which that matters.
+// Returns the services that subscribe to `news`.
 std::vector<std::string> listeners(const saga::Definition& definition, const News& news);
-// The same, as views of their names in the definition.
+// Like listeners(), as views of the names in `definition`.
 std::vector<std::string_view> listeners_of(const saga::Definition& definition,
                                            const NewsView& news);
 
-// Whether the step has happened, or may yet, and will not be taken back, as far as is known.
+// True if, as far as `known` shows, `step` is in effect or still may be.
 bool may_stand(const saga::Definition& definition, const Known& known, uint32_t step);
 
-// Whether the pivot is done: the order will be completed.
+// True if the pivot is done, so that the order will complete.
 bool is_certain(const saga::Definition& definition, const Known& known);
-// Whether nothing is left to do for it, either way.
+// True if the order is completed or fully compensated.
 bool is_over(const saga::Definition& definition, const Known& known);
 
-// The step by that name; the number of steps if there is none.
+// Returns the index of the step called `name`, or the number of steps if there is none.
 uint32_t find_step(const saga::Definition& definition, std::string_view name);
 
 }  // namespace seedbed::choreography

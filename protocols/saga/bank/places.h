@@ -1,5 +1,5 @@
-// Where everybody is: first the orchestrators, then the branches. There are as many as there are
-// machines, and accounts are spread over those that are there.
+// The bank's servers: first the orchestrators, then one branch on each remaining server. Accounts
+// are spread over the branches.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ inline Places places_of_bank(const std::vector<NodeId>& servers, int32_t orchest
     }
   }
   places.complete = !places.orchestrators.empty() && !places.services.empty();
-  // Whatever is sent to somebody who was left out goes to another one, who has no use for it.
+  // The role of a missing server is mapped to another server, which ignores its messages.
   if (places.orchestrators.empty()) places.orchestrators.push_back(servers.front());
   if (places.services.empty()) places.services[branch_name(1)] = servers.front();
   return places;

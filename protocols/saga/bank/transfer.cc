@@ -14,7 +14,7 @@ using services::Request;
 constexpr std::string_view kPayer = "the payer's branch";
 constexpr std::string_view kPayee = "the payee's branch";
 
-// Requests that are none were never sent by an orchestrator.
+// Returns an empty transfer for a malformed input, which no orchestrator sends.
 Transfer transfer_of(const Request& request) {
   return transfer_from(request.input).value_or(Transfer());
 }

@@ -1,14 +1,13 @@
-// A transfer between accounts of one bank whose branches commit independently, and the saga that
-// carries it out:
+// A transfer between two accounts of a bank whose branches commit independently, and its saga:
 //
-//   reserve ──── book        the payer's branch puts the money aside; the payee's branch books it
+//   reserve ──── book        the payer's branch debits the money; the payee's branch credits it
 //
-// Once the money is reserved, the transfer is certain, however long the payee's branch is away.
-// Until it is booked, it is on neither account, but on its way.
+// Once the money is reserved, the transfer will complete, however long the payee's branch is
+// unavailable. Until it is booked, the money is in transit and in neither account. The rows are:
 //
-//   money/a1 (what has come to it, below 0 if more has left), money/clearing (on its way)
+//   money/a1 (the change since the opening balance), money/clearing (in transit)
 //
-// Cash is a transfer to the machine that pays.
+// A withdrawal is a transfer to a cash machine.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +22,7 @@
 
 namespace seedbed::saga {
 
-// Why a transfer is refused.
+// The reason for refusing a transfer.
 inline constexpr std::string_view kTooLittle = "too little money";
 // Rows of a branch.
 inline constexpr std::string_view kClearing = "money/clearing";
@@ -33,8 +32,8 @@ struct Transfer {
   std::string from;
   std::string to;
   int64_t amount = 0;
-  std::vector<std::string> cover;  // accounts that must hold as much together; one is `from`
-  int64_t opening = 0;             // what those held at first
+  std::vector<std::string> cover;  // accounts whose sum must cover `amount`, including `from`
+  int64_t opening = 0;             // the sum of their opening balances
 
   bool operator==(const Transfer&) const = default;
 };
@@ -42,17 +41,18 @@ std::string encode(const Transfer& transfer);
 std::optional<Transfer> transfer_from(std::string_view bytes);
 
 Definition transfer_saga();
-// What a branch does.
+// The actions of a branch.
 services::Actions branch();
 
-// Where an account is, of so many branches: "branch2". Accounts with the same number belong to one
-// customer, and are at one branch: whatever must hold for several rows needs one service that has
-// them all.
-std::string branch_name(size_t number);  // from 1
+// Returns the name of a branch: "branch2". Branches count from 1.
+std::string branch_name(size_t number);
+// Returns the branch, out of `branches`, that holds `account`. Accounts with the same number belong
+// to one customer and are at one branch, because only a single service can enforce an invariant
+// over several rows.
 std::string branch_of(std::string_view account, size_t branches);
-// The branch that does a part of the saga.
+// Returns the branch that plays the role `part`, payer or payee, in `transfer`.
 std::string branch_for(std::string_view part, const Transfer& transfer, size_t branches);
-// The machine that pays out what is on that account.
+// Returns the name of the cash machine for withdrawals from `account`.
 std::string machine_at(std::string_view account);
 
 }  // namespace seedbed::saga

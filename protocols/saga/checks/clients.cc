@@ -1,4 +1,4 @@
-// WithinStock: by what clients were told alone.
+// The check WithinStock, which uses only the clients' history.
 #include <fmt/format.h>
 
 #include <map>

@@ -9,8 +9,7 @@
 namespace seedbed::saga {
 namespace {
 
-// The directory of the log on a service's disk: services::kDirectory, which stands in a header that
-// knows a process.
+// Equals services::kDirectory. Checks may not include its header, which declares a process.
 constexpr std::string_view kServiceLog = "service";
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Disks: what stands in the log of the sagas and in the stores of the services, followed through
-// the `durable` events of a run. The checks look here, never at what a process says of itself. They
-// share one (sim/check/shared_views.h).
+// Disks: the durable contents of the saga log and of the services' stores, derived from the
+// `durable` events of a run. Checks rely on this view, not on what a process reports about itself.
+// The checks of a run share one instance (sim/check/shared_views.h).
 //
 //   disks->follow(event);
 //   for (; next < disks->log().size(); ++next) judge(disks->log()[next]);
@@ -31,12 +31,12 @@
 
 namespace seedbed::saga {
 
-// What the last `durable`, `start` or `probe` event has brought; earlier things are not kept.
+// The items that the last `durable`, `start` or `probe` event produced. Earlier items are dropped.
 template <class Thing>
 class Latest {
  public:
-  // What has come since the last call with that counter, which begins at 0. Whoever calls must do
-  // so after each such event.
+  // Returns the items added since the last call with the cursor `seen`, which starts at 0. The
+  // caller must call it after each event that can add items.
   std::span<const Thing> since(size_t& seen) const {
     SEEDBED_CHECK(seen >= forgotten_);
     const size_t known = seen - forgotten_;
@@ -60,21 +60,23 @@ struct RowChange {
   int64_t value = 0;
 };
 
-// A service, or the provider, has committed something. Views of its disk: valid until the next
-// event. What a check needs later, it must copy.
+// A transaction that a service or the provider has made durable. Its views are valid until the next
+// event, so a check must copy what it keeps.
 struct Committed {
   std::string_view service;
   services::TransactionView transaction = {};
-  services::Status before{};            // of the same key
+  services::Status before{};            // the previous status of the transaction's inbox entry
   std::vector<RowChange> changes = {};  // the rows of the transaction
   Moment moment;
 };
 
-// Why the record may not follow what the log has said of its saga, in a phrase; empty if it may.
+// A rule for log records. Returns a phrase that says why `record` is illegal after `course`, or an
+// empty string if it is legal.
 using Complaint = std::string (*)(const Course& course, const Record& record);
+// A record that broke a rule.
 struct Objection {
   Complaint by = nullptr;
-  size_t record = 0;  // its place in the log
+  size_t record = 0;  // its index in the log
   std::string text;
 };
 
@@ -86,42 +88,43 @@ class Disks {
   virtual ~Disks() = default;
 
   static EventKinds interests() { return journal::DurableJournal::interests(); }
-  // Takes in such an event; ignores events that it has seen.
+  // Processes an event. Ignores events that were already processed, and kinds outside interests().
   void follow(const TraceEvent& event) {
     if (event.index > seen_ || event.index == kNoEvent) take_in(event);
   }
 
   const Places& places() const { return places_; }
-  // In the order in which they happened.
+  // All durable records, in log order.
   const std::vector<Logged>& log() const { return log_; }
-  // What all of that says of each saga.
+  // The progress of each saga after all those records.
   const Courses& courses() const { return courses_; }
-  // Asks about each later record, before courses() takes it in, so that no check has to replay the
-  // log for itself. Call before the first event.
+  // Registers a rule that is evaluated for each record before courses() applies it, so that no
+  // check has to replay the log itself. Call it before the first event.
   void ask(Complaint complaint) { complaints_.push_back(complaint); }
   const std::vector<Objection>& objections() const { return objections_; }
   const Latest<Committed>& commits() const { return commits_; }
-  // What the service, or the provider, would recover if it lost power now.
+  // Returns the state that `service`, or the provider, would recover if it lost power now.
   const services::PackedStore& store(std::string_view service) const;
-  // The inbox entry for that key at whichever service has one; the provider is left out.
+  // Returns the inbox entry for `key` from the service that has one. Ignores the provider.
   services::EntryView inbox_entry(std::string_view key) const;
-  // Empty if nobody serves on that machine.
+  // Returns the name of the service or the provider on `node`, or an empty string if there is none.
   std::string_view service_at(NodeId node) const;
-  // Of whoever leads, by the log.
+  // The fencing token of the last TAKE_OVER record.
   uint64_t token() const { return token_; }
 
-  // Checkpoints that were compared with the records they stand for.
+  // The number of checkpoints that were compared with the records that they replace.
   uint64_t checkpoints() const { return checkpoints_; }
-  // A sentence, once one was found that differs.
+  // Describes the first checkpoint that differed from its records; empty if none did.
   const std::string& contradiction() const { return contradiction_; }
-  // Whether an operator sees that the saga needs him.
+  // True if the saga `id` is blocked, and has been reported to an operator.
   virtual bool waits_for_operator(const SagaId& /*id*/) const { return false; }
 
  protected:
-  // Where no orchestrator keeps a log, what services commit says how far a saga has come.
+  // Hooks for choreography, which has no saga log and derives the records from the services'
+  // commits.
   virtual void follow_log(const TraceEvent& event);
   virtual void look(const Committed& /*committed*/) {}
-  // Before the next event: whoever looks at commits has seen all of the last one.
+  // Called before each event, when the checks have seen all commits of the previous event.
   virtual void conclude() {}
   void log(Record record, const Moment& moment);
   void compare(bool same, NodeId node, uint64_t place);
@@ -129,7 +132,7 @@ class Disks {
   void note_checkpoint(std::string_view flaw, NodeId node, uint64_t place);
 
  private:
-  // What the records of the log amount to.
+  // The orchestrator's state after replaying the log.
   struct Replayed {
     Orchestrator orchestrator{Definition()};
     bool take(uint8_t type, std::string_view bytes);

@@ -1,4 +1,4 @@
-// EachStepOnce by what a service has changed, whatever that means.
+// EachStepOnce for any application: it compares the row changes of a step and of its compensation.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -44,11 +44,11 @@ class EachStepTakenOnce final : public StoreChecker {
   explicit EachStepTakenOnce(DisksPtr disks) : StoreChecker("EachStepOnce", std::move(disks)) {}
 
  private:
-  // What a service has done under one key.
+  // The effect of one idempotency key at one service.
   struct Deed {
     bool stands = false;
     bool taken_back = false;
-    RowTable change;  // while it stands
+    RowTable change;  // the change to each row, until it is compensated
     Moment moment;
   };
   using Deeds = std::map<std::pair<std::string, std::string>, Deed>;  // by service and step
@@ -103,7 +103,8 @@ class EachStepTakenOnce final : public StoreChecker {
             {.actual = fmt::format("{} {}", committed.service, what), .expected = expected});
   }
 
-  // If it has ended: either every step stands, or none. A step that was written off may do either.
+  // Once a saga has ended, either all its steps are in effect or none is. A step that was written
+  // off is exempt.
   void judge_end(const TraceEvent& event, const SagaId& id) {
     const Course* course = courses().find(id);
     if (course == nullptr || !course->ended) return;

@@ -1,5 +1,5 @@
-// What each step of an order changes in the books of whoever does it, as the shop means it: held
-// against the rows that stand there.
+// The specified effect of each step of an order on the services' rows. Checks compare it with the
+// stored rows.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@
 
 namespace seedbed::saga {
 
-// Calls `add(row, amount)` for the rows that belong to that saga ("k1/held/c7.12"), at the services
-// and at the provider.
+// Calls `add(row, amount)` for each row of `saga` ("k1/held/c7.12") that `step` changes, at a
+// service or at the provider.
 template <class Add>
 void effect_of(std::string_view step, const Order& order, const std::string& saga, Add add) {
   if (step == "reserve") add(order.item + "/held/" + saga, order.pieces);

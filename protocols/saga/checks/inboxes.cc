@@ -78,7 +78,7 @@ class SameAnswer final : public Checker {
   }
 
   DisksPtr disks_;
-  size_t next_ = 0;                                            // transaction
+  size_t next_ = 0;                                            // cursor in commits()
   HashMap<std::pair<NodeId, std::string>, Refusal> refusals_;  // the first, by service and key
 };
 
@@ -127,7 +127,7 @@ class AnswerLogged final : public Checker {
   }
 
   DisksPtr disks_;
-  size_t next_ = 0;  // record of the log
+  size_t next_ = 0;  // cursor in log()
 };
 
 class PublishedDurable final : public Checker {
@@ -189,8 +189,8 @@ class PublishedDurable final : public Checker {
 
   DisksPtr disks_;
   BusView bus_;
-  size_t next_ = 0;  // transaction
-  // What outboxes have ever held durably.
+  size_t next_ = 0;  // cursor in commits()
+  // Everything that the outboxes have ever held durably.
   HashSet<std::pair<std::string, bool>> posts_;  // by key, and whether it undoes
   HashSet<uint64_t> bodies_;                     // of events, as hashes
 };

@@ -1,5 +1,5 @@
-// What sagas promise, held against a run: the log, the stores of the services, their messages, and
-// what clients were told.
+// The checks of sagas. They examine the log, the services' stores, the messages, and the clients'
+// history.
 #pragma once
 
 #include <cstdint>
@@ -12,69 +12,71 @@
 
 namespace seedbed::saga {
 
-// --- By the log: log.cc. They evaluate records. ---
+// --- Checks of the log: log.cc. They evaluate records. ---
 
-// SameNextStep: each record follows from those before it, by the definition with which the saga has
-// begun, whoever wrote it and whenever.
+// SameNextStep: each record is legal after the earlier ones, under the definition that the saga
+// started with, whichever orchestrator wrote it.
 std::unique_ptr<Checker> make_same_next_step(DisksPtr disks);
-// StepsInOrder: a step begins once, when those are done after which it comes.
+// StepsInOrder: a step starts once, and only after its dependencies are done.
 std::unique_ptr<Checker> make_steps_in_order(DisksPtr disks);
-// TurnsFirst: nothing is taken back as long as the saga may be completed.
+// TurnsFirst: no step is compensated unless the saga was aborted.
 std::unique_ptr<Checker> make_turns_first(DisksPtr disks);
-// NoWayBack: behind its pivot a saga does not turn.
+// NoWayBack: a saga is not aborted after its pivot.
 std::unique_ptr<Checker> make_no_way_back(DisksPtr disks);
-// NoWayForward: once it has turned, no step begins.
+// NoWayForward: no step starts after the saga was aborted.
 std::unique_ptr<Checker> make_no_way_forward(DisksPtr disks);
-// ReverseOrder: a step is taken back after those that came after it.
+// ReverseOrder: a step is compensated after the steps that depend on it.
 std::unique_ptr<Checker> make_reverse_order(DisksPtr disks);
-// EndStays: nothing is written of a saga that has ended.
+// EndStays: no record of a saga follows its END.
 std::unique_ptr<Checker> make_end_stays(DisksPtr disks);
 // AllEnd: after healing, every saga ends.
 std::unique_ptr<Checker> make_all_end(DisksPtr disks);
-// CheckpointOK: a checkpoint holds what the records had made that it replaces. Evaluates records,
-// and checkpoints.
+// CheckpointOK: a checkpoint holds the state produced by the records that it replaces. Evaluates
+// records and checkpoints.
 std::unique_ptr<Checker> make_checkpoint_ok(DisksPtr disks);
 
-// --- By what is said, and by the disks: messages.cc ---
+// --- Checks of messages against the disks: messages.cc ---
 
-// LogBeforeAct: whatever a service is asked, the log had before. Evaluates requests.
-std::unique_ptr<Checker> make_log_before_act(DisksPtr disks);
-// AnswerDurable: whatever a service says that it has done, its disk has. Evaluates answers.
-std::unique_ptr<Checker> make_answer_durable(DisksPtr disks);
-// OneToken: a service that has heard of a later token serves nobody under an earlier one. Evaluates
+// LogBeforeAct: each request to a service was durably logged before it was sent. Evaluates
 // requests.
+std::unique_ptr<Checker> make_log_before_act(DisksPtr disks);
+// AnswerDurable: a service confirms or refuses a request only once that is durable. Evaluates
+// answers.
+std::unique_ptr<Checker> make_answer_durable(DisksPtr disks);
+// OneToken: a service that has seen a fencing token refuses all smaller ones. Evaluates requests.
 std::unique_ptr<Checker> make_one_token(DisksPtr disks);
-// ToldTrue: what clients are told of a saga, its log says. Evaluates answers to clients.
+// ToldTrue: the outcome that a client receives is the one in the log. Evaluates answers to clients.
 std::unique_ptr<Checker> make_told_true(DisksPtr disks);
 
-// --- By what clients are told: clients.cc ---
+// --- Checks of the clients' history: clients.cc ---
 
-// WithinStock: no more is shipped than there was, and nobody gets more than he can pay for.
-// Evaluates answers to clients.
+// WithinStock: no more is shipped than was in stock, and no customer receives more than their funds
+// pay for. Evaluates answers to clients.
 std::unique_ptr<Checker> make_within_stock(int64_t pieces);
 
-// --- By the stores: stores.cc, and each_step_once.cc. They evaluate transactions. ---
+// --- Checks of the stores: stores.cc and each_step_once.cc. They evaluate transactions. ---
 
-// What a row that belongs to no saga cannot fall below, as it counts from what was there at first.
+// Returns the lower bound of a row that belongs to no saga, relative to the row's initial value.
 using Floor = std::function<int64_t(const std::string& row)>;
-// AddsUp: what one row gains, others of its kind and service lose, and nobody gives what he does
-// not have, at any moment.
+// AddsUp: in each transaction, the changes to the rows of one kind sum to zero, and no row falls
+// below its floor.
 std::unique_ptr<Checker> make_adds_up(DisksPtr disks, Floor floor);
-// The same of the shop: `pieces` of each item are there at first.
+// AddsUp for the shop, whose initial stock of each item is `pieces`.
 std::unique_ptr<Checker> make_adds_up(DisksPtr disks, int64_t pieces);
-// EachStepOnce, for whatever a service does: a step changes its rows once, and whoever takes it
-// back changes them back.
+// EachStepOnce for any application: a step changes its rows once, and its compensation reverses
+// exactly that change.
 std::unique_ptr<Checker> make_each_step_taken_once(DisksPtr disks);
 
-// --- The same of the shop ---
+// --- Checks of the shop's stores ---
 
-// EachStepOnce: each step has taken effect once or, where a saga was taken back, not at all.
+// EachStepOnce: each step takes effect once or, if the saga was aborted, has no net effect.
 std::unique_ptr<Checker> make_each_step_once(DisksPtr disks);
-// MoneyTraced: what the provider has taken for an order is in the books of the shop, or being asked
-// about.
+// MoneyTraced: the provider's charge for an order equals the amount in the shop's ledger, unless a
+// request to the provider is pending for that order.
 std::unique_ptr<Checker> make_money_traced(DisksPtr disks);
-// Isolated: nobody is refused what was only reserved, and comes back. If `locks` are off that is
-// the weakness SAGA-W1. Evaluates reservations.
+// Isolated: no order is refused because of a reservation that is later released. If `locks` is
+// false, such a refusal is the weakness SAGA-W1, provided that enough of the same item was reserved
+// at the time of the refusal. Evaluates reservations.
 std::unique_ptr<Checker> make_isolated(DisksPtr disks, int64_t pieces, bool locks);
 
 }  // namespace seedbed::saga

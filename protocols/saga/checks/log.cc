@@ -1,4 +1,4 @@
-// What the log says, record by record.
+// The checks of the saga log.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,7 +33,7 @@ std::string in_words(const Record& record, const std::string& step) {
   }
 }
 
-// What became of a saga up to that record of the log, the last steps of it.
+// Returns the last few records of `saga` before the log index `until`, as facts for a report.
 std::vector<Fact> story_of(const Disks& disks, const Course& course, const SagaId& saga,
                            size_t until) {
   constexpr size_t kMostShown = 8;
@@ -84,8 +84,8 @@ class LogChecker final : public Checker {
   DisksPtr disks_;
   Complaint complaint_;
   const char* due_;
-  size_t records_ = 0;     // that were seen
-  size_t objections_ = 0;  // likewise
+  size_t records_ = 0;     // cursor in log()
+  size_t objections_ = 0;  // cursor in objections()
 };
 
 std::string why_not_end(const Course& course) {

@@ -1,4 +1,4 @@
-// What is said, by what stands on the disks.
+// The checks that compare messages with the contents of the disks.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,7 +25,7 @@ namespace {
 
 using Perform = services::wire::Perform;
 
-// What a client is told of a saga that is completed (sim/history/purchases.h); or no words at all.
+// The output of a completed order (sim/history/purchases.h). A completed transfer has no output.
 constexpr std::string_view kShippedAnswer = "shipped";
 
 class LogBeforeAct final : public Checker {
@@ -53,7 +53,8 @@ class LogBeforeAct final : public Checker {
   }
 
  private:
-  // `token`: the last one with which the sender took over.
+  // Returns why `request` is premature, or an empty string. `token`: the sender's last fencing
+  // token.
   std::string_view why_not(const Perform::Request& request, uint64_t token) const {
     const std::optional<SagaId> id = saga_from(request.work());
     const Course* course = id ? disks_->courses().find(*id) : nullptr;
@@ -67,7 +68,7 @@ class LogBeforeAct final : public Checker {
       if (!course->has(step)) return "the log does not have it";
       const bool undoing = course->is(step, Kind::kCompStart) || course->is(step, Kind::kCompDone);
       if (request.undo() && !undoing) return "the log does not have it";
-      // Whoever was replaced does not know that it has turned.
+      // A deposed leader cannot know that its successor has aborted the saga.
       const bool leads = request.token() == disks_->token();
       return leads && !request.undo() && course->turned ? "the log says that it has turned" : "";
     }
@@ -130,10 +131,11 @@ class OneToken final : public Checker {
   }
 
  private:
-  // A service, and who asks it for what, under which token.
+  // A request: the service, the caller, the idempotency key and the fencing token.
   using Question = std::tuple<NodeId, NodeId, std::string, uint64_t>;
 
-  // What comes in time may be answered when somebody has taken over: copies do not count.
+  // A request that arrived with a current token may be answered after a failover. Answers do not
+  // identify a copy, so later duplicates of such a request are not counted as stale.
   void take_in(const TraceEvent& event, size_t sent) {
     const Question& question = sent_[sent];
     const uint64_t token = std::get<uint64_t>(question);
@@ -163,16 +165,16 @@ class OneToken final : public Checker {
   }
 
   DisksPtr disks_;
-  // The greatest token that each service has answered. A service that fails to store tokens has
-  // none on its disk, so the disk alone would not do.
+  // The greatest token that each service has answered. The disk is not enough, because a service
+  // with a bug may fail to store tokens.
   HashMap<NodeId, uint64_t> served_;
   std::deque<Question> sent_;
-  HashMap<uint64_t, size_t> places_;  // in sent_, by message
-  // What has been received matters only when a question comes too late, which is rare: until then
-  // it is merely listed.
+  HashMap<uint64_t, size_t> places_;  // indices in sent_, by message id
+  // The set of received requests is needed only when a stale one arrives, which is rare. Until then
+  // they are only appended to in_time_.
   HashSet<Question> asked_;
-  std::vector<size_t> in_time_;   // places in sent_ of what is not in asked_ yet
-  HashMap<Question, Fact> late_;  // how it came too late
+  std::vector<size_t> in_time_;   // indices in sent_ that are not yet in asked_
+  HashMap<Question, Fact> late_;  // the arrival of each stale request
 };
 
 class ToldTrue final : public Checker {

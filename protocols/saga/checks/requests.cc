@@ -114,7 +114,7 @@ class AsRequested final : public Checker {
 
   DisksPtr disks_;
   InputMatches matches_;
-  size_t next_ = 0;  // record of the log
+  size_t next_ = 0;  // cursor in log()
   HashMap<SagaId, Operation> operations_;
   HashMap<uint32_t, uint64_t> latest_;  // the greatest number of a saga that began, by client
   // Received requests that do not cancel, less all replies. Below 0, a cancellation was answered.

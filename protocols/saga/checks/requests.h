@@ -12,7 +12,7 @@
 
 namespace seedbed::saga {
 
-// Whether the input of a saga says the same as a client's operation.
+// Returns true if a saga's `input` encodes the client's `operation`.
 using InputMatches = bool (*)(const Operation& operation, std::string_view input);
 bool is_order_for(const Operation& operation, std::string_view input);
 bool is_transfer_for(const Operation& operation, std::string_view input);

@@ -1,4 +1,4 @@
-// StoreChecker: a check that goes by what the services commit.
+// StoreChecker: the base class of checks that examine the services' transactions.
 //
 //   class Thrifty final : public StoreChecker {
 //     using StoreChecker::StoreChecker;
@@ -15,7 +15,7 @@
 
 namespace seedbed::saga {
 
-// Looks at each transaction once, after the records that were in the log by then.
+// Calls look() once for each transaction, after the log records that were durable by then.
 class StoreChecker : public Checker {
  public:
   StoreChecker(std::string name, DisksPtr disks)

@@ -1,4 +1,4 @@
-// What the services have in their books: goods, money, and whose they are.
+// The checks of the goods and money in the services' ledgers.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -29,7 +29,7 @@ constexpr std::string_view kHeld = "/held/";
 
 std::string_view unit_of(std::string_view row) { return row.substr(0, row.find('/')); }
 
-// The saga to which a row belongs; nothing if it belongs to all.
+// Returns the saga that owns `row`, or nothing for a shared row.
 std::optional<SagaId> owner_of(std::string_view row) {
   return saga_from(row.substr(row.rfind('/') + 1));
 }
@@ -52,7 +52,7 @@ class AddsUp final : public StoreChecker {
                value < 0 ? "more was undone than had been done" : "the step took effect twice"),
            .expected = "what is there, or a refusal"});
     }
-    // The books added up before, or that has been reported: so the changes must.
+    // The rows summed to zero before, or that was reported, so it is enough to sum the changes.
     sums_.clear();
     for (const auto& [row, before, value] : committed.changes) {
       const std::string_view unit = unit_of(row);
@@ -74,7 +74,7 @@ class AddsUp final : public StoreChecker {
 
   Floor floor_;
   using Sum = std::pair<std::string_view, int64_t>;
-  std::vector<Sum> sums_;  // of the transaction at hand, sorted by unit
+  std::vector<Sum> sums_;  // for the current transaction, sorted by unit
 };
 
 class EachStepOnce final : public StoreChecker {
@@ -82,12 +82,13 @@ class EachStepOnce final : public StoreChecker {
   explicit EachStepOnce(DisksPtr disks) : StoreChecker("EachStepOnce", std::move(disks)) {}
 
  private:
-  // A row of a saga, in anybody's books.
+  // A row that a saga owns, at any service.
   struct Row {
     std::string name;
     int64_t value = 0;
-    bool due = false;  // its steps give it something:
-    int64_t most = 0;  // any one of them
+    bool due = false;  // true if a step of the saga changes this row
+    int64_t most = 0;  // the greatest change by one step
+    // The sum of the changes by all steps.
     int64_t sum = 0;
   };
   struct Owned {
@@ -95,7 +96,7 @@ class EachStepOnce final : public StoreChecker {
     bool knows_dues = false;
     Moment last;
 
-    // Valid until the next call.
+    // Finds or adds the row `name`. The reference is valid until the next call.
     Row& row(std::string_view name) {
       constexpr size_t kUsualRows = 8;
       for (Row& one : rows) {
@@ -135,7 +136,7 @@ class EachStepOnce final : public StoreChecker {
     for (const SagaId& id : changed_) judge_end(event, id);
   }
 
-  // Nothing is due as long as the log does not have its order.
+  // Computes the expected effects of the saga `id`, once the log has its order.
   void learn_dues(const SagaId& id, Owned& owned) const {
     if (owned.knows_dues) return;
     const Course* course = courses().find(id);
@@ -170,7 +171,7 @@ class EachStepOnce final : public StoreChecker {
     return explained;
   }
 
-  // If it has ended.
+  // Compares the rows of the saga `id` with its outcome, if it has ended.
   void judge_end(const TraceEvent& event, const SagaId& id) {
     const Course* course = courses().find(id);
     if (course == nullptr || !course->ended) return;
@@ -196,7 +197,7 @@ class EachStepOnce final : public StoreChecker {
   }
 
   HashMap<SagaId, Owned> owned_;
-  std::vector<SagaId> changed_;  // by the transaction at hand
+  std::vector<SagaId> changed_;  // by the current transaction
 };
 
 class MoneyTraced final : public StoreChecker {
@@ -253,7 +254,7 @@ class Isolated final : public StoreChecker {
     std::string key;
     std::string item;
     int64_t missing = 0;
-    std::map<SagaId, int64_t> held;  // by others at that moment
+    std::map<SagaId, int64_t> held;  // reservations of `item` at that moment
     Moment moment;
   };
 

@@ -17,7 +17,7 @@
 namespace seedbed::saga {
 namespace {
 
-// A request of an orchestrator for a step that the log knows.
+// An orchestrator's request for a step of a logged saga.
 struct StepRequest {
   SagaId saga;
   uint32_t step = 0;
@@ -114,7 +114,7 @@ class Escalation final : public Checker {
                              .try_emplace({request->saga, request->step, request->token},
                                           Attempts{.first = moment_of(event), .overdue = {}})
                              .first->second;
-    // The orchestrator looks at its clock after each attempt, before it backs off.
+    // The orchestrator checks its clock after each attempt, before it backs off.
     const Duration latest = operator_after_ + services::kLongestPause;
     if (!attempts.overdue &&
         clocks_.has_expired(event.node, attempts.first.time, latest, event.time)) {
@@ -172,8 +172,8 @@ class Escalation final : public Checker {
   DisksPtr disks_;
   ClockBounds clocks_;
   Duration operator_after_;
-  size_t next_ = 0;                // record of the log
-  uint64_t token_ = 0;             // under which that record is written
+  size_t next_ = 0;                // cursor in log()
+  uint64_t token_ = 0;             // the fencing token in force at that record
   std::optional<Time> commanded_;  // an operator's last write-off
   HashMap<std::tuple<SagaId, uint32_t, uint64_t>, Attempts> attempts_;  // by saga, step and token
   HashMap<std::pair<SagaId, uint32_t>, Time>

@@ -1,5 +1,5 @@
-// Checks of the orchestrator's timers. A disk may delay a record for any time, so they judge by the
-// requests that the orchestrator still sends, and by the order of its records.
+// Checks of the orchestrator's timers. A disk may delay a record for any time, so they examine the
+// requests that the orchestrator still sends, and the order of its records.
 #pragma once
 
 #include <memory>

@@ -32,7 +32,7 @@ void Transfers::follow(const TraceEvent& event) {
   if (event.kind == EventKind::kReturn) take_read(event);
 }
 
-// Whatever a branch does twice is wrong, and is not counted.
+// A duplicate execution is a bug that other checks report, and is ignored here.
 void Transfers::take(const Committed& committed) {
   const std::string_view key = committed.transaction.key;
   const std::optional<SagaId> id = saga_from(key.substr(0, key.find('/')));
@@ -90,7 +90,7 @@ void Transfers::add(const std::string& account, int64_t amount, EventIndex since
   held.emplace_back(since, (held.empty() ? 0 : held.back().second) + amount);
 }
 
-// Whether it was so at some moment from there on.
+// True if the account had `balance` at some moment from the event `since` on.
 bool Transfers::held(const Balance& balance, EventIndex since) const {
   const int64_t gained = balance.amount - opening_balance(balance.account);
   const auto account = accounts_.find(balance.account);

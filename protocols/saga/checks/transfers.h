@@ -1,5 +1,5 @@
-// Transfers: where the money of the bank is at each moment, by what the branches have committed: on
-// an account, or on its way between two. And what clients saw who looked meanwhile.
+// Transfers: the location of the bank's money at each moment, in an account or in transit,
+// according to the branches' commits. It also records the clients' reads of balances.
 //
 //   transfers->follow(event);
 //   for (; next < transfers->reads().size(); ++next) judge(transfers->reads()[next]);
@@ -21,24 +21,25 @@
 
 namespace seedbed::saga {
 
-// Money that has left an account.
+// A transfer whose amount has been debited.
 struct Journey {
   SagaId saga;
   Transfer what;
   Moment begun;
-  std::optional<Moment> over;  // it has come to an account, the first one perhaps
+  std::optional<Moment> over;  // when it was credited to the payee, or refunded to the payer
 };
 
-// A client has been told what is on some accounts.
+// A client's completed read of several accounts.
 struct BalancesRead {
   Moment invoked;
   Moment returned;
   std::vector<Balance> balances;
-  // An account that has not held that at any moment meanwhile, if there is one.
+  // A balance that its account never had during the read, if there is one.
   std::optional<Balance> wrong;
-  // Money that was on its way at some moment meanwhile, if there was any: a place in journeys().
+  // The last element of `in_flight`, if there is one.
   std::optional<size_t> missed;
-  // All such money, in the order in which it left.
+  // The transfers from or to these accounts that were in transit during the read, as indices in
+  // journeys(), oldest first.
   std::vector<size_t> in_flight = {};
 };
 
@@ -56,21 +57,22 @@ class Transfers {
   static EventKinds interests() {
     return Disks::interests().with(EventKind::kInvoke).with(EventKind::kReturn);
   }
-  // Takes in such an event; ignores events that it has seen.
+  // Processes an event. Ignores events that were already processed.
   void follow(const TraceEvent& event);
 
   const Disks& disks() const { return *disks_; }
   const std::vector<Journey>& journeys() const { return journeys_; }
   const std::vector<BalancesRead>& reads() const { return reads_; }
-  // By the transfers that have begun and are not over.
+  // The sum of the transfers in transit.
   int64_t on_its_way() const { return on_its_way_; }
-  // Whether all that is transferred from or to these accounts stays among them.
+  // True if no transfer has crossed between `accounts` and any other account.
   bool closed(const std::vector<Balance>& accounts) const;
   // The first transfer that a branch reserved without cover, or refused despite cover.
   const std::optional<WrongDecision>& wrong_decision() const { return wrong_decision_; }
 
  private:
-  using Held = std::vector<std::pair<EventIndex, int64_t>>;  // since when, beside the opening
+  // Each change: its event, and the balance less the opening.
+  using Held = std::vector<std::pair<EventIndex, int64_t>>;
 
   void take(const Committed& committed);
   void leave(const SagaId& id, const Moment& moment);
@@ -82,17 +84,17 @@ class Transfers {
 
   DisksPtr disks_;
   size_t next_commit_ = 0;
-  std::map<SagaId, size_t> places_;  // in journeys_
+  std::map<SagaId, size_t> places_;  // indices in journeys_
   std::vector<Journey> journeys_;
   int64_t on_its_way_ = 0;
   std::map<std::string, Held> accounts_;
   struct PendingRead {
     Moment invoked;
     std::vector<size_t> in_flight;  // journeys at that moment
-    size_t journeys = 0;            // that had begun by then
+    size_t journeys = 0;            // the number of journeys begun by then
   };
   std::map<uint64_t, PendingRead> asked_;  // by operation
-  std::set<size_t> in_flight_;             // journeys that are not over
+  std::set<size_t> in_flight_;             // indices of the journeys in transit
   std::optional<WrongDecision> wrong_decision_;
   std::vector<BalancesRead> reads_;
   EventIndex seen_ = kNoEvent;

@@ -1,7 +1,7 @@
 // Invariants:
-//   1. Whatever is asked of a service is in a record that was written before.
-//   2. What is in memory is what the records amount to, and nothing else.
-//   3. An ended saga is in no record any more.
+//   1. Every request to a service has a record, in the same Effects or in earlier ones.
+//   2. The state in memory is exactly the result of applying the records.
+//   3. No record refers to a saga after its END.
 #include "protocols/saga/core/orchestrator.h"
 
 #include <fmt/format.h>
@@ -14,7 +14,7 @@
 namespace seedbed::saga {
 namespace {
 
-// As a rule no more follow from one thing that happens.
+// One input usually produces at most this many records.
 constexpr size_t kFewRecords = 3;
 
 }  // namespace

@@ -1,6 +1,9 @@
-// Orchestrator: carries sagas through. Pure: what clients want and services answer goes in; records
-// for the log and requests to services come out. Records go to the log first, and only then are the
-// services asked. The log is all that there is to know: who takes over reads it, and goes on.
+// Orchestrator: the saga execution component of Garcia-Molina and Salem, "Sagas", SIGMOD 1987, with
+// backward recovery (section 4), forward recovery (section 5) and parallel steps (section 8).
+//
+// Pure: client requests and service answers go in; log records and requests to services come out.
+// The caller must make the records durable before it sends the requests. The log holds the whole
+// state, so a successor replays it and continues.
 //
 //   Orchestrator orchestrator(order);
 //   orchestrator.recover(checkpoint, records);
@@ -25,7 +28,7 @@
 
 namespace seedbed::saga {
 
-// What a service must be asked, until it answers.
+// A request for a step or its compensation. The caller retries it until the service answers.
 struct Ask {
   SagaId saga;
   uint32_t step = 0;
@@ -35,74 +38,77 @@ struct Ask {
 };
 
 struct Effects {
-  std::vector<Record> records;  // to be appended to the log, in that order
-  std::vector<Ask> asks;        // to be asked once the log has them
+  std::vector<Record> records;  // to append to the log, in this order
+  std::vector<Ask> asks;        // to send once the records are durable
 };
 
 struct ServiceAnswer {
-  bool done = false;  // false: it never will be
+  bool done = false;  // false if the service refused the step
   std::string why = {};
 };
 
-// What is certain of a saga, whatever happens from now on.
+// The outcome of a saga, as far as it is irrevocable.
 enum class Fate : uint8_t {
-  kOpen,       // nothing
-  kCompletes,  // it is behind its pivot
-  kTurned,     // it is taken back
-  kForgotten,  // its client has gone on to another one
+  kOpen,       // not decided yet
+  kCompletes,  // past its pivot: it will complete
+  kTurned,     // aborted: it is, or will be, compensated
+  kForgotten,  // no longer stored, because its client has started a later saga
 };
 struct Outcome {
   Fate fate = Fate::kOpen;
-  std::string why;  // kTurned
+  std::string why;  // the reason, for kTurned
 };
 
 class Orchestrator {
  public:
-  // `definition`: of the sagas that begin from now on.
+  // New sagas follow `definition`.
   explicit Orchestrator(Definition definition, Rules rules = Rules())
       : today_(plan_of(std::move(definition))), rules_(rules) {}
 
-  // --- The log, as it was left ---
+  // --- Recovery ---
 
-  // False, and it must not serve, if no orchestrator has written that.
+  // Restores `checkpoint`, which may be empty, and applies `records`. Returns false if either is
+  // invalid; the server must then not serve.
   bool recover(std::string_view checkpoint, const std::vector<Record>& records);
-  // The same for one more record.
+  // Applies one record. Returns false if it cannot follow the earlier records.
   bool take(const Record& record);
-  // First of all: from now on it leads, under a token that nobody had before. Whatever had begun
-  // goes on: services are asked again.
+  // Starts to lead under `token`, which must exceed every earlier token. Call it before any input.
+  // Resumes the open sagas, and repeats their pending requests.
   Effects take_over(uint64_t token);
-  // What all records amount to, for a checkpoint.
+  // Encodes the state as a checkpoint.
   std::string bytes() const;
-  // The same state from memory, without the encoder.
+  // Lists the state's fields from memory, without the encoder.
   services::FieldList fields() const;
   bool has_state_of(const Orchestrator& other) const {
     return token_ == other.token_ && open_ == other.open_ && clients_ == other.clients_;
   }
 
-  // --- What happens ---
+  // --- Inputs ---
 
-  // Nothing if that saga has begun already, or its client has gone on.
+  // Starts the saga `id`. Does nothing if its client has already started this saga or a later one.
   Effects start(const SagaId& id, const std::string& input);
+  // Records a service's answer to `ask`. Does nothing if the request is no longer pending.
   Effects answered(const Ask& ask, const ServiceAnswer& answer);
-  // It should turn back. Nothing if it is too late for that, or has turned.
+  // Aborts the saga `id` for the reason `why`. Does nothing if it is already aborted, or if its
+  // pivot may have succeeded.
   Effects turn(const SagaId& id, const std::string& why);
-  // Its service does not do what it must: an operator should know.
+  // Escalates the pending request `ask` to an operator, unless that was done before.
   Effects escalate(const Ask& ask);
   // Marks every escalated step that is still pending as resolved by an operator.
   Effects write_off();
 
-  // --- What is so ---
+  // --- Queries ---
 
-  // Whether the service must still be asked.
+  // True if `ask` is still pending, and so must be retried.
   bool wants(const Ask& ask) const;
   Outcome outcome(const SagaId& id) const;
   uint64_t token() const { return token_; }
   const std::map<SagaId, Saga>& open() const { return open_; }
 
  private:
-  // What is remembered of a client: it goes on to another saga when it knows enough of one.
+  // Only the outcome of a client's last saga is kept, since a client waits for one saga at a time.
   struct Client {
-    uint64_t begun = 0;  // the last that has
+    uint64_t begun = 0;  // number of the last saga that started
     uint64_t ended = 0;
     bool completed = false;
     std::string why;
@@ -110,8 +116,10 @@ class Orchestrator {
     bool operator==(const Client&) const = default;
   };
 
+  // Applies `record`, and adds it and its request, if it has one, to `effects`.
   void write(Effects& effects, Record record);
-  // Whatever the log says comes next.
+  // Writes the records that are due for the saga `id`, until it must wait for a service or has
+  // ended.
   void go_on(Effects& effects, const SagaId& id);
 
   PlanPtr today_;

@@ -1,5 +1,5 @@
-// Plan: a definition together with its bytes in the log. It never changes, so all sagas that go by
-// it can have the same one, and are values nonetheless.
+// Plan: a definition together with its encoding in the log. It is immutable, so sagas can share one
+// and still behave as values.
 //
 //   PlanReader plans;
 //   const PlanPtr plan = plans.read(record.plan);
@@ -25,10 +25,10 @@ inline PlanPtr plan_of(Definition definition) {
   return std::make_shared<const Plan>(Plan{.definition = std::move(definition)});
 }
 
-// Nearly every saga of a log has the definition of the one before it: that is read once.
+// Decodes plans and caches the last one, since consecutive sagas nearly always have the same plan.
 class PlanReader {
  public:
-  // Null if the bytes are no definition, or one with a mistake.
+  // Returns null if `bytes` is malformed or the definition is invalid.
   PlanPtr read(std::string_view bytes) {
     if (last_ != nullptr && last_->bytes == bytes) return last_;
     std::optional<Definition> definition = Definition::from(bytes);

@@ -1,16 +1,17 @@
-// The records of a saga's log. Whatever is asked of a service stands here first, and whatever it
-// has answered before anything follows from it: the log alone says what comes next.
+// The records of the saga log. A request is logged before it is sent, and an answer before it is
+// acted on, so the log alone determines the next step.
 //
-//   TAKE_OVER token                an orchestrator leads from here on
+//   TAKE_OVER token                a new orchestrator leads
 //   START saga, input, definition
-//   STEP_START step                its service may have been asked for it from now on
-//   STEP_DONE step                 | STEP_FAIL step, why: it has not happened, and never will
-//   TURN why                       nobody may go on: it was cancelled, or took too long
-//   COMP_START step                the step is being taken back, whether it had happened or not
-//   COMP_DONE step
-//   ESCALATE step                  an operator sees it: its service does not do what it must
-//   WRITE_OFF step                 he has settled it by hand
-//   END                            nothing follows
+//   STEP_START step                the step may have been requested from now on
+//   STEP_DONE step                 the step was executed
+//   STEP_FAIL step, why            the step was refused, which aborts the saga
+//   TURN why                       the saga is aborted, by a cancellation or a timeout
+//   COMP_START step                the step is being compensated, whether it was executed or not
+//   COMP_DONE step                 the step was compensated
+//   ESCALATE step                  a request that must succeed was reported to an operator
+//   WRITE_OFF step                 the operator has resolved that request manually
+//   END                            the saga's last record
 #pragma once
 
 #include <compare>
@@ -22,7 +23,7 @@
 
 namespace seedbed::saga {
 
-// A saga, by the client that has asked for it and the client's number of the operation.
+// Identifies a saga by its client and that client's operation number.
 struct SagaId {
   uint32_t client = 0;
   uint64_t number = 0;
@@ -51,8 +52,8 @@ std::string_view to_string(Kind kind);  // "STEP_START"
 struct Record {
   Kind kind{};
   SagaId saga = {};
-  uint32_t step = 0;      // by its place in the definition
-  std::string text = {};  // START: the input; STEP_FAIL, TURN: why
+  uint32_t step = 0;      // index in the definition
+  std::string text = {};  // START: the input; STEP_FAIL, TURN: the reason
   std::string plan = {};  // START: the definition, as bytes
   uint64_t token = 0;     // TAKE_OVER
 
@@ -60,7 +61,7 @@ struct Record {
 };
 
 std::string encode(const Record& record);  // without its kind
-// Nothing if no orchestrator has written it.
+// Returns nothing if `kind` is unknown or `bytes` is malformed.
 std::optional<Record> decode_record(uint8_t kind, std::string_view bytes);
 
 }  // namespace seedbed::saga

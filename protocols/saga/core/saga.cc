@@ -11,7 +11,7 @@
 namespace seedbed::saga {
 namespace {
 
-// Something stands, or may stand, that others rest on.
+// True if a step in `state` has taken effect, or may have, and is not yet compensated.
 bool may_stand(StepState state) {
   return state == StepState::kBegun || state == StepState::kDone || state == StepState::kUndoing;
 }
@@ -140,7 +140,7 @@ bool Saga::take_answer(const Record& record, StepState& state) {
   }
 }
 
-// Whether its service is being asked.
+// True if the step, or its compensation, was requested and has no answer yet.
 bool Saga::is_open(uint32_t step) const {
   return steps_[step] == (back_ ? StepState::kUndoing : StepState::kBegun);
 }

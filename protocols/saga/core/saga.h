@@ -1,5 +1,9 @@
-// Saga: how far one saga has come, as a value that is made from the records of the log; and what
-// the log says comes next. Pure, so that a recovery finds the same as whoever wrote the log.
+// Saga: the progress of one saga, built from its log records, and next(), which derives the records
+// that are due. Both are pure, so recovery reaches the same decisions as the log's writer.
+//
+// A saga with steps T1..Tn and compensations C1..Cn executes either T1..Tn, or T1..Tj followed by
+// Cj..C1 (Garcia-Molina and Salem, "Sagas", SIGMOD 1987, section 1). Here the steps are partially
+// ordered, and compensation reverses that order (section 8).
 //
 //   Saga saga(definition, input);
 //   for (const Record& record : next(id, saga, rules)) { log.append(record); saga.take(record); }
@@ -20,12 +24,12 @@
 namespace seedbed::saga {
 
 enum class StepState : uint8_t {
-  kIdle,     // nobody was asked
-  kBegun,    // its service was asked: it may have happened, or may yet
-  kDone,     //
-  kFailed,   // it has not happened, and never will
-  kUndoing,  // its service was asked to take it back
-  kUndone,   // it has not happened, or is taken back
+  kIdle,     // not requested
+  kBegun,    // requested: it may have been executed, or may still be
+  kDone,     // executed
+  kFailed,   // refused: it will never be executed
+  kUndoing,  // its compensation was requested
+  kUndone,   // compensated, or never executed
 };
 
 class Saga {
@@ -33,41 +37,42 @@ class Saga {
   Saga() : Saga(Definition(), {}) {}
   Saga(Definition definition, std::string input)
       : Saga(std::move(input), plan_of(std::move(definition)), ByPlan()) {}
-  // With a definition that others have too.
+  // Creates a saga that shares `plan` with other sagas.
   static Saga by(PlanPtr plan, std::string input) {
     return {std::move(input), std::move(plan), ByPlan()};
   }
 
-  // Any record but START and END. False, and nothing changes, if it cannot follow here.
+  // Applies a record other than START and END. Returns false and changes nothing if the record is
+  // not legal in the current state.
   bool take(const Record& record);
 
   const Definition& definition() const { return plan_->definition; }
   const std::string& input() const { return input_; }
   StepState state(uint32_t step) const { return steps_[step]; }
-  // Whether it has turned back, and why.
+  // Whether the saga was aborted, and the reason.
   bool back() const { return back_; }
   const std::string& why() const { return why_; }
-  // Whether an operator has seen that a step is stuck, or has settled one.
+  // Whether `step` was escalated to an operator, and whether any step was written off.
   bool escalated(uint32_t step) const { return (escalated_ >> step & 1) != 0; }
   bool settled_by_hand() const { return by_hand_; }
 
-  // Whether it can only be completed: the pivot is done, or, without one, all that could be taken
-  // back.
+  // True if the saga can no longer be aborted: its pivot is done or, if it has no pivot, all its
+  // compensatable steps are.
   bool past_pivot() const;
-  // Whether the pivot was asked for, and has not answered: then it may be past it.
+  // True if the pivot was requested and has no answer yet, so that it may have succeeded.
   bool at_pivot() const;
-  // Whether nothing is left to do, either way.
+  // True if the saga is completed or fully compensated.
   bool is_over() const;
 
   void write(ByteWriter& out) const;
   static Saga read(ByteReader& in);
 
-  // Appends its fields, with names that begin with `name`.
+  // Appends the saga's fields to `fields`, with names that start with `name`.
   void add_fields(const std::string& name, services::FieldList& fields) const;
   bool operator==(const Saga& other) const;
 
  private:
-  struct ByPlan {};  // or Saga({}, input) could mean either constructor
+  struct ByPlan {};  // a tag, without which Saga({}, input) would be ambiguous
   Saga(std::string input, PlanPtr plan, ByPlan /*tag*/)
       : plan_(std::move(plan)), input_(std::move(input)), steps_(definition().steps().size()) {}
 
@@ -83,8 +88,9 @@ class Saga {
   bool by_hand_ = false;
 };
 
-// What the log says comes next, whoever reads it and whenever: steps that begin, or are taken back;
-// or the end. Nothing while services have yet to answer.
+// Returns the records that are due for `saga`: steps to start, compensations to start, or END.
+// Returns none while the saga waits for answers. The result depends only on the log, not on the
+// time.
 std::vector<Record> next(const SagaId& id, const Saga& saga, const Rules& rules);
 
 }  // namespace seedbed::saga

@@ -11,7 +11,8 @@ using services::Answer;
 using services::Draft;
 using services::Request;
 
-// Moves something from where all of it lies to what belongs to the saga, and back.
+// An action that moves one unit from the pool `kind`/`from` to the saga's own row, and back on
+// undo.
 Action take_one(const std::string& kind, const std::string& from) {
   const auto to = [kind](const Request& request) { return kind + "/" + request.work; };
   return {.perform =

@@ -1,11 +1,11 @@
-// What the services of the shop do, as changes of their rows. Each is a few lines, because it need
-// not know how often it is asked, or who crashes: that is the business of protocols/services.
+// The business logic of the shop's services, as changes to their rows. Each action is a few lines,
+// because protocols/services handles duplicates and crashes.
 //
-// Whatever leaves one row comes to another of the same kind, so that each kind adds up to nothing:
+// An amount that leaves one row is added to another of the same kind, so each kind sums to zero:
 //
-//   inventory      k1/shelf (what has left it, below 0), k1/held/c7.12, k1/sold/c7.12
+//   inventory      k1/shelf (minus the quantity taken), k1/held/c7.12, k1/sold/c7.12
 //   payment        money/owed, money/charged/c7.12
-//   provider       money/a2 (what he has paid, below 0), money/shop/c7.12
+//   provider       money/a2 (minus the amount that a2 has paid), money/shop/c7.12
 //   shipping       slots/free, slots/c7.12; parcels/depot, parcels/c7.12
 //   notification   mails/blank, mails/c7.12
 #pragma once
@@ -17,24 +17,24 @@
 
 namespace seedbed::saga {
 
-// What a service is asked for; an empty order if nobody can have sent that.
+// Returns the order in `request`, or an empty order if its input is malformed.
 Order order_of(const services::Request& request);
 
-// What a customer has at first.
+// A customer's initial balance.
 inline constexpr int64_t kFunds = 1000;
 
-// Whether something happens this time.
+// Draws whether a random event occurs.
 using Chance = std::function<bool()>;
 
-// `pieces` of each item are there at first. With `locks`, what is reserved is not yet sold: who
-// wants it waits until that is certain: a semantic lock.
+// `pieces` is the initial stock of each item. With `locks`, a reservation is a semantic lock: an
+// order that needs reserved goods waits until they are sold or released.
 services::Actions inventory(int64_t pieces, bool locks);
 services::Actions payment();
 services::Actions shipping(Chance undeliverable);
 services::Actions notification();
 
-// Not a part of the shop: he knows neither sagas nor who leads, but the key under which he is
-// asked.
+// The external payment provider. It deduplicates by idempotency key, and knows nothing of sagas or
+// fencing tokens.
 services::Actions provider(Chance declines);
 
 }  // namespace seedbed::saga

@@ -1,10 +1,10 @@
 // An order, and the saga that carries it out:
 //
-//   reserve ─┐                              ┌─ hand_over     the goods leave the books
+//   reserve ─┐                              ┌─ hand_over     marks the goods as sold
 //            ├─ charge ── dispatch (pivot) ─┤
-//   book ────┘                              └─ notify        the customer gets a mail
+//   book ────┘                              └─ notify        sends the customer an email
 //
-// What each service does for it is in business.h.
+// business.h has the action of each step.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace seedbed::saga {
 
-// Its services, by name.
+// The names of the services.
 inline constexpr std::string_view kInventory = "inventory";
 inline constexpr std::string_view kPayment = "payment";
 inline constexpr std::string_view kShipping = "shipping";
@@ -34,7 +34,7 @@ std::string encode(const Order& order);
 std::optional<Order> order_from(std::string_view bytes);
 
 Definition order_saga();
-// As it was before couriers had to be booked: one step after the other.
+// The previous version, for upgrades: its steps are sequential, and it books no courier.
 Definition earlier_order_saga();
 
 }  // namespace seedbed::saga

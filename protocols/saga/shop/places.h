@@ -1,4 +1,4 @@
-// Where everybody is: first the orchestrators, then the four services, then the payment provider.
+// The shop's servers: first the orchestrators, then the four services, then the payment provider.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The payment provider as a process: he keeps his word, but not always his time. No bug of the shop
-// is one of his.
+// The payment provider's process. Its answers are correct, but may be late or lost. Mutants do not
+// affect it.
 #pragma once
 
 #include <cstdint>
@@ -12,17 +12,18 @@
 
 namespace seedbed::saga {
 
-// That happens in so many of a hundred cases.
+// Returns a Chance that is true in `percent` of its draws.
 Chance chance(Env& env, const Site& site, int32_t percent);
 
+// How unreliable the provider is.
 struct Manners {
-  int32_t late_percent = 0;    // of his answers
-  int32_t silent_percent = 0;  // of his answers: they never come
+  int32_t late_percent = 0;    // answers that are delayed
+  int32_t silent_percent = 0;  // answers that are dropped
   uint64_t checkpoint_every = 48;
 };
 std::unique_ptr<Process> make_provider(Env& env, services::Actions actions, const Manners& manners);
 
-// What he does, if he declines so many of the charges.
+// The provider's actions. It declines `declined_percent` of the charges.
 services::Actions provider(Env& env, int32_t declined_percent);
 
 }  // namespace seedbed::saga
