@@ -12,6 +12,14 @@ namespace {
 constexpr Duration kHold = 80ms;
 constexpr Duration kRound = 250ms;
 
+// True if `news` settles whether its order completes.
+bool decides(const saga::Definition& definition, const NewsView& news) {
+  if (news.what != What::kDone) return news.what == What::kRefused;
+  const uint32_t step = find_step(definition, news.step);
+  return step < definition.steps().size() &&
+         definition.steps()[step].kind == saga::StepKind::kPivot;
+}
+
 }  // namespace
 
 Monitor::Monitor(Env& env, MonitorOptions options)
@@ -43,6 +51,7 @@ void Monitor::hear(const NewsView& news) {
   transaction.heard.push_back(std::move(event));
   (void)keeper_.change(services::kTransaction, encode(transaction));
   watch(news.order);
+  if (decides(options_.definition, news)) ++decisions_;
   heard_.notify_all();
 }
 
@@ -62,6 +71,7 @@ void Monitor::keep_watching() {
     for (auto& [order, watched] : open_) {
       if (watched.stuck || env_.now() < watched.last + options_.stuck_after) continue;
       watched.stuck = true;
+      ++decisions_;
       env_.reached("choreography.stuck");
       wire::Stuck stuck;
       stuck.set_order(order);
@@ -72,12 +82,15 @@ void Monitor::keep_watching() {
 
 wire::Ask::Response Monitor::answer(const std::string& order) {
   const NodeTime until = env_.now() + kHold;
-  for (;;) {
-    wire::Ask::Response response = fate_of(order);
-    if (response.fate() != wire::FATE_OPEN || env_.now() >= until) return response;
+  wire::Ask::Response response = fate_of(order);
+  while (response.fate() == wire::FATE_OPEN && env_.now() < until) {
+    const uint64_t before = decisions_;
+    const bool notified = heard_.wait_for(until - env_.now());
+    if (decisions_ != before) response = fate_of(order);
     // With clock drift, the remaining time may round to zero, so stop at the first timeout.
-    if (!heard_.wait_for(until - env_.now())) return fate_of(order);
+    if (!notified) break;
   }
+  return response;
 }
 
 wire::Ask::Response Monitor::fate_of(const std::string& order) const {

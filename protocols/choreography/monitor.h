@@ -52,6 +52,8 @@ class Monitor final : public Process {
   services::Keeper<services::PackedStore> keeper_;
   Signal heard_;
   std::map<std::string, Watched> open_;
+  // Counts the refusals, completed pivots and stuck orders. Nothing else ends FATE_OPEN.
+  uint64_t decisions_ = 0;
 };
 
 }  // namespace seedbed::choreography

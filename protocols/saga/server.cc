@@ -147,13 +147,12 @@ void Server::ask(const Ask& ask) {
   const NodeTime begun = env_.now();
   services::Pauses pauses(env_, kJitter);
   for (uint64_t attempt = 1; orchestrator_.wants(ask); ++attempt) {
-    const services::Request request = request_for(ask, attempt);
     const Step& step = orchestrator_.open().at(ask.saga).definition().steps()[ask.step];
     const NodeId service = service_for(ask);
     const bool must = ask.undo || step.kind == StepKind::kRetriable;
     if (attempt > 1) env_.reached("saga.asked_again");
-    const auto response =
-        env_.call<services::wire::Perform>(service, to_wire(request), services::kAnswerTime);
+    const auto response = env_.call<services::wire::Perform>(service, request_for(ask, attempt),
+                                                             services::kAnswerTime);
     if (take_in(ask, response)) return;
     if (ask.undo && !options_.rules.insists()) return;
     if (must && env_.now() > begun + options_.operator_after) {
@@ -171,16 +170,19 @@ NodeId Server::service_for(const Ask& ask) const {
   return options_.services.at(options_.who ? options_.who(part, saga.input()) : part);
 }
 
-services::Request Server::request_for(const Ask& ask, uint64_t attempt) const {
+services::wire::Perform::Request Server::request_for(const Ask& ask, uint64_t attempt) const {
   const Saga& saga = orchestrator_.open().at(ask.saga);
-  const std::string name = to_string(ask.saga);
+  std::string key = to_string(ask.saga);
   const std::string& step = saga.definition().steps()[ask.step].name;
-  return {.work = name,
-          .key = options_.rules.key(name + "/" + step, attempt, orchestrator_.token()),
-          .action = step,
-          .undo = ask.undo,
-          .input = saga.input(),
-          .token = orchestrator_.token()};
+  services::wire::Perform::Request request;
+  request.set_work(key);
+  key.append(1, '/').append(step);
+  request.set_key(options_.rules.key(key, attempt, orchestrator_.token()));
+  request.set_action(step);
+  request.set_undo(ask.undo);
+  request.set_input(saga.input());
+  request.set_token(orchestrator_.token());
+  return request;
 }
 
 bool Server::take_in(const Ask& ask, const Result<services::wire::Perform::Response>& response) {

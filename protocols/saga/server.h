@@ -57,7 +57,7 @@ class Server final : public Process {
   void carry_out(const Effects& effects);
   // Blocks. Retries `ask` until the service answers or the request is no longer pending.
   void ask(const Ask& ask);
-  services::Request request_for(const Ask& ask, uint64_t attempt) const;
+  services::wire::Perform::Request request_for(const Ask& ask, uint64_t attempt) const;
   NodeId service_for(const Ask& ask) const;
   // Passes `response` to the orchestrator. Returns true if it is final, false if a retry is needed.
   bool take_in(const Ask& ask, const Result<services::wire::Perform::Response>& response);

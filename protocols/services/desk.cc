@@ -26,8 +26,8 @@ struct Case {
   const Action& action;
   const Request& request;
   const Rules& rules;
+  Transaction& transaction;
   Draft rows{store};
-  Transaction transaction = {};
 
   void enter(Status status, std::string reason = {}) {
     transaction.key = request.key;
@@ -84,6 +84,24 @@ struct Case {
   }
 };
 
+// Builds the transaction in place in the result, which saves moving it.
+Verdict decide_action(const PackedStore& store, const Action& action, const Request& request,
+                      const Rules& rules) {
+  Verdict verdict;
+  Case one{.store = store,
+           .action = action,
+           .request = request,
+           .rules = rules,
+           .transaction = verdict.transaction.emplace()};
+  const EntryView entry = store.entry(request.key);
+  verdict.answer = request.undo ? one.on_undo(entry) : one.on_perform(entry);
+  one.transaction.rows = one.rows.take_changed();
+  one.transaction.token = request.token;
+  const bool changes = !one.transaction.key.empty() || request.token > store.token();
+  if (!changes) verdict.transaction.reset();
+  return verdict;
+}
+
 }  // namespace
 
 int64_t Draft::kept(const std::string& row) const {
@@ -124,14 +142,7 @@ Verdict decide(const PackedStore& store, const Actions& actions, const Request& 
     return {{.reply = Reply::kStale, .reason = {}}, {}};
   const auto action = actions.find(request.action);
   if (action == actions.end()) return {Answer::refuse("nobody here does that"), {}};
-  Case one{.store = store, .action = action->second, .request = request, .rules = rules};
-  const EntryView entry = store.entry(request.key);
-  Verdict verdict{request.undo ? one.on_undo(entry) : one.on_perform(entry), std::nullopt};
-  one.transaction.rows = one.rows.take_changed();
-  one.transaction.token = request.token;
-  const bool changes = !one.transaction.key.empty() || request.token > store.token();
-  if (changes) verdict.transaction = std::move(one.transaction);
-  return verdict;
+  return decide_action(store, action->second, request, rules);
 }
 
 std::optional<Transaction> settle(const PackedStore& store, const Actions& actions, uint64_t post,

@@ -4,50 +4,59 @@
 #include "protocols/services/table.h"
 
 #include <algorithm>
-#include <compare>
+#include <cstring>
 
 #include "sim/core/check.h"
-#include "sim/core/hash.h"
 
 namespace seedbed::services {
 namespace {
 
-constexpr size_t kHeadBytes = 15;
 constexpr size_t kFirstSlots = 4;
 // The pool is not compacted for fewer dead bytes than this.
 constexpr size_t kFewBytes = 2048;
 
-// Returns the first eight bytes, padded with zeros, as a number with the same sort order.
-uint64_t word_of(std::string_view bytes) {
-  return __builtin_bswap64(little_endian_word(bytes.data(), std::min<size_t>(bytes.size(), 8)));
-}
+using Wide = __uint128_t;
+
+Wide wide(const SortedEntries::Head& head) { return Wide{head.high} << 64 | head.low; }
 
 }  // namespace
 
-// The head ends with the length, so that of two keys with equal padded bytes the shorter sorts
-// first.
-SortedEntries::Key::Key(std::string_view key) {
-  head.high = word_of(key);
-  if (key.size() > 8) head.low = word_of(key.substr(8)) & ~uint64_t{0xff};
-  head.low |= std::min(key.size(), kHeadBytes + 1);
-  if (key.size() > kHeadBytes) text = key;
+SortedEntries::Place SortedEntries::place_of(const Key& key) const {
+  if (slots_.empty()) return {};
+  // A binary search without branches, as keys arrive in no predictable order.
+  const Wide head = wide(key.head);
+  const Slot* slot = slots_.data();
+  for (size_t left = slots_.size(); left > 1; left -= left / 2) {
+    const Slot* const middle = slot + left / 2;
+    slot = wide(middle->head) < head ? middle : slot;
+  }
+  if (wide(slot->head) < head) ++slot;
+  const auto index = static_cast<size_t>(slot - slots_.data());
+  const Place place{.index = index, .found = index < slots_.size() && slot->head == key.head};
+  return place.found && !key.text.empty() ? place_of_long_key(key, place.index) : place;
 }
 
-SortedEntries::Place SortedEntries::place_of(const Key& key) const {
-  size_t first = 0;
-  for (size_t last = slots_.size(); first < last;) {
-    const size_t middle = (first + last) / 2;
-    std::strong_ordering order = slots_[middle].head <=> key.head;
-    if (std::is_eq(order) && !key.text.empty())
-      order = ByteReader(at(middle)).string_view() <=> key.text;
-    if (std::is_eq(order)) return {.index = middle, .found = true};
-    if (std::is_lt(order)) {
-      first = middle + 1;
-    } else {
-      last = middle;
-    }
-  }
-  return {.index = first, .found = false};
+SortedEntries::Place SortedEntries::place_of_long_key(const Key& key, size_t first) const {
+  const auto text_of = [this](const Slot& slot) {
+    return ByteReader(bytes_of(slot)).string_view();
+  };
+  if (text_of(slots_[first]) == key.text) return {.index = first, .found = true};
+  const auto place = std::partition_point(
+      slots_.begin() + static_cast<std::ptrdiff_t>(first), slots_.end(),
+      [&](const Slot& slot) { return slot.head == key.head && text_of(slot) < key.text; });
+  return {.index = static_cast<size_t>(place - slots_.begin()),
+          .found = place != slots_.end() && text_of(*place) == key.text};
+}
+
+bool SortedEntries::operator==(const SortedEntries& other) const {
+  const char* const pool = pool_.bytes().data();
+  const char* const other_pool = other.pool_.bytes().data();
+  return std::equal(slots_.begin(), slots_.end(), other.slots_.begin(), other.slots_.end(),
+                    [&](const Slot& mine, const Slot& theirs) {
+                      return mine.size == theirs.size &&
+                             std::memcmp(pool + mine.offset, other_pool + theirs.offset,
+                                         mine.size) == 0;
+                    });
 }
 
 void SortedEntries::enter(const Key& key, size_t offset) {
@@ -75,6 +84,7 @@ void SortedEntries::erase(size_t first, size_t count) {
 }
 
 void SortedEntries::compact_if_due() {
+  CHECK(dead_ <= pool_.size());
   if (slots_.empty()) {
     pool_.clear();
     dead_ = 0;

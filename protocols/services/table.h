@@ -11,6 +11,7 @@
 // must not be passed to put() of the same table.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -22,6 +23,8 @@
 
 #include "protocols/services/fields.h"
 #include "sim/core/bytes.h"
+#include "sim/core/check.h"
+#include "sim/core/hash.h"
 
 namespace seedbed::services {
 
@@ -41,7 +44,24 @@ class SortedEntries {
   };
   struct Key {
     explicit Key(uint64_t number) : head{.high = number} {}
-    explicit Key(std::string_view key);
+    // The head ends with the length: of two keys with equal padded bytes, the shorter sorts first.
+    [[gnu::always_inline]] explicit Key(std::string_view key) {
+      if (key.size() > kHeadBytes) {
+        head.high = word_of(key.data(), 8);
+        head.low = (word_of(key.data() + 8, 8) & ~uint64_t{0xff}) | (kHeadBytes + 1);
+        text = key;
+      } else if (key.size() > 8) {
+        head.high = word_of(key.data(), 8);
+        head.low = word_of(key.data() + 8, key.size() - 8) | key.size();
+      } else {
+        head.high = word_of(key.data(), key.size());
+        head.low = key.size();
+      }
+    }
+    bool operator<(const Key& other) const {
+      if (head.high != other.head.high) return head.high < other.head.high;
+      return head.low != other.head.low ? head.low < other.head.low : text < other.text;
+    }
     Head head;
     std::string_view text;  // the whole key, if it is longer than the head; else empty
   };
@@ -59,11 +79,46 @@ class SortedEntries {
   }
   void erase(size_t first, size_t count);
 
+  // Decodes what write() produced into this empty object, with one copy of the bytes. An entry is
+  // the field `Entry`, a pair. Entries that are not sorted and unique make `source` fail.
+  template <class Entry>
+  void read(ByteReader& source) {
+    const uint64_t count = source.u64();
+    const std::string_view rest = ByteReader(source).rest();
+    slots_.reserve(std::min<uint64_t>(count, rest.size() / sizeof(uint32_t)));
+    ByteReader in(rest);
+    Key previous(uint64_t{0});
+    size_t offset = 0;
+    uint64_t entries = 0;
+    for (; entries < count; ++entries) {
+      const Key key(read_field<Entry>(in).first);
+      if (!in.ok() || (entries > 0 && !(previous < key))) break;
+      const auto end = static_cast<size_t>(in.raw(0).data() - rest.data());
+      slots_.push_back({.head = key.head,
+                        .offset = static_cast<uint32_t>(offset),
+                        .size = static_cast<uint32_t>(end - offset)});
+      offset = end;
+      previous = key;
+    }
+    CHECK(offset <= UINT32_MAX);
+    pool_.raw(source.raw(offset));
+    if (entries < count) (void)source.raw(SIZE_MAX);  // fails
+  }
+
+  bool operator==(const SortedEntries& other) const;
+
   // The number of bytes that write() produces.
   size_t size_in_bytes() const { return sizeof(uint64_t) + pool_.size() - dead_; }
   void write(ByteWriter& out) const;
 
  private:
+  static constexpr size_t kHeadBytes = 15;
+
+  // Returns up to eight bytes, padded with zeros, as a number with the same sort order.
+  [[gnu::always_inline]] static uint64_t word_of(const char* bytes, size_t count) {
+    return __builtin_bswap64(little_endian_word(bytes, count));
+  }
+
   struct Slot {
     Head head;
     uint32_t offset = 0;
@@ -73,6 +128,8 @@ class SortedEntries {
   std::string_view bytes_of(const Slot& slot) const {
     return {pool_.bytes().data() + slot.offset, slot.size};
   }
+  // Searches by the whole key. `first` is the first slot that has the head of `key`.
+  [[gnu::noinline]] Place place_of_long_key(const Key& key, size_t first) const;
   void enter(const Key& key, size_t offset);
   void compact_if_due();
 
@@ -92,6 +149,11 @@ class Table {
     Entry operator*() const {
       ByteReader in(entries_->at(index_));
       return read_field<Entry>(in);
+    }
+    // Decodes only the entry's key.
+    Key key() const {
+      ByteReader in(entries_->at(index_));
+      return read_field<Key>(in);
     }
     Iterator& operator++() {
       ++index_;
@@ -126,7 +188,7 @@ class Table {
   Range starting_with(std::string_view prefix) const {
     const Iterator first = lower_bound(prefix);
     Iterator last = first;
-    while (last != end() && (*last).first.starts_with(prefix)) ++last;
+    while (last != end() && last.key().starts_with(prefix)) ++last;
     return {first, last};
   }
   bool contains(Key key) const { return place_of(key).found; }
@@ -159,21 +221,11 @@ class Table {
   // Decodes a table. The result is valid only if `in.ok()` afterwards.
   static Table read(ByteReader& in) {
     Table table;
-    for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-      const char* const first = in.raw(0).data();
-      const Key key = read_field<Entry>(in).first;
-      if (!in.ok()) break;
-      const std::string_view bytes(first, in.raw(0).data());
-      table.entries_.put(SortedEntries::Key(key), [&](ByteWriter& out) { out.raw(bytes); });
-    }
+    table.entries_.template read<Entry>(in);
     return table;
   }
 
-  bool operator==(const Table& other) const {
-    bool same = size() == other.size();
-    for (size_t i = 0; same && i < size(); ++i) same = entries_.at(i) == other.entries_.at(i);
-    return same;
-  }
+  bool operator==(const Table& other) const { return entries_ == other.entries_; }
 
  private:
   SortedEntries::Place place_of(Key key) const {

@@ -87,5 +87,22 @@ TEST(TableTest, IsWrittenAsAListOfWhatStands) {
   EXPECT_FALSE(cut.ok());
 }
 
+TEST(TableTest, ReadsOnlyEntriesThatAreSortedAndUnique) {
+  const auto reads = [](std::string_view first, std::string_view second) {
+    ByteWriter out;
+    out.u64(2);
+    write_field(out, Words::Entry(first, "1"));
+    write_field(out, Words::Entry(second, "2"));
+    ByteReader in(out.bytes());
+    const Words table = Words::read(in);
+    return in.finished() && table.find(first) == "1" && table.find(second) == "2";
+  };
+  EXPECT_TRUE(reads("", "a"));
+  EXPECT_TRUE(reads("money/charged/c7.12", "money/charged/c7.2"));
+  EXPECT_FALSE(reads("b", "a"));
+  EXPECT_FALSE(reads("a", "a"));
+  EXPECT_FALSE(reads("money/charged/c7.2", "money/charged/c7.12"));
+}
+
 }  // namespace
 }  // namespace seedbed::services

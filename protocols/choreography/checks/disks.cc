@@ -101,18 +101,17 @@ void Disks::take_answer(const SagaId& id, uint32_t step, const saga::Committed& 
 }
 
 void Disks::write(const SagaId& id, Kind kind, uint32_t step, const saga::Committed& why) {
-  saga::Record record{
-      .kind = kind, .saga = id, .step = step, .text = std::string(why.transaction.entry.reason)};
-  log(std::move(record), why.moment);
+  log({.kind = kind, .saga = id, .step = step, .text = std::string(why.transaction.entry.reason)},
+      why.moment);
 }
 
 void Disks::conclude() {
   if (changed_.empty()) return;
-  for (const auto& [id, moment] : std::exchange(changed_, {})) {
+  for (const auto& [id, moment] : changed_) {
     if (courses().find(id)->ended || !is_over(id)) continue;
-    const saga::Record end{.kind = Kind::kEnd, .saga = id};
-    log(end, moment);
+    log({.kind = Kind::kEnd, .saga = id}, moment);
   }
+  changed_.clear();
 }
 
 // True if all steps are done, or if no step is in effect and none can still start.

@@ -7,6 +7,20 @@
 
 namespace seedbed::choreography {
 
+namespace {
+
+void write_key(std::string& key, std::string_view order, std::string_view step,
+               std::string_view verb) {
+  key.resize(order.size() + step.size() + verb.size() + 2);
+  auto next = std::copy(order.begin(), order.end(), key.begin());
+  *next++ = '/';
+  next = std::copy(step.begin(), step.end(), next);
+  *next++ = '/';
+  std::copy(verb.begin(), verb.end(), next);
+}
+
+}  // namespace
+
 std::string_view to_string(What what) {
   static constexpr std::array<std::string_view, 6> kNames{"nothing", "placed", "done",
                                                           "refused", "undone", "unwanted"};
@@ -14,12 +28,14 @@ std::string_view to_string(What what) {
 }
 
 std::string key_of(std::string_view order, std::string_view step, What what) {
-  const std::string_view verb = to_string(what);
-  std::string key(order.size() + step.size() + verb.size() + 2, '/');
-  auto next = std::copy(order.begin(), order.end(), key.begin());
-  next = std::copy(step.begin(), step.end(), next + 1);
-  std::copy(verb.begin(), verb.end(), next + 1);
+  std::string key;
+  write_key(key, order, step, to_string(what));
   return key;
+}
+
+std::string_view NewsView::key_in(std::string& buffer) const {
+  write_key(buffer, order, step, to_string(what));
+  return buffer;
 }
 
 News copy_of(const NewsView& news) {

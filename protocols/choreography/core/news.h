@@ -37,6 +37,8 @@ struct NewsView {
   std::string_view input = {};
 
   std::string key() const { return key_of(order, step, what); }
+  // Like key(), but reuses the memory of `buffer`. Returns a view of it.
+  std::string_view key_in(std::string& buffer) const;
   services::Event event() const;
   bool operator==(const NewsView&) const = default;
 };

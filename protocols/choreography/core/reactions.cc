@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "sim/core/check.h"
+
 namespace seedbed::choreography {
 namespace {
 
@@ -69,8 +71,10 @@ bool Known::has(const std::string& step, What what) const {
     return (*all)->contains(key_of(order_, step, what));
   }
   const std::string_view verb = to_string(what);
-  for (const auto& [key, body] : std::get<OfOrder>(heard_)) {
-    const std::string_view rest = key.substr(order_.size() + 1);
+  const auto& events = std::get<OfOrder>(heard_);
+  for (auto event = events.begin(); event != events.end(); ++event) {
+    std::string_view rest = event.key();
+    rest.remove_prefix(order_.size() + 1);
     if (rest.size() != step.size() + 1 + verb.size() || rest[step.size()] != '/') continue;
     if (rest.starts_with(step) && rest.ends_with(verb)) return true;
   }
@@ -78,9 +82,8 @@ bool Known::has(const std::string& step, What what) const {
 }
 
 std::optional<NewsView> Known::find(bool (*says_so)(const NewsView& news)) const {
-  const std::string prefix = order_ + "/";
   const auto search = [&](auto event, const auto& end) -> std::optional<NewsView> {
-    for (; event != end && (*event).first.starts_with(prefix); ++event) {
+    for (; event != end; ++event) {
       const std::optional<NewsView> news = news_in((*event).second);
       if (news && says_so(*news)) return news;
     }
@@ -89,7 +92,8 @@ std::optional<NewsView> Known::find(bool (*says_so)(const NewsView& news)) const
   if (const auto* events = std::get_if<OfOrder>(&heard_))
     return search(events->begin(), events->end());
   const services::Events& all = *std::get<const services::Events*>(heard_);
-  return search(all.lower_bound(prefix), all.end());
+  // '0' follows '/', so these are the keys that start with the order and a slash.
+  return search(all.lower_bound(order_ + "/"), all.lower_bound(order_ + "0"));
 }
 
 std::optional<std::string> Known::refusal() const {
@@ -151,6 +155,7 @@ std::vector<std::string_view> listeners_of(const Definition& definition, const N
 }
 
 bool may_stand(const Definition& definition, const Known& known, uint32_t step) {
+  CHECK(step < definition.steps().size());
   const std::string& name = definition.steps()[step].name;
   return !known.has(name, What::kRefused) && !known.has(name, What::kUndone) &&
          may_begin(definition, known, step);
@@ -163,13 +168,16 @@ bool is_certain(const Definition& definition, const Known& known) {
 }
 
 bool is_over(const Definition& definition, const Known& known) {
-  bool completed = true;
-  bool taken_back = true;
-  for (uint32_t step = 0; step < definition.steps().size(); ++step) {
-    completed = completed && known.has(definition.steps()[step].name, What::kDone);
-    taken_back = taken_back && !may_stand(definition, known, step);
+  const std::vector<Step>& steps = definition.steps();
+  // From the last step, which is the least likely to be done.
+  const bool completed = std::all_of(steps.rbegin(), steps.rend(), [&](const Step& step) {
+    return known.has(step.name, What::kDone);
+  });
+  if (completed) return true;
+  for (uint32_t step = 0; step < steps.size(); ++step) {
+    if (may_stand(definition, known, step)) return false;
   }
-  return completed || taken_back;
+  return true;
 }
 
 uint32_t find_step(const Definition& definition, std::string_view name) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "protocols/storage/invariants_checkpoint.h"
@@ -13,11 +14,6 @@ namespace {
 constexpr std::string_view kServiceLog = "service";
 
 }  // namespace
-
-bool Disks::Replayed::take(uint8_t type, std::string_view bytes) {
-  const std::optional<Record> record = decode_record(type, bytes);
-  return record && orchestrator.take(*record);
-}
 
 Disks::Disks(const Places& places) : places_(places), journal_(places.orchestrators) {
   const auto add = [&](NodeId node, std::string_view name) {
@@ -36,9 +32,9 @@ void Disks::take_in(const TraceEvent& event) {
   if (!interests().contains(event.kind)) return;
   seen_ = event.index;
   commits_.forget();
-  if (places_.is_orchestrator(event.node)) follow_log(event);
+  if (places_.is_orchestrator(event.node)) return follow_log(event);
   for (Service& service : services_) {
-    if (service.node == event.node) follow_service(event, service);
+    if (service.node == event.node) return follow_service(event, service);
   }
 }
 
@@ -47,17 +43,27 @@ void Disks::follow_log(const TraceEvent& event) {
       event,
       [&](std::string_view state, uint64_t place) {
         if (place == 0) return;
-        note_checkpoint(storage::checkpoint_flaw(replay_.behind(place), state), event.node, place);
+        note_checkpoint(flaw_of(state, place), event.node, place);
       },
       [&](const storage::RecordView& view) {
-        replay_.add(view);
         if (view.lsn <= last_) return;
         last_ = view.lsn;
         std::optional<Record> record = decode_record(view.type, view.payload);
         if (!record) return;
         if (record->kind == Kind::kTakeOver) token_ = record->token;
+        unreplayed_.push_back({.lsn = view.lsn, .index = log_.size()});
         log(*std::move(record), moment_of(event));
       });
+}
+
+std::string Disks::flaw_of(std::string_view checkpoint, storage::Lsn lsn) {
+  for (; !unreplayed_.empty() && unreplayed_.front().lsn <= lsn; unreplayed_.pop_front()) {
+    (void)replayed_.take(log_[unreplayed_.front().index].record);
+  }
+  Orchestrator restored = replayed_.without_state();
+  if (!restored.recover(checkpoint, {})) return "it cannot be decoded";
+  if (restored.has_state_of(replayed_)) return {};
+  return storage::field_difference(replayed_.fields(), restored.fields());
 }
 
 void Disks::follow_service(const TraceEvent& event, Service& service) {
@@ -90,8 +96,15 @@ void Disks::log(Record record, const Moment& moment) {
       if (!text.empty()) objections_.push_back({complaint, log_.size(), std::move(text)});
     }
   }
-  log_.push_back({.record = std::move(record), .moment = moment});
-  courses_.take(log_.back());
+  // Records are large and costly to move, so a short log grows in bigger steps than a vector's.
+  constexpr size_t kShortLog = 4096;
+  if (log_.size() == log_.capacity() && log_.size() < kShortLog) {
+    log_.reserve(std::max<size_t>(256, 4 * log_.size()));
+  }
+  Logged& logged = log_.emplace_back();
+  logged.record = std::move(record);
+  logged.moment = moment;
+  courses_.take(logged);
 }
 
 void Disks::compare(bool same, NodeId node, uint64_t place) {

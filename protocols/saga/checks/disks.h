@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <span>
 #include <string>
@@ -43,6 +44,8 @@ class Latest {
     seen = forgotten_ + things_.size();
     return std::span(things_).subspan(known);
   }
+  bool empty() const { return things_.empty(); }
+
   void add(Thing thing) { things_.push_back(std::move(thing)); }
   void forget() {
     forgotten_ += things_.size();
@@ -132,15 +135,10 @@ class Disks {
   void note_checkpoint(std::string_view flaw, NodeId node, uint64_t place);
 
  private:
-  // The orchestrator's state after replaying the log.
-  struct Replayed {
-    Orchestrator orchestrator{Definition()};
-    bool take(uint8_t type, std::string_view bytes);
-    bool restore(std::string_view checkpoint) { return orchestrator.recover(checkpoint, {}); }
-    services::FieldList fields() const { return orchestrator.fields(); }
-    bool operator==(const Replayed& other) const {
-      return orchestrator.has_state_of(other.orchestrator);
-    }
+  // A record of log_ that replayed_ has not applied yet.
+  struct Unreplayed {
+    storage::Lsn lsn = 0;
+    size_t index = 0;
   };
   struct Service {
     NodeId node{};
@@ -149,12 +147,16 @@ class Disks {
   };
 
   void take_in(const TraceEvent& event);
+  // Compares the orchestrator's `checkpoint` with the records through `lsn`, in memory and without
+  // the encoder. Returns the difference as a phrase; empty if there is none.
+  std::string flaw_of(std::string_view checkpoint, storage::Lsn lsn);
   void follow_service(const TraceEvent& event, Service& service);
   void commit(const TraceEvent& event, const Service& service, std::string_view record);
 
   Places places_;
   journal::DurableJournal journal_;
-  storage::Replay<Replayed> replay_;
+  Orchestrator replayed_{Definition()};  // the state at the last checkpoint
+  std::deque<Unreplayed> unreplayed_;
   storage::Lsn last_ = 0;
   std::vector<Service> services_;
   std::vector<Logged> log_;

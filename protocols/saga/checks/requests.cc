@@ -32,8 +32,8 @@ class AsRequested final : public Checker {
         .with(EventKind::kReceive);
   }
   bool needs(Topic topic) const override {
-    return topic.kind == EventKind::kProbe ||
-           is_about<wire::Order::Request, wire::Order::Response>(topic);
+    if (topic.kind == EventKind::kSend) return is_about<wire::Order::Response>(topic);
+    return topic.kind == EventKind::kProbe || is_about<wire::Order::Request>(topic);
   }
 
   void on_event(const TraceEvent& event) override {

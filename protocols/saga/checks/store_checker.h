@@ -6,6 +6,7 @@
 //   };
 #pragma once
 
+#include <span>
 #include <string>
 #include <utility>
 
@@ -23,13 +24,8 @@ class StoreChecker : public Checker {
   EventKinds interests() const final { return Disks::interests(); }
   void on_event(const TraceEvent& event) final {
     disks_->follow(event);
-    for (; next_record_ < disks_->log().size(); ++next_record_) {
-      look(event, disks_->log()[next_record_]);
-    }
-    for (const Committed& committed : disks_->commits().since(next_)) {
-      evaluated();
-      look(event, committed);
-    }
+    if (next_record_ < disks_->log().size()) look_at_records(event);
+    if (!disks_->commits().empty()) look_at_commits(event);
   }
 
  protected:
@@ -40,6 +36,20 @@ class StoreChecker : public Checker {
   const Courses& courses() const { return disks_->courses(); }
 
  private:
+  // Not inlined, so that an event that brings nothing new costs little.
+  [[gnu::noinline]] void look_at_records(const TraceEvent& event) {
+    const std::span<const Logged> log = disks_->log();
+    for (const Logged& logged : log.subspan(std::exchange(next_record_, log.size()))) {
+      look(event, logged);
+    }
+  }
+  [[gnu::noinline]] void look_at_commits(const TraceEvent& event) {
+    for (const Committed& committed : disks_->commits().since(next_)) {
+      evaluated();
+      look(event, committed);
+    }
+  }
+
   DisksPtr disks_;
   size_t next_record_ = 0;
   size_t next_ = 0;

@@ -26,7 +26,7 @@ bool Orchestrator::recover(std::string_view checkpoint, const std::vector<Record
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
       SagaId id{.client = in.u32()};
       id.number = in.u64();
-      open_.insert_or_assign(id, Saga::read(in));
+      open_.insert_or_assign(id, Saga::read(in, plans_));
     }
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
       Client& client = clients_[in.u32()];
@@ -41,6 +41,8 @@ bool Orchestrator::recover(std::string_view checkpoint, const std::vector<Record
   return std::all_of(records.begin(), records.begin() + static_cast<std::ptrdiff_t>(read),
                      [&](const Record& record) { return take(record); });
 }
+
+Orchestrator Orchestrator::without_state() const { return {today_, plans_, rules_}; }
 
 std::string Orchestrator::bytes() const {
   ByteWriter out;
@@ -105,7 +107,7 @@ bool Orchestrator::take(const Record& record) {
   return true;
 }
 
-void Orchestrator::write(Effects& effects, Record record) {
+void Orchestrator::write(Effects& effects, Record&& record) {
   INVARIANT(take(record), "{} of {} cannot follow in the log", to_string(record.kind),
             to_string(record.saga));
   if (record.kind == Kind::kStepStart || record.kind == Kind::kCompStart) {
@@ -202,6 +204,7 @@ Effects Orchestrator::write_off() {
 bool Orchestrator::wants(const Ask& ask) const {
   const auto place = open_.find(ask.saga);
   if (place == open_.end() || place->second.back() != ask.undo) return false;
+  CHECK(ask.step < place->second.definition().steps().size());
   return place->second.state(ask.step) == (ask.undo ? StepState::kUndoing : StepState::kBegun);
 }
 

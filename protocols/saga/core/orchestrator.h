@@ -83,6 +83,9 @@ class Orchestrator {
     return token_ == other.token_ && open_ == other.open_ && clients_ == other.clients_;
   }
 
+  // Returns an orchestrator that has applied no records, and shares this one's decoded definitions.
+  Orchestrator without_state() const;
+
   // --- Inputs ---
 
   // Starts the saga `id`. Does nothing if its client has already started this saga or a later one.
@@ -116,8 +119,11 @@ class Orchestrator {
     bool operator==(const Client&) const = default;
   };
 
+  Orchestrator(PlanPtr today, PlanReader plans, Rules rules)
+      : today_(std::move(today)), plans_(std::move(plans)), rules_(rules) {}
+
   // Applies `record`, and adds it and its request, if it has one, to `effects`.
-  void write(Effects& effects, Record record);
+  void write(Effects& effects, Record&& record);
   // Writes the records that are due for the saga `id`, until it must wait for a service or has
   // ended.
   void go_on(Effects& effects, const SagaId& id);

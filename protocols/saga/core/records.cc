@@ -5,6 +5,7 @@
 
 #include <array>
 #include <charconv>
+#include <utility>
 
 #include "sim/core/bytes.h"
 
@@ -15,13 +16,12 @@ std::string to_string(const SagaId& id) {
 }
 
 std::optional<SagaId> saga_from(std::string_view text) {
+  if (text.empty() || text.front() != 'c') return std::nullopt;
   SagaId id;
-  const size_t dot = text.find('.');
-  if (dot == std::string_view::npos || text.front() != 'c') return std::nullopt;
   const char* const end = text.data() + text.size();
-  const auto client = std::from_chars(text.data() + 1, text.data() + dot, id.client);
-  const auto number = std::from_chars(text.data() + dot + 1, end, id.number);
-  if (client.ptr != text.data() + dot || number.ptr != end) return std::nullopt;
+  const char* const dot = std::from_chars(text.data() + 1, end, id.client).ptr;
+  if (dot == end || *dot != '.') return std::nullopt;
+  if (std::from_chars(dot + 1, end, id.number).ptr != end) return std::nullopt;
   return id;
 }
 
@@ -33,7 +33,9 @@ std::string_view to_string(Kind kind) {
 }
 
 std::string encode(const Record& record) {
+  constexpr size_t kFixedBytes = 32;  // the numbers, and the lengths of the two strings
   ByteWriter out;
+  out.reserve(kFixedBytes + record.text.size() + record.plan.size());
   out.u32(record.saga.client);
   out.u64(record.saga.number);
   out.u32(record.step);
@@ -46,16 +48,16 @@ std::string encode(const Record& record) {
 std::optional<Record> decode_record(uint8_t kind, std::string_view bytes) {
   const bool known =
       kind >= static_cast<uint8_t>(Kind::kTakeOver) && kind <= static_cast<uint8_t>(Kind::kEnd);
-  if (!known) return std::nullopt;
   ByteReader in(bytes);
-  Record record{.kind = static_cast<Kind>(kind)};
-  record.saga.client = in.u32();
-  record.saga.number = in.u64();
-  record.step = in.u32();
-  record.text = in.string();
-  record.plan = in.string();
-  record.token = in.u64();
-  if (!in.finished()) return std::nullopt;
+  std::optional<Record> record(std::in_place);
+  record->kind = static_cast<Kind>(kind);
+  record->saga.client = in.u32();
+  record->saga.number = in.u64();
+  record->step = in.u32();
+  if (const std::string_view text = in.string_view(); !text.empty()) record->text = text;
+  if (const std::string_view plan = in.string_view(); !plan.empty()) record->plan = plan;
+  record->token = in.u64();
+  if (!known || !in.finished()) record.reset();
   return record;
 }
 

@@ -156,8 +156,13 @@ void Saga::write(ByteWriter& out) const {
 }
 
 Saga Saga::read(ByteReader& in) {
-  auto definition = Definition::from(in.string());
-  Saga saga(definition ? *std::move(definition) : Definition(), in.string());
+  PlanReader plans;
+  return read(in, plans);
+}
+
+Saga Saga::read(ByteReader& in, PlanReader& plans) {
+  PlanPtr plan = plans.read(in.string_view());
+  Saga saga = by(plan != nullptr ? std::move(plan) : plan_of(Definition()), in.string());
   for (StepState& state : saga.steps_) state = static_cast<StepState>(in.u8());
   saga.back_ = in.u8() != 0;
   saga.why_ = in.string();
@@ -187,9 +192,9 @@ void Saga::add_fields(const std::string& name, services::FieldList& fields) cons
 }
 
 bool Saga::operator==(const Saga& other) const {
-  return definition() == other.definition() && input_ == other.input_ && steps_ == other.steps_ &&
-         back_ == other.back_ && why_ == other.why_ && escalated_ == other.escalated_ &&
-         by_hand_ == other.by_hand_;
+  const bool same_plan = plan_ == other.plan_ || definition() == other.definition();
+  return same_plan && input_ == other.input_ && steps_ == other.steps_ && back_ == other.back_ &&
+         why_ == other.why_ && escalated_ == other.escalated_ && by_hand_ == other.by_hand_;
 }
 
 }  // namespace seedbed::saga

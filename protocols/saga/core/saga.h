@@ -66,6 +66,8 @@ class Saga {
 
   void write(ByteWriter& out) const;
   static Saga read(ByteReader& in);
+  // Like read(in), but shares the definition with the previous saga of `plans` if they are equal.
+  static Saga read(ByteReader& in, PlanReader& plans);
 
   // Appends the saga's fields to `fields`, with names that start with `name`.
   void add_fields(const std::string& name, services::FieldList& fields) const;
