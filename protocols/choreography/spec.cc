@@ -66,7 +66,7 @@ std::vector<OptionSpec> declared_options() {
            saga::kLongestTimeMs},
           {"stuck_after_ms", "after this time without events the monitor reports an order", 1,
            saga::kLongestTimeMs},
-          {"unconfirmed_percent", "of the charges, those that the customer never confirms", 0, 100},
+          {"unconfirmed_percent", "the share of charges that the customer never confirms", 0, 100},
           {"batch_events", "the most events that a service publishes in one message", 1, 1'000'000},
       });
   return options;
@@ -165,7 +165,7 @@ saga::Terms terms_of(const Setup& setup) {
 // The checks that no event is lost between services.
 std::vector<CheckSpec> checks_of_events() {
   return {
-      {"Outbox", "a service's changes and the event that tells of them are one transaction",
+      {"Outbox", "a service's changes and the event that reports them are one transaction",
        Evidence::kWorld, [](const Setup& setup) { return make_outbox(disks_of(setup)); }},
       {"NothingLost", "an event is kept until every subscriber has it, or an operator sees it",
        Evidence::kWorld,
@@ -182,14 +182,17 @@ std::vector<services::Event> published_in(const TraceEvent& send) {
 }
 
 saga::BusView view_of_bus(const Setup& setup) {
+  auto delivered_early = [disks = disks_of(setup),
+                          key = std::string()](const TraceEvent& send) mutable {
+    const auto* delivery = payload_as<wire::Deliver::Request>(send);
+    if (delivery == nullptr || !disks->places().complete) return std::string();
+    const bool durable =
+        disks->letters().has(disks->service_at(send.peer), view_of(delivery->event()).key_in(key));
+    return durable ? std::string() : key;
+  };
   return {.published = published_in,
-          .delivered_early = [disks = disks_of(setup)](const TraceEvent& send) {
-            const auto* delivery = payload_as<wire::Deliver::Request>(send);
-            const std::string_view subscriber = disks->service_at(send.peer);
-            if (delivery == nullptr || !disks->places().complete) return std::string();
-            const std::string key = view_of(delivery->event()).key();
-            return disks->letters().has(subscriber, key) ? std::string() : key;
-          }};
+          .delivered_early = std::move(delivered_early),
+          .needs = is_about<wire::Publish::Request, wire::Deliver::Request>};
 }
 
 std::vector<CheckSpec> checks_of_timers_and_operators() {

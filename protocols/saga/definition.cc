@@ -46,7 +46,8 @@ bool Definition::waits_for(uint32_t later, uint32_t earlier) const {
 
 std::string Definition::mistake() const {
   if (steps_.empty() || steps_.size() > kMostSteps) {
-    return fmt::format("saga '{}' has {} steps; 1 to {} can be", name_, steps_.size(), kMostSteps);
+    return fmt::format("saga '{}' has {} steps; it must have 1 to {}", name_, steps_.size(),
+                       kMostSteps);
   }
   for (uint32_t step = 0; step < steps_.size(); ++step) {
     std::string mistake = mistake_of(step);
@@ -57,7 +58,7 @@ std::string Definition::mistake() const {
 
 std::string Definition::mistake_of(uint32_t number) const {
   const Step& step = steps_[number];
-  if (step.name.empty() || step.service.empty()) return "a step has no name, or nobody who does it";
+  if (step.name.empty() || step.service.empty()) return "a step has no name, or no service";
   for (uint32_t earlier = 0; earlier < number; ++earlier) {
     if (steps_[earlier].name == step.name)
       return fmt::format("two steps are called '{}'", step.name);
@@ -73,7 +74,7 @@ std::string Definition::mistake_of(uint32_t number) const {
       return fmt::format("'{}' and '{}' cannot both be the pivot", other.name, step.name);
     }
     if (must_wait && (earlier > number || !waits_for(number, earlier))) {
-      return fmt::format("'{}' cannot be taken back, and must come after '{}'", step.name,
+      return fmt::format("'{}' cannot be compensated, and must come after '{}'", step.name,
                          other.name);
     }
   }

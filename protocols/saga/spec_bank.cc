@@ -76,8 +76,8 @@ std::vector<CheckSpec> checks_of_bank() {
   return {
       checks_by_disks({"EachStepOnce"}, disks_of_bank).front(),
       {"AddsUp", "", Evidence::kWorld, make_books_of_branches},
-      {"InTransit", "money that is on no account belongs to a transfer that is not over",
-       Evidence::kWorld, [](const Setup& setup) { return make_in_transit(transfers_of(setup)); }},
+      {"InTransit", "money that is in no account belongs to a pending transfer", Evidence::kWorld,
+       [](const Setup& setup) { return make_in_transit(transfers_of(setup)); }},
       {"BalancesCurrent", "a balance that a client reads is the balance at some time of that read",
        Evidence::kWorld,
        [](const Setup& setup) { return make_balances_current(transfers_of(setup)); }},

@@ -28,15 +28,15 @@ std::string mistake_in(const Business& business) {
                          step.name, step.service);
     }
     if (action->second.outside) {
-      return fmt::format("step '{}' is done by somebody outside, and here there is nobody",
+      return fmt::format("step '{}' needs an external provider, and a Business has none",
                          step.name);
     }
     const bool taken_back = step.kind == StepKind::kCompensatable;
     if (taken_back && !action->second.undo) {
-      return fmt::format("step '{}' can be taken back: say how, in its undo", step.name);
+      return fmt::format("step '{}' is compensatable: give its action an undo", step.name);
     }
     if (!taken_back && action->second.undo) {
-      return fmt::format("step '{}' is never taken back: leave out its undo", step.name);
+      return fmt::format("step '{}' is never compensated: remove its undo", step.name);
     }
   }
   return {};
@@ -56,8 +56,7 @@ std::vector<CheckSpec> checks_of(const Business& business, const DisksOf& disks_
       {"LogBeforeAct", "AnswerDurable", "OneToken", "NoWayBack", "NoWayForward", "ReverseOrder",
        "EndStays", "SameNextStep", "CheckpointOK", "EachStepOnce", "ToldTrue", "AllEnd"},
       disks_of);
-  specs.push_back({"AddsUp",
-                   "what one row gains others lose, and nothing is given that is not there",
+  specs.push_back({"AddsUp", "each kind of row sums to zero, and no stock is overdrawn",
                    Evidence::kWorld, [disks_of, stock = business.stock](const Setup& setup) {
                      return make_adds_up(disks_of(setup), [stock](const std::string& row) {
                        const auto there = stock.find(row);

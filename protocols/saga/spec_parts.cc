@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/services/invariants_progress.h"
 #include "sim/core/check.h"
+#include "sim/run/defaults.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::saga {
@@ -21,6 +23,12 @@ struct Row {
   std::string_view promise;
   std::unique_ptr<Checker> (*make)(DisksPtr disks);
 };
+
+// The time that a run gives the servers after the clients have finished.
+Duration settling_time(const Setup& setup) {
+  if (setup.scenario == nullptr) return Duration::zero();
+  return std::chrono::milliseconds(VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms));
+}
 
 constexpr std::array kRows = {
     Row{"LogBeforeAct", "write-ahead: a step is in the saga log before its service is asked",
@@ -74,6 +82,10 @@ std::vector<CheckSpec> checks_by_disks(std::initializer_list<std::string_view> n
          .evidence = Evidence::kWorld,
          .make = [make = row->make, disks_of](const Setup& setup) { return make(disks_of(setup)); },
          .assumes = {}});
+    if (row->make != make_all_end) continue;
+    specs.back().make = [disks_of](const Setup& setup) {
+      return make_all_end_within(disks_of(setup), settling_time(setup));
+    };
   }
   return specs;
 }
@@ -137,10 +149,10 @@ std::vector<OptionSpec> options_of_shop() {
   return {
       {"pieces", "the initial stock of each item", 0, 1'000'000'000},
       {"without_locks", "reserved goods count as sold (SAGA-W1)"},
-      {"declined_percent", "of the charges, those that the provider declines", 0, 100},
-      {"late_percent", "of the provider's answers, those that come late", 0, 100},
-      {"silent_percent", "of the provider's answers, those that never come", 0, 100},
-      {"undeliverable_percent", "of the bookings and parcels, those that shipping refuses", 0, 100},
+      {"declined_percent", "the share of charges that the provider declines", 0, 100},
+      {"late_percent", "the share of the provider's answers that are delayed", 0, 100},
+      {"silent_percent", "the share of the provider's answers that are lost", 0, 100},
+      {"undeliverable_percent", "the share of bookings and parcels that shipping refuses", 0, 100},
       {"request_timeout_ms", "how long a client waits for one attempt", 0, kLongestTimeMs},
       {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
   };

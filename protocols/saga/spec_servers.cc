@@ -150,8 +150,8 @@ ProtocolSpec orchestrated(std::string name, std::string summary) {
   spec.probes = probes();
   spec.weaknesses = {
       {"SAGA-W1",
-       "sagas are not isolated: others see what one has reserved, or has on its way, "
-       "before it is certain",
+       "sagas are not isolated: others see a saga's reservations and its money in transit "
+       "before it ends",
        std::nullopt}};
   spec.orders = {std::string(kWriteOffOrder)};
   spec.leads = [](const TraceEvent& event) -> std::optional<bool> {

@@ -32,7 +32,7 @@ std::string in_words(const Transaction& transaction) {
   std::vector<std::string> parts;
   if (!transaction.key.empty())
     parts.push_back(fmt::format("{} {}", transaction.key, to_string(transaction.entry.status)));
-  for (const Event& event : transaction.heard) parts.push_back("heard " + event.key);
+  for (const Event& event : transaction.heard) parts.push_back("received " + event.key);
   for (const auto& [number, event] : transaction.told)
     parts.push_back(fmt::format("outbox #{} {}", number, event.key));
   for (const Request& post : transaction.posts) parts.push_back("outbox " + post.key);

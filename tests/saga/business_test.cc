@@ -41,10 +41,10 @@ TEST(Business, IsRefusedWithWhatToChange) {
   EXPECT_NE(refusal(idle).find("step 'rest' has no action"), std::string::npos) << refusal(idle);
   Business away = walk();
   away.actions.at("go").undo = nullptr;
-  EXPECT_NE(refusal(away).find("say how, in its undo"), std::string::npos) << refusal(away);
+  EXPECT_NE(refusal(away).find("give its action an undo"), std::string::npos) << refusal(away);
   Business restless = walk();
   restless.actions.at("rest").undo = restless.actions.at("go").undo;
-  EXPECT_NE(refusal(restless).find("never taken back"), std::string::npos) << refusal(restless);
+  EXPECT_NE(refusal(restless).find("never compensated"), std::string::npos) << refusal(restless);
   Business empty = walk();
   empty.saga = Definition("walk");
   EXPECT_NE(refusal(empty).find("0 steps"), std::string::npos) << refusal(empty);

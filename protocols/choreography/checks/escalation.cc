@@ -10,6 +10,7 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/wire.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed::choreography {
@@ -22,10 +23,16 @@ class Escalation final : public Checker {
   EventKinds interests() const override {
     return Disks::interests().with(EventKind::kSend).with(EventKind::kFaultBegin);
   }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe ||
+           is_about<wire::Deliver::Request, wire::Deliver::Response>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    for (const Gone& dead : disks_->died().since(next_)) judge_death(event, dead);
+    if (event.kind != EventKind::kSend) {
+      disks_->follow(event);
+      for (const Gone& dead : disks_->died().since(next_)) judge_death(event, dead);
+    }
     if (event.kind == EventKind::kFaultBegin && event.name == "write_off") commanded_ = event.index;
     if (event.kind != EventKind::kSend) return;
     if (const auto* delivery = payload_as<wire::Deliver::Request>(event))
@@ -44,15 +51,15 @@ class Escalation final : public Checker {
 
   void judge_delivery(const TraceEvent& event, const wire::Deliver::Request& delivery) {
     evaluated();
-    const std::string key = view_of(delivery.event()).key();
-    Deliveries& before = deliveries_[{event.peer, key}];
+    const std::string_view key = view_of(delivery.event()).key_in(key_);
+    Deliveries& before = deliveries_[{event.peer, hash_bytes(key)}];
     if (!delivery.by_hand()) {
       if (++before.count == kFailuresOfDeadLetter) before.earliest_death = event.index;
       return;
     }
     if (before.count >= kFailuresOfDeadLetter && commanded_ > before.earliest_death) return;
     violate(event,
-            fmt::format("the bus delivers {} to {} as fixed by an operator, but it was no dead "
+            fmt::format("the bus delivers {} to {} as fixed by an operator, but it was not a dead "
                         "letter when an operator acted",
                         key, disks_->service_at(event.peer)),
             {seedbed::fact(event, fmt::format("delivers {} as fixed", key))},
@@ -67,7 +74,7 @@ class Escalation final : public Checker {
     int64_t& failures = failures_[subscriber->second];
     failures -= kFailuresOfDeadLetter;
     if (failures >= 0 &&
-        deliveries_[{subscriber->second, dead.event}].count >= kFailuresOfDeadLetter)
+        deliveries_[{subscriber->second, hash_bytes(dead.event)}].count >= kFailuresOfDeadLetter)
       return;
     violate(
         event,
@@ -78,11 +85,13 @@ class Escalation final : public Checker {
   }
 
   DisksPtr disks_;
-  size_t next_ = 0;                                                 // cursor in died()
-  EventIndex commanded_ = kNoEvent;                                 // an operator's last command
-  HashMap<std::pair<NodeId, std::string>, Deliveries> deliveries_;  // by subscriber and event
-  HashMap<NodeId, int64_t>
-      failures_;  // of each subscriber, less those that dead letters account for
+  size_t next_ = 0;                  // cursor in died()
+  EventIndex commanded_ = kNoEvent;  // an operator's last command
+  // By subscriber, and by the hash of the event's key.
+  HashMap<std::pair<NodeId, uint64_t>, Deliveries> deliveries_;
+  // The failures of each subscriber, less those that dead letters account for.
+  HashMap<NodeId, int64_t> failures_;
+  std::string key_;  // a buffer
 };
 
 }  // namespace

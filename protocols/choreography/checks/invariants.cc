@@ -32,6 +32,7 @@ class CommitChecker : public Checker {
       : Checker(std::move(name)), disks_(std::move(disks)), kinds_(kinds) {}
   EventKinds interests() const final { return kinds_; }
   void on_event(const TraceEvent& event) final {
+    if (event.kind == EventKind::kSend) return look_at_send(event);
     disks_->follow(event);
     for (const Committed& committed : disks_->commits().since(next_)) {
       if (committed.service != saga::kProvider) look(event, committed);
@@ -42,6 +43,7 @@ class CommitChecker : public Checker {
  protected:
   virtual void look(const TraceEvent& event, const Committed& committed) = 0;
   virtual void look(const TraceEvent& /*event*/) {}
+  virtual void look_at_send(const TraceEvent& /*event*/) {}
 
   const Disks& disks() const { return *disks_; }
 
@@ -68,13 +70,14 @@ class Outbox final : public CommitChecker {
       if (news && told.key.starts_with(transaction.key) && done == (news->what == What::kDone))
         return;
     }
-    violate(event,
-            fmt::format("{} decides on {} and tells nobody: a crash now would leave all others "
-                        "waiting",
-                        committed.service, transaction.key),
-            {fact(committed.moment, fmt::format("commits {}", transaction.key))},
-            {.actual = "a decision without an event",
-             .expected = "the event in the same transaction, so that a crash cannot part them"});
+    violate(
+        event,
+        fmt::format("{} decides {} without an event: a crash now would leave the other services "
+                    "waiting",
+                    committed.service, transaction.key),
+        {fact(committed.moment, fmt::format("commits {}", transaction.key))},
+        {.actual = "a decision without an event",
+         .expected = "the event in the same transaction, so that a crash cannot separate them"});
   }
 };
 
@@ -83,6 +86,10 @@ class NothingLost final : public CommitChecker {
   NothingLost(DisksPtr disks, saga::Definition definition)
       : CommitChecker("NothingLost", std::move(disks), Disks::interests().with(EventKind::kSend)),
         definition_(std::move(definition)) {}
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe ||
+           is_about<wire::Deliver::Request, wire::Deliver::Response>(topic);
+  }
 
  private:
   // An event in a service's outbox.
@@ -120,7 +127,6 @@ class NothingLost final : public CommitChecker {
 
   // When the bus removes a delivery, the subscriber must have the event on its disk.
   void look(const TraceEvent& event) override {
-    if (event.kind == EventKind::kSend) listen(event);
     for (const Gone& gone : disks().gone().since(next_)) {
       evaluated();
       if (has(gone.to, gone.event)) continue;
@@ -129,11 +135,13 @@ class NothingLost final : public CommitChecker {
   }
 
   // Records the last delivery to each service, and its acknowledgement, for reports.
-  void listen(const TraceEvent& event) {
+  void look_at_send(const TraceEvent& event) override {
     if (const auto* given = payload_as<wire::Deliver::Request>(event)) {
-      answers_[event.peer] = {view_of(given->event()).key(), std::nullopt};
+      Answer& answer = answers_[event.peer];
+      (void)view_of(given->event()).key_in(answer.event);
+      answer.sent.reset();
     } else if (const auto* answer = payload_as<wire::Deliver::Response>(event)) {
-      if (!answer->failed()) answers_[event.node].fact = seedbed::fact(event, "");
+      if (!answer->failed()) answers_[event.node].sent = saga::moment_of(event);
     }
   }
 
@@ -152,17 +160,17 @@ class NothingLost final : public CommitChecker {
                                                    "{} before",
                                                    number, what, one.behind));
     violate(event,
-            fmt::format("{} passes over event {}, {}, and never publishes it", committed.service,
-                        number, what),
+            fmt::format("{} skips event {}, {}, and never publishes it", committed.service, number,
+                        what),
             {late, fact(committed.moment,
-                        fmt::format("takes all events up to {} for published, and forgets them",
+                        fmt::format("marks all events up to {} as published, and deletes them",
                                     committed.transaction.published))},
             {.actual = fmt::format("event {} counts as published, as event {} was", number,
                                    committed.transaction.published),
-             .expected = fmt::format("whoever reads events by number waits for event {}, which was "
+             .expected = fmt::format("the outbox cursor waits for event {}, which was "
                                      "still being committed",
                                      number),
-             .decided = fact(committed.moment, "forgets " + what)});
+             .decided = fact(committed.moment, "deletes " + what)});
   }
 
   void lose(const TraceEvent& event, const saga::Moment& moment, const std::string& what,
@@ -173,19 +181,19 @@ class NothingLost final : public CommitChecker {
         .time = moment.time,
         .node = place == disks().places().services.end() ? moment.node : place->second};
     std::vector<Fact> facts{
-        fact(there, fmt::format("{} has nothing of {} on its disk", listener, what)),
-        fact(moment, "forgets " + what)};
-    Contrast contrast{.actual = fmt::format("{} is nowhere any more", what),
+        fact(there, fmt::format("{} does not have {} on its disk", listener, what)),
+        fact(moment, "deletes " + what)};
+    Contrast contrast{.actual = fmt::format("{} is lost", what),
                       .expected = fmt::format("kept until {} has it on its disk", listener),
                       .decided = std::nullopt};
     const auto answer = answers_.find(there.node);
-    if (answer != answers_.end() && answer->second.event == what && answer->second.fact) {
-      Fact early = *answer->second.fact;
-      early.text = fmt::format("acknowledges {}, which is not on its disk", what);
+    if (answer != answers_.end() && answer->second.event == what && answer->second.sent) {
+      Fact early = fact(*answer->second.sent,
+                        fmt::format("acknowledges {}, which is not on its disk", what));
       facts.insert(facts.begin(), early);
       contrast.decided = std::move(early);
     }
-    violate(event, fmt::format("{} is thrown away, and {} does not have it", what, listener),
+    violate(event, fmt::format("{} is deleted, and {} does not have it", what, listener),
             std::move(facts), std::move(contrast));
   }
 
@@ -197,7 +205,7 @@ class NothingLost final : public CommitChecker {
   HashMap<std::string, Outgoing> outboxes_;  // by service
   struct Answer {
     std::string event;
-    std::optional<Fact> fact;
+    std::optional<saga::Moment> sent;  // its acknowledgement
   };
   HashMap<NodeId, Answer> answers_;
   size_t next_ = 0;
@@ -235,10 +243,10 @@ class StuckSeen final : public Checker {
       const bool seen = said != said_.end() && said->second > course.last.time;
       if (course.ended || seen || end_.time < due) continue;
       conclude(CheckStatus::kLiveness,
-               fmt::format("{} is stuck, and the monitor does not say so", to_string(id)),
-               {fact(course.last, "the last that was done for it")}, end_.index,
-               {.actual = "the monitor says nothing",
-                .expected = "it names an order for which nothing is done any more"});
+               fmt::format("{} is stuck, and the monitor does not report it", to_string(id)),
+               {fact(course.last, "commits the order's last step")}, end_.index,
+               {.actual = "no report from the monitor",
+                .expected = "a report of each order that makes no progress"});
       return;
     }
   }

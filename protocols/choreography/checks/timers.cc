@@ -34,10 +34,11 @@ class TimeoutsFire final : public Checker {
   }
 
   void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kSend) return follow_message(event);
     disks_->follow(event);
     clocks_.follow(event);
     if (event.kind == EventKind::kStart && event.node == inventory_) serving_since_.reset();
-    if (event.kind == EventKind::kSend) follow_message(event);
+
     for (const saga::Committed& committed : disks_->commits().since(next_)) {
       if (committed.service == saga::kInventory) follow_commit(event, committed);
     }
@@ -92,7 +93,7 @@ class TimeoutsFire final : public Checker {
           {fact(timer.started, fmt::format("receives the order {}", timer.order)),
            seedbed::fact(
                event, fmt::format("logs {}, and no expiry of {} before it", heard, timer.order))},
-          {.actual = fmt::format("{} is undecided, and the inventory goes on waiting", timer.order),
+          {.actual = fmt::format("{} is undecided, and the inventory keeps waiting", timer.order),
            .expected = "a request to abort the order, whether or not the inventory has restarted"});
     }
   }

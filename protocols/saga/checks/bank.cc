@@ -29,11 +29,11 @@ class InTransit final : public Checker {
     if (clearing == transfers_->on_its_way()) return;
     const Committed& last = commits.back();
     violate(event,
-            fmt::format("by the books {} are on their way, and by the transfers {}", clearing,
+            fmt::format("the ledgers have {} in transit, but pending transfers total {}", clearing,
                         transfers_->on_its_way()),
             {fact(last.moment, fmt::format("commits {}", last.transaction.key))},
-            {.actual = fmt::format("{} on no account", clearing),
-             .expected = fmt::format("{}: what has left one account and is not yet on the other",
+            {.actual = fmt::format("{} in no account", clearing),
+             .expected = fmt::format("{}: the amounts debited and not yet credited",
                                      transfers_->on_its_way())});
   }
 
@@ -54,9 +54,9 @@ class BalancesCurrent final : public Checker {
       evaluated(read.balances.size());
       if (!read.wrong) continue;
       violate(event,
-              fmt::format("a client reads {}={}, and at no moment meanwhile was that so",
+              fmt::format("a client reads {}={}, a balance that it never had during the read",
                           read.wrong->account, read.wrong->amount),
-              {fact(read.invoked, "asks for balances"), fact(read.returned, "is told")},
+              {fact(read.invoked, "requests balances"), fact(read.returned, "receives them")},
               {.actual = fmt::format("{}={}", read.wrong->account, read.wrong->amount),
                .expected = "what the account held at some moment of the read"});
     }
@@ -150,11 +150,11 @@ std::optional<Excuse> in_flight_excuse(const CheckResult& broken,
   const Journey& journey = journeys[*cause];
   Excuse excuse{
       .weakness = "SAGA-W1",
-      .because = fmt::format("{} had {} on its way", to_string(journey.saga), journey.what.amount),
-      .facts = {
-          fact(journey.begun, fmt::format("{} leave {}", journey.what.amount, journey.what.from))}};
+      .because = fmt::format("{} had {} in transit", to_string(journey.saga), journey.what.amount),
+      .facts = {fact(journey.begun,
+                     fmt::format("debits {} from {}", journey.what.amount, journey.what.from))}};
   if (journey.over && journey.over->event < broken.event) {
-    excuse.facts.push_back(fact(*journey.over, "and come to an account"));
+    excuse.facts.push_back(fact(*journey.over, "credits that amount"));
   }
   return excuse;
 }

@@ -7,6 +7,7 @@
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/shop/business.h"
 #include "sim/check/payload.h"
+#include "sim/core/hash_map.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/purchases.h"
 
@@ -26,10 +27,13 @@ class WithinStock final : public Checker {
       asked_[event.id] = operation_from(event.name, *payload);
       return;
     }
-    const auto asked = asked_.find(event.id);
-    if (asked == asked_.end() || outcome_from(event.value) != Outcome::kOk) return;
-    evaluated();
-    if (payload->output() == kShipped) count(event, asked->second);
+    const auto* asked = asked_.find(event.id);
+    if (asked == nullptr) return;
+    if (outcome_from(event.value) == Outcome::kOk) {
+      evaluated();
+      if (payload->output() == kShipped) count(event, asked->second);
+    }
+    asked_.erase(event.id);
   }
 
  private:
@@ -39,24 +43,29 @@ class WithinStock final : public Checker {
     const Order order{.item = what.key, .customer = what.argument, .pieces = what.amount};
     const int64_t sold = sold_[order.item] += order.pieces;
     const int64_t spent = spent_[order.customer] += order.price();
-    const Fact told = seedbed::fact(event, "is told that its order is shipped");
+    if (sold <= pieces_ && spent <= kFunds) return;
+    const Fact told = seedbed::fact(event, "learns that its order is shipped");
     if (sold > pieces_) {
       violate(event,
-              fmt::format("{} of {} are shipped, and there were {}", sold, order.item, pieces_),
+              fmt::format("{} of {} are shipped, but the stock was {}", sold, order.item, pieces_),
               {told},
               {.actual = fmt::format("{} pieces shipped", sold),
-               .expected = fmt::format("at most {}", pieces_)});
+               .expected = fmt::format("at most {}", pieces_),
+               .keys = {order.item}});
     }
     if (spent > kFunds) {
-      violate(event, fmt::format("{} gets goods for {}, and had {}", order.customer, spent, kFunds),
-              {told},
-              {.actual = fmt::format("goods for {}", spent),
-               .expected = fmt::format("for at most {}", kFunds)});
+      violate(
+          event,
+          fmt::format("{} receives goods worth {}, but had only {}", order.customer, spent, kFunds),
+          {told},
+          {.actual = fmt::format("goods worth {}", spent),
+           .expected = fmt::format("at most {}", kFunds),
+           .keys = {order.customer}});
     }
   }
 
   int64_t pieces_;
-  std::map<uint64_t, Operation> asked_;
+  HashMap<uint64_t, Operation> asked_;  // pending operations, by id
   std::map<std::string, int64_t> sold_;
   std::map<std::string, int64_t> spent_;
 };

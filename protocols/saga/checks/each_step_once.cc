@@ -71,8 +71,9 @@ class EachStepTakenOnce final : public StoreChecker {
 
   void do_it(const TraceEvent& event, const Committed& committed, Deed& deed) {
     if (deed.stands || deed.taken_back) {
-      complain(event, committed, deed, deed.stands ? "had done it before" : "had taken it back",
-               "each step once, and never once it was taken back");
+      complain(event, committed, deed,
+               deed.stands ? "had already executed it" : "had already compensated it",
+               "each step executes once, and never after its compensation");
     }
     deed.stands = true;
     deed.change = change_by(committed);
@@ -85,8 +86,8 @@ class EachStepTakenOnce final : public StoreChecker {
     if (change != due) {
       complain(
           event, committed, deed,
-          fmt::format("changes {} to take it back, where {} is due", text_of(change), text_of(due)),
-          "what was done is taken back, once, and nothing else");
+          fmt::format("compensates it by changing {} instead of {}", text_of(change), text_of(due)),
+          "a compensation reverses exactly its step's changes, once");
     }
     deed = {.stands = false, .taken_back = true, .change = {}, .moment = committed.moment};
   }
@@ -96,11 +97,13 @@ class EachStepTakenOnce final : public StoreChecker {
     const std::string_view key = committed.transaction.key;
     std::vector<Fact> facts{fact(committed.moment, fmt::format("commits {}", key))};
     if (deed.stands || deed.taken_back) {
-      facts.insert(facts.begin(), fact(deed.moment, "what it had done about it before"));
+      facts.insert(facts.begin(), fact(deed.moment, "commits the previous change for this key"));
     }
     violate(event, fmt::format("{} commits {}, and {}", committed.service, key, what),
             std::move(facts),
-            {.actual = fmt::format("{} {}", committed.service, what), .expected = expected});
+            {.actual = fmt::format("{} {}", committed.service, what),
+             .expected = expected,
+             .keys = {std::string(key.substr(0, key.find('/')))}});
   }
 
   // Once a saga has ended, either all its steps are in effect or none is. A step that was written
@@ -123,13 +126,14 @@ class EachStepTakenOnce final : public StoreChecker {
 
   void tell_end(const TraceEvent& event, const SagaId& id, const Course& course,
                 const std::string& step, bool stands) {
-    const std::string_view how = course.turned ? "was taken back" : "is completed";
+    const std::string_view how = course.turned ? "was compensated" : "is completed";
     violate(event,
             fmt::format("{} {}, and its {} {}", to_string(id), how, step,
-                        stands ? "still stands" : "was never done"),
+                        stands ? "is still in effect" : "was never executed"),
             {fact(course.last, fmt::format("{} has ended", to_string(id)))},
-            {.actual = fmt::format("{} {}", step, stands ? "stands" : "has not happened"),
-             .expected = course.turned ? "no step stands" : "each step has happened once"});
+            {.actual = fmt::format("{} {}", step, stands ? "is in effect" : "was not executed"),
+             .expected = course.turned ? "no step is in effect" : "each step was executed once",
+             .keys = {to_string(id)}});
   }
 
   std::map<SagaId, Deeds> deeds_;

@@ -37,11 +37,16 @@ class SameAnswer final : public Checker {
   explicit SameAnswer(DisksPtr disks) : Checker("SameAnswer"), disks_(std::move(disks)) {}
 
   EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<services::wire::Perform::Response>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    for (const Committed& committed : disks_->commits().since(next_)) judge(event, committed);
-    if (event.kind != EventKind::kSend) return;
+    if (event.kind != EventKind::kSend) {
+      disks_->follow(event);
+      for (const Committed& committed : disks_->commits().since(next_)) judge(event, committed);
+      return;
+    }
     const auto* answer = payload_as<services::wire::Perform::Response>(event);
     if (answer == nullptr || answer->reply() != services::wire::REPLY_REFUSED) return;
     const Refusal& first =
@@ -110,8 +115,12 @@ class AnswerLogged final : public Checker {
       return;
     const Course* course = disks_->courses().find(record.saga);
     if (course == nullptr || record.step >= course->steps().size()) return;
-    const std::string key = to_string(record.saga) + "/" + course->steps()[record.step].name;
-    const services::EntryView entry = disks_->inbox_entry(key);
+    const Step& step = course->steps()[record.step];
+    std::string key = to_string(record.saga);
+    key.append(1, '/').append(step.name);
+    // In the bank, a step names a role instead of a service.
+    services::EntryView entry = disks_->store(step.service).entry(key);
+    if (entry.status == Status::kNone) entry = disks_->inbox_entry(key);
     if (agrees(record, entry)) return;
     const auto with_reason = [](std::string_view what, std::string_view reason) {
       return reason.empty() ? std::string(what) : fmt::format("{} ({})", what, reason);
@@ -136,8 +145,13 @@ class PublishedDurable final : public Checker {
       : Checker("PublishedDurable"), disks_(std::move(disks)), bus_(std::move(bus)) {}
 
   EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<services::wire::Perform::Request>(topic) ||
+           (bus_.needs && bus_.needs(topic));
+  }
 
   void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kSend) return judge_send(event);
     disks_->follow(event);
     for (const Committed& committed : disks_->commits().since(next_)) {
       evaluated();
@@ -146,9 +160,12 @@ class PublishedDurable final : public Checker {
       for (const auto& [number, told] : committed.transaction.told)
         bodies_.insert(hash_bytes(told.body));
     }
-    if (event.kind != EventKind::kSend) return;
+  }
+
+ private:
+  void judge_send(const TraceEvent& event) {
     if (disks_->service_at(event.node).empty()) {
-      const std::string early = bus_.delivered_early ? bus_.delivered_early(event) : "";
+      const std::string early = bus_.delivered_early ? bus_.delivered_early(event) : std::string();
       if (!early.empty()) report(event, "the event " + early);
       return;
     }
@@ -161,7 +178,6 @@ class PublishedDurable final : public Checker {
     }
   }
 
- private:
   void judge(const TraceEvent& event, const services::wire::Perform::Request& request) {
     const std::optional<SagaId> id = saga_from(request.work());
     const Course* course = id ? disks_->courses().find(*id) : nullptr;
@@ -183,7 +199,7 @@ class PublishedDurable final : public Checker {
             fmt::format("{} sends {}, which is not on its disk",
                         service.empty() ? "the bus" : service, what),
             {seedbed::fact(event, "sends " + what)},
-            {.actual = what + " is on its way, and a crash could still erase it at the sender",
+            {.actual = what + " is in flight, and a crash could still erase it at the sender",
              .expected = "it is durable before it is sent"});
   }
 

@@ -21,13 +21,15 @@ std::unique_ptr<Checker> make_same_answer(DisksPtr disks);
 // inbox. Evaluates records.
 std::unique_ptr<Checker> make_answer_logged(DisksPtr disks);
 
-// What PublishedDurable must know of a message bus. Both are empty where there is none.
+// What PublishedDurable must know of a message bus. All fields are null if there is none.
 struct BusView {
   // The events that a service's `send` event publishes.
   std::function<std::vector<services::Event>(const TraceEvent& send)> published = nullptr;
   // The key of an event that the bus's `send` event delivers without having it on its disk; else
   // empty.
   std::function<std::string(const TraceEvent& send)> delivered_early = nullptr;
+  // True for the topics of the messages that those two functions read.
+  bool (*needs)(Topic topic) = nullptr;
 };
 
 // PublishedDurable: a service sends a request to the provider, or publishes an event, only after

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "protocols/saga/checks/course.h"
@@ -66,7 +67,7 @@ class LogChecker final : public Checker {
   }
 
  private:
-  void report(const TraceEvent& event, const Objection& objection) {
+  [[gnu::cold, gnu::noinline]] void report(const TraceEvent& event, const Objection& objection) {
     const Logged& logged = disks_->log()[objection.record];
     const Record& record = logged.record;
     const Course& course = *disks_->courses().find(record.saga);
@@ -78,7 +79,8 @@ class LogChecker final : public Checker {
     violate(event, fmt::format("{}: {}, but {}", to_string(record.saga), deed, objection.text),
             std::move(facts),
             {.actual = fmt::format("the log of {} says: {}", to_string(record.saga), deed),
-             .expected = due_});
+             .expected = due_,
+             .keys = {to_string(record.saga)}});
   }
 
   DisksPtr disks_;
@@ -87,6 +89,8 @@ class LogChecker final : public Checker {
   size_t records_ = 0;     // cursor in log()
   size_t objections_ = 0;  // cursor in objections()
 };
+
+std::string complain_if(bool illegal, const char* why) { return illegal ? why : std::string(); }
 
 std::string why_not_end(const Course& course) {
   for (uint32_t step = 0; step < course.steps().size(); ++step) {
@@ -123,7 +127,7 @@ std::string steps_in_order(const Course& course, const Record& record) {
 }
 
 std::string turns_first(const Course& course, const Record& record) {
-  return record.kind == Kind::kCompStart && !course.turned ? "no step was refused" : "";
+  return complain_if(record.kind == Kind::kCompStart && !course.turned, "no step was refused");
 }
 
 std::string why_not_escalate(const Course& course, uint32_t step) {
@@ -143,12 +147,12 @@ std::string same_next_step(const Course& course, const Record& record) {
     case Kind::kStepStart: return why_not_begin(course, step);
     case Kind::kStepDone:
     case Kind::kStepFail:
-      return course.is(step, Kind::kStepStart) && !course.turned ? "" : "nobody was asked for it";
+      return complain_if(!course.is(step, Kind::kStepStart) || course.turned, "it is not pending");
     case Kind::kCompStart:
       if (!course.turned) return "the log does not say that the saga was aborted";
-      return course.is(step, Kind::kStepStart) || course.is_done(step) ? "" : "it does not stand";
+      return course.is(step, Kind::kStepStart) || course.is_done(step) ? "" : "it is not in effect";
     case Kind::kCompDone:
-      return course.is(step, Kind::kCompStart) ? "" : "nobody was asked to take it back";
+      return course.is(step, Kind::kCompStart) ? "" : "its compensation was not requested";
     case Kind::kEscalate: return why_not_escalate(course, step);
     case Kind::kWriteOff:
       if (!course.is_escalated(step)) return "it was never escalated to an operator";
@@ -166,14 +170,14 @@ bool at_pivot(const Course& course) {
 }
 
 std::string no_way_back(const Course& course, const Record& record) {
-  if (record.kind == Kind::kTurn && at_pivot(course)) return "its pivot may have happened";
+  if (record.kind == Kind::kTurn && at_pivot(course)) return "its pivot may have succeeded";
   const bool turns = record.kind == Kind::kTurn || record.kind == Kind::kStepFail ||
                      record.kind == Kind::kCompStart;
-  return turns && course.past_pivot() ? "it has passed its pivot" : "";
+  return complain_if(turns && course.past_pivot(), "it has passed its pivot");
 }
 
 std::string no_way_forward(const Course& course, const Record& record) {
-  return record.kind == Kind::kStepStart && course.turned ? "it was aborted" : "";
+  return complain_if(record.kind == Kind::kStepStart && course.turned, "it was aborted");
 }
 
 std::string reverse_order(const Course& course, const Record& record) {
@@ -187,56 +191,52 @@ std::string reverse_order(const Course& course, const Record& record) {
 }
 
 std::string end_stays(const Course& course, const Record& /*record*/) {
-  return course.ended ? "it had ended" : "";
+  return complain_if(course.ended, "it had ended");
 }
 
 class AllEnd final : public Checker {
  public:
-  explicit AllEnd(DisksPtr disks) : Checker("AllEnd"), disks_(std::move(disks)) {}
+  AllEnd(DisksPtr disks, Duration bound)
+      : Checker("AllEnd"), disks_(std::move(disks)), bound_(bound) {}
   EventKinds interests() const override {
     return Disks::interests()
         .with(EventKind::kHeal)
         .with(EventKind::kOutside)
-        .with(EventKind::kReturn)
         .with(EventKind::kEnd);
   }
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
-    if (event.kind == EventKind::kHeal) healed_ = true;
+    if (event.kind == EventKind::kHeal) healed_ = event.time;
     if (event.kind == EventKind::kOutside && !disks_->service_at(event.node).empty())
       service_lost_ = true;
-    if (event.kind == EventKind::kEnd) {
-      end_ = event.index;
-      if (event.value != static_cast<uint64_t>(RunEnd::kCompleted)) last_return_ = kNoEvent;
-    }
-    if (event.kind == EventKind::kReturn) last_return_ = event.index;
+    if (event.kind == EventKind::kEnd) end_ = moment_of(event);
   }
   void finish() override {
     const Courses& courses = disks_->courses();
     evaluated(courses.size());
+    // Services are not replicated, so termination is promised only once all of them are back.
     if (!healed_ || service_lost_ || !disks_->places().complete) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
       if (course.ended || disks_->waits_for_operator(id)) continue;
-      // A late message may begin a saga after the clients have finished, too late to end in this
-      // run.
-      if (last_return_ != kNoEvent && course.begun.event > last_return_) continue;
+      if (end_.time < std::max(*healed_, course.begun.time) + bound_) continue;
       conclude(CheckStatus::kLiveness,
                fmt::format("{} has not ended, long after all faults", to_string(id)),
-               story_of(*disks_, course, id, disks_->log().size()), end_,
+               story_of(*disks_, course, id, disks_->log().size()), end_.event,
                {.actual = fmt::format("{} is still open: {}", to_string(id), what_is_open(course)),
-                .expected = "completed or compensated, some time after the faults"});
+                .expected = "completed or compensated, some time after the faults",
+                .keys = {to_string(id)}});
       return;
     }
   }
 
  private:
   DisksPtr disks_;
-  bool healed_ = false;
-  // A service is away for good, or no majority of the orchestrators can reach it any more.
+  Duration bound_;
+  std::optional<Time> healed_;
+  // A service is down permanently, or no majority of the orchestrators can reach it any more.
   bool service_lost_ = false;
-  EventIndex last_return_ = kNoEvent;  // before the settling time, if the run got that far
-  EventIndex end_ = kNoEvent;
+  Moment end_{.event = kNoEvent};
 };
 
 class CheckpointOk final : public Checker {
@@ -246,9 +246,9 @@ class CheckpointOk final : public Checker {
   void on_event(const TraceEvent& event) override {
     disks_->follow(event);
     if (disks_->contradiction().empty() || violated()) return;
-    violate(event, disks_->contradiction(), {seedbed::fact(event, "has it on its disk")},
+    violate(event, disks_->contradiction(), {seedbed::fact(event, "makes the checkpoint durable")},
             {.actual = disks_->contradiction(),
-             .expected = "a checkpoint that holds what the records before it lead to"});
+             .expected = "a checkpoint of the state that the earlier records produce"});
   }
   void finish() override { evaluated(disks_->log().size() + disks_->checkpoints()); }
 
@@ -266,7 +266,7 @@ std::unique_ptr<Checker> make_same_next_step(DisksPtr disks) {
 std::unique_ptr<Checker> make_steps_in_order(DisksPtr disks) {
   return std::make_unique<LogChecker>(
       "StepsInOrder", std::move(disks), steps_in_order,
-      "a step starts once, while the steps before it stand, and never after its own compensation");
+      "a step starts once, after its dependencies, and never after its own compensation");
 }
 std::unique_ptr<Checker> make_turns_first(DisksPtr disks) {
   return std::make_unique<LogChecker>("TurnsFirst", std::move(disks), turns_first,
@@ -290,7 +290,11 @@ std::unique_ptr<Checker> make_end_stays(DisksPtr disks) {
                                       "no record after the end");
 }
 std::unique_ptr<Checker> make_all_end(DisksPtr disks) {
-  return std::make_unique<AllEnd>(std::move(disks));
+  return make_all_end_within(std::move(disks), Duration::zero());
+}
+
+std::unique_ptr<Checker> make_all_end_within(DisksPtr disks, Duration bound) {
+  return std::make_unique<AllEnd>(std::move(disks), bound);
 }
 std::unique_ptr<Checker> make_checkpoint_ok(DisksPtr disks) {
   return std::make_unique<CheckpointOk>(std::move(disks));

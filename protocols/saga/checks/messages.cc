@@ -32,9 +32,13 @@ class LogBeforeAct final : public Checker {
  public:
   explicit LogBeforeAct(DisksPtr disks) : Checker("LogBeforeAct"), disks_(std::move(disks)) {}
   EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<Perform::Request>(topic);
+  }
+
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    if (!disks_->places().is_orchestrator(event.node)) return;
+    if (event.kind != EventKind::kSend) disks_->follow(event);
+    if (event.kind == EventKind::kDurable || !disks_->places().is_orchestrator(event.node)) return;
     if (event.kind == EventKind::kProbe) {
       if (const auto* leads = payload_as<wire::Leads>(event)) tokens_[event.node] = leads->token();
     }
@@ -44,12 +48,14 @@ class LogBeforeAct final : public Checker {
     evaluated();
     const std::string_view complaint = why_not(*request, tokens_[event.node]);
     if (complaint.empty()) return;
-    const std::string what = fmt::format("{}{} of {}", request->undo() ? "to take back " : "",
-                                         request->action(), request->work());
+    const std::string what =
+        fmt::format("{}{} of {}", request->undo() ? "the compensation of " : "", request->action(),
+                    request->work());
     violate(
-        event, fmt::format("n{} asks {}, but {}", number(event.node), what, complaint),
-        {seedbed::fact(event, "asks " + what)},
-        {.actual = "it asks " + what, .expected = fmt::format("the log first: now {}", complaint)});
+        event, fmt::format("n{} requests {}, but {}", number(event.node), what, complaint),
+        {seedbed::fact(event, "requests " + what)},
+        {.actual = "it requests " + what,
+         .expected = fmt::format("a durable log record before the request; here {}", complaint)});
   }
 
  private:
@@ -70,7 +76,8 @@ class LogBeforeAct final : public Checker {
       if (request.undo() && !undoing) return "the log does not have it";
       // A deposed leader cannot know that its successor has aborted the saga.
       const bool leads = request.token() == disks_->token();
-      return leads && !request.undo() && course->turned ? "the log says that it has turned" : "";
+      return leads && !request.undo() && course->turned ? "the log says that the saga was aborted"
+                                                        : "";
     }
     return "the saga has no such step";
   }
@@ -83,9 +90,12 @@ class AnswerDurable final : public Checker {
  public:
   explicit AnswerDurable(DisksPtr disks) : Checker("AnswerDurable"), disks_(std::move(disks)) {}
   EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<Perform::Response>(topic);
+  }
+
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    if (event.kind != EventKind::kSend) return;
+    if (event.kind != EventKind::kSend) return disks_->follow(event);
     const std::string_view service = disks_->service_at(event.node);
     const auto* answer = service.empty() ? nullptr : payload_as<Perform::Response>(event);
     if (answer == nullptr) return;
@@ -116,8 +126,12 @@ class OneToken final : public Checker {
   EventKinds interests() const override {
     return Disks::interests().with(EventKind::kSend).with(EventKind::kReceive);
   }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<Perform::Request>(topic) ||
+           (topic.kind == EventKind::kSend && is_about<Perform::Response>(topic));
+  }
+
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
     if (event.kind == EventKind::kReceive) {
       if (const auto* place = places_.find(event.id)) take_in(event, place->second);
     } else if (event.kind == EventKind::kSend) {
@@ -127,6 +141,8 @@ class OneToken final : public Checker {
       } else if (const auto* answer = payload_as<Perform::Response>(event)) {
         judge(event, *answer);
       }
+    } else {
+      disks_->follow(event);
     }
   }
 
@@ -147,7 +163,8 @@ class OneToken final : public Checker {
     for (const size_t earlier : std::exchange(in_time_, {})) asked_.insert(sent_[earlier]);
     if (!asked_.insert(question)) return;
     late_[question] = seedbed::fact(
-        event, fmt::format("is asked under token {}, and has heard of {}", token, heard));
+        event,
+        fmt::format("receives a request with token {}, after seeing token {}", token, heard));
   }
 
   void judge(const TraceEvent& event, const Perform::Response& answer) {
@@ -157,10 +174,10 @@ class OneToken final : public Checker {
     if (question == late_.end()) return;
     if (answer.reply() == services::wire::REPLY_STALE) return;
     violate(event,
-            fmt::format("{} serves n{} under token {}, though it has heard of a later one",
+            fmt::format("{} serves n{} under token {}, although it has seen a later one",
                         disks_->service_at(event.node), number(event.peer), answer.token()),
             {question->second, seedbed::fact(event, "answers " + answer.key())},
-            {.actual = fmt::format("it does what is asked under token {}", answer.token()),
+            {.actual = fmt::format("it executes a request with token {}", answer.token()),
              .expected = "a refusal: another orchestrator has taken over since"});
   }
 
@@ -197,7 +214,8 @@ class ToldTrue final : public Checker {
                         to_string(id), payload->output()),
             {seedbed::fact(event, fmt::format("is told \"{}\"", payload->output()))},
             {.actual = fmt::format("\"{}\"", payload->output()),
-             .expected = "what the log has decided, after it has"});
+             .expected = "an outcome that is already durable in the log",
+             .keys = {to_string(id)}});
   }
 
  private:

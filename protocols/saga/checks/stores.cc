@@ -21,7 +21,6 @@
 namespace seedbed::saga {
 namespace {
 
-using services::RowTable;
 using services::Status;
 
 constexpr std::string_view kShelf = "/shelf";
@@ -43,14 +42,14 @@ class AddsUp final : public StoreChecker {
   void look(const TraceEvent& event, const Committed& committed) override {
     for (const auto& [row, before, value] : committed.changes) {
       if (value >= (owner_of(row) ? 0 : floor_(std::string(row)))) continue;
-      violate(
-          event,
-          fmt::format("{} gives what is not there: {} comes to {}", committed.service, row, value),
-          {fact(committed.moment, fmt::format("commits {}", committed.transaction.key))},
-          {.actual = fmt::format(
-               "{} is {}: {}", row, value,
-               value < 0 ? "more was undone than had been done" : "the step took effect twice"),
-           .expected = "what is there, or a refusal"});
+      violate(event,
+              fmt::format("{} overdraws a row: {} falls to {}", committed.service, row, value),
+              {fact(committed.moment, fmt::format("commits {}", committed.transaction.key))},
+              {.actual = fmt::format(
+                   "{} is {}: {}", row, value,
+                   value < 0 ? "more was undone than had been done" : "the step took effect twice"),
+               .expected = "a change within the available amount, or a refusal",
+               .keys = {std::string(unit_of(row)), std::string(row)}});
     }
     // The rows summed to zero before, or that was reported, so it is enough to sum the changes.
     sums_.clear();
@@ -68,7 +67,8 @@ class AddsUp final : public StoreChecker {
                           std::abs(sum), sum > 0 ? "too many" : "are lost", unit),
               {fact(committed.moment, fmt::format("commits {}", committed.transaction.key))},
               {.actual = fmt::format("{} {:+}", unit, sum),
-               .expected = "what one row gains, another one loses"});
+               .expected = "what one row gains, another one loses",
+               .keys = {std::string(unit)}});
     }
   }
 
@@ -130,7 +130,8 @@ class EachStepOnce final : public StoreChecker {
                       most),
           {fact(committed.moment, "commits " + services::in_words(committed.transaction.copy()))},
           {.actual = fmt::format("{} is {}", row, value),
-           .expected = fmt::format("0 to {}: a step is done once, and taken back once", most)});
+           .expected = fmt::format("0 to {}: a step is executed once, and compensated once", most),
+           .keys = {to_string(*owner), std::string(row)}});
     }
     std::sort(changed_.begin(), changed_.end());
     for (const SagaId& id : changed_) judge_end(event, id);
@@ -185,15 +186,16 @@ class EachStepOnce final : public StoreChecker {
     }
     if (wrong == nullptr) return;
     const int64_t amount = course->turned ? 0 : wrong->sum;
-    violate(
-        event,
-        fmt::format("{} is {}, and {} comes to {} instead of {}", to_string(id),
-                    course->turned ? "taken back" : "completed", wrong->name, wrong->value, amount),
-        {fact(owned.last, "the last that a service did for it"),
-         fact(course->last, fmt::format("{} has ended", to_string(id)))},
-        {.actual = fmt::format("{} is {}", wrong->name, wrong->value),
-         .expected =
-             fmt::format("{}, as it was {}", amount, course->turned ? "taken back" : "completed")});
+    violate(event,
+            fmt::format("{} is {}, but {} is {} instead of {}", to_string(id),
+                        course->turned ? "compensated" : "completed", wrong->name, wrong->value,
+                        amount),
+            {fact(owned.last, "commits the last change to its rows"),
+             fact(course->last, fmt::format("{} has ended", to_string(id)))},
+            {.actual = fmt::format("{} is {}", wrong->name, wrong->value),
+             .expected = fmt::format("{}, as it was {}", amount,
+                                     course->turned ? "compensated" : "completed"),
+             .keys = {to_string(id), wrong->name}});
   }
 
   HashMap<SagaId, Owned> owned_;
@@ -219,13 +221,14 @@ class MoneyTraced final : public StoreChecker {
     for (const auto& [number, post] : disks().store(kPayment).posts()) {
       if (post.work == saga) return;
     }
-    violate(
-        event,
-        fmt::format("the provider has taken {} for {}, the shop's books say {}, and nobody asks",
-                    taken, saga, charged),
-        {fact(committed.moment, fmt::format("commits {}", committed.transaction.key))},
-        {.actual = fmt::format("the provider has taken {}", taken),
-         .expected = fmt::format("{}, as the shop's books say, or a question under way", charged)});
+    violate(event,
+            fmt::format("the provider has charged {} for {}, the shop's books say {}, and no "
+                        "request is pending",
+                        taken, saga, charged),
+            {fact(committed.moment, fmt::format("commits {}", committed.transaction.key))},
+            {.actual = fmt::format("the provider has charged {}", taken),
+             .expected = fmt::format("{}, as the shop's books say, or a pending request", charged),
+             .keys = {saga}});
   }
 
   int64_t at(std::string_view service, const std::string& row) const {
@@ -240,21 +243,35 @@ class Isolated final : public StoreChecker {
 
   void finish() override {
     for (const Refusal& refusal : refusals_) {
-      int64_t came_back = 0;
-      for (const auto& [holder, pieces] : refusal.held) {
+      int64_t released = 0;
+      std::vector<Fact> causes;
+      for (const auto& [holder, reservation] : refusal.reserved) {
         const Course* course = courses().find(holder);
-        if (course != nullptr && course->ended && course->turned) came_back += pieces;
+        if (course == nullptr || !course->ended || !course->turned) continue;
+        released += reservation.pieces;
+        causes.push_back(
+            fact(reservation.moment, fmt::format("reserves {} of {} for {}", reservation.pieces,
+                                                 refusal.item, to_string(holder))));
       }
-      if (came_back >= refusal.missing) tell(refusal, came_back);
+      if (released >= refusal.missing) report(refusal, released, std::move(causes));
     }
   }
 
  private:
+  struct Reservation {
+    int64_t pieces = 0;
+    Moment moment;
+  };
+  struct Stock {
+    int64_t shelf = 0;  // relative to the initial stock
+    std::map<SagaId, Reservation> reserved;
+  };
   struct Refusal {
     std::string key;
     std::string item;
     int64_t missing = 0;
-    std::map<SagaId, int64_t> held;  // reservations of `item` at that moment
+    // The only possible causes: the reservations of this item at the time of the refusal.
+    std::map<SagaId, Reservation> reserved;
     Moment moment;
   };
 
@@ -266,58 +283,66 @@ class Isolated final : public StoreChecker {
     const Course* course = id ? courses().find(*id) : nullptr;
     const std::optional<Order> order = course ? order_from(course->input) : std::nullopt;
     if (order) {
-      const int64_t left = pieces_ + rows_.find(order->item + std::string(kShelf)).value_or(0);
+      const Stock& stock = stock_[order->item];
       refusals_.push_back({.key = std::string(key),
                            .item = order->item,
-                           .missing = order->pieces - left,
-                           .held = held(order->item),
+                           .missing = order->pieces - (pieces_ + stock.shelf),
+                           .reserved = stock.reserved,
                            .moment = committed.moment});
     }
-    for (const auto& [row, before, value] : committed.changes) {
-      if (value == 0) {
-        rows_.erase(row);
-      } else {
-        rows_.put(row, value);
-      }
-    }
+    for (const RowChange& change : committed.changes) apply(change, committed.moment);
   }
 
-  std::map<SagaId, int64_t> held(const std::string& item) const {
-    std::map<SagaId, int64_t> held;
-    for (const auto& [row, value] : rows_.starting_with(item + std::string(kHeld))) {
-      const std::optional<SagaId> owner = owner_of(row);
-      if (owner && value > 0) held[*owner] = value;
+  // Rows are parsed from their end, because an item's name may contain slashes.
+  void apply(const RowChange& change, const Moment& moment) {
+    const std::string_view row = change.row;
+    if (row.ends_with(kShelf)) {
+      stock_[row.substr(0, row.size() - kShelf.size())].shelf = change.value;
+      return;
     }
-    return held;
-  }
-
-  void tell(const Refusal& refusal, int64_t came_back) {
-    const std::string message =
-        fmt::format("{} was refused for want of {} {}, while others held {} that came back",
-                    refusal.key, refusal.missing, refusal.item, came_back);
-    std::vector<Fact> facts{fact(refusal.moment, "refuses " + refusal.key)};
-    if (refusal.missing <= 0) {
-      conclude(CheckStatus::kViolation,
-               fmt::format("{} was refused, though enough of {} was on the shelf", refusal.key,
-                           refusal.item),
-               std::move(facts), refusal.moment.event,
-               {.actual = fmt::format("{} is refused", refusal.key),
-                .expected = "a reservation",
-                .keys = {refusal.item}});
-    } else if (locks_) {
-      conclude(CheckStatus::kViolation, message, std::move(facts), refusal.moment.event,
-               {.actual = fmt::format("{} is refused", refusal.key),
-                .expected =
-                    fmt::format("it waits: what others hold of {} may come back", refusal.item)});
+    const std::string_view prefix = row.substr(0, row.rfind('/') + 1);
+    const std::optional<SagaId> owner = prefix.ends_with(kHeld) ? owner_of(row) : std::nullopt;
+    if (!owner) return;
+    auto& reserved = stock_[prefix.substr(0, prefix.size() - kHeld.size())].reserved;
+    if (change.value > 0) {
+      reserved[*owner] = {.pieces = change.value, .moment = moment};
     } else {
-      excuse_by("SAGA-W1", CheckStatus::kViolation, message, std::move(facts),
-                refusal.moment.event);
+      reserved.erase(*owner);
+    }
+  }
+
+  void report(const Refusal& refusal, int64_t released, std::vector<Fact> facts) {
+    const Fact refuses = fact(refusal.moment, "refuses " + refusal.key);
+    Contrast contrast{.actual = fmt::format("{} is refused", refusal.key),
+                      .expected = "a reservation",
+                      .keys = {refusal.item}};
+    if (refusal.missing <= 0) {
+      return conclude(CheckStatus::kViolation,
+                      fmt::format("{} was refused, though enough of {} was on the shelf",
+                                  refusal.key, refusal.item),
+                      {refuses}, refusal.moment.event, std::move(contrast));
+    }
+    const std::string message = fmt::format(
+        "{} was refused for lack of {} {}, while other orders had reserved {} that they later "
+        "released",
+        refusal.key, refusal.missing, refusal.item, released);
+    std::stable_sort(facts.begin(), facts.end(),
+                     [](const Fact& one, const Fact& other) { return one.event < other.event; });
+    facts.push_back(refuses);
+    contrast.expected =
+        fmt::format("it waits, because the reservations of {} may be released", refusal.item);
+    if (locks_) {
+      conclude(CheckStatus::kViolation, message, std::move(facts), refusal.moment.event,
+               std::move(contrast));
+    } else {
+      excuse_by("SAGA-W1", CheckStatus::kViolation, message, std::move(facts), refusal.moment.event,
+                std::move(contrast));
     }
   }
 
   int64_t pieces_;
   bool locks_;
-  RowTable rows_;  // of the inventory
+  HashMap<std::string, Stock> stock_;  // by item
   std::vector<Refusal> refusals_;
 };
 

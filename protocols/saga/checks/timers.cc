@@ -26,8 +26,8 @@ struct StepRequest {
   bool can_time_out = false;  // a compensatable step
 };
 
+// Returns the request that the `send` event carries, if it is one.
 std::optional<StepRequest> step_request_in(const TraceEvent& event, const Disks& disks) {
-  if (event.kind != EventKind::kSend) return std::nullopt;
   const auto* request = payload_as<services::wire::Perform::Request>(event);
   if (request == nullptr || !disks.places().is_orchestrator(event.node)) return std::nullopt;
   const std::optional<SagaId> id = saga_from(request->work());
@@ -54,10 +54,15 @@ class TimeoutsFire final : public Checker {
   EventKinds interests() const override {
     return ClockBounds::with_interests(Disks::interests().with(EventKind::kSend));
   }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<services::wire::Perform::Request>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    clocks_.follow(event);
+    if (event.kind != EventKind::kSend) {
+      disks_->follow(event);
+      return clocks_.follow(event);
+    }
     const std::optional<StepRequest> request = step_request_in(event, *disks_);
     if (!request) return;
     evaluated();
@@ -75,7 +80,7 @@ class TimeoutsFire final : public Checker {
         {fact(first,
               fmt::format("first requests a step of {} under token {}", saga, request->token)),
          seedbed::fact(event, fmt::format("requests {} of {}", step, saga))},
-        {.actual = fmt::format("{} goes on after its deadline", saga),
+        {.actual = fmt::format("{} continues after its deadline", saga),
          .expected = "it is aborted, whether or not the orchestrator has restarted"});
   }
 
@@ -99,8 +104,12 @@ class Escalation final : public Checker {
     return ClockBounds::with_interests(
         Disks::interests().with(EventKind::kSend).with(EventKind::kFaultBegin));
   }
+  bool needs(Topic topic) const override {
+    return topic.kind == EventKind::kProbe || is_about<services::wire::Perform::Request>(topic);
+  }
 
   void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kSend) return follow_request(event);
     disks_->follow(event);
     clocks_.follow(event);
     if (event.kind == EventKind::kFaultBegin && event.name == "write_off") commanded_ = event.time;
@@ -108,6 +117,16 @@ class Escalation final : public Checker {
       evaluated();
       judge(event, disks_->log()[next_].record);
     }
+  }
+
+ private:
+  // The attempts at one request under one token.
+  struct Attempts {
+    Moment first;
+    std::optional<Moment> overdue;  // the first that must have been preceded by an escalation
+  };
+
+  void follow_request(const TraceEvent& event) {
     const std::optional<StepRequest> request = step_request_in(event, *disks_);
     if (!request || !request->must_succeed) return;
     Attempts& attempts = attempts_
@@ -121,13 +140,6 @@ class Escalation final : public Checker {
       attempts.overdue = moment_of(event);
     }
   }
-
- private:
-  // The attempts at one request under one token.
-  struct Attempts {
-    Moment first;
-    std::optional<Moment> overdue;  // the first that must have been preceded by an escalation
-  };
 
   void judge(const TraceEvent& event, const Record& record) {
     if (record.kind == Kind::kTakeOver) token_ = record.token;
@@ -176,8 +188,8 @@ class Escalation final : public Checker {
   uint64_t token_ = 0;             // the fencing token in force at that record
   std::optional<Time> commanded_;  // an operator's last write-off
   HashMap<std::tuple<SagaId, uint32_t, uint64_t>, Attempts> attempts_;  // by saga, step and token
-  HashMap<std::pair<SagaId, uint32_t>, Time>
-      escalated_;  // the earliest time at which it can have been
+  // The earliest time at which each escalated step can have been escalated.
+  HashMap<std::pair<SagaId, uint32_t>, Time> escalated_;
 };
 
 }  // namespace

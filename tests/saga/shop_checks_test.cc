@@ -1,0 +1,204 @@
+// Isolated and AllEnd, with a log and an inventory disk that the test writes.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocols/saga/checks/invariants.h"
+#include "protocols/saga/shop/order.h"
+#include "protocols/services/transaction.h"
+#include "protocols/storage/files.h"
+#include "protocols/storage/format.h"
+#include "sim/core/bytes.h"
+
+namespace seedbed::saga {
+namespace {
+
+using std::chrono::seconds;
+
+constexpr NodeId kInventoryNode{2};
+constexpr SagaId kFirstOrder{.client = 7, .number = 1}, kSecondOrder{.client = 8, .number = 1};
+
+class ScriptedDisks final : public Disks {
+ public:
+  ScriptedDisks()
+      : Disks(Places{.orchestrators = {NodeId{1}},
+                     .services = {{std::string(kInventory), kInventoryNode}}}) {}
+
+  using Disks::log;
+};
+
+class ShopChecks : public ::testing::Test {
+ protected:
+  void show(TraceEvent event) {
+    event.index = EventIndex{++events_};
+    event.time = now;
+    checker->on_event(event);
+  }
+
+  // Starts a saga that orders one piece of `item`.
+  void start(const SagaId& id, const std::string& item) {
+    const Order order{.item = item, .customer = "a1", .pieces = 1};
+    disks->log(
+        {.kind = Kind::kStart, .saga = id, .text = encode(order), .plan = order_saga().bytes()},
+        {.time = now});
+  }
+  void abort_and_end(const SagaId& id) {
+    disks->log({.kind = Kind::kTurn, .saga = id}, {});
+    disks->log({.kind = Kind::kEnd, .saga = id}, {});
+  }
+
+  void commit(const SagaId& id, services::Status status, services::Rows rows) {
+    services::Transaction transaction;
+    transaction.key = to_string(id) + "/reserve";
+    transaction.entry.status = status;
+    transaction.rows = std::move(rows);
+    storage::Batch batch;
+    batch.add(services::kTransaction, encode(transaction));
+    const size_t offset = segment_.size();
+    if (offset == 0) {
+      change(DurableChange::kLink, 0);
+      storage::add_segment_header(segment_, {.number = 1, .first_lsn = 1, .chain = chain_});
+    }
+    chain_ = storage::add_batch(segment_, {.previous = chain_, .first_lsn = ++records_}, batch);
+    change(DurableChange::kWrite, offset);
+  }
+  void reserve(const SagaId& id, const std::string& item) {
+    commit(id, services::Status::kDone,
+           {{item + "/shelf", -1}, {item + "/held/" + to_string(id), 1}});
+  }
+  void refuse(const SagaId& id) { commit(id, services::Status::kRefused, {}); }
+
+  CheckResult finish() {
+    show({.kind = EventKind::kEnd});
+    checker->finish();
+    return checker->result();
+  }
+
+  std::shared_ptr<ScriptedDisks> disks = std::make_shared<ScriptedDisks>();
+  std::unique_ptr<Checker> checker;
+  Time now{};
+
+ private:
+  void change(DurableChange what, size_t offset) {
+    const std::string name = storage::FileNames("service").segment(1);
+    show({.kind = EventKind::kDurable,
+          .node = kInventoryNode,
+          .peer = NodeId{static_cast<uint32_t>(what)},
+          .id = 1,
+          .value = offset,
+          .name = name,
+          .bytes = segment_.bytes().substr(offset)});
+  }
+
+  uint64_t events_ = 0;
+  ByteWriter segment_;
+  uint32_t chain_ = storage::kFirstChain;
+  storage::Lsn records_ = 0;
+};
+
+TEST_F(ShopChecks, AnEarlierReservationOfTheSameItemExcusesARefusal) {
+  checker = make_isolated(disks, 1, /*locks=*/false);
+  start(kFirstOrder, "k1");
+  start(kSecondOrder, "k1");
+  reserve(kFirstOrder, "k1");
+  refuse(kSecondOrder);
+  abort_and_end(kFirstOrder);
+  const CheckResult result = finish();
+  EXPECT_EQ(result.status, CheckStatus::kExpectedWeakness);
+  EXPECT_EQ(result.contrast.keys, std::vector<std::string>{"k1"});
+  ASSERT_EQ(result.facts.size(), 2u);
+  EXPECT_EQ(result.facts[0].text, "reserves 1 of k1 for c7.1");
+  EXPECT_LT(result.facts[0].event, result.event);
+}
+
+TEST_F(ShopChecks, AReservationOfAnotherItemExcusesNoRefusal) {
+  checker = make_isolated(disks, 1, /*locks=*/false);
+  start(kFirstOrder, "k2");
+  start(kSecondOrder, "k1");
+  reserve(kFirstOrder, "k2");
+  refuse(kSecondOrder);
+  abort_and_end(kFirstOrder);
+  const CheckResult result = finish();
+  EXPECT_EQ(result.status, CheckStatus::kViolation);
+  EXPECT_EQ(result.contrast.keys, std::vector<std::string>{"k1"});
+}
+
+TEST_F(ShopChecks, ALaterReservationExcusesNoRefusal) {
+  checker = make_isolated(disks, 1, /*locks=*/false);
+  start(kFirstOrder, "k1");
+  start(kSecondOrder, "k1");
+  refuse(kSecondOrder);
+  reserve(kFirstOrder, "k1");
+  abort_and_end(kFirstOrder);
+  EXPECT_EQ(finish().status, CheckStatus::kViolation);
+}
+
+TEST_F(ShopChecks, AnExcusedRefusalDoesNotHideALaterWrongOne) {
+  checker = make_isolated(disks, 1, /*locks=*/false);
+  const SagaId third{.client = 9, .number = 1};
+  start(kFirstOrder, "k1");
+  start(kSecondOrder, "k1");
+  start(third, "k2");
+  reserve(kFirstOrder, "k1");
+  refuse(kSecondOrder);
+  refuse(third);
+  abort_and_end(kFirstOrder);
+  const CheckResult result = finish();
+  EXPECT_EQ(result.status, CheckStatus::kViolation);
+  EXPECT_EQ(result.contrast.keys, std::vector<std::string>{"k2"});
+}
+
+TEST_F(ShopChecks, AnItemWhoseNameExtendsAnotherIsADifferentItem) {
+  checker = make_isolated(disks, 0, /*locks=*/true);
+  start(kFirstOrder, "k1/held/x");
+  start(kSecondOrder, "k1");
+  reserve(kFirstOrder, "k1/held/x");
+  refuse(kSecondOrder);
+  abort_and_end(kFirstOrder);
+  EXPECT_EQ(finish().status, CheckStatus::kPass) << "k1 is out of stock, so the refusal is right";
+}
+
+TEST_F(ShopChecks, AllEndJudgesASagaThatStartedAfterTheLastReply) {
+  checker = make_all_end_within(disks, seconds(5));
+  show({.kind = EventKind::kReturn});
+  now += seconds(1);
+  start(kFirstOrder, "k1");
+  show({.kind = EventKind::kHeal});
+  now += seconds(5);
+  EXPECT_EQ(finish().status, CheckStatus::kLiveness);
+}
+
+TEST_F(ShopChecks, AllEndDoesNotBlameASagaThatStartedJustBeforeTheEnd) {
+  checker = make_all_end_within(disks, seconds(5));
+  show({.kind = EventKind::kHeal});
+  now += seconds(20);
+  start(kFirstOrder, "k1");
+  now += seconds(1);
+  EXPECT_EQ(finish().status, CheckStatus::kPass);
+}
+
+TEST_F(ShopChecks, AllEndStillAppliesIfAnOrchestratorIsLost) {
+  checker = make_all_end_within(disks, seconds(5));
+  start(kFirstOrder, "k1");
+  show({.kind = EventKind::kHeal});
+  show({.kind = EventKind::kOutside, .node = NodeId{1}});
+  now += seconds(5);
+  EXPECT_EQ(finish().status, CheckStatus::kLiveness);
+}
+
+TEST_F(ShopChecks, AllEndDoesNotApplyIfAServiceIsLost) {
+  checker = make_all_end_within(disks, seconds(5));
+  start(kFirstOrder, "k1");
+  show({.kind = EventKind::kHeal});
+  show({.kind = EventKind::kOutside, .node = kInventoryNode});
+  now += seconds(5);
+  EXPECT_EQ(finish().status, CheckStatus::kPass);
+}
+
+}  // namespace
+}  // namespace seedbed::saga
