@@ -85,6 +85,10 @@ void GroupMember::carry_out_effects() {
   Ready& ready = ready_;
   raft_->take_ready(ready);
   if (ready.write) {
+    if (std::optional<Snapshot>& snapshot = ready.write->snapshot) {
+      const auto merged = service_.merge_snapshot(std::string_view(snapshot->state));
+      if (merged) snapshot->state = *merged;
+    }
     const Ticket ticket = ready.write->ticket;
     storage_.append(*std::move(ready.write), [this, ticket](bool durable) {
       if (!durable) disk_failed_ = true;

@@ -45,10 +45,16 @@ class GroupService {
   // It leads no longer. True: it goes on as a member, and may lead again. False, as it is here: its
   // process ends.
   virtual bool deposed(Term term);
+  // The leader's snapshot `received` is about to replace this member's on the disk, and restore()
+  // follows. A service that is ahead of it in some respect returns the state to store instead.
+  virtual std::optional<std::string> merge_snapshot(std::string_view received);
 };
 
 inline void GroupService::kept(std::string_view) {}
 inline bool GroupService::deposed(Term) { return false; }
+inline std::optional<std::string> GroupService::merge_snapshot(std::string_view) {
+  return std::nullopt;
+}
 
 struct GroupOptions {
   Config config;  // `self` is filled in
