@@ -1,6 +1,6 @@
-// CalvinClient: speaks to the service for one client machine. An operation becomes a procedure,
-// which any server that has its home puts in order. If there is no answer, the same is asked of
-// another replica: wherever a procedure comes into the log twice, it is done once.
+// CalvinClient: encodes an operation as a procedure and submits it to a server of its home
+// partition. After a timeout the client tries another replica. Retries are safe, because servers
+// execute a request only once, even if it is logged twice.
 #pragma once
 
 #include "protocols/calvin/layout.h"
@@ -11,7 +11,7 @@ namespace seedbed::calvin {
 
 class CalvinClient final : public Client {
  public:
-  // `timeout`: after that another server is asked. An attempt may ask three.
+  // `timeout` applies to each server. One attempt tries up to three servers.
   CalvinClient(Env& env, Layout layout, Duration timeout);
 
   Response attempt(const Operation& what, uint64_t operation) override;
@@ -21,7 +21,7 @@ class CalvinClient final : public Client {
   Env& env_;
   Layout layout_;
   Duration timeout_;
-  size_t replica_;  // that is asked first
+  size_t replica_;  // the replica to try first
 };
 
 }  // namespace seedbed::calvin

@@ -1,4 +1,4 @@
-// Between the values of core/types.h and the messages that carry them.
+// Conversions between the types of core/types.h and their protobuf messages.
 #pragma once
 
 #include <optional>

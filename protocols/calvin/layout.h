@@ -1,5 +1,5 @@
-// Layout: which server has which partition of which replica. Every replica has all partitions; the
-// servers of one partition, one in each replica, keep its log together.
+// Layout: maps servers to partitions and replicas. Every replica has all partitions. The servers of
+// one partition, one in each replica, form the Raft group that replicates the partition's log.
 //
 //   servers 1 2 3   partition 0 of the replicas 0 1 2
 //   servers 4 5 6   partition 1
@@ -15,7 +15,7 @@ namespace seedbed::calvin {
 
 class Layout {
  public:
-  // A script may leave out some servers; the others stay what they are.
+  // `servers` may have gaps, as in a shrunk reproducer. The remaining servers keep their groups.
   Layout(const std::vector<NodeId>& servers, uint32_t replicas) : replicas_(replicas) {
     for (const NodeId server : servers) {
       const bool next = members_.empty() || row_of(members_.back().front()) != row_of(server);
@@ -28,7 +28,7 @@ class Layout {
   }
 
   uint32_t partitions() const { return static_cast<uint32_t>(members_.size()); }
-  // Who has that partition, by replica.
+  // The servers of `partition`, ordered by replica.
   const std::vector<NodeId>& members(Partition partition) const {
     return members_[number(partition)];
   }
@@ -36,11 +36,12 @@ class Layout {
     const size_t place = seedbed::number(server);
     return place < partitions_.size() ? partitions_[place] : Partition{0};
   }
-  // Who has that partition: first the one of the same replica as `server`, then the others in turn.
+  // The server of `partition` that `server` contacts at attempt number `turn`: at attempt 0 the one
+  // in its own replica, then the others in rotation.
   NodeId nearest(Partition partition, NodeId server, size_t turn) const {
     const std::vector<NodeId>& members = members_[number(partition)];
     const uint32_t replica = replica_of(server);
-    size_t first = 0;  // if that replica has none, it goes round to the first
+    size_t first = 0;  // wraps around to 0 if that replica has no such server
     while (first < members.size() && replica_of(members[first]) != replica) ++first;
     return members[(first + turn) % members.size()];
   }

@@ -47,7 +47,7 @@ const wire::Options& default_options() {
 
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHourMs = 3'600'000;
-  constexpr int64_t kMostEpochs = 1'000'000'000;
+  constexpr int64_t kMaxEpochs = 1'000'000'000;
   return {
       {"replicas", "servers of each partition; servers / replicas is the number of partitions", 1,
        10'000},
@@ -57,10 +57,8 @@ std::vector<OptionSpec> option_specs() {
        kHourMs},
       {"request_timeout_ms", "how long a client waits before it asks another server, in ms", 0,
        kHourMs},
-      {"checkpoint_every", "log entries between two checkpoints; 0: no checkpoints", 0,
-       kMostEpochs},
-      {"keep_epochs", "epochs for which batches and remote reads are kept at least", 0,
-       kMostEpochs},
+      {"checkpoint_every", "log entries between two checkpoints; 0: no checkpoints", 0, kMaxEpochs},
+      {"keep_epochs", "epochs for which batches and remote reads are kept at least", 0, kMaxEpochs},
       {"asynchronous", "a leader's replica executes a batch and answers before it is committed"},
   };
 }
@@ -85,7 +83,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   server.group.config.election_timeout = ms(options.election_timeout_ms());
   server.group.config.heartbeat_interval = ms(options.election_timeout_ms()) / 3;
   server.group.tells_commits = true;
-  // For members that lag a little: a snapshot costs more.
+  // A follower that lags slightly catches up from the log, which is cheaper than a snapshot.
   server.group.config.trailing_entries = 20;
   server.group.snapshot_entries = static_cast<uint64_t>(options.checkpoint_every());
   server.epoch = ms(options.epoch_ms());
@@ -102,7 +100,7 @@ std::unique_ptr<Client> make_client(Env& env, const Setup& setup) {
                                         ms(options_of(setup).request_timeout_ms()));
 }
 
-// Safety needs nobody. For progress, a majority of each partition's servers must come back.
+// Safety holds however many servers fail. Progress needs a majority of each partition's servers.
 Tolerance survives(const Setup& setup) {
   const Layout layout = layout_of(setup);
   size_t smallest_group = setup.servers.size();
@@ -126,7 +124,7 @@ bool needs_server(const Setup& setup, NodeId server) {
 
 OrderPtr order_of(const Setup& setup) { return setup.views->get<Order>(layout_of(setup)); }
 
-// A check is made from the order, or from what servers say as well.
+// Factories of checks, by the shared views that they need.
 using OfOrder = Checked (*)(OrderPtr order);
 using OfReports = Checked (*)(ReportsPtr reports);
 using OfStates = Checked (*)(ReportsPtr reports, ExplanationsPtr explanations);
@@ -151,7 +149,7 @@ Checked as_promised(const Setup& setup, const Arguments&... arguments) {
                       setup.views->get<SpeculativeAnswers>(order_of(setup)));
 }
 
-// A check of histories, where that workload is run.
+// A check of client histories that runs only with the given `workloads`.
 template <class T>
 CheckSpec seen_by_clients(std::string name, std::string promise,
                           std::vector<std::string_view> workloads) {
@@ -172,7 +170,7 @@ CheckSpec seen_in_the_world(std::string name, std::string promise, Maker checker
           {}};
 }
 
-// What these go by may be void in an asynchronous replica.
+// A check that does not apply to speculative execution, and so runs only in synchronous mode.
 template <class Maker>
 CheckSpec seen_if_synchronous(std::string name, std::string promise, Maker checker) {
   return {std::move(name),
@@ -184,8 +182,8 @@ CheckSpec seen_if_synchronous(std::string name, std::string promise, Maker check
           {}};
 }
 
-// Those that name what is wrong come before those that see what comes of it. Where replication is
-// asynchronous, what servers do by batches that never come into the logs is left out (reports.h).
+// Checks of causes come before checks of their consequences. In asynchronous mode, the checks
+// ignore the execution of batches that are never committed (reports.h).
 std::vector<CheckSpec> checks_of_the_order() {
   return {
       seen_in_the_world("OneBatch",
@@ -201,7 +199,7 @@ std::vector<CheckSpec> checks_of_the_order() {
       seen_in_the_world("EqualStates", "after the same epoch, all replicas have the same state",
                         make_equal_states),
       seen_in_the_world("SerialOracle",
-                        "that state is the one that a serial execution in log order gives",
+                        "each server's state equals the result of a serial execution in log order",
                         make_serial_oracle),
       seen_if_synchronous("RestartsOnce",
                           "a transaction that must restart is sequenced again exactly once",
@@ -221,7 +219,7 @@ std::vector<CheckSpec> checks_of_the_order() {
        },
        {}},
       {"Retains",
-       "a server keeps batches and remote reads as long as another partition may need them",
+       "servers keep the batches, remote reads and checkpoints that other partitions rely on",
        Evidence::kWorld,
        [](const Setup& setup) -> Checked {
          if (!checks_recovery(setup)) return nullptr;
@@ -251,8 +249,8 @@ std::vector<CheckSpec> checks_of_clients() {
       seen_by_clients<UniqueChecker>(
           "Unique", "the unique index holds: no two customers have the same address",
           {"foreign_keys"}),
-      seen_by_clients<GoneChecker>(
-          "Gone", "a deleted row stays deleted until somebody inserts it again", {"foreign_keys"}),
+      seen_by_clients<GoneChecker>("Gone", "a deleted row stays deleted until it is inserted again",
+                                   {"foreign_keys"}),
       seen_by_clients<OrdersChecker>(
           "Orders", "orders, payments and stock of the shop are consistent, and none is lost",
           {"orders"}),
@@ -293,13 +291,13 @@ std::vector<CheckSpec> checks() {
 std::vector<ProbeSpec> probes() {
   return {
       {"calvin.took_over", "a server became leader of its partition's replica group"},
-      {"calvin.stepped_down", "a leader was deposed, and went on as a member"},
+      {"calvin.stepped_down", "a leader was deposed, and continued as a follower"},
       {"calvin.restarted", "a transaction's footprint had changed, and it was sequenced again"},
       {"calvin.recovered_from_checkpoint", "a restarted server recovered from a checkpoint"},
       {"calvin.asked_another_replica", "a server fetched missing data from another replica"},
       {"calvin.gave_up",
-       "a server had executed batches that were lost, and went back to its checkpoint"},
-      {"calvin.differed", "a server's state differed from its leader's, so it ended its process"},
+       "a server had executed batches that were lost, and restarted from its checkpoint"},
+      {"calvin.differed", "a server's state differed from its leader's, so it exited"},
       {"calvin.caught_up_by_checkpoint",
        "a server was too far behind, and installed another server's checkpoint"},
   };

@@ -1,4 +1,4 @@
-// What the testbed needs to know about Calvin.
+// Calvin's ProtocolSpec: its options, processes, checks and mutants.
 #pragma once
 
 #include "sim/run/protocol.h"

@@ -60,7 +60,7 @@ std::string caption(const TraceEvent& event) {
   const auto* executed = payload_as<wire::Executed>(event);
   if (executed == nullptr) return "";
   const std::string name = to_string(from_wire(executed->id()));
-  if (executed->restarts()) return name + " must restart: its keys were guessed wrongly";
+  if (executed->restarts()) return name + " must restart: its footprint has changed";
   return fmt::format("runs {}: {}", name, data_in_words(values_in(executed->changes())));
 }
 

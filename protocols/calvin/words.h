@@ -1,4 +1,4 @@
-// What is in messages and writes, in a few words, for people who read reports.
+// Formats Calvin's messages and probes for reports.
 #pragma once
 
 #include <optional>
@@ -8,11 +8,11 @@
 
 namespace seedbed::calvin {
 
-// Of a `send` event, or of a `durable` one; empty: its name is enough.
+// Summarizes the message of a `send` event. Empty if the message's name says enough.
 std::string content(const TraceEvent& event);
-// Of a probe; empty: nothing to show.
+// The diagram caption of a probe. Empty if the probe is not shown.
 std::string caption(const TraceEvent& event);
-// Whether a probe says that its speaker leads its partition from now on, or no longer.
+// For a probe that reports a role change, whether its server is now the leader. Otherwise nothing.
 std::optional<bool> leads(const TraceEvent& event);
 
 }  // namespace seedbed::calvin

@@ -20,6 +20,7 @@ Request request_of(uint32_t client, const std::string& key) {
 TEST(PartitionOf, APinnedKeyLivesWhereItSays) {
   EXPECT_EQ(partition_of(pinned("last/c7", Partition{1}), 2), Partition{1});
   EXPECT_EQ(partition_of(pinned("last/c7", Partition{0}), 2), Partition{0});
+  EXPECT_EQ(partition_of(pinned("last/c7", Partition{12}), 30), Partition{12});
   EXPECT_NE(partition_of("a1", 2), partition_of("a2", 2));
 }
 
@@ -29,7 +30,7 @@ TEST(PartitionOf, RowsOfAWarehouseLiveTogether) {
   EXPECT_NE(partition_of("w1.i4", 2), partition_of("w2.i4", 2));
 }
 
-TEST(Encoding, ARequestThatIsCutShortIsNone) {
+TEST(Encoding, RejectsATruncatedRequest) {
   const Request request = request_of(7, "x");
   const std::string bytes = encode(request);
   EXPECT_EQ(decode_request(bytes), request);
@@ -51,7 +52,7 @@ TEST(Store, TheStateOfAnEpochHasNothingOfLaterOnes) {
   EXPECT_EQ(store.hash(), hash_of(Data{{"x", "2"}, {"y", "2"}}));
 }
 
-TEST(Store, WhatIsErasedIsAsIfItHadNeverBeen) {
+TEST(Store, ADeletedKeyLeavesNoTraceInTheDigest) {
   Store store(1, {{"x", "1"}});
   store.write(2, "x", std::nullopt);
   store.complete(2);
@@ -59,7 +60,7 @@ TEST(Store, WhatIsErasedIsAsIfItHadNeverBeen) {
   EXPECT_EQ(store.state(2), Data());
 }
 
-TEST(StateComparison, SeesADifferenceWhoeverComesToAnEpochFirst) {
+TEST(StateComparison, DetectsADifferenceWhicheverServerIsAhead) {
   StateComparison leader_first;
   leader_first.told({.epoch = 7, .hash = 1});
   leader_first.holds({.epoch = 6, .hash = 2});
@@ -76,7 +77,7 @@ TEST(StateComparison, SeesADifferenceWhoeverComesToAnEpochFirst) {
   EXPECT_TRUE(leader_last.differs());
 }
 
-// It went on from a checkpoint, and the log is told once more what was long before.
+// The server has installed a checkpoint, and then applies older entries of the log.
 TEST(StateComparison, ComparesNothingThatAServerDoesNotKnow) {
   StateComparison comparison;
   comparison.holds({.epoch = 50, .hash = 5});
@@ -104,7 +105,7 @@ TEST(Sequencer, ARequestIsProposedOnceInATermAndAgainInTheNext) {
   EXPECT_FALSE(sequencer.knows(batch.front().name));
 }
 
-TEST(Sequencer, TheLeaderIsToldAgainOfWhatItDoesNotPutInOrder) {
+TEST(Sequencer, ForwardsARequestAgainUntilItIsLoggedOrExpires) {
   const NodeTime now{};
   Sequencer sequencer({});
   sequencer.add(now, request_of(7, "x"));
@@ -114,7 +115,7 @@ TEST(Sequencer, TheLeaderIsToldAgainOfWhatItDoesNotPutInOrder) {
   EXPECT_TRUE(sequencer.to_hand_in(now + 5s).empty()) << "nobody waits for it any more";
 }
 
-// Whoever is left of the other partition can go on from a state that is not older.
+// Any surviving majority of the other partition can resume from a checkpoint that is recent enough.
 TEST(Retention, KeepsWhatAMajorityOfTheOthersHasNoCheckpointOf) {
   const std::vector<NodeId> servers = {NodeId{1}, NodeId{2}, NodeId{3},
                                        NodeId{4}, NodeId{5}, NodeId{6}};
@@ -129,7 +130,7 @@ TEST(Retention, KeepsWhatAMajorityOfTheOthersHasNoCheckpointOf) {
   EXPECT_EQ(retention.dispensable(1000), 400u);
 }
 
-TEST(BatchLog, HasEveryEpochOnceAndIsFoundAgain) {
+TEST(BatchLog, HasEveryEpochOnceAndSurvivesEncoding) {
   const Batch requests = {request_of(7, "x@1"), request_of(8, "x@0"), request_of(9, "y@1")};
   LoggedBatch decoded;
   const auto batch =
@@ -154,7 +155,7 @@ TEST(BatchLog, HasEveryEpochOnceAndIsFoundAgain) {
   EXPECT_EQ(found.at(2).digest(), 0u);
 }
 
-TEST(Scheduler, KnowsWhenItHasTakenWhatAnotherBatchHasReplaced) {
+TEST(Scheduler, DetectsThatASpeculativeBatchWasNotCommitted) {
   const auto batch = [](uint64_t digest) {
     return EpochPart{.epoch = 1, .transactions = {}, .digest = digest};
   };
@@ -172,8 +173,8 @@ TEST(Scheduler, KnowsWhenItHasTakenWhatAnotherBatchHasReplaced) {
   EXPECT_TRUE(scheduler.is_void());
 }
 
-// The state behind an epoch, and what was shared, is all that a server needs to go on from there.
-TEST(Executor, GoesOnFromACheckpointAsIfNothingHadHappened) {
+// The state after an epoch and the retained remote reads are all that a server needs to resume.
+TEST(Executor, ResumesFromACheckpointWithTheSameState) {
   const EpochPart first{.epoch = 1,
                         .transactions = {{.id = {.epoch = 1}, .request = request_of(7, "x@0")}}};
   const EpochPart second{.epoch = 2,

@@ -4,8 +4,8 @@
 //
 //   SEEDBED_UPDATE_GOLDEN=1 build/dev/bin/calvin_test --gtest_filter='*Golden*'
 //
-// A script has comments (#) and commands (>), which are those of transcript.h; what is behind a
-// command came of it.
+// A script has comments (#) and the commands (>) of transcript.h. The lines after a command are its
+// effects.
 #include "tests/golden.h"
 
 #include <gtest/gtest.h>

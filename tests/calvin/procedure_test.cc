@@ -11,7 +11,7 @@
 namespace seedbed::calvin {
 namespace {
 
-// Declared by what stands in the table.
+// The footprint is declared from the current contents of the table.
 Request declared(uint64_t number, const Operation& operation, const Data& data) {
   const Request request{.name = {.client = 7, .number = number},
                         .home = partition_of(home_key(operation), 2),
@@ -38,7 +38,7 @@ Values reads_of(const Request& request, const Data& data) {
   return reads;
 }
 
-TEST(Procedure, AServerAndTheInterpreterComeToTheSame) {
+TEST(Procedure, AServerAndTheInterpreterReachTheSameState) {
   Interpreter interpreter(2);
   Data data;
   const std::vector<Operation> operations = {
@@ -70,7 +70,7 @@ TEST(Procedure, AServerAndTheInterpreterComeToTheSame) {
   }
 }
 
-TEST(Procedure, WhatIsInTheOrderTwiceIsDoneOnce) {
+TEST(Procedure, ARequestThatIsLoggedTwiceIsExecutedOnce) {
   Interpreter interpreter(2);
   const Request request = declared(1, Operation::transfer("a1", "a2", 30), {});
   const auto answer = interpreter.run(request).answer;
@@ -79,8 +79,8 @@ TEST(Procedure, WhatIsInTheOrderTwiceIsDoneOnce) {
   EXPECT_EQ(interpreter.data(), once);
 }
 
-// The customer has got another address since its keys were declared.
-TEST(Procedure, ChangesNothingIfItsKeysHaveChangedButThatItMustRestart) {
+// The customer's address has changed since the footprint was declared.
+TEST(Procedure, OnlyRecordsARestartIfItsKeysHaveChanged) {
   Interpreter interpreter(2);
   interpreter.run(declared(1, claim("customer1", "mail1"), {}));
   const Request stale = declared(2, claim("customer1", "mail3"), interpreter.data());
@@ -97,7 +97,7 @@ TEST(Procedure, ChangesNothingIfItsKeysHaveChangedButThatItMustRestart) {
   EXPECT_EQ(interpreter.run(late).again, again->name);
   const Data waiting = interpreter.data();
   EXPECT_EQ(waiting.size(), before.size() + 1);
-  // A copy of it does not restart once more.
+  // A duplicate of the request does not cause a second restart.
   EXPECT_TRUE(
       run(late, reads_of(late, waiting), {.self = late.home, .partitions = 2}).writes.empty());
   EXPECT_EQ(interpreter.run(late).again, std::nullopt);

@@ -1,4 +1,4 @@
-// What the core keeps in another form than it tells, held against the plain one.
+// Compares the core's optimized data structures with their plain equivalents.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -84,7 +84,7 @@ TEST(LockManager, LocksOnlyTheKeysOfThePartition) {
   }
 }
 
-TEST(Executor, TellsTheCheckpointFromWhichItBeganEncodedOrNot) {
+TEST(Executor, ReturnsItsInitialCheckpointInBothForms) {
   Checkpoint checkpoint{.epoch = 20, .order = 7, .data = {{"x", "1"}, {"y", ""}}, .shared = {}};
   for (Epoch epoch = 1; epoch <= checkpoint.epoch; ++epoch) {
     Reads& reads = checkpoint.shared[{.epoch = epoch, .partition = Partition{1}, .index = 2}];

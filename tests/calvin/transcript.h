@@ -1,17 +1,17 @@
-// Transcript: schedules of Calvin's pure core as text. One replica of two partitions, p0 and p1,
-// each with its scheduler and its executor; the script has batches arrive, and holds up what it
-// wants to. What then happens is written down.
+// Transcript: runs schedules of Calvin's core that are written as text. It has one replica of two
+// partitions, p0 and p1, each with a scheduler and an executor. A script delivers batches and
+// delays chosen steps, and the transcript records what happens.
 //
 //   Transcript transcript;
-//   transcript.perform("batch p0 1 at p1 A:r=x@0:w=y@1");      // what came of it
+//   transcript.perform("batch p0 1 at p1 A:r=x@0:w=y@1");      // returns the effects
 //
 //   batch P EPOCH [at P] [TXN...]   P's batch arrives at both partitions, or at one. TXN: a name,
-//                                   what it reads and what it writes; where a key lives is behind @
-//   slow TXN, finish TXN            its procedure takes until then, on every partition
-//   hold P, let P                   what P reads for others is held up, until then
+//                                   its read set and its write set; a key's partition follows the @
+//   slow TXN, finish TXN            the procedure runs until `finish`, on every partition
+//   hold P, let P                   P's remote reads are delayed until `let`
 //   mutant NAME                     before the first batch
 //
-// A procedure writes the transaction's name into each key, behind what all that it has read held.
+// A procedure writes to each key the values that it has read, followed by the transaction's name.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// Durable, TrueAnswers and RestartsOnce: what becomes of what clients ask.
+// Durable, TrueAnswers and RestartsOnce: checks of client requests and their answers.
 #include <fmt/format.h>
 
 #include <set>
@@ -15,7 +15,7 @@
 namespace seedbed::calvin {
 namespace {
 
-// What came of an operation, told to a client.
+// The base of the checks that examine each answer sent to a client.
 class AnswerChecker : public Checker {
  public:
   AnswerChecker(std::string name, OrderPtr order)
@@ -34,7 +34,7 @@ class AnswerChecker : public Checker {
   }
 
  protected:
-  // `due`: as Order::answers has it by the disks as they are when the answer leaves.
+  // `due` is the result of Order::answers() at the moment when the answer is sent.
   virtual void judge(const TraceEvent& event, const wire::Submit::Response& answer,
                      const std::set<std::string>* due) = 0;
 
@@ -59,10 +59,10 @@ class Durable final : public AnswerChecker {
     evaluated();
     if (due != nullptr) return;
     accuse(event, answer,
-           fmt::format("c{} is told what came of its operation {}, which no log has",
+           fmt::format("c{} gets an answer to its operation {}, which is in no log",
                        answer.client(), answer.number()),
-           {.actual = "an answer to what no log has",
-            .expected = "an answer after its place in the order is on the disks of a majority"});
+           {.actual = "an answer to an operation that is not logged",
+            .expected = "an answer only after the operation is on the disks of a majority"});
   }
 };
 
@@ -86,22 +86,22 @@ class TrueAnswers final : public AnswerChecker {
  private:
   void judge(const TraceEvent& event, const wire::Submit::Response& answer,
              const std::set<std::string>* due) override {
-    if (due == nullptr) return;  // that is for Durable
+    if (due == nullptr) return;  // Durable reports this
     evaluated();
     if (due->contains(answer.answer())) return;
     const std::string told = words_of(answer, answer.answer());
-    accuse(event, answer,
-           fmt::format("c{} is told of its operation {} that it {}", answer.client(),
-                       answer.number(), told),
-           {.actual = "it " + told,
-            .expected = due->empty() ? "no answer before its turn in the order"
-                                     : fmt::format("it {}, at its place in the order",
-                                                   words_of(answer, *due->begin()))});
+    accuse(
+        event, answer,
+        fmt::format("c{} is told that its operation {} {}", answer.client(), answer.number(), told),
+        {.actual = "it " + told,
+         .expected = due->empty() ? "no answer before the operation is executed"
+                                  : fmt::format("it {}, as in a serial execution",
+                                                words_of(answer, *due->begin()))});
   }
 
   std::string words_of(const wire::Submit::Response& answer, const std::string& bytes) const {
     const auto place = order().done_at(answer.client(), answer.number());
-    if (!place) return "has an end";
+    if (!place) return "has completed";
     const Operation what = decode_operation(order().find(*place)->request.procedure);
     return describe(what, decode_answer(bytes));
   }
@@ -130,10 +130,10 @@ class RestartsOnce final : public Checker {
     if (const Fact* leader = order_->leader(id.partition, id.epoch)) facts.push_back(*leader);
     facts.push_back(fact(event, fmt::format("has {} in its log", in_words(id, request))));
     violate(event,
-            fmt::format("the log has {} once more, though it does not have to restart",
+            fmt::format("the log has {} again, though no restart of it is pending",
                         in_words(id, request)),
             std::move(facts),
-            {.actual = fmt::format("restart {} of that operation stands at {}", name.restarts,
+            {.actual = fmt::format("restart {} of that operation is logged at {}", name.restarts,
                                    to_string(id)),
              .expected = place_before(id, name)});
   }
@@ -146,14 +146,14 @@ class RestartsOnce final : public Checker {
       if (same && other.id < id) places.push_back(to_string(other.id));
     }
     return fmt::format(
-        "a restart only if it had found other keys than it had declared; it stands "
-        "at {} already",
+        "a restart only after an access to an undeclared key; the operation is already logged at "
+        "{}",
         fmt::join(places, " and "));
   }
 
   OrderPtr order_;
   Epoch through_ = 0;
-  size_t seen_ = 0;  // transactions
+  size_t seen_ = 0;  // the number of transactions checked
 };
 
 }  // namespace

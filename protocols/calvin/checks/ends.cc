@@ -1,4 +1,4 @@
-// Finishes: nothing that stands in the logs is left undone.
+// Finishes: every logged transaction is eventually executed.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 using Kind = Report::Kind;
 
 constexpr Duration kTimeToExecute = std::chrono::seconds(1);
-constexpr uint32_t kStarves = 6;  // restarts
+constexpr uint32_t kStarvationRestarts = 6;  // restarts
 constexpr Duration kTimeToRestart = std::chrono::seconds(2);
 
 // Follows the order, and finds transactions whose restart does not come or does not help.
@@ -28,8 +28,8 @@ class RestartTracker {
  public:
   struct Pending {
     const Placed* last = nullptr;  // the execution that recorded the restart
-    Time at{};                     // when that was in the logs
-    Time unchanged_since{};        // since then nobody else has changed what it reads
+    Time at{};                     // when the logs had the complete epoch of `last`
+    Time unchanged_since{};        // no other transaction has changed its read set since then
   };
 
   explicit RestartTracker(Time healed_at) : healed_at_(healed_at) {}
@@ -59,15 +59,15 @@ class RestartTracker {
   const std::map<std::string, Pending>& pending() const { return pending_; }
   // Every restart that followed one of the same operation without a change to the keys it read.
   const std::vector<Pending>& futile() const { return futile_; }
-  // A restart of a partition that sequenced none while restarts waited for too long in all, each
-  // until its client asked again; null if there is none.
+  // A restart in a partition that had pending restarts for too long in total without sequencing
+  // any. Client retries can end each single wait. Null if there is none.
   const Placed* neglected() const { return neglected_; }
 
  private:
   // The restarts of one home partition.
   struct Group {
     size_t pending = 0;
-    const Placed* last = nullptr;  // that recorded a restart
+    const Placed* last = nullptr;  // the last transaction that recorded a restart
     Time updated{};
     Duration waited{};  // with restarts pending, since healing and the last sequenced restart
   };
@@ -142,15 +142,15 @@ class Finishes final : public ReportChecker {
 
  private:
   void judge(const Report& report) override {
-    const bool comes_to = report.kind == Kind::kBegan || report.kind == Kind::kCompleted;
-    if (comes_to) epochs_[report.event.node] = report.epoch;
+    const bool reaches_epoch = report.kind == Kind::kBegan || report.kind == Kind::kCompleted;
+    if (reaches_epoch) epochs_[report.event.node] = report.epoch;
   }
 
   void look(NodeId server, Epoch due) {
     evaluated();
     if (epochs_[server] >= due) return;
     conclude(CheckStatus::kLiveness,
-             fmt::format("n{} has executed the logs up to epoch {}, and they go on to {}",
+             fmt::format("n{} has executed the logs only through epoch {}, but they reach epoch {}",
                          number(server), epochs_[server], due),
              {{end_.index, end_.time, server,
                fmt::format("has executed epoch {} at the end", epochs_[server])}},
@@ -178,9 +178,9 @@ class Finishes final : public ReportChecker {
       return stuck(*neglected, "must restart, and no leader has sequenced it again");
     }
     for (const RestartTracker::Pending& futile : tracker.futile()) {
-      if (futile.last->request.name.restarts < kStarves) continue;
+      if (futile.last->request.name.restarts < kStarvationRestarts) continue;
       if (futile.at - std::max(futile.unchanged_since, healed_at_) <= kTimeToRestart) continue;
-      return stuck(*futile.last, "keeps restarting, though nobody changes the keys that it reads");
+      return stuck(*futile.last, "keeps restarting, though the keys that it reads do not change");
     }
   }
 
@@ -193,20 +193,20 @@ class Finishes final : public ReportChecker {
   }
 
   void look(const TxnId& id, const RequestName& name) {
-    if (name.restarts < kStarves) return;
+    if (name.restarts < kStarvationRestarts) return;
     excuse_by("CAL-W2", CheckStatus::kLiveness,
-              fmt::format("operation {} of c{} was put in order {} times, for others changed each "
-                          "time what its keys depend on",
+              fmt::format("operation {} of c{} was sequenced {} times, because other transactions "
+                          "kept changing its footprint",
                           name.number, name.client, name.restarts + 1),
-              {fact(end_, fmt::format("it came last at {}", to_string(id)))}, end_.index);
+              {fact(end_, fmt::format("it was last sequenced at {}", to_string(id)))}, end_.index);
   }
 
   std::set<NodeId> up_;
-  std::set<NodeId> outside_;  // of those that are healed
+  std::set<NodeId> outside_;  // servers that healing leaves out
   bool healed_ = false;
   Time healed_at_{};
   TraceEvent end_;
-  std::map<NodeId, Epoch> epochs_;  // through there, by its own word
+  std::map<NodeId, Epoch> epochs_;  // the last epoch that each server has reported
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// OneOrder, GrantOrder and Footprints: how servers come from the order to states.
+// OneOrder, GrantOrder and Footprints: checks of how servers schedule, lock and execute.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -34,8 +34,8 @@ class OneOrder final : public ReportChecker {
       violate(report.event,
               fmt::format("n{} executes {}, and there is no such epoch in the logs",
                           number(report.event.node), names_of(report.transactions)),
-              {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
-              {.actual = fmt::format("it takes epoch {}", report.epoch),
+              {fact(report.event, fmt::format("schedules epoch {}", report.epoch))},
+              {.actual = fmt::format("it schedules epoch {}", report.epoch),
                .expected = "epochs that are in the logs"});
     }
   }
@@ -60,43 +60,42 @@ class OneOrder final : public ReportChecker {
     const Partition partition = partition_of(report.event.node);
     if (due && *due < report.epoch) {
       violate(report.event,
-              fmt::format("n{} leaves out {} of epoch {}", number(report.event.node),
+              fmt::format("n{} skips {} of epoch {}", number(report.event.node),
                           names_of(order().of(*due, partition)), *due),
-              {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
-              {.actual = fmt::format("it goes on with epoch {}", report.epoch),
-               .expected = fmt::format("epoch {} first, with all batches of it", *due)});
+              {fact(report.event, fmt::format("schedules epoch {}", report.epoch))},
+              {.actual = fmt::format("it continues with epoch {}", report.epoch),
+               .expected = fmt::format("epoch {} first, with all its batches", *due)});
     } else if (const auto complete = order().complete_at(report.epoch);
                complete && *complete > report.event.time) {
-      violate(
-          report.event,
-          fmt::format("n{} executes epoch {} without waiting for the batches of all partitions",
-                      number(report.event.node), report.epoch),
-          {fact(report.event,
-                fmt::format("takes epoch {}, which the logs have whole only {} ms "
-                            "later",
-                            report.epoch, (*complete - report.event.time) / Duration(1ms)))},
-          {.actual = fmt::format("it goes on without what is missing of epoch {}", report.epoch),
-           .expected = "an epoch is executed once the logs have a batch of it from every "
-                       "partition"});
+      violate(report.event,
+              fmt::format("n{} executes epoch {} without waiting for the batches of all partitions",
+                          number(report.event.node), report.epoch),
+              {fact(report.event,
+                    fmt::format("schedules epoch {}, {} ms before its last batch is committed",
+                                report.epoch, (*complete - report.event.time) / Duration(1ms)))},
+              {.actual = fmt::format("it continues without the missing batches of epoch {}",
+                                     report.epoch),
+               .expected = "an epoch is executed once the logs have a batch of it from every "
+                           "partition"});
     } else if (!std::ranges::equal(report.transactions, expected)) {
       violate(
           report.event,
-          fmt::format("of epoch {}, n{} executes {}; the order of the logs is {}", report.epoch,
+          fmt::format("in epoch {}, n{} executes {}, but the log order is {}", report.epoch,
                       number(report.event.node), names_of(report.transactions), names_of(expected)),
-          {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
+          {fact(report.event, fmt::format("schedules epoch {}", report.epoch))},
           {.actual = names_of(report.transactions), .expected = names_of(expected)});
     } else {
       violate(report.event,
-              fmt::format("n{} takes epoch {} with other transactions than the logs have, in it or "
-                          "before it",
+              fmt::format("n{} schedules epoch {} with an order that differs from the logs, in "
+                          "that epoch or an earlier one",
                           number(report.event.node), report.epoch),
-              {fact(report.event, fmt::format("takes epoch {}", report.epoch))},
-              {.actual = "other transactions at the same places",
+              {fact(report.event, fmt::format("schedules epoch {}", report.epoch))},
+              {.actual = "different transactions at the same positions",
                .expected = fmt::format("the order of the logs up to {}", names_of(expected))});
     }
   }
 
-  HashMap<NodeId, Epoch> last_;  // that had something for the server
+  HashMap<NodeId, Epoch> last_;  // the last epoch in which each server had transactions
 };
 
 class GrantOrder final : public ReportChecker {
@@ -104,16 +103,16 @@ class GrantOrder final : public ReportChecker {
   explicit GrantOrder(ReportsPtr reports) : ReportChecker("GrantOrder", std::move(reports)) {}
 
  private:
-  // Of one key on one server.
+  // The lock of one key on one server.
   struct Lock {
-    FlatMap<TxnId, bool> held;  // by whom; true: to write it
+    FlatMap<TxnId, bool> held;  // the holders; true if the lock is exclusive
     TxnId last_reader;
     TxnId last_writer;
   };
 
   void judge(const Report& report) override {
     if (report.kind == Kind::kBegan) locks_.erase(report.event.node);
-    if (report.placed == nullptr) return;  // else it is locked, or executed
+    if (report.placed == nullptr) return;  // only kLocked and kExecuted have a transaction
     if (report.kind == Kind::kLocked) evaluated();
     std::vector<Lock>& locks = locks_[report.event.node];
     const Partition self = partition_of(report.event.node);
@@ -130,15 +129,15 @@ class GrantOrder final : public ReportChecker {
     }
   }
 
-  // Who is not active reads at once, and gives its locks back.
+  // `stays` is false for a passive participant, which reads at once and releases its locks.
   void grant(const Report& report, const Placed::Use& use, bool stays, Lock& lock) {
     const TxnId& id = report.id;
     for (const auto& [other, other_writes] : lock.held) {
-      if (use.writes || other_writes) accuse(report, use.key, other, "has not finished with it");
+      if (use.writes || other_writes) accuse(report, use.key, other, "still holds it");
     }
-    if (id < lock.last_writer) accuse(report, use.key, lock.last_writer, "had it before");
+    if (id < lock.last_writer) accuse(report, use.key, lock.last_writer, "was granted it first");
     if (use.writes && id < lock.last_reader) {
-      accuse(report, use.key, lock.last_reader, "had it before");
+      accuse(report, use.key, lock.last_reader, "was granted it first");
     }
     TxnId& last = use.writes ? lock.last_writer : lock.last_reader;
     last = std::max(last, id);
@@ -147,17 +146,16 @@ class GrantOrder final : public ReportChecker {
 
   [[gnu::cold]] void accuse(const Report& report, const std::string& name, const TxnId& other,
                             std::string_view why) {
-    violate(
-        report.event,
-        fmt::format("on n{}, {} has its locks, {} among them, and {} {}", number(report.event.node),
-                    to_string(report.id), name, to_string(other), why),
-        {fact(report.event, fmt::format("grants {} to {}", name, words_of(report.id)))},
-        {.actual = fmt::format(
-             "{}, which {}, does not wait for {}, which {}", to_string(std::max(report.id, other)),
-             use_of(std::max(report.id, other), name), to_string(std::min(report.id, other)),
-             use_of(std::min(report.id, other), name)),
-         .expected = fmt::format("{} first for the earlier one in the logs, {}", name,
-                                 words_of(std::min(report.id, other)))});
+    violate(report.event,
+            fmt::format("on n{}, {} acquires the lock on {}, but {} {}", number(report.event.node),
+                        to_string(report.id), name, to_string(other), why),
+            {fact(report.event, fmt::format("grants {} to {}", name, words_of(report.id)))},
+            {.actual = fmt::format(
+                 "{}, which {}, does not wait for {}, which {}",
+                 to_string(std::max(report.id, other)), use_of(std::max(report.id, other), name),
+                 to_string(std::min(report.id, other)), use_of(std::min(report.id, other), name)),
+             .expected = fmt::format("{} is granted in log order, first to {}", name,
+                                     words_of(std::min(report.id, other)))});
   }
 
   std::string use_of(const TxnId& id, const std::string& key) const {
@@ -174,7 +172,7 @@ class GrantOrder final : public ReportChecker {
     return placed == nullptr ? to_string(id) : in_words(id, placed->request);
   }
 
-  HashMap<NodeId, std::vector<Lock>> locks_;  // by the numbers of the keys
+  HashMap<NodeId, std::vector<Lock>> locks_;  // indexed by Placed::Use::number
 };
 
 class Footprints final : public ReportChecker {
@@ -196,11 +194,11 @@ class Footprints final : public ReportChecker {
       if (declared.contains(key)) continue;
       violate(
           report.event,
-          fmt::format("{} {} {} on n{}, which it has not declared, and so not locked",
+          fmt::format("{} {} {} on n{}, which it has neither declared nor locked",
                       to_string(report.id), does, key, number(report.event.node)),
           {fact(report.event, fmt::format("runs {}", in_words(report.id, report.placed->request)))},
           {.actual = fmt::format("it {} {}", does, key),
-           .expected = "only keys that it has declared, and so locked"});
+           .expected = "only keys that it has declared and locked"});
     }
   }
 };

@@ -1,4 +1,4 @@
-// The weakness CAL-W1: Durable, where replication is asynchronous, and what clients see of it.
+// The check Durable for asynchronous replication, which recognizes the weakness CAL-W1.
 #include "protocols/calvin/checks/lost_answers.h"
 
 #include <fmt/format.h>
@@ -23,29 +23,29 @@ void LostAnswers::follow(const TraceEvent& event) {
   if (event.kind != EventKind::kSend) return;
   const auto* answer = payload_as<wire::Submit::Response>(event);
   if (answer == nullptr || answer->outcome() != wire::OUTCOME_DONE) return;
-  told_.try_emplace(event.index,
-                    Told{.by = executed_[event.node],
-                         .operation = {answer->client(), answer->number()},
-                         .answer = answer->answer(),
-                         .fact = fact(event, fmt::format("answers operation {} of c{}",
-                                                         answer->number(), answer->client()))});
+  sent_.try_emplace(event.index,
+                    Answer{.by = executed_[event.node],
+                           .operation = {answer->client(), answer->number()},
+                           .answer = answer->answer(),
+                           .fact = fact(event, fmt::format("answers operation {} of c{}",
+                                                           answer->number(), answer->client()))});
 }
 
-std::optional<Fact> LostAnswers::first(const Order& order, bool astray) const {
-  for (const auto& [index, told] : told_) {
-    const auto* due = order.answers(told.operation.first, told.operation.second);
-    if (due != nullptr && due->contains(told.answer)) continue;
-    const bool is_astray = told.by.order != order.digest(told.by.epoch);
-    if (is_astray == astray) return told.fact;
+std::optional<Fact> LostAnswers::first(const Order& order, bool diverged) const {
+  for (const auto& [index, sent] : sent_) {
+    const auto* due = order.answers(sent.operation.first, sent.operation.second);
+    if (due != nullptr && due->contains(sent.answer)) continue;
+    const bool has_diverged = sent.by.order != order.digest(sent.by.epoch);
+    if (has_diverged == diverged) return sent.fact;
   }
   return std::nullopt;
 }
 
 std::vector<LostAnswers::Speculative> LostAnswers::speculative(const Order& order) const {
   std::vector<Speculative> answers;
-  for (const auto& [index, told] : told_) {
-    if (told.by.order != order.digest(told.by.epoch))
-      answers.push_back({told.operation, told.fact});
+  for (const auto& [index, sent] : sent_) {
+    if (sent.by.order != order.digest(sent.by.epoch))
+      answers.push_back({sent.operation, sent.fact});
   }
   return answers;
 }
@@ -67,20 +67,19 @@ class DurableLater final : public Checker {
     evaluated(answers_.answers());
     if (const auto wrong = answers_.wrong(*order_)) {
       conclude(CheckStatus::kViolation,
-               fmt::format("n{} {}, and not as the order has it: and it had executed nothing but "
-                           "what is in the logs",
+               fmt::format("n{} {} wrongly, though it had executed only committed batches",
                            number(wrong->node), wrong->text),
                {*wrong}, wrong->event,
-               {.actual = "an answer that the order does not make",
-                .expected = "what the transaction finds at its place in the order"});
+               {.actual = "an answer that differs from the serial execution",
+                .expected = "the result of the transaction at its position in the order"});
       return;
     }
     const auto lost = answers_.lost(*order_);
     if (!lost) return;
-    excuse_by(
-        kWeakness, CheckStatus::kViolation,
-        fmt::format("n{} {}, and that was lost with its leader", number(lost->node), lost->text),
-        {*lost}, lost->event);
+    excuse_by(kWeakness, CheckStatus::kViolation,
+              fmt::format("n{} {}, but the batch was lost when its leader failed",
+                          number(lost->node), lost->text),
+              {*lost}, lost->event);
   }
 
  private:

@@ -1,6 +1,6 @@
-// LostAnswers: what clients were told where replication is asynchronous, and whether it holds. A
-// server may answer by batches that never come into the logs: what it says is lost then (CAL-W1).
-// Nothing else excuses an answer that the order does not make.
+// LostAnswers: compares the answers given under asynchronous replication with the committed order.
+// A server may answer from a batch that is never committed, and that answer is lost (CAL-W1).
+// Nothing else excuses a wrong answer.
 #pragma once
 
 #include <map>
@@ -19,41 +19,43 @@ class LostAnswers {
   static EventKinds interests() {
     return Order::interests().with(EventKind::kSend).with(EventKind::kStart);
   }
-  // With those of the order.
+  // Includes the topics that Order needs.
   static bool needs(Topic topic);
-  // Takes in answers to clients, and what servers execute; ignores other events.
+  // Records answers to clients and the epochs that servers schedule. Ignores other events.
   void follow(const TraceEvent& event);
 
-  // At the end: the first answer that the order does not make, of servers that had executed what no
-  // log has; and of the others. Nothing if there is none.
+  // Call these after the last event. Each returns the first answer that differs from the serial
+  // execution, if any: lost() among the servers that had executed an uncommitted batch, and wrong()
+  // among the others.
   std::optional<Fact> lost(const Order& order) const { return first(order, true); }
   std::optional<Fact> wrong(const Order& order) const { return first(order, false); }
-  uint64_t answers() const { return told_.size(); }
+  uint64_t answers() const { return sent_.size(); }
 
   struct Speculative {
-    std::pair<uint32_t, uint64_t> operation;  // the client, and its number
+    std::pair<uint32_t, uint64_t> operation;  // client, operation number
     Fact fact;
   };
-  // At the end: all answers of servers that had executed what no log has, in the order of time. The
-  // order may give the same answer, but at a later moment than the client was told.
+  // Call this after the last event. Returns all answers of servers that had executed a batch which
+  // was never committed, in time order. The serial execution may give the same answer, but at a
+  // later moment than the client received it.
   std::vector<Speculative> speculative(const Order& order) const;
 
  private:
-  // What a server has executed last, since its process began.
+  // The last epoch that a server has scheduled in its current incarnation.
   struct Executed {
     Epoch epoch = 0;
-    uint64_t order = 0;  // the digest of the order up to there
+    uint64_t order = 0;  // the digest of the order through `epoch`
   };
-  struct Told {
+  struct Answer {
     Executed by;
     std::pair<uint32_t, uint64_t> operation;
     std::string answer;
     Fact fact;
   };
-  std::optional<Fact> first(const Order& order, bool astray) const;
+  std::optional<Fact> first(const Order& order, bool diverged) const;
 
   std::map<NodeId, Executed> executed_;
-  std::map<EventIndex, Told> told_;
+  std::map<EventIndex, Answer> sent_;
 };
 
 }  // namespace seedbed::calvin

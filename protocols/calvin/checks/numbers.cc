@@ -1,4 +1,4 @@
-// OneBatch: how leaders number the epochs.
+// OneBatch: checks the epoch numbers in each partition's log.
 #include <fmt/format.h>
 
 #include <utility>
@@ -26,16 +26,16 @@ class OneBatch final : public Checker {
     const std::string what =
         wrong.epoch < wrong.expected
             ? fmt::format("has a second batch for epoch {}", wrong.epoch)
-            : fmt::format("goes on from epoch {} to {}", wrong.expected - 1, wrong.epoch);
+            : fmt::format("jumps from epoch {} to {}", wrong.expected - 1, wrong.epoch);
     Contrast contrast{.actual = fmt::format("a batch of epoch {}", wrong.epoch),
-                      .expected = fmt::format("that of epoch {}", wrong.expected)};
+                      .expected = fmt::format("a batch of epoch {}", wrong.expected)};
     std::vector<Fact> facts;
     if (const Fact* leader = order_->leader(wrong.partition, wrong.expected))
       facts.push_back(*leader);
     if (!facts.empty()) contrast.decided = facts.front();
-    facts.push_back(fact(event, fmt::format("has in its log for good a batch of epoch {}, behind "
-                                            "that of epoch {}",
-                                            wrong.epoch, wrong.expected - 1)));
+    facts.push_back(
+        fact(event, fmt::format("commits a batch of epoch {} after the batch of epoch {}",
+                                wrong.epoch, wrong.expected - 1)));
     violate(event, fmt::format("the log of partition {} {}", partition, what), std::move(facts),
             std::move(contrast));
   }

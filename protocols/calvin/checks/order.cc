@@ -34,7 +34,7 @@ void Order::take_in(const TraceEvent& event) {
   if (event.kind == EventKind::kProbe) {
     const auto* change = payload_as<raft::wire::RoleChanged>(event);
     if (change != nullptr && change->role() == kLeader) note_leader(event, change->term());
-    // No other probe settles anything.
+    // Only this probe can show that entries are committed.
     if (payload_as<raft::wire::CommitAdvanced>(event) == nullptr) return;
   }
   const Partition partition = layout_.partition_of(event.node);
@@ -145,7 +145,7 @@ void Order::note_uses(Placed& placed) {
 const Placed* Order::find(const TxnId& id) const {
   if (id.epoch == 0 || id.epoch > through_) return nullptr;
   const size_t end = ends_[id.epoch].transactions;
-  // Those of earlier partitions stand before it as well.
+  // The transactions of lower partitions come first, so `id.index` is a lower bound on the offset.
   for (size_t next = ends_[id.epoch - 1].transactions + id.index; next < end; ++next) {
     const Placed& placed = transactions_[next];
     if (placed.id == id) return &placed;

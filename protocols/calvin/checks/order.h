@@ -1,11 +1,11 @@
-// Order: the one order of all transactions, as the disks of the servers have it: each partition's
-// log is what a majority of its group can never lose any more. And what the state must be behind
-// each epoch, by an interpreter that executes the order one transaction after the other. The checks
-// look here, never at what a server says of the log. They share one (sim/check/shared_views.h).
+// Order: the global order of transactions, read from the servers' disks. A partition's log consists
+// of the entries that are committed on a majority of its group. An Interpreter executes the order
+// serially, which gives the expected state after each epoch. The checks use this, not a server's
+// own account of the log, and share one instance (sim/check/shared_views.h).
 //
 //   auto order = setup.views->get<Order>(layout);
 //   order->follow(event);
-//   order->find(id);                               // the request at that place
+//   order->find(id);                               // the transaction at that position
 #pragma once
 
 #include <deque>
@@ -31,24 +31,24 @@
 
 namespace seedbed::calvin {
 
-// A transaction of the order, and what came of it.
+// A transaction in the global order, with the result of its serial execution.
 struct Placed {
   // A key of its footprint.
   struct Use {
     std::string key;
-    uint32_t number = 0;  // the order numbers its keys, from 0
+    uint32_t number = 0;  // a dense index of the key, from 0
     Partition partition{};
     bool writes = false;
   };
 
   TxnId id;
-  size_t number = 0;  // of those before it
+  size_t number = 0;  // its index in Order::transactions()
   Request request;
   Participants participants;
-  std::vector<Use> uses;  // each key once, first those that it writes
-  Values changes;         // what keys hold by it
+  std::vector<Use> uses;  // each key once; the write set comes first
+  Values changes;         // its writes
   bool answered = false;
-  // Whether it is there because it had to restart, and did not have to; or not once more.
+  // True for a restart that was not required, or that has been logged before.
   bool undue = false;
 };
 
@@ -58,36 +58,37 @@ class Order {
 
   static EventKinds interests() { return EventKinds(EventKind::kDurable, EventKind::kProbe); }
   static bool needs(Topic topic);
-  // Takes in a `durable` event, or a `probe`; ignores others, and events that it has seen.
+  // Processes a `durable` or `probe` event. Ignores other kinds, and events processed already.
   void follow(const TraceEvent& event) {
     if (!interests().contains(event.kind)) return;
     if (event.index > seen_ || event.index == kNoEvent) take_in(event);
   }
 
   const Layout& layout() const { return layout_; }
-  // All epochs up to this one have all of their batches.
+  // The last epoch for which all partitions have committed a batch.
   Epoch through() const { return through_; }
-  // Of those epochs. Null: nothing stands there.
+  // The transaction at position `id`. Null if there is none through epoch through().
   const Placed* find(const TxnId& id) const;
-  // Of that epoch, those that concern the partition.
+  // The transactions of `epoch` in which `partition` participates.
   std::span<const TxnId> of(Epoch epoch, Partition partition) const;
-  // The next epoch behind that one which has something for the partition; nothing: none yet.
+  // The first epoch after `behind` with a transaction for `partition`; nothing if there is none
+  // yet.
   std::optional<Epoch> next_for(Partition partition, Epoch behind) const;
   const std::deque<Placed>& transactions() const { return transactions_; }
-  // Where that operation was done first; nothing if it was not.
+  // The position at which the client's operation was first executed; nothing if it was not.
   std::optional<TxnId> done_at(uint32_t client, uint64_t operation) const;
 
-  // Who led the partition's group when that epoch came into its log: when it said so. Null: nobody.
+  // The election of the server that led `partition` when `epoch` was logged. Null if none is known.
   const Fact* leader(Partition partition, Epoch epoch) const;
 
-  // When the logs had all batches of that epoch; nothing: not yet.
+  // The time at which the last batch of `epoch` was committed; nothing if one is still missing.
   std::optional<Time> complete_at(Epoch epoch) const;
-  // Who put that transaction into its partition's log, and when; nothing if nobody said that he
-  // led.
+  // The leader that logged transaction `id`, and the time of the commit; nothing if no leader is
+  // known.
   std::optional<Fact> logged(const TxnId& id) const;
 
-  // How many batches have come into the logs, and the first of them that is not of the epoch behind
-  // that of its predecessor.
+  // A batch whose epoch does not follow that of the previous batch in its log. misnumbered()
+  // returns the first one, and batches() the number of committed batches.
   struct Misnumbered {
     Partition partition{};
     Epoch epoch = 0;
@@ -96,15 +97,15 @@ class Order {
   uint64_t batches() const { return batches_; }
   const std::optional<Misnumbered>& misnumbered() const { return misnumbered_; }
 
-  // The digest of the order up to the end of that epoch, as servers have it (core/scheduler.h).
+  // The digest of the order through `epoch`, as servers compute it (core/scheduler.h).
   uint64_t digest(Epoch epoch) const { return epoch <= through_ ? ends_[epoch].digest : 0; }
-  // Of what the partition holds behind that epoch.
+  // The digest of the state of `partition` after `epoch`.
   uint64_t hash(Epoch epoch, Partition partition) const;
-  // The last epoch that changed something there, of those that were complete by then; 0: none.
+  // The last epoch that changed the state of `partition` and was committed by time `by`; 0 if none.
   Epoch last_change(Partition partition, Time by) const;
 
-  // The answers that an operation of a client may have: it may stand in the order more than once.
-  // None: its turn has not come, or nothing was done yet. Null: it is in no log.
+  // The correct answers to a client's operation, which may be logged more than once. Empty if it is
+  // logged but has not been executed. Null if it is in no log.
   const std::set<std::string>* answers(uint32_t client, uint64_t operation) const {
     const auto place = answers_.find({client, operation});
     return place == answers_.end() ? nullptr : &place->second;
@@ -120,25 +121,25 @@ class Order {
     Batch requests;
     uint64_t digest = 0;
   };
-  // Of a partition, at the end of an epoch.
+  // A partition's state at the end of an epoch.
   struct PartEnd {
     uint64_t hash = 0;
-    size_t concerning = 0;  // so many transactions so far
+    size_t concerning = 0;  // the length of Log::concerning
   };
   struct Log {
     raft::SettledLog settled;
     Epoch last = 0;
-    std::deque<Ahead> ahead;        // of epochs that are not complete
-    std::vector<TxnId> concerning;  // of all logs, those in which the partition takes part
+    std::deque<Ahead> ahead;        // batches of epochs after through_
+    std::vector<TxnId> concerning;  // the transactions in which the partition participates
     std::vector<PartEnd> ends;      // by epoch
   };
-  // Of the order, at the end of an epoch.
+  // The state of the order at the end of an epoch.
   struct End {
     uint64_t digest = 0;
-    size_t transactions = 0;  // so many so far
-    Time time{};              // when it was complete
+    size_t transactions = 0;  // the length of transactions_
+    Time time{};              // when the epoch's last batch was committed
   };
-  // When a batch that is not empty came into its log.
+  // The commit of a batch that is not empty.
   struct Logged {
     Partition partition{};
     Epoch epoch = 0;
@@ -158,14 +159,14 @@ class Order {
   Epoch through_ = 0;
   std::deque<Placed> transactions_;
   std::vector<End> ends_ = {End()};                      // by epoch
-  HashMap<std::string, uint32_t> keys_;                  // their numbers
-  std::map<std::pair<Partition, Epoch>, Fact> leaders_;  // from that epoch on
+  HashMap<std::string, uint32_t> keys_;                  // Placed::Use::number, by key
+  std::map<std::pair<Partition, Epoch>, Fact> leaders_;  // elections, by first epoch
   uint64_t batches_ = 0;
   std::optional<Misnumbered> misnumbered_;
   HashMap<std::pair<uint32_t, uint64_t>, std::set<std::string>> answers_;
   std::map<uint32_t, uint64_t> last_operations_;  // by client
   Interpreter interpreter_;
-  std::set<RequestName> due_again_;  // must be put in order once more, and are not yet
+  std::set<RequestName> due_again_;  // restarts that are required and not yet logged
   std::vector<Logged> logged_;
   EventIndex seen_ = kNoEvent;
 };

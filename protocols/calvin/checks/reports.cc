@@ -10,7 +10,7 @@ namespace {
 
 using Kind = Report::Kind;
 
-// With nothing of what it was before.
+// Resets `*report` for a new event, keeping its memory.
 void begin(Report* report, const TraceEvent& event, Kind kind, Epoch epoch) {
   report->kind = kind;
   report->epoch = epoch;
@@ -27,7 +27,7 @@ void begin(Report* report, const TraceEvent& event, Kind kind, Epoch epoch) {
   report->event.payload = nullptr;
 }
 
-// False if the event is none.
+// Parses `event` into `*report`. Returns false if the event is not a report.
 bool read_report(const TraceEvent& event, Report* report) {
   if (event.kind == EventKind::kStart) {
     begin(report, event, Kind::kBegan, 0);
@@ -94,16 +94,17 @@ void Reports::take_in(const TraceEvent& event) {
 
 bool Reports::make_due(Report* report) {
   report->placed = order_->find(report->id);
-  return !is_void(*report);
+  return !is_invalidated(*report);
 }
 
-bool Reports::is_void(const Report& report) {
+bool Reports::is_invalidated(const Report& report) {
   if (!asynchronous_) return false;
   const NodeId server = report.event.node;
-  if (report.kind == Kind::kBegan) astray_.erase(server);
-  const bool strays = report.kind == Kind::kEntered && report.order != order_->digest(report.epoch);
-  if (strays) astray_.insert(server);
-  return astray_.contains(server);
+  if (report.kind == Kind::kBegan) diverged_.erase(server);
+  const bool diverges =
+      report.kind == Kind::kEntered && report.order != order_->digest(report.epoch);
+  if (diverges) diverged_.insert(server);
+  return diverged_.contains(server);
 }
 
 void ReportChecker::on_event(const TraceEvent& event) {

@@ -1,5 +1,5 @@
-// Reports: what servers say that they do, each given to the checks when the logs on the disks have
-// come to its epoch, so that it can be held against them. They are read once for all checks
+// Reports: the servers' probes about their execution. Each report is held back until the logs on
+// disk have reached its epoch, so that a check can compare the two. All checks share one instance
 // (sim/check/shared_views.h).
 //
 //   class Mine : public ReportChecker {
@@ -27,17 +27,17 @@ struct Report {
   Epoch epoch = 0;
   uint64_t hash = 0;                // kBegan, kCompleted, kCheckpointed
   TxnId id;                         // kLocked, kExecuted
-  const Placed* placed = nullptr;   // the same, once it is due; null: the order has nothing there
+  const Placed* placed = nullptr;   // the transaction `id`; null if the order has none
   std::vector<TxnId> transactions;  // kEntered
-  uint64_t order = 0;               // kEntered: the digest of the order up to the end of the epoch
+  uint64_t order = 0;               // kEntered: the digest of the order through `epoch`
   Footprint touched;                // kExecuted
-  Values changes;                   // kExecuted: what the server's own keys hold by it
+  Values changes;                   // kExecuted: the writes to the server's partition
   bool restarts = false;
-  TraceEvent event;  // without its texts
+  TraceEvent event;  // without name, bytes and payload
 };
 
-// Where replication is asynchronous, servers execute batches that may never come into the logs. Who
-// has done so ends its process; until then, what it does is void, and left out here.
+// With asynchronous replication, a server may execute a batch that is never committed. It exits
+// when it notices that. Its reports from that batch until its restart are left out.
 class Reports {
  public:
   Reports(OrderPtr order, bool asynchronous)
@@ -46,33 +46,33 @@ class Reports {
   Reports& operator=(const Reports&) = delete;
 
   static EventKinds interests() { return Order::interests().with(EventKind::kStart); }
-  // All reports, whichever a check judges: one that waits holds up those behind it.
+  // Every check needs all kinds of report, because a report that is held back delays later ones.
   static bool needs(Topic topic);
-  // Takes in an event, unless it has seen it. Those reports whose epochs the logs have reached by
-  // now, and had not before; valid until the next event.
+  // Processes `event`, unless it has been processed already. Returns the reports that became due
+  // with it. The result is valid until the next event.
   std::span<const Report> due(const TraceEvent& event) {
     if (event.index > seen_ || event.index == kNoEvent) take_in(event);
     return due_;
   }
-  // What was said, and the logs must have come to at the end, and have not.
+  // The reports whose epochs the logs have not reached. Always empty in asynchronous mode.
   const std::deque<Report>& unsettled() const { return asynchronous_ ? none_ : waiting_; }
 
   const Order& order() const { return *order_; }
 
  private:
   void take_in(const TraceEvent& event);
-  // False if it is void.
+  // Looks up the report's transaction. Returns false if the report is to be left out.
   bool make_due(Report* report);
-  bool is_void(const Report& report);
+  bool is_invalidated(const Report& report);
 
   OrderPtr order_;
   bool asynchronous_;
-  std::set<NodeId> astray_;  // have executed what is in no log
+  std::set<NodeId> diverged_;  // servers that have executed a lost batch
   std::deque<Report> waiting_;
   std::deque<Report> none_;
-  Report last_;                  // that was read; the next has its memory
-  std::vector<Report> waited_;   // and are due now
-  std::span<const Report> due_;  // the one or the others
+  Report last_;                  // the last report parsed; its memory is reused
+  std::vector<Report> waited_;   // held-back reports that became due
+  std::span<const Report> due_;  // refers to last_ or waited_
   EventIndex seen_ = kNoEvent;
 };
 using ReportsPtr = std::shared_ptr<Reports>;

@@ -40,7 +40,7 @@ class ExcusedByLoss final : public ExcusedChecker {
     const Fact* cause = answers_->cause_of(broken);
     if (cause == nullptr) return std::nullopt;
     return Excuse{.weakness = "CAL-W1",
-                  .because = "a leader had answered before the others had its batch",
+                  .because = "a leader had answered before its batch was replicated",
                   .facts = {*cause}};
   }
 

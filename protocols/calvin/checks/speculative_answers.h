@@ -30,7 +30,7 @@ class SpeculativeAnswers {
   static EventKinds interests();
   static bool needs(Topic topic);
   void share(const std::shared_ptr<RunHistory>& history) { history_ = history; }
-  // Takes in an event, unless it has seen it.
+  // Processes `event`, unless it has been processed already.
   void follow(const TraceEvent& event);
 
   // After the last event: the latest such answer before the violation that touched its data; null

@@ -5,7 +5,7 @@
 namespace seedbed::calvin {
 namespace {
 
-// In bytes.
+// Typical encoded sizes in bytes, for reserving buffers.
 constexpr size_t kUsualRequest = 190;
 constexpr size_t kEmptyBatch = 28;
 

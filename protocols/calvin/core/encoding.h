@@ -1,5 +1,5 @@
-// Requests and batches as bytes: what stands in the logs, and travels between servers. Equal values
-// have equal bytes.
+// The binary encoding of requests and batches, for logs and messages. Equal values have equal
+// encodings.
 #pragma once
 
 #include <cstddef>
@@ -17,10 +17,11 @@ void put(const Values& values, ByteWriter& out);
 Values take_values(ByteReader& in);
 
 std::string encode(const Request& request);
-// Nothing if no server has written it.
+// Returns nothing if `bytes` is malformed.
 std::optional<Request> decode_request(std::string_view bytes);
 
-// A command of a partition's log: its batch of one epoch. And what its leader held then.
+// A command in a partition's log: the batch of one epoch, and the digest of the leader's state when
+// it proposed the batch.
 struct LoggedBatch {
   Epoch epoch = 0;
   Batch requests;
@@ -30,12 +31,12 @@ struct LoggedBatch {
 };
 std::string encode(const LoggedBatch& batch);
 std::optional<LoggedBatch> decode_batch(std::string_view bytes);
-// Where in the bytes of a batch those of a request stand.
+// The position of one request within an encoded batch.
 struct Extent {
   size_t begin = 0;
   size_t size = 0;
 };
-// The same, and adds the extent of each request to `extents`, unless that is null.
+// Decodes a batch, and appends the extent of each request to `extents` unless that is null.
 std::optional<LoggedBatch> decode_batch(std::string_view bytes, std::vector<Extent>* extents);
 
 }  // namespace seedbed::calvin

@@ -1,8 +1,9 @@
 // Invariants:
-//   1. Transactions ask for locks in the order of the log, and have all of them when they read.
-//   2. What a transaction has read stands until it is finished here.
-//   3. An epoch is complete when all before it are, nothing of it is under way, and it is settled.
-//   4. What others have read counts only if they had the same order.
+//   1. Transactions request locks in log order, and hold all of them when they read.
+//   2. The local values that an active transaction has read do not change until it finishes.
+//   3. An epoch completes once it is committed, its transactions have finished, and all earlier
+//      epochs are complete.
+//   4. Remote reads are accepted only from a sender with the same digest of the order.
 #include "protocols/calvin/core/executor.h"
 
 #include <algorithm>
@@ -15,7 +16,7 @@
 namespace seedbed::calvin {
 namespace {
 
-// A checkpoint begins with this; the count of what was shared follows, and then each of it.
+// Writes the first part of a checkpoint. The number of retained remote reads and the reads follow.
 void put_state(Epoch epoch, uint64_t order, const Data& data, ByteWriter& out) {
   out.u64(epoch);
   out.u64(order);
@@ -134,11 +135,11 @@ void Executor::receive(const TxnId& id, Partition from, Reads reads) {
 }
 
 std::vector<Executor::Missing> Executor::missing() const {
-  constexpr size_t kMost = 20;
+  constexpr size_t kMaxMissing = 20;
   std::vector<Missing> missing;
   for (const auto& [id, running] : running_) {
     for (const Partition from : running.missing) missing.push_back({.id = id, .from = from});
-    if (missing.size() >= kMost) break;
+    if (missing.size() >= kMaxMissing) break;
   }
   return missing;
 }
@@ -187,7 +188,7 @@ bool Executor::take_effects(Effects* effects) {
   effects->shares.clear();
   effects->ready.clear();
   effects->epochs.clear();
-  // Nothing is shared but by who has just got its locks.
+  // `shares` needs no test: it is empty whenever `locked` is.
   if (effects_.locked.empty() && effects_.ready.empty() && effects_.epochs.empty()) return false;
   std::swap(*effects, effects_);
   return true;
@@ -215,7 +216,7 @@ EncodedCheckpoint Executor::encoded_checkpoint() const {
   const Data data = store_.state(options_.rules.epoch_of_checkpoint(epoch));
   ByteWriter out;
   put_state(epoch, order_, data, out);
-  // What is shared of later epochs, is shared anew.
+  // Remote reads of later epochs are left out, because recovery executes those epochs again.
   const Epoch through = options_.rules.checkpoints_remote_reads() ? epoch : 0;
   const std::span kept(shared_.begin(), shared_.lower_bound({.epoch = through + 1}));
   out.u32(static_cast<uint32_t>(kept.size()));

@@ -1,20 +1,20 @@
-// Executor: what one server does with the transactions of the order, phase by phase (section 3.2).
+// Executor: takes each transaction through the five phases of section 3.2 on one server.
 //
-//   1. it finds out who takes part, and who writes: those are active
-//   2. it reads what it has of the read set, under its locks
-//   3. it shares that with all active participants; who is not active is done now
-//   4. it collects what the others have read
-//   5. it runs the procedure, all of it, and writes what is its own
+//   1. read/write set analysis: find the participants; those that write are active
+//   2. local reads: read the local part of the read set, under locks
+//   3. serve remote reads: send those values to the active participants; a passive one is done
+//   4. collect remote reads from the other participants
+//   5. execute the whole procedure, and apply the local writes
 //
-// Nobody asks anybody whether to commit: all active participants have read the same, and so come to
-// the same end. Several epochs are under way at once.
+// There is no commit protocol: all active participants read the same values, so they reach the same
+// result. Several epochs can be in flight at once.
 //
 //   executor.enter(*scheduler.next());
 //   const Effects effects = executor.take_effects();
 //   for (const Share& share : effects.shares) send it to its readers;
 //   for (const TxnId& id : effects.ready) executor.finish(id, run(executor.at(id)));
 //
-// Pure: the procedures themselves are run by the shell.
+// The executor does no I/O. Its caller sends the messages and runs the procedures.
 #pragma once
 
 #include <map>
@@ -34,8 +34,8 @@
 
 namespace seedbed::calvin {
 
-// What a participant has read. Whoever has another order before that transaction, as it may be
-// until an epoch is settled, has no use for it.
+// The values that a participant has read. A receiver ignores them if its own `order` differs, which
+// can happen while either side executes a speculative batch.
 struct Reads {
   uint64_t order = 0;  // the digest of the order up to the end of the epoch
   Values values;
@@ -43,7 +43,7 @@ struct Reads {
   bool operator==(const Reads&) const = default;
 };
 
-// Phase 3: to whom it is told.
+// Phase 3: remote reads, and the partitions that must receive them.
 struct Share {
   TxnId id;
   std::set<Partition> to;
@@ -53,19 +53,19 @@ struct Share {
 };
 
 struct Effects {
-  std::vector<TxnId> locked;  // have got all of their locks, in that order
+  std::vector<TxnId> locked;  // transactions that acquired their last lock, in that order
   std::vector<Share> shares;  // to be sent
-  std::vector<TxnId> ready;   // phase 5: to be run, and finished
-  std::vector<State> epochs;  // that are complete
+  std::vector<TxnId> ready;   // phase 5: run these, then call finish()
+  std::vector<State> epochs;  // newly completed epochs
   bool operator==(const Effects&) const = default;
 };
 
-// All that a server must find again to go on behind an epoch.
+// Everything that a server needs to resume execution after `epoch`.
 struct Checkpoint {
   Epoch epoch = 0;
-  uint64_t order = 0;  // a digest of it up to there
+  uint64_t order = 0;  // the digest of the order through `epoch`
   Data data;
-  std::map<TxnId, Reads> shared;  // lately; somebody may still ask for it
+  std::map<TxnId, Reads> shared;  // retained remote reads, for lagging partitions
 
   bool operator==(const Checkpoint&) const = default;
 };
@@ -73,8 +73,8 @@ std::string encode(const Checkpoint& checkpoint);
 std::optional<Checkpoint> decode_checkpoint(std::string_view bytes);
 
 struct EncodedCheckpoint {
-  State state;        // its epoch, and hash_of() its data
-  std::string bytes;  // as encode() has it
+  State state;        // the checkpoint's epoch, and hash_of() its data
+  std::string bytes;  // the result of encode()
 };
 
 struct ExecutorOptions {
@@ -91,51 +91,52 @@ class Executor {
 
   // --- Inputs ---
 
-  // The next epoch. Of its transactions, those that concern this partition.
+  // Starts the next epoch. Transactions in which this partition does not participate are ignored.
   void enter(EpochPart epoch);
-  // Phase 4: what another participant has read.
+  // Phase 4: accepts the values that partition `from` has read for transaction `id`.
   void receive(const TxnId& id, Partition from, Reads reads);
-  // Phase 5 is over, and this is what was written, here and elsewhere.
+  // Ends phase 5 of transaction `id`: applies the local part of `writes`, and releases the locks.
   void finish(const TxnId& id, const Values& writes);
-  // What is written without a place in the order (Rules::orders).
+  // Applies the local part of writes that bypass the log (Rules::orders).
   void overwrite(const Values& writes);
-  // Nobody asks any more for what it has shared up to there.
+  // Drops the retained remote reads of all epochs through `epoch`.
   void forget_through(Epoch epoch);
-  // Epochs up to there are settled: only these become complete.
+  // Marks all epochs through `epoch` as committed. Only committed epochs can complete.
   void settle(Epoch epoch) { settled_ = epoch; }
 
   // --- Effects ---
 
   Effects take_effects();
-  // The same in place of what `effects` has, whose memory is used again. False if there are none.
+  // Replaces `*effects` with the pending effects, reusing its memory. Returns false if there are
+  // none.
   bool take_effects(Effects* effects);
 
   // --- State ---
 
-  // A transaction that is under way.
+  // A transaction in flight.
   struct Running {
     Request request;
     uint64_t order = 0;  // as in Reads
     Participants participants;
     bool locked = false;
     Values reads;                 // collected so far
-    std::set<Partition> missing;  // who has not told yet what it has read
+    std::set<Partition> missing;  // partitions whose remote reads have not arrived
     bool operator==(const Running&) const = default;
   };
-  // Of a transaction that is ready.
+  // The state of transaction `id`, which must be in flight.
   const Running& at(const TxnId& id) const { return running_.at(id); }
   bool is_running(const TxnId& id) const { return running_.contains(id); }
-  // Whether anything is under way.
+  // True if any transaction is in flight.
   bool is_busy() const { return !running_.empty(); }
 
-  // What is waited for in phase 4, of the oldest transactions.
+  // A remote read that phase 4 waits for. missing() lists those of the oldest transactions.
   struct Missing {
     TxnId id;
     Partition from{};
   };
   std::vector<Missing> missing() const;
-  // What this server has shared of that transaction; nothing if it has not come to it, or does not
-  // remember.
+  // The remote reads that this server served for transaction `id`. Returns nothing if it has not
+  // read them yet, or has dropped them.
   std::optional<Reads> shared(const TxnId& id) const;
 
   // The values that this server has read for other partitions and still keeps, encoded.
@@ -144,9 +145,9 @@ class Executor {
   uint64_t order() const { return order_; }
 
   const Store& store() const { return store_; }
-  // The state behind the last complete epoch. Nobody stops for it.
+  // The state after the last complete epoch. Execution of later epochs continues meanwhile.
   Checkpoint checkpoint() const;
-  // The same, and quicker than to encode that.
+  // Equivalent to encode(checkpoint()), but faster.
   EncodedCheckpoint encoded_checkpoint() const;
 
   uint64_t fingerprint() const;
@@ -162,13 +163,14 @@ class Executor {
   ExecutorOptions options_;
   LockManager locks_;
   Store store_;
-  FlatMap<Epoch, uint64_t> orders_;  // the digests of epochs that are not complete
-  uint64_t order_ = 0;               // up to the last complete one
+  FlatMap<Epoch, uint64_t> orders_;  // digest of the order, for each incomplete epoch
+  uint64_t order_ = 0;               // the digest through the last complete epoch
   Epoch entered_ = 0;
   Epoch settled_ = 0;
   std::map<TxnId, Running> running_;
-  FlatMap<std::pair<TxnId, Partition>, Reads> early_;  // of transactions that have not begun here
-  // Encoded: each goes into many checkpoints, and few are asked for.
+  FlatMap<std::pair<TxnId, Partition>, Reads> early_;  // for transactions not yet started here
+  // Retained remote reads. They are kept encoded, because each is copied into many checkpoints and
+  // few are requested again.
   FlatMap<TxnId, std::string> shared_;
   Effects effects_;
 };

@@ -1,4 +1,4 @@
-// Fingerprint: digests of the core's values; equal values have equal ones.
+// Fingerprint: accumulates a digest of core state. Equal states have equal fingerprints.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// FlatMap: a std::map in one piece of memory, for few entries, or for those that come at the end
-// and go at the beginning, as epochs and transactions do. Every change moves entries.
+// FlatMap: a sorted map in a vector. It suits small maps, and maps that grow at the end and shrink
+// at the front, such as those keyed by epoch. Any insertion or erasure invalidates pointers.
 //
 //   FlatMap<Epoch, uint64_t> digests;
 //   digests[8] = 0x5eed;
@@ -27,19 +27,19 @@ class FlatMap {
   }
   FlatMap(const FlatMap& other) : entries_(other.begin(), other.end()) {}
   FlatMap(FlatMap&& other) noexcept
-      : entries_(std::move(other.entries_)), gone_(std::exchange(other.gone_, 0)) {}
+      : entries_(std::move(other.entries_)), erased_(std::exchange(other.erased_, 0)) {}
   FlatMap& operator=(FlatMap other) noexcept {
     entries_.swap(other.entries_);
-    std::swap(gone_, other.gone_);
+    std::swap(erased_, other.erased_);
     return *this;
   }
   ~FlatMap() = default;
 
   bool empty() const { return entries_.empty(); }
-  size_t size() const { return entries_.size() - gone_; }
-  Entry* begin() { return entries_.data() + gone_; }
+  size_t size() const { return entries_.size() - erased_; }
+  Entry* begin() { return entries_.data() + erased_; }
   Entry* end() { return entries_.data() + entries_.size(); }
-  const Entry* begin() const { return entries_.data() + gone_; }
+  const Entry* begin() const { return entries_.data() + erased_; }
   const Entry* end() const { return entries_.data() + entries_.size(); }
   const Entry& back() const { return entries_.back(); }
 
@@ -50,8 +50,8 @@ class FlatMap {
                                 [&](const Entry& entry) { return entry.first < name; });
   }
   const Entry* find(const Name& name) const {
-    const Entry* place = size() <= kFew ? begin() : lower_bound(name);
-    const Entry* const last = size() <= kFew || place == end() ? end() : place + 1;
+    const Entry* place = size() <= kLinearSearchLimit ? begin() : lower_bound(name);
+    const Entry* const last = size() <= kLinearSearchLimit || place == end() ? end() : place + 1;
     for (; place != last; ++place) {
       if (place->first == name) return place;
     }
@@ -59,41 +59,41 @@ class FlatMap {
   }
   Entry* find(const Name& name) { return const_cast<Entry*>(std::as_const(*this).find(name)); }
   bool contains(const Name& name) const { return find(name) != end(); }
-  // CHECK-fails if there is none.
+  // CHECK-fails if `name` is absent.
   Mapped& at(const Name& name) {
     Entry* const place = find(name);
     SEEDBED_CHECK(place != end());
     return place->second;
   }
 
-  // Adds a default one if there is none.
+  // Inserts a default value if `name` is absent.
   Mapped& operator[](const Name& name) {
-    if (entries_.capacity() == 0) entries_.reserve(kFew);
+    if (entries_.capacity() == 0) entries_.reserve(kLinearSearchLimit);
     const auto place = entries_.begin() + (lower_bound(name) - entries_.data());
     if (place == entries_.end()) return entries_.emplace_back(name, Mapped()).second;
     return (place->first == name ? place : entries_.emplace(place, name, Mapped()))->second;
   }
 
-  // Moves the entries before it.
+  // Takes time linear in the number of entries before `place`.
   void erase(Entry* place) {
     std::move_backward(begin(), place, place + 1);
     erase_before(begin() + 1);
   }
   void erase_before(const Entry* place) {
-    gone_ = static_cast<size_t>(place - entries_.data());
-    if (gone_ == 0 || gone_ < size()) return;
-    entries_.erase(entries_.begin(), entries_.begin() + static_cast<ptrdiff_t>(gone_));
-    gone_ = 0;
+    erased_ = static_cast<size_t>(place - entries_.data());
+    if (erased_ == 0 || erased_ < size()) return;
+    entries_.erase(entries_.begin(), entries_.begin() + static_cast<ptrdiff_t>(erased_));
+    erased_ = 0;
   }
-  template <class Goes>
-  void erase_if(Goes goes) {
-    const Entry* const kept = std::remove_if(begin(), end(), goes);
+  template <class Predicate>
+  void erase_if(Predicate predicate) {
+    const Entry* const kept = std::remove_if(begin(), end(), predicate);
     entries_.erase(entries_.begin() + (kept - entries_.data()), entries_.end());
     erase_before(begin());
   }
   void clear() {
     entries_.clear();
-    gone_ = 0;
+    erased_ = 0;
   }
 
   bool operator==(const FlatMap& other) const {
@@ -101,10 +101,10 @@ class FlatMap {
   }
 
  private:
-  static constexpr size_t kFew = 8;
+  static constexpr size_t kLinearSearchLimit = 8;
 
-  std::vector<Entry> entries_;  // in their order
-  size_t gone_ = 0;             // of the first, so many are erased: none, or fewer than are left
+  std::vector<Entry> entries_;  // sorted by name
+  size_t erased_ = 0;           // length of the erased prefix; 0 or less than size()
 };
 
 }  // namespace seedbed::calvin

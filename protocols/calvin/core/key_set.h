@@ -1,8 +1,8 @@
-// KeySet: keys in their order, each once. Footprints are copied with every request, and often: this
-// takes one piece of memory, and a std::set one for each key.
+// KeySet: a sorted set of keys in a vector. Footprints are copied often, and a copy takes one
+// allocation where std::set takes one per key.
 //
 //   KeySet keys = {"b", "a"};
-//   keys.insert("a");                               // is there already
+//   keys.insert("a");                               // no effect
 //   for (const std::string& key : keys) ...         // a, b
 #pragma once
 
@@ -20,9 +20,9 @@ class KeySet {
   KeySet() = default;
   KeySet(std::initializer_list<std::string> keys) { insert(keys.begin(), keys.end()); }
 
-  // Cheap if keys come in their order.
+  // Takes constant time if keys are inserted in ascending order.
   void insert(std::string_view key) {
-    if (keys_.empty()) keys_.reserve(kUsual);
+    if (keys_.empty()) keys_.reserve(kTypicalSize);
     if (keys_.empty() || keys_.back() < key) {
       keys_.emplace_back(key);
       return;
@@ -34,12 +34,12 @@ class KeySet {
   void insert(Iterator begin, Iterator end) {
     for (; begin != end; ++begin) insert(*begin);
   }
-  // Keeps its memory.
+  // Keeps the capacity.
   void clear() { keys_.clear(); }
 
   bool contains(const std::string& key) const {
-    // Most keys are told apart by their length or their last character.
-    if (keys_.size() <= kUsual && !key.empty()) {
+    // Most keys differ in their length or their last character.
+    if (keys_.size() <= kTypicalSize && !key.empty()) {
       return std::any_of(keys_.begin(), keys_.end(), [&](const std::string& one) {
         return one.size() == key.size() && one.back() == key.back() && one == key;
       });
@@ -54,7 +54,7 @@ class KeySet {
   bool operator==(const KeySet&) const = default;
 
  private:
-  static constexpr size_t kUsual = 8;
+  static constexpr size_t kTypicalSize = 8;
 
   std::vector<std::string> keys_;
 };

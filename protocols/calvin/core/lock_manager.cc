@@ -1,7 +1,7 @@
 // Invariants:
-//   1. A queue is in the order of the log.
-//   2. What is granted in a queue is its beginning: one who writes, or all who read before the
-//      first who writes.
+//   1. Each queue is in log order.
+//   2. The granted requests are a prefix of the queue: one writer, or all readers before the first
+//      writer.
 #include "protocols/calvin/core/lock_manager.h"
 
 #include <algorithm>
@@ -13,40 +13,39 @@
 namespace seedbed::calvin {
 namespace {
 
-constexpr size_t kMostIdleQueues = 1024;
+constexpr size_t kMaxIdleQueues = 1024;
 
 }  // namespace
 
 void LockManager::request(const TxnId& id, const Footprint& footprint, Partition self,
                           uint32_t partitions) {
-  if (asked_.empty() && queues_.size() > kMostIdleQueues) {
+  if (transactions_.empty() && queues_.size() > kMaxIdleQueues) {
     queues_.clear();
     numbers_.clear();
   }
-  Asked& asked = asked_[id];
-  asked.queues.reserve(footprint.reads.size() + footprint.writes.size());
+  Locks& locks = transactions_[id];
+  locks.queues.reserve(footprint.reads.size() + footprint.writes.size());
   for (const std::string& key : footprint.reads) {
     if (footprint.writes.contains(key)) continue;
-    if (partition_of(key, partitions) == self) stand_in_queue(id, asked, key, false);
+    if (partition_of(key, partitions) == self) enqueue(id, locks, key, false);
   }
   for (const std::string& key : footprint.writes) {
     if (partition_of(key, partitions) != self) continue;
-    if (rules_.locks_to_write(footprint.reads.contains(key))) stand_in_queue(id, asked, key, true);
+    if (rules_.locks_to_write(footprint.reads.contains(key))) enqueue(id, locks, key, true);
   }
-  if (asked.missing == 0) granted_.push_back(id);
+  if (locks.missing == 0) granted_.push_back(id);
 }
 
-// Once is enough.
-void LockManager::stand_in_queue(const TxnId& id, Asked& asked, const std::string& key,
-                                 bool writes) {
+// A transaction enters each queue at most once.
+void LockManager::enqueue(const TxnId& id, Locks& locks, const std::string& key, bool writes) {
   const auto [named, is_new] = numbers_.try_emplace(rules_.queue_of(key), queues_.size());
   if (is_new) queues_.emplace_back();
   Queue& queue = queues_[named->second];
   if (!queue.empty() && queue.back().id == id) return;
   const bool granted = queue.empty() || (!writes && !queue.back().writes && queue.back().granted);
   queue.push_back({.id = id, .writes = writes, .granted = granted});
-  asked.queues.push_back(named->second);
-  if (!granted) ++asked.missing;
+  locks.queues.push_back(named->second);
+  if (!granted) ++locks.missing;
 }
 
 void LockManager::grant(Queue& queue) {
@@ -54,19 +53,19 @@ void LockManager::grant(Queue& queue) {
     const bool first = &request == &queue.front();
     if (!first && (request.writes || queue.front().writes)) return;
     if (std::exchange(request.granted, true)) continue;
-    if (--asked_.at(request.id).missing == 0) granted_.push_back(request.id);
+    if (--transactions_.at(request.id).missing == 0) granted_.push_back(request.id);
   }
 }
 
 void LockManager::release(const TxnId& id) {
-  auto* const place = asked_.find(id);
-  if (place == asked_.end()) return;
+  auto* const place = transactions_.find(id);
+  if (place == transactions_.end()) return;
   for (const size_t number : place->second.queues) {
     Queue& queue = queues_[number];
     std::erase_if(queue, [&](const Request& request) { return request.id == id; });
     grant(queue);
   }
-  asked_.erase(place);
+  transactions_.erase(place);
 }
 
 std::vector<TxnId> LockManager::take_granted() {
@@ -106,7 +105,8 @@ uint64_t LockManager::fingerprint() const {
 bool LockManager::operator==(const LockManager& other) const {
   const auto same = [](const auto& a, const auto& b) { return a.first == b.first; };
   return rules_ == other.rules_ &&
-         std::equal(asked_.begin(), asked_.end(), other.asked_.begin(), other.asked_.end(), same) &&
+         std::equal(transactions_.begin(), transactions_.end(), other.transactions_.begin(),
+                    other.transactions_.end(), same) &&
          granted_ == other.granted_ && queues_in_use() == other.queues_in_use();
 }
 

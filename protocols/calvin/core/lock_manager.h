@@ -1,9 +1,9 @@
-// LockManager: locks that are granted strictly in the order in which transactions ask for them,
-// which is that of the log (section 3.2). Who stands behind nobody, goes on; so nobody ever waits
-// in a circle, and every replica lets conflicting transactions through in the same order.
+// LockManager: deterministic locking (section 3.2). A transaction runs once it holds all its locks.
+// Locks are granted in log order, so deadlock is impossible, and every replica executes conflicting
+// transactions in the same order.
 //
 //   LockManager locks(rules);
-//   locks.request(first, {.reads = {"x"}, .writes = {"y"}});    // all that it needs, at once
+//   locks.request(first, {.reads = {"x"}, .writes = {"y"}});    // all its locks at once
 //   locks.request(second, {.reads = {"y"}, .writes = {}});
 //   locks.take_granted();                                       // first
 //   locks.release(first);
@@ -27,22 +27,22 @@ class LockManager {
  public:
   explicit LockManager(Rules rules) : rules_(rules) {}
 
-  // Asks for everything that the transaction touches here: exclusively, if it writes it. Requests
-  // must come in the order of the log.
+  // Requests exclusive locks on the write set of transaction `id`, and shared locks on the rest of
+  // its read set. Calls must come in log order.
   void request(const TxnId& id, const Footprint& footprint) {
     request(id, footprint, Partition{0}, 1);
   }
-  // The same for those of its keys that live in `self`, which is one of so many partitions.
+  // Like the above, but locks only the keys that belong to partition `self` out of `partitions`.
   void request(const TxnId& id, const Footprint& footprint, Partition self, uint32_t partitions);
-  // Gives back all that it has.
+  // Releases all locks of transaction `id`.
   void release(const TxnId& id);
-  // Those who have all of their locks since the last call.
+  // Returns the transactions that have acquired their last lock since the previous call.
   std::vector<TxnId> take_granted();
-  // The first of those; the others stay.
+  // Removes and returns only the first such transaction.
   std::optional<TxnId> take_next_granted();
 
-  // How many transactions hold or want locks.
-  size_t transactions() const { return asked_.size(); }
+  // The number of transactions that hold or wait for locks.
+  size_t transactions() const { return transactions_.size(); }
   uint64_t fingerprint() const;
   bool operator==(const LockManager& other) const;
 
@@ -54,20 +54,20 @@ class LockManager {
     bool operator==(const Request&) const = default;
   };
   using Queue = std::vector<Request>;
-  struct Asked {
-    std::vector<size_t> queues;  // in which it stands
-    size_t missing = 0;          // locks that it has not got yet
+  struct Locks {
+    std::vector<size_t> queues;  // indexes into queues_
+    size_t missing = 0;          // locks not yet granted
   };
 
-  void stand_in_queue(const TxnId& id, Asked& asked, const std::string& key, bool writes);
+  void enqueue(const TxnId& id, Locks& locks, const std::string& key, bool writes);
   void grant(Queue& queue);
   std::vector<std::pair<std::string, Queue>> queues_in_use() const;
 
   Rules rules_;
-  // Queues that are empty stay for a while: the same keys are locked again and again.
+  // Empty queues are kept for reuse, because the same keys are locked repeatedly.
   std::vector<Queue> queues_;
-  HashMap<std::string, size_t> numbers_;  // of the queues, by their names
-  FlatMap<TxnId, Asked> asked_;
+  HashMap<std::string, size_t> numbers_;  // index into queues_, by Rules::queue_of(key)
+  FlatMap<TxnId, Locks> transactions_;
   Fifo<TxnId> granted_;
 };
 

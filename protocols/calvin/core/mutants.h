@@ -1,5 +1,5 @@
-// The bug zoo of Calvin: mistakes that rules.h can be told to make. A mutant exists to be caught,
-// by the check that it names.
+// Calvin's planted bugs. rules.cc implements them, and mutants.cc describes each one and names the
+// check that must catch it.
 #pragma once
 
 #include <optional>
@@ -12,22 +12,39 @@ namespace seedbed::calvin {
 
 enum class Mutant {
   kNone,
-  kB01,   // a procedure goes by the clock of its server
-  kB02,   // what is only written is not locked
-  kB03,   // batches are merged in the order in which they came
-  kB04,   // a batch that is late is left out
-  kB05,   // keys share locks, and a transaction stands in a queue as who it was first
-  kB06,   // of its footprint a server checks its own keys only
-  kB07,   // that a transaction must restart, its leader alone takes note of
-  kB08,   // a server that is asked again tells what it holds now
-  kB09,   // a sequencer that takes over puts in order again what was, and nobody notices
-  kB10,   // an epoch without requests has no batch
-  kB11,   // a checkpoint has what was written while it was taken
-  kB12,   // what only reads passes by the log
-  kB13,   // what lives elsewhere than the row is written an epoch later
-  kB14,   // a leader that is elected again goes on behind the last epoch that it has opened
-  kCh07,  // whoever is asked executes at once, and tells the others
+  kReadsClock,
+  kBlindWritesUnlocked,
+  kMergesByArrival,
+  kSkipsLateBatch,
+  kCollidingLocks,
+  kChecksOnlyLocalKeys,
+  kOnlyLeaderRecordsRestart,
+  kResendsCurrentValue,
+  kProposesLoggedRequests,
+  kNoEmptyBatches,
+  kFuzzyCheckpoint,
+  kReadsBypassLog,
+  kDelaysRemoteWrites,
+  kReusesEpochNumbers,
+  kNoLog,
   kCheckpointOmitsReads,
+
+  // The names of earlier releases.
+  kB01 = kReadsClock,
+  kB02 = kBlindWritesUnlocked,
+  kB03 = kMergesByArrival,
+  kB04 = kSkipsLateBatch,
+  kB05 = kCollidingLocks,
+  kB06 = kChecksOnlyLocalKeys,
+  kB07 = kOnlyLeaderRecordsRestart,
+  kB08 = kResendsCurrentValue,
+  kB09 = kProposesLoggedRequests,
+  kB10 = kNoEmptyBatches,
+  kB11 = kFuzzyCheckpoint,
+  kB12 = kReadsBypassLog,
+  kB13 = kDelaysRemoteWrites,
+  kB14 = kReusesEpochNumbers,
+  kCh07 = kNoLog,
 };
 
 using MutantInfo = seedbed::PlantedBug<Mutant>;
@@ -35,7 +52,7 @@ using MutantInfo = seedbed::PlantedBug<Mutant>;
 // Every mutant except kNone.
 std::span<const MutantInfo> mutants();
 
-// The mutant of that name; nothing if there is none.
+// The mutant called `name`, or nothing if there is none.
 std::optional<Mutant> find_mutant(std::string_view name);
 
 }  // namespace seedbed::calvin

@@ -20,7 +20,7 @@ bool any_in(const KeySet& keys, Partition partition, uint32_t count) {
 }  // namespace
 
 Partition partition_of(std::string_view key, uint32_t count) {
-  size_t digits = key.size();  // where those at its end begin
+  size_t digits = key.size();  // start of the trailing digits
   while (digits > 0 && is_digit(key[digits - 1])) --digits;
   uint32_t sum = 0;
   if (digits > 0 && digits < key.size() && key[digits - 1] == kPin) {

@@ -1,4 +1,4 @@
-// Where a key lives, and who takes part in a transaction (section 3.2, phase 1).
+// Maps keys to partitions, and finds a transaction's participants (section 3.2, phase 1).
 #pragma once
 
 #include <set>
@@ -9,19 +9,20 @@
 
 namespace seedbed::calvin {
 
-// Of `count` partitions, the one that has the key: by the sum of its bytes, so that keys that are
-// numbered are spread evenly; or the one that the key itself names (pinned()). Of "w1.d2.c3" only
-// "w1" counts: rows that belong to each other live together.
+// The partition of `key`, out of `count`. A key made by pinned() names its partition. Any other key
+// is placed by the sum of its bytes, which spreads numbered keys evenly. Only the bytes before the
+// first '.' count, so "w1.d2.c3" is stored with "w1".
 Partition partition_of(std::string_view key, uint32_t count);
-// A key that lives in that partition: "last/c7@1".
+// Returns `key` with a suffix that places it in `partition`: "last/c7@1".
 std::string pinned(std::string_view key, Partition partition);
 
-// Those of the keys that live in the partition.
+// The subset of `keys` that belongs to `partition`.
 KeySet keys_in(const KeySet& keys, Partition partition, uint32_t count);
 
 struct Participants {
-  std::set<Partition> readers;  // have something that the transaction reads
-  // Have something that it writes, and so run it. The others only tell what they have read.
+  std::set<Partition> readers;  // partitions that store part of the read set
+  // Partitions that store part of the write set, and so execute the transaction. The other
+  // participants are passive: they only serve remote reads.
   std::set<Partition> active;
 
   bool operator==(const Participants&) const = default;
@@ -29,9 +30,9 @@ struct Participants {
     return readers.contains(partition) || active.contains(partition);
   }
 };
-// Of those that write nothing, the home is active: somebody must know the answer.
+// If the write set is empty, the home partition is active, because it must compute the answer.
 Participants participants_of(const Request& request, uint32_t count);
-// The same of a single partition.
+// Whether `partition` is a participant of `request`, and whether it is an active one.
 bool takes_part(const Request& request, Partition partition, uint32_t count);
 bool is_active(const Request& request, Partition partition, uint32_t count);
 

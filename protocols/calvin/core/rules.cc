@@ -9,83 +9,84 @@
 namespace seedbed::calvin {
 
 bool Rules::sends_empty_batches() const {
-  // CAL-B10: everybody waits for somebody who has nothing to say.
-  return mutant_ != Mutant::kB10;
+  // CAL-B10: all schedulers wait for the batch of an idle partition.
+  return mutant_ != Mutant::kNoEmptyBatches;
 }
 
 bool Rules::may_take(size_t there, size_t all, bool late) const {
-  // CAL-B04: one replica has executed the epoch without that batch, and the others with it.
-  return there == all || (mutant_ == Mutant::kB04 && late && there > 0);
+  // CAL-B04: one replica executes the epoch without the late batch, and the others with it.
+  return there == all || (mutant_ == Mutant::kSkipsLateBatch && late && there > 0);
 }
 
 bool Rules::merges_in_one_order() const {
-  // CAL-B03: messages come in another order at each replica.
-  return mutant_ != Mutant::kB03;
+  // CAL-B03: batches arrive in a different order at each replica.
+  return mutant_ != Mutant::kMergesByArrival;
 }
 
 bool Rules::orders(bool writes) const {
-  // CAL-B12: what is read beside the order may be old, or half of a transaction.
-  // Whoever is asked has its own idea of the order.
-  if (mutant_ == Mutant::kCh07) return false;
-  return writes || mutant_ != Mutant::kB12;
+  // CH-07: each server executes requests in its own order.
+  if (mutant_ == Mutant::kNoLog) return false;
+  // CAL-B12: a read that bypasses the log may be stale, or see half of a transaction.
+  return writes || mutant_ != Mutant::kReadsBypassLog;
 }
 
 bool Rules::forgets_what_is_in_order() const {
-  // CAL-B09: the batch of a sequencer that died is in the log, and comes once more.
-  return mutant_ != Mutant::kB09;
+  // CAL-B09: a request that the previous leader logged is proposed again.
+  return mutant_ != Mutant::kProposesLoggedRequests;
 }
 
 Epoch Rules::goes_on_behind(Epoch logged, Epoch opened) const {
-  // CAL-B14: others have led since, and their epochs are given once more.
-  return mutant_ == Mutant::kB14 && opened > 0 ? opened : logged;
+  // CAL-B14: epoch numbers that other leaders have used in between are used again.
+  return mutant_ == Mutant::kReusesEpochNumbers && opened > 0 ? opened : logged;
 }
 
 bool Rules::locks_to_write(bool reads) const {
-  // CAL-B02: of two that only write a key, the one that is later in the order may be the first.
-  return reads || mutant_ != Mutant::kB02;
+  // CAL-B02: two blind writes of a key may be applied out of log order.
+  return reads || mutant_ != Mutant::kBlindWritesUnlocked;
 }
 
 std::string Rules::queue_of(const std::string& key) const {
-  // CAL-B05: who reads one key and writes another, has a lock for reading on both.
+  // CAL-B05: a transaction that reads one key and writes another in the same bucket gets only a
+  // shared lock.
   constexpr uint64_t kBuckets = 3;
-  if (mutant_ == Mutant::kB05) return fmt::format("{}", hash_bytes(key) % kBuckets);
+  if (mutant_ == Mutant::kCollidingLocks) return fmt::format("{}", hash_bytes(key) % kBuckets);
   return key;
 }
 
 bool Rules::tells_what_was_read() const {
-  // CAL-B08: a later transaction may have written it since.
-  return mutant_ != Mutant::kB08;
+  // CAL-B08: a later transaction may have overwritten the value.
+  return mutant_ != Mutant::kResendsCurrentValue;
 }
 
 bool Rules::notes_restart(bool leads) const {
-  // CAL-B07: the others have another state from then on, and one of them leads next.
-  return leads || mutant_ != Mutant::kB07;
+  // CAL-B07: the followers diverge from the leader, and the next leader misses the restart.
+  return leads || mutant_ != Mutant::kOnlyLeaderRecordsRestart;
 }
 
 bool Rules::stops_at(bool own) const {
-  // CAL-B06: one half is executed, and the other starts anew.
-  return own || mutant_ != Mutant::kB06;
+  // CAL-B06: one participant applies its writes, while another restarts the transaction.
+  return own || mutant_ != Mutant::kChecksOnlyLocalKeys;
 }
 
 bool Rules::may_write_at(NodeTime now) const {
-  // CAL-B01: an office that is closed for a tenth of each second, by another clock at each replica.
-  constexpr Duration kDay = std::chrono::seconds(1);
-  return mutant_ != Mutant::kB01 || now.time_since_epoch() % kDay >= kDay / 10;
+  // CAL-B01: writes are dropped for a tenth of each second, by each replica's own clock.
+  constexpr Duration kPeriod = std::chrono::seconds(1);
+  return mutant_ != Mutant::kReadsClock || now.time_since_epoch() % kPeriod >= kPeriod / 10;
 }
 
 bool Rules::recognises_copies() const {
-  // CAL-B09: so a copy in the log is executed once more.
-  return mutant_ != Mutant::kB09;
+  // CAL-B09: a duplicate in the log is executed again.
+  return mutant_ != Mutant::kProposesLoggedRequests;
 }
 
 Epoch Rules::epoch_of_write(Epoch epoch, bool at_home) const {
-  // CAL-B13: a checkpoint in between has the row, and not its entry in the index.
-  return !at_home && mutant_ == Mutant::kB13 ? epoch + 1 : epoch;
+  // CAL-B13: a checkpoint between the two epochs has a row without its index entry.
+  return !at_home && mutant_ == Mutant::kDelaysRemoteWrites ? epoch + 1 : epoch;
 }
 
 Epoch Rules::epoch_of_checkpoint(Epoch completed) const {
-  // CAL-B11: it has some of the writes of later epochs, which are then executed once more.
-  return mutant_ == Mutant::kB11 ? std::numeric_limits<Epoch>::max() : completed;
+  // CAL-B11: the checkpoint includes writes of later epochs, which recovery executes again.
+  return mutant_ == Mutant::kFuzzyCheckpoint ? std::numeric_limits<Epoch>::max() : completed;
 }
 
 bool Rules::checkpoints_remote_reads() const {

@@ -1,5 +1,5 @@
-// The rules on which the one order rests, each a small function with a name. Each mutant is written
-// beside the rule that it breaks, in rules.cc.
+// Calvin's safety rules, each a small named function. rules.cc has each mutant beside the rule that
+// it breaks.
 #pragma once
 
 #include <cstddef>
@@ -21,41 +21,42 @@ class Rules {
 
   // Whether an epoch without requests has a batch.
   bool sends_empty_batches() const;
-  // Whether an epoch may be taken of which so many batches of all are there. `late`: it has been
-  // waited for.
+  // Whether an epoch may be scheduled when `there` of its `all` batches have arrived. `late` is
+  // true if the server has already requested the missing batches again.
   bool may_take(size_t there, size_t all, bool late) const;
-  // Whether batches are merged by partition, whatever came first.
+  // Whether batches are merged in partition order, regardless of their order of arrival.
   bool merges_in_one_order() const;
-  // Whether all that clients ask takes its place in the order, be it that it writes, or only reads.
+  // Whether a request must be sequenced in the log. `writes` is false for a read-only request.
   bool orders(bool writes) const;
-  // Whether a sequencer forgets what stands in the log.
+  // Whether a sequencer removes a pending request once it is logged.
   bool forgets_what_is_in_order() const;
-  // The epoch behind which a new leader goes on, given the last one in the log, and the last one
-  // that it has opened itself, in an earlier term.
+  // The epoch after which a new leader continues. `logged` is the last epoch in the log, and
+  // `opened` the last one that this server proposed in an earlier term.
   Epoch goes_on_behind(Epoch logged, Epoch opened) const;
 
   // --- Locks and phases (section 3.2) ---
 
-  // Whether a key that a transaction writes is locked, given whether it reads it, too.
+  // Whether a key of the write set is locked. `reads` is true if it is also in the read set.
   bool locks_to_write(bool reads) const;
-  // The queue in which a key's locks are waited for.
+  // The name of the lock queue for `key`.
   std::string queue_of(const std::string& key) const;
-  // Whether whoever asks again for what was read is told that, and not what is there by now.
+  // Whether a repeated request for remote reads gets the original values, not the current ones.
   bool tells_what_was_read() const;
-  // Whether a server takes note that a transaction must restart, given whether it leads its group.
+  // Whether a server records that a transaction must restart. `leads` is true on the leader.
   bool notes_restart(bool leads) const;
-  // Whether a server must stop at a key that was not declared, given whether the key is its own.
+  // Whether access to an undeclared key aborts the transaction. `own` is true for a local key.
   bool stops_at(bool own) const;
-  // Whether a procedure may write, whatever the clock of its server says.
+  // Whether a procedure's writes take effect at local time `now`. They must not depend on it.
   bool may_write_at(NodeTime now) const;
-  // Whether an operation is recognised that was done already.
+  // Whether servers detect a duplicate of an operation that has been executed.
   bool recognises_copies() const;
-  // The epoch whose state has a write, given whether the key lives where the transaction does.
+  // The epoch in which a write by a transaction of `epoch` takes effect. `at_home` is true if the
+  // key belongs to the transaction's home partition.
   Epoch epoch_of_write(Epoch epoch, bool at_home) const;
 
   // --- Checkpoints (section 5) ---
 
-  // As of which epoch a checkpoint is taken, if all through `completed` is done.
+  // The epoch whose state a checkpoint stores, if `completed` is the last complete epoch.
   Epoch epoch_of_checkpoint(Epoch completed) const;
   // Whether a checkpoint includes the values that the server has read for other partitions.
   bool checkpoints_remote_reads() const;

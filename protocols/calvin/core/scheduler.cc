@@ -38,13 +38,13 @@ void Scheduler::add(Partition from, EpochPart batch, bool settled) {
   }
 }
 
-// What was taken must be what is settled now.
+// Compares a committed batch with the speculative batch that was scheduled in its place, if any.
 void Scheduler::settle(Partition from, const EpochPart& batch) {
   const auto epoch = unsettled_.find(batch.epoch);
   if (epoch == unsettled_.end()) return;
   const auto digest = epoch->second.find(from);
   if (digest == epoch->second.end()) return;
-  if (digest->second != batch.digest) void_ = true;
+  if (digest->second != batch.digest) invalidated_ = true;
   epoch->second.erase(digest);
   if (epoch->second.empty()) unsettled_.erase(epoch);
 }

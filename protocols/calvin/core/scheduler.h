@@ -1,15 +1,14 @@
-// Scheduler: merges the batches of all partitions into the one order (section 3.2). An epoch is
-// taken when the batches of all partitions for it are there, and in its turn; so every server that
-// has the same logs has the same order, whatever came when.
+// Scheduler: merges the batches of all partitions into the global order (section 3.2). Epochs are
+// scheduled in sequence, each once the batches of all partitions have arrived. The order therefore
+// depends only on the logs, not on message timing.
 //
 //   Scheduler scheduler(2, rules);
-//   scheduler.add(Partition{1}, {.epoch = 1, .transactions = {}});    // from wherever it came
+//   scheduler.add(Partition{1}, {.epoch = 1, .transactions = {}});    // in any order
 //   scheduler.add(Partition{0}, {.epoch = 1, .transactions = {...}});
 //   while (const auto epoch = scheduler.next()) executor.enter(*epoch);
 //
-// Where replication is asynchronous, a leader's replica takes its batches before they are settled:
-// before they stand in the log for good. If another batch takes the place of one of them, all that
-// was made of it is void.
+// With asynchronous replication, the leader's replica executes a batch speculatively, before it is
+// committed ("settled"). If the group commits a different batch, the results are invalid.
 #pragma once
 
 #include <map>
@@ -22,19 +21,20 @@
 
 namespace seedbed::calvin {
 
-// What belongs to an epoch: of one partition's batch, or of all. It may have only what concerns
-// somebody.
+// The transactions of one epoch, from one partition's batch or from all batches. Transactions in
+// which the receiver does not participate may be left out.
 struct EpochPart {
   Epoch epoch = 0;
   std::vector<Sequenced> transactions;
-  // Of a batch: of all that is in it. Of an epoch: of the whole order up to its end.
+  // For a batch, the digest of the whole batch. For a merged epoch, the digest of the order through
+  // that epoch.
   uint64_t digest = 0;
 
   bool operator==(const EpochPart&) const = default;
 };
 
-// The digest of the order up to the end of an epoch: by that of the order before it, and the sum
-// over its batches of what each adds.
+// The digest of the order through an epoch. `before` is the digest through the previous epoch, and
+// `sum` is the sum of digest_added() over the epoch's batches.
 uint64_t digest_of_order(uint64_t before, uint64_t sum);
 uint64_t digest_added(Partition from, uint64_t batch);
 
@@ -42,24 +42,27 @@ class Scheduler {
  public:
   Scheduler(uint32_t partitions, Rules rules) : partitions_(partitions), rules_(rules) {}
 
-  // Goes on behind that epoch. `order`: the digest of the order up to there.
+  // Resets the scheduler to continue after `epoch`. `order` is the digest of the order through
+  // `epoch`.
   void begin_behind(Epoch epoch, uint64_t order);
 
-  // A partition's batch for an epoch. Copies change nothing.
+  // Adds a batch of partition `from`; `settled` is false if it is speculative. Duplicates are
+  // ignored.
   void add(Partition from, EpochPart batch, bool settled = true);
-  // The next epoch, if all batches are there; its transactions are in their order. `late`: the
-  // server has waited for it for long.
+  // Returns the next epoch with its transactions in order, or nothing if a batch is missing. `late`
+  // is passed to Rules::may_take().
   std::optional<EpochPart> next(bool late = false);
 
-  // The last epoch that was taken.
+  // The last epoch that next() has returned.
   Epoch taken() const { return taken_; }
-  // The last epoch of which any batch has come.
+  // The latest epoch for which any batch has arrived.
   Epoch latest() const { return waiting_.empty() ? taken_ : waiting_.back().first; }
-  // All that was taken up to this epoch is settled.
+  // The last epoch through which all scheduled batches are committed.
   Epoch settled() const { return unsettled_.empty() ? taken_ : unsettled_.begin()->first - 1; }
-  // Whether something was taken that is not what was settled then.
-  bool is_void() const { return void_; }
-  // The first epoch for which the partition's settled batch has not come.
+  // True if a batch that was executed speculatively differs from the one committed later. The
+  // server must then recover from its checkpoint.
+  bool is_void() const { return invalidated_; }
+  // The first epoch for which the committed batch of partition `from` has not arrived.
   Epoch first_missing(Partition from) const;
 
   uint64_t fingerprint() const;
@@ -78,11 +81,11 @@ class Scheduler {
   uint32_t partitions_;
   Rules rules_;
   Epoch taken_ = 0;
-  uint64_t order_ = 0;  // a digest of all that was taken
-  // Of what was taken, the digests of batches that are not settled.
+  uint64_t order_ = 0;  // the digest of the order through taken_
+  // The digests of the batches that were scheduled speculatively and are not yet committed.
   std::map<Epoch, std::map<Partition, uint64_t>> unsettled_;
-  bool void_ = false;
-  FlatMap<Epoch, std::vector<Arrived>> waiting_;  // of each, in the order of the merge
+  bool invalidated_ = false;
+  FlatMap<Epoch, std::vector<Arrived>> waiting_;  // each epoch's batches, in merge order
 };
 
 }  // namespace seedbed::calvin

@@ -5,7 +5,7 @@
 namespace seedbed::calvin {
 
 bool Sequencer::knows(const RequestName& name) const {
-  return under_way_.contains(name) ||
+  return in_flight_.contains(name) ||
          std::any_of(waiting_.begin(), waiting_.end(),
                      [&](const Waiting& one) { return one.request.name == name; });
 }
@@ -41,14 +41,14 @@ void Sequencer::begin_again() {
 
 void Sequencer::in_order(Epoch epoch, const Batch& batch) {
   for (const Request& request : batch) {
-    under_way_[request.name] = epoch;
+    in_flight_[request.name] = epoch;
     if (!options_.rules.forgets_what_is_in_order()) continue;
     std::erase_if(waiting_, [&](const Waiting& one) { return one.request.name == request.name; });
   }
 }
 
 void Sequencer::done_through(Epoch epoch) {
-  under_way_.erase_if([&](const auto& one) { return one.second <= epoch; });
+  in_flight_.erase_if([&](const auto& one) { return one.second <= epoch; });
 }
 
 }  // namespace seedbed::calvin

@@ -1,11 +1,11 @@
-// Sequencer: what clients have asked of one server, until it stands in the log of its partition
-// (section 3.1). Every server of every replica has one. Those of one partition agree on one batch
-// for each epoch: whoever leads them proposes it, and the others hand in what they have.
+// Sequencer: holds a server's client requests until they are in its partition's log (section 3.1).
+// Every server has one. The servers of a partition agree on one batch per epoch: the leader
+// proposes it, and the followers forward their requests to the leader.
 //
 //   sequencer.add(now, request);
-//   log.propose({.epoch = 7, .requests = sequencer.close(now)});      // on the leader, be it empty
-//   for (const Request& request : sequencer.to_hand_in(now)) ...      // on the others
-//   sequencer.in_order(batch);                                        // it has come by the log
+//   log.propose({.epoch = 7, .requests = sequencer.close(now)});      // on the leader
+//   for (const Request& request : sequencer.to_hand_in(now)) ...      // on a follower
+//   sequencer.in_order(epoch, batch);                                 // the batch is committed
 #pragma once
 
 #include <optional>
@@ -19,8 +19,8 @@
 namespace seedbed::calvin {
 
 struct SequencerOptions {
-  Duration again = 100ms;  // then a request is handed in once more that is not in the log
-  Duration patience = 2s;  // then it is dropped: nobody waits for it any more
+  Duration again = 100ms;  // an unlogged request is forwarded again after this time
+  Duration patience = 2s;  // an unlogged request is dropped after this time
   Rules rules = Rules();
 
   bool operator==(const SequencerOptions&) const = default;
@@ -30,24 +30,26 @@ class Sequencer {
  public:
   explicit Sequencer(SequencerOptions options) : options_(options) {}
 
-  // Whether that very request is here, or is in order and not yet done.
+  // True if the request is pending, or is logged and its epoch is not yet complete.
   bool knows(const RequestName& name) const;
-  // Nothing happens if it knows the request.
+  // Adds a pending request, unless knows() is true for it.
   void add(NodeTime now, const Request& request);
-  // The leader's: what belongs to the epoch that ends now. Nothing is proposed twice in a term.
+  // On the leader: returns the batch of the epoch that ends now. No request is returned twice in
+  // one term.
   Batch close(NodeTime now);
-  // The others': what the leader has not been told, or has not put in order for long.
+  // On a follower: returns the requests to forward, which are the new ones and those due for a
+  // retry.
   Batch to_hand_in(NodeTime now);
   bool has_new() const;
-  // Whether nothing has to come into the log.
+  // True if no request is pending.
   bool is_empty() const { return waiting_.empty(); }
-  // Another term begins: what was on its way may be lost. Restarts are the next leader's affair,
-  // which finds them in its store.
+  // Marks all pending requests as unsent, because a change of term may have lost them. Pending
+  // restarts are dropped: the next leader finds them in its store.
   void begin_again();
 
-  // These stand in the log: there is nothing to do for them any more.
+  // Records that `batch` is logged for `epoch`. Its requests are no longer pending.
   void in_order(Epoch epoch, const Batch& batch);
-  // All through that epoch is done.
+  // Forgets the logged requests of all epochs through `epoch`, which are complete.
   void done_through(Epoch epoch);
 
   bool operator==(const Sequencer&) const = default;
@@ -60,12 +62,13 @@ class Sequencer {
     bool operator==(const Waiting&) const = default;
   };
 
-  // Those that were not sent yet, or not since then.
+  // Returns the requests that were never sent, or last sent no later than `sent_before`, and marks
+  // them as sent.
   Batch take(NodeTime now, NodeTime sent_before);
 
   SequencerOptions options_;
-  std::vector<Waiting> waiting_;           // in the order in which they came
-  FlatMap<RequestName, Epoch> under_way_;  // in order, and not done
+  std::vector<Waiting> waiting_;           // pending requests, in order of arrival
+  FlatMap<RequestName, Epoch> in_flight_;  // logged requests of incomplete epochs
 };
 
 }  // namespace seedbed::calvin

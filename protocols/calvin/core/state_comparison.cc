@@ -4,14 +4,14 @@ namespace seedbed::calvin {
 
 void StateComparison::told(const State& state) {
   compare(state, own_);
-  if (own_.empty() || own_.back().first < state.epoch) told_[state.epoch] = state.hash;
+  if (own_.empty() || own_.back().first < state.epoch) leader_[state.epoch] = state.hash;
   own_.erase_before(own_.lower_bound(state.epoch));
 }
 
 void StateComparison::holds(const State& state) {
-  compare(state, told_);
+  compare(state, leader_);
   own_[state.epoch] = state.hash;
-  told_.erase_before(told_.lower_bound(state.epoch + 1));
+  leader_.erase_before(leader_.lower_bound(state.epoch + 1));
 }
 
 void StateComparison::compare(const State& state, const FlatMap<Epoch, uint64_t>& others) {

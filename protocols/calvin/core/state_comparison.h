@@ -1,12 +1,12 @@
-// StateComparison: whether a server has come to the same states as the one that leads its group.
-// Whoever leads puts into the log what it holds behind an epoch; all others hold that against their
-// own. A procedure that is not pure makes replicas differ, and nothing would ever mend that: who
+// StateComparison: detects that a server has diverged from the leader of its group. The leader logs
+// the digest of its state after an epoch, and each server compares it with its own. A
+// nondeterministic procedure makes replicas diverge and nothing repairs that, so a server that
 // differs must stop.
 //
 //   StateComparison comparison;
-//   comparison.told({.epoch = 7, .hash = 0x5eed});     // by the log
-//   comparison.holds({.epoch = 7, .hash = 0xdead});    // this server has come to that epoch
-//   comparison.differs();                              // true, for good
+//   comparison.told({.epoch = 7, .hash = 0x5eed});     // the leader's digest, from the log
+//   comparison.holds({.epoch = 7, .hash = 0xdead});    // this server's digest
+//   comparison.differs();                              // true from now on
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ namespace seedbed::calvin {
 
 class StateComparison {
  public:
-  // Both in any order. Epochs of which only one of them is heard are not compared.
+  // told() records a state of the leader, and holds() a state of this server, in either order. An
+  // epoch is compared only if both are called for it.
   void told(const State& state);
   void holds(const State& state);
 
@@ -27,8 +28,8 @@ class StateComparison {
  private:
   void compare(const State& state, const FlatMap<Epoch, uint64_t>& others);
 
-  FlatMap<Epoch, uint64_t> own_;   // behind the last epoch that was told
-  FlatMap<Epoch, uint64_t> told_;  // to which this server has not come
+  FlatMap<Epoch, uint64_t> own_;     // from the leader's last reported epoch on
+  FlatMap<Epoch, uint64_t> leader_;  // for epochs that this server has not completed
   bool differs_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Invariant: of each key, one version at most is as old as the last complete epoch, or older.
+// Invariant: each key has at most one version from the last complete epoch or earlier.
 #include "protocols/calvin/core/store.h"
 
 #include <algorithm>

@@ -1,11 +1,11 @@
-// Store: the keys of one partition, on one replica. It keeps as many versions of a key as are
-// needed to tell the state behind the last epoch that is complete, while later ones are at work
-// (section 5: a checkpoint is taken at a point of the log, and nobody stops for it).
+// Store: the data of one partition on one replica. It keeps enough versions of each key to give the
+// state after the last complete epoch while later epochs execute. A checkpoint can therefore
+// capture a point of the log without pausing execution (section 5).
 //
 //   Store store;
-//   store.write(8, "x", "2");                  // epoch 8 is under way
+//   store.write(8, "x", "2");                  // epoch 8 is in flight
 //   store.read("x");                           // "2"
-//   store.state(store.completed());            // epoch 7's: without it
+//   store.state(store.completed());            // the state after epoch 7, without that write
 //   store.complete(8);
 #pragma once
 
@@ -22,32 +22,33 @@
 
 namespace seedbed::calvin {
 
-// What a partition holds.
+// The keys and values of a partition.
 using Data = std::map<std::string, std::string>;
 
-// A digest that does not depend on the order in which it was made: the sum over all keys.
+// The digest of one entry (0 if absent), and of a state: the sum over its entries, so it does not
+// depend on the order of writes.
 uint64_t hash_of(const std::string& key, const Value& value);
 uint64_t hash_of(const Data& data);
 
 class Store {
  public:
   Store() = default;
-  // As that state, which is the one behind `completed`.
+  // Starts with `data` as the state after epoch `completed`.
   Store(Epoch completed, const Data& data);
 
-  // What was written last.
+  // The latest value of `key`, including writes of incomplete epochs.
   Value read(const std::string& key) const;
-  // Writes of one key must come in the order of the log.
+  // Writes to one key must come in log order.
   void write(Epoch epoch, const std::string& key, const Value& value);
-  // Those of the keys that begin so and have a value now.
+  // The keys that start with `prefix` and currently have a value, with their values.
   std::vector<std::pair<std::string, std::string>> beginning_with(std::string_view prefix) const;
 
-  // All of that epoch is written; epochs are completed one after the other.
+  // Declares that all writes of `epoch` have been made. Epochs must be completed in sequence.
   void complete(Epoch epoch);
   Epoch completed() const { return completed_; }
-  // Of the state behind the last complete epoch.
+  // The digest of the state after the last complete epoch.
   uint64_t hash() const { return hash_; }
-  // The state behind that epoch: the last complete one, or a later one.
+  // The state after `epoch`, which must be completed() or later.
   Data state(Epoch epoch) const;
 
   bool operator==(const Store&) const = default;
@@ -63,8 +64,8 @@ class Store {
   static const Value& as_of(const Versions& versions, Epoch epoch);
 
   HashMap<std::string, Versions> keys_;
-  std::set<std::string> names_;     // the same keys, in their order
-  FlatMap<Epoch, KeySet> written_;  // in epochs that are not complete
+  std::set<std::string> names_;     // the keys of keys_, sorted
+  FlatMap<Epoch, KeySet> written_;  // the keys written in each incomplete epoch
   Epoch completed_ = 0;
   uint64_t hash_ = 0;
 };

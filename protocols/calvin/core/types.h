@@ -1,10 +1,11 @@
-// The words of Calvin: epochs, batches, and transactions whose place in the order is their name.
+// Calvin's basic types: epochs, batches, and transactions, which are identified by their position
+// in the global order.
 //
 //   const TxnId id{.epoch = 7, .partition = Partition{1}, .index = 0};
-//   if (id < other) ...                            // it comes first, on every machine
+//   if (id < other) ...                            // `id` is earlier in the order, on every server
 //
-// Thomson et al.: "Calvin: Fast Distributed Transactions for Partitioned Database Systems" (SIGMOD
-// 2012) is cited by its sections.
+// Section numbers in this folder refer to Thomson et al.: "Calvin: Fast Distributed Transactions
+// for Partitioned Database Systems" (SIGMOD 2012).
 #pragma once
 
 #include <compare>
@@ -19,15 +20,15 @@
 
 namespace seedbed::calvin {
 
-// A slice of time in which requests are collected (section 3.1). They are numbered from 1.
+// An interval in which sequencers collect requests (section 3.1). Epochs are numbered from 1.
 using Epoch = uint64_t;
 
-// A part of the keys, from 0. Every replica has all of them, each on a server of its own.
+// A partition of the key space, numbered from 0. Each replica has one server per partition.
 enum class Partition : uint32_t {};
 constexpr uint32_t number(Partition partition) { return static_cast<uint32_t>(partition); }
 
-// The place of a transaction in the one order of all: by epoch, then by the partition whose batch
-// it came with, then by its place in that batch.
+// A transaction's position in the global order: its epoch, the partition whose batch contains it,
+// and its index in that batch.
 struct TxnId {
   Epoch epoch = 0;
   Partition partition{};
@@ -38,11 +39,11 @@ struct TxnId {
 };
 std::string to_string(const TxnId& id);  // "7.1.0"
 
-// What a key holds; nothing: it has no value.
+// The value of a key; nullopt if the key is absent.
 using Value = std::optional<std::string>;
 using Values = std::map<std::string, Value>;
 
-// All that a transaction may touch, declared before it is put in order (section 3.2). A key may be
+// A transaction's read and write sets, declared before it is sequenced (section 3.2). A key may be
 // in both.
 struct Footprint {
   KeySet reads;
@@ -51,8 +52,8 @@ struct Footprint {
   bool operator==(const Footprint&) const = default;
 };
 
-// Whose operation it is, and how often it had to be put in order again because its footprint was
-// not what it had declared (section 3.2.1).
+// Identifies a request: the client, the number of its operation, and how often the operation has
+// restarted because its footprint changed (section 3.2.1).
 struct RequestName {
   uint32_t client = 0;
   uint64_t number = 0;
@@ -61,17 +62,17 @@ struct RequestName {
   auto operator<=>(const RequestName&) const = default;
 };
 
-// What a sequencer puts in order.
+// A transaction request, as a sequencer logs it.
 struct Request {
   RequestName name;
-  Partition home{};       // where it is remembered that it was done
-  std::string procedure;  // what is to be done, opaque to the core
+  Partition home{};       // the partition that records the result and answers the client
+  std::string procedure;  // the encoded operation, opaque to the core
   Footprint footprint;
 
   bool operator==(const Request&) const = default;
 };
 
-// What a partition holds behind an epoch, as a digest.
+// The digest of a partition's state after an epoch.
 struct State {
   Epoch epoch = 0;
   uint64_t hash = 0;
@@ -79,10 +80,10 @@ struct State {
   bool operator==(const State&) const = default;
 };
 
-// What one partition contributes to an epoch.
+// The requests that one partition contributes to an epoch.
 using Batch = std::vector<Request>;
 
-// A request with its place.
+// A request with its position in the global order.
 struct Sequenced {
   TxnId id;
   Request request;

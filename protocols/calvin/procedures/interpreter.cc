@@ -15,30 +15,30 @@ Value value_in(const Data& data, const std::string& key) {
   return place == data.end() ? std::nullopt : Value(place->second);
 }
 
-// Alone with the table.
-class Alone final : public Transaction {
+// A transaction with exclusive access to the table.
+class SerialTransaction final : public Transaction {
  public:
-  Alone(const Data& data, const Footprint& allowed) : data_(data), allowed_(allowed) {}
+  SerialTransaction(const Data& data, const Footprint& allowed) : data_(data), allowed_(allowed) {}
 
   Result<std::vector<Value>> read(const std::vector<std::string>& keys, Intent) override {
     std::vector<Value> found;
     found.reserve(keys.size());
     for (const std::string& key : keys) {
-      if (!allowed_.reads.contains(key)) surprised = true;
+      if (!allowed_.reads.contains(key)) left_footprint = true;
       const auto own = written.find(key);
       found.push_back(own != written.end() ? own->second : value_in(data_, key));
     }
-    if (surprised) return Error::kUnavailable;
+    if (left_footprint) return Error::kUnavailable;
     return found;
   }
   void write(std::string key, Value value) override {
-    if (!allowed_.writes.contains(key)) surprised = true;
+    if (!allowed_.writes.contains(key)) left_footprint = true;
     written[key] = std::move(value);
   }
   Commit commit() override { return Commit::kDone; }
 
   Values written;
-  bool surprised = false;  // by a key that was not declared
+  bool left_footprint = false;  // true once it has accessed an undeclared key
 
  private:
   const Data& data_;
@@ -51,12 +51,12 @@ Interpreter::End Interpreter::run(const Request& request) {
   const RequestName& name = request.name;
   const std::string client = name_at(name.client, request.home);
   const std::string again = again_key(client);
-  Alone transaction(data_, request.footprint);
+  SerialTransaction transaction(data_, request.footprint);
   const auto answer =
       carry_out_once(decode_operation(request.procedure), name.number, client, transaction);
   const Value waiting = value_in(data_, again);
   End end;
-  if (transaction.surprised) {
+  if (transaction.left_footprint) {
     if (waiting && decode_request(*waiting)->name > name) return end;
     const Request next{.name = {name.client, name.number, name.restarts + 1},
                        .home = request.home,

@@ -1,10 +1,9 @@
-// Interpreter: executes the order as it is written, one transaction after the other, on one plain
-// table of all keys. It has no locks, no phases and no partitions; so it is small enough to be
-// right, and what servers come to is held against it.
+// Interpreter: the reference implementation for the checks. It executes the global order serially
+// on one table of all keys, without locks, phases or messages.
 //
 //   Interpreter interpreter(partitions);
 //   for (const Sequenced& one : order) interpreter.run(one.request);
-//   interpreter.hash(Partition{1});                 // what every server of it must have, too
+//   interpreter.hash(Partition{1});                 // the expected digest of partition 1
 #pragma once
 
 #include <optional>
@@ -20,17 +19,17 @@ class Interpreter {
  public:
   explicit Interpreter(uint32_t partitions) : hashes_(partitions) {}
 
-  // What came of it. Neither: its client has done a later operation since, or a copy of it must be
-  // put in order again already.
+  // The result of a request. `answer` and `again` are both empty if a later operation of the client
+  // has been executed, or if a later restart is already recorded.
   struct End {
-    std::optional<std::string> answer;  // for its client, as bytes
-    std::optional<RequestName> again;   // it must be put in order once more, by that name
-    Values changes;                     // what keys hold by it
+    std::optional<std::string> answer;  // the encoded answer to the client
+    std::optional<RequestName> again;   // the name under which the request must restart
+    Values changes;                     // the writes
   };
   End run(const Request& request);
 
   const Data& data() const { return data_; }
-  // A digest of what lives in that partition.
+  // The digest of the keys and values that belong to `partition`.
   uint64_t hash(Partition partition) const { return hashes_[number(partition)]; }
 
  private:

@@ -29,7 +29,7 @@ Operation decode_operation(std::string_view procedure) {
   history::Operation message;
   const bool whole =
       message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) && in.finished();
-  INVARIANT(whole, "there is a procedure in the log that nobody knows");
+  INVARIANT(whole, "the log contains a malformed procedure");
   return operation_from(function, message);
 }
 
@@ -41,7 +41,7 @@ std::string encode(const Response& answer) {
 
 Response decode_answer(std::string_view bytes) {
   history::Operation message;
-  INVARIANT(message.ParseFromString(std::string(bytes)), "an answer cannot be read");
+  INVARIANT(message.ParseFromString(std::string(bytes)), "an answer is malformed");
   return response_from(seedbed::Outcome::kOk, message);
 }
 

@@ -1,4 +1,4 @@
-// Operations of clients as procedures, and answers as bytes.
+// Encodes client operations as procedures, and their answers as bytes.
 #pragma once
 
 #include <string>
@@ -14,15 +14,16 @@ Operation decode_operation(std::string_view procedure);
 std::string encode(const Response& answer);
 Response decode_answer(std::string_view bytes);
 
-// The key by which an operation is at home somewhere: one that it writes, if it writes any. The
-// same operation always has the same.
+// The key that determines the home partition of `operation`: a key that it writes, if there is one.
+// The result depends only on the operation.
 const std::string& home_key(const Operation& operation);
 
-// The name of a client where its last operation is remembered: in the home of that operation.
+// The client's name, pinned to `home`. It is part of the key that records the client's last
+// operation in that partition.
 std::string name_at(uint32_t client, Partition home);
-// Where it stands that a transaction must be put in order again.
+// The key that records a pending restart of the client's transaction.
 std::string again_key(uint32_t client, Partition home);
-// The same by name_at() the client.
+// The same key, for a `name` from name_at().
 std::string again_key(std::string_view name);
 
 }  // namespace seedbed::calvin

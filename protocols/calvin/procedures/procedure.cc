@@ -11,8 +11,8 @@
 namespace seedbed::calvin {
 namespace {
 
-// Finds out what would be touched. What is read to be written counts as written: it may be so next
-// time.
+// Records the keys that a procedure accesses, and changes nothing. A key that is read with the
+// intent to write joins the write set, because the real execution may write it.
 class Reconnaissance final : public Transaction {
  public:
   explicit Reconnaissance(const Peek& peek) : peek_(peek) {}
@@ -44,7 +44,7 @@ class Reconnaissance final : public Transaction {
   Values written_;
 };
 
-// Under its locks, with all that was read collected beforehand.
+// The real execution: the locks are held, and all reads have been collected.
 class LockedTransaction final : public Transaction {
  public:
   LockedTransaction(const Request& request, const Values& reads, const Participant& participant)
@@ -56,7 +56,7 @@ class LockedTransaction final : public Transaction {
     for (const std::string& key : keys) {
       touched_.reads.insert(key);
       if (!declared_.reads.contains(key)) stop_at(key);
-      if (strayed_) return Error::kUnavailable;
+      if (left_footprint_) return Error::kUnavailable;
       found.push_back(value_of(key));
     }
     return found;
@@ -68,8 +68,8 @@ class LockedTransaction final : public Transaction {
   }
   Commit commit() override { return Commit::kDone; }
 
-  // Whether it went beyond what was declared.
-  bool strayed() const { return strayed_; }
+  // True if the procedure has accessed an undeclared key.
+  bool left_footprint() const { return left_footprint_; }
   Values take_written() { return std::move(written_); }
   Footprint take_touched() { return std::move(touched_); }
 
@@ -83,7 +83,7 @@ class LockedTransaction final : public Transaction {
   }
   void stop_at(const std::string& key) {
     const bool own = partition_of(key, participant_.partitions) == participant_.self;
-    if (participant_.rules.stops_at(own)) strayed_ = true;
+    if (participant_.rules.stops_at(own)) left_footprint_ = true;
   }
 
   const Footprint& declared_;
@@ -91,19 +91,20 @@ class LockedTransaction final : public Transaction {
   const Participant& participant_;
   Footprint touched_;
   Values written_;
-  bool strayed_ = false;
+  bool left_footprint_ = false;
 };
 
-// What the client has to be put in order again, if there is anything.
-std::optional<Request> waiting_again(const std::string& again, const Values& reads) {
+// The client's pending restart, which is stored under the key `again`; nothing if there is none.
+std::optional<Request> pending_restart(const std::string& again, const Values& reads) {
   const auto place = reads.find(again);
   if (place == reads.end() || !place->second) return std::nullopt;
   return decode_request(*place->second);
 }
 
-// This very request, once more; unless that was said of a copy of it, or of a later operation.
-Values to_be_run_again(const Request& request, const std::string& again, const Values& reads) {
-  const auto waiting = waiting_again(again, reads);
+// The write that records a restart of `request`. Empty if a later restart, or a restart of a later
+// operation, is already recorded.
+Values restart_record(const Request& request, const std::string& again, const Values& reads) {
+  const auto waiting = pending_restart(again, reads);
   if (waiting && waiting->name > request.name) return {};
   Request next = request;
   ++next.name.restarts;
@@ -151,12 +152,12 @@ Outcome run(const Request& request, const Values& reads, const Participant& part
   const auto answer =
       carry_out_once(decode_operation(request.procedure), request.name.number, client, transaction);
   Outcome outcome;
-  outcome.restarts = transaction.strayed();
+  outcome.restarts = transaction.left_footprint();
   outcome.too_late = !outcome.restarts && !answer;
   outcome.touched = transaction.take_touched();
   if (outcome.restarts) {
     if (participant.rules.notes_restart(participant.leads)) {
-      outcome.writes = to_be_run_again(request, again, reads);
+      outcome.writes = restart_record(request, again, reads);
     }
     return outcome;
   }
@@ -164,7 +165,7 @@ Outcome run(const Request& request, const Values& reads, const Participant& part
     outcome.answer = encode(*answer);
     outcome.writes = transaction.take_written();
   }
-  const auto waiting = waiting_again(again, reads);
+  const auto waiting = pending_restart(again, reads);
   if (waiting && waiting->name.number <= request.name.number) {
     outcome.writes.emplace(again, std::nullopt);
   }

@@ -1,14 +1,14 @@
-// Procedures: what a transaction does, run by every server that takes part in it. A procedure is a
-// client's operation; the log has it with the keys that it may touch. It is a function of what
-// these hold: it sees no clock, no chance, and no server.
+// Procedures: the transaction logic that every active participant runs. A procedure is a client's
+// operation, and is logged with its read and write sets. It is a deterministic function of the
+// values that it reads: it has no access to clocks, randomness or the server.
 //
 //   const std::string procedure = encode(operation);
 //   const Request request = declare({.client = 7, .number = 1}, procedure, home, peek);
-//   const Outcome outcome = run(request, reads, ...);          // the same wherever it is run
+//   const Outcome outcome = run(request, reads, ...);          // the same on every server
 //
-// Which keys a transaction touches may depend on what it reads. Then a reconnaissance finds out
-// what they are at the moment (section 3.2.1); if that has changed when it is run, the transaction
-// changes nothing but that it is to be put in order again.
+// The keys of a dependent transaction depend on the values that it reads. A reconnaissance query
+// predicts them (section 3.2.1). If the prediction is wrong at execution time, the transaction only
+// records that it must restart.
 #pragma once
 
 #include <functional>
@@ -25,44 +25,45 @@
 
 namespace seedbed::calvin {
 
-// What keys hold now, more or less. May block.
+// Reads the current values of `keys` without locks, so they may be stale. May block.
 using Peek = std::function<Result<std::vector<Value>>(const std::vector<std::string>& keys)>;
 
-// Whether the keys that it touches depend on what is there.
+// True for a dependent transaction: one whose keys depend on stored data.
 bool depends_on_data(std::string_view procedure);
 bool depends_on_data(const Operation& operation);
-// Whether it may change anything.
+// True unless the operation is read-only.
 bool writes(std::string_view procedure);
 bool writes(const Operation& operation);
 
-// Blocks as `peek` does. The request with its footprint, found by a run that changes nothing.
-// Nothing if peek failed.
+// Blocks if `peek` does. Returns `request` with the footprint that a reconnaissance run finds, or
+// nothing if `peek` fails.
 std::optional<Request> declare(Request request, const Peek& peek);
-// The same for who has decoded its procedure already.
+// The same, for a caller that has already decoded the procedure into `operation`.
 std::optional<Request> declare(Request request, const Operation& operation, const Peek& peek);
 
 struct Outcome {
-  // It touched what it had not declared: it is in `writes` that it must be run again.
+  // True if the procedure accessed an undeclared key. `writes` then only records the restart.
   bool restarts = false;
-  bool too_late = false;  // the client has done something else since
-  std::string answer;     // for the client, if neither
-  Values writes;          // of all partitions
+  bool too_late = false;  // a later operation of the client has been executed
+  std::string answer;     // set unless `restarts` or `too_late` is true
+  Values writes;          // to all partitions
   Footprint touched;
 };
 
-// Where it is run.
+// The server that runs a procedure.
 struct Participant {
   Partition self{};
   uint32_t partitions = 1;
   bool leads = false;
   Rules rules = Rules();
 };
-// `reads`: what all of the declared keys hold.
+// Runs the procedure of `request`. `reads` has the values of its whole read set.
 Outcome run(const Request& request, const Values& reads, const Participant& participant);
 
-// Where a partition keeps what must be put in order again, a request for each client.
+// The prefix of the keys that record pending restarts, one per client and partition.
 inline constexpr std::string_view kAgain = "again/";
-// And what each client did last there (carry_out_once() in sim/workload/transaction.h).
+// The prefix of the keys that record each client's last operation (see carry_out_once() in
+// sim/workload/transaction.h).
 inline constexpr std::string_view kLast = "last/";
 
 }  // namespace seedbed::calvin

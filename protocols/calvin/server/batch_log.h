@@ -1,5 +1,5 @@
-// BatchLog: the batches of one partition, as its group has agreed on them: one for each epoch, and
-// no gap. Old ones are dropped when nobody needs them any more. Pure.
+// BatchLog: the committed batches of one partition, one per epoch and without gaps. The server
+// drops old batches when they are no longer needed (retention.h). Does no I/O.
 #pragma once
 
 #include <optional>
@@ -14,16 +14,17 @@
 
 namespace seedbed::calvin {
 
-// A batch as its bytes, and who takes part in each of its requests: what others need of it is cut
-// from these.
+// An encoded batch with the participants of each request, so that the part for another partition
+// can be sent without encoding it again.
 class EncodedBatch {
  public:
   EncodedBatch() = default;  // without requests
-  // Nothing if the bytes are no batch. `decoded` is what they say.
+  // Parses `bytes`, and stores the decoded batch in `*decoded`. Returns nothing if `bytes` is
+  // malformed.
   static std::optional<EncodedBatch> of(std::string_view bytes, uint32_t partitions,
                                         LoggedBatch* decoded);
 
-  // Empty, and 0, if it has no requests.
+  // For a batch without requests, bytes() is empty and digest() is 0.
   std::string_view bytes() const { return bytes_; }
   uint64_t digest() const { return digest_; }
 
@@ -35,7 +36,8 @@ class EncodedBatch {
       visit(index, bytes().substr(extents_[index].begin, extents_[index].size));
     }
   }
-  // What `self` takes of it, if it is a batch of its own; `decoded` as of() has it.
+  // The transactions in which `self` participates. The batch must come from the log of `self`, and
+  // `decoded` from of().
   EpochPart own_part(LoggedBatch decoded, Partition self) const;
 
  private:
@@ -49,28 +51,29 @@ class BatchLog {
  public:
   explicit BatchLog(uint32_t partitions) : partitions_(partitions) {}
 
-  // The epochs that are kept: behind `dropped` up to `last`.
+  // The log retains the epochs in (dropped(), last()].
   Epoch dropped() const { return dropped_; }
   Epoch last() const { return last_; }
 
-  // The batch of the next epoch. False, and nothing changes, if it is another one's.
+  // Appends a batch. Returns false, and changes nothing, unless `epoch` is last() + 1.
   bool append(Epoch epoch, EncodedBatch batch);
   void drop_through(Epoch epoch);
 
-  // The batch of that epoch; one without requests if it is not kept. Valid until the log changes.
+  // The batch of `epoch`, or an empty batch if it is not retained. Valid until the log changes.
   const EncodedBatch& at(Epoch epoch) const;
-  // The kept batches that have requests.
+  // The retained batches that are not empty.
   const FlatMap<Epoch, EncodedBatch>& batches() const { return batches_; }
 
   std::string encode() const;
-  // False, and nothing changes, if the bytes are none of that. What this log has beyond them stays.
+  // Replaces this log with the encoded one if that ends at a later epoch. Returns false, and
+  // changes nothing, if `bytes` is malformed.
   bool restore(std::string_view bytes);
 
  private:
   uint32_t partitions_;
   Epoch dropped_ = 0;
   Epoch last_ = 0;
-  FlatMap<Epoch, EncodedBatch> batches_;  // but for the empty ones
+  FlatMap<Epoch, EncodedBatch> batches_;  // empty batches are not stored
 };
 
 }  // namespace seedbed::calvin

@@ -10,21 +10,22 @@ Retention::Retention(const Layout& layout, Partition self, Epoch keep) : keep_(k
   for (uint32_t other = 0; other < layout.partitions(); ++other) {
     if (Partition{other} != self) others_.push_back(layout.members(Partition{other}));
   }
-  needless_ = needless();
+  checkpointed_ = checkpointed_by_majorities();
 }
 
 void Retention::has_checkpoint(NodeId server, Epoch epoch) {
   Epoch& latest = checkpoints_[server];
   latest = std::max(latest, epoch);
-  needless_ = needless();
+  checkpointed_ = checkpointed_by_majorities();
 }
 
 Epoch Retention::dispensable(Epoch completed) const {
-  return std::min(completed > keep_ ? completed - keep_ : 0, needless_);
+  return std::min(completed > keep_ ? completed - keep_ : 0, checkpointed_);
 }
 
-// What a majority has on its disks, somebody has who is up, wherever the group goes on.
-Epoch Retention::needless() const {
+// The last epoch that a majority of every other group has checkpointed. Any majority that keeps
+// such a group running includes a server with that checkpoint.
+Epoch Retention::checkpointed_by_majorities() const {
   Epoch through = std::numeric_limits<Epoch>::max();
   for (const std::vector<NodeId>& group : others_) {
     std::vector<Epoch> latest;

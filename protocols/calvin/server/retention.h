@@ -1,11 +1,11 @@
-// Retention: for how long a server keeps batches, and what it has read, for other partitions. Who
-// is behind must find what it has missed; or else, on disks of its own group, a state that has all
-// of that already.
+// Retention: decides how long a server keeps batches and remote reads for other partitions. A
+// lagging server must be able to get either the data that it missed, or a checkpoint from its own
+// group that makes the data unnecessary.
 //
 //   Retention retention(layout, self, 600);
-//   retention.has_checkpoint(NodeId{4}, 700);       // on its disk
+//   retention.has_checkpoint(NodeId{4}, 700);       // n4 has a durable checkpoint of epoch 700
 //   retention.has_checkpoint(NodeId{5}, 650);
-//   retention.dispensable(1300);                    // 650: two of three can go on from there
+//   retention.dispensable(1300);                    // 650: two of three can resume there
 #pragma once
 
 #include <map>
@@ -19,21 +19,22 @@ namespace seedbed::calvin {
 
 class Retention {
  public:
-  // `keep`: so many epochs are kept in any case.
+  // The last `keep` epochs are always retained.
   Retention(const Layout& layout, Partition self, Epoch keep);
 
-  // That server can go on behind that epoch, whatever happens to it.
+  // Records that `server` has a durable checkpoint of `epoch`, and will never resume from an
+  // earlier one.
   void has_checkpoint(NodeId server, Epoch epoch);
-  // Through there nobody needs anything any more, if all through `completed` is done here.
+  // The last epoch whose data may be dropped, if `completed` is this server's last complete epoch.
   Epoch dispensable(Epoch completed) const;
 
  private:
-  Epoch needless() const;
+  Epoch checkpointed_by_majorities() const;
 
   std::vector<std::vector<NodeId>> others_;  // the groups of the other partitions
   Epoch keep_;
   std::map<NodeId, Epoch> checkpoints_;
-  Epoch needless_;  // through there, by these checkpoints
+  Epoch checkpointed_;  // cached result of checkpointed_by_majorities()
 };
 
 }  // namespace seedbed::calvin
