@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <regex>
 #include <string>
 
 #include "protocols/calvin/spec.h"
@@ -42,7 +43,7 @@ class ScenarioTest : public StormTest {
   }
 };
 
-// But for the one weakness that it has where replication is synchronous: that restarts starve.
+// The only weakness of synchronous replication is that restarts can starve.
 TEST_F(ScenarioTest, TheProtocolPassesAStorm) {
   for (const std::string_view workload : protocols[0].workloads) {
     const Scenario scenario = storm_of(workload);
@@ -55,7 +56,7 @@ TEST_F(ScenarioTest, TheProtocolPassesAStorm) {
   }
 }
 
-// Nothing would ever mend a replica that has come to another state. It stops instead.
+// Nothing repairs a replica that has diverged, so it exits.
 TEST_F(ScenarioTest, AServerThatDiffersFromItsLeaderEndsItsProcess) {
   const auto how_often = [&](const Scenario& scenario) {
     const Tally probes = runner.run(scenario, 1).probes;
@@ -65,8 +66,8 @@ TEST_F(ScenarioTest, AServerThatDiffersFromItsLeaderEndsItsProcess) {
   EXPECT_EQ(how_often(storm()), 0u);
 }
 
-// A leader that is lost takes with it what it has answered. That explains no other wrong answer: a
-// read takes its turn in the order, wherever it is asked for.
+// A failed leader can lose transactions that it has answered. That excuses no other wrong answer,
+// because reads are sequenced too.
 TEST_F(ScenarioTest, AsynchronousReplicationExcusesOnlyWhatWasLost) {
   const Scenario scenario = storm({"options.asynchronous=true"});
   EXPECT_EQ(broken(scenario, "Durable", 3), 0u);
@@ -82,6 +83,18 @@ TEST_F(ScenarioTest, ALaterLossExcusesNoEarlierViolation) {
                                   [](const CheckResult& check) { return check.name == "Lists"; });
   ASSERT_NE(lists, result.checks.end());
   EXPECT_EQ(lists->status, CheckStatus::kViolation);
+}
+
+// In both cases every logged transaction has the right writes, so only the digest shows the key.
+TEST_F(ScenarioTest, EqualStatesNamesAKeyAndBothValues) {
+  const std::regex two_values(R"((a\d+)=.* (instead of|should have written) .*\1=)");
+  for (const char* mutant : {"calvin.b11-mixed-checkpoint", "calvin.ch07-no-log"}) {
+    const RunResult result =
+        runner.run(with(mutant, load_scenario("calvin/crashes", protocols)), 1);
+    const auto check = std::ranges::find(result.checks, "EqualStates", &CheckResult::name);
+    ASSERT_NE(check, result.checks.end());
+    EXPECT_TRUE(std::regex_search(check->message, two_values)) << check->message;
+  }
 }
 
 TEST_F(ScenarioTest, DrawnConfigurationsShowNothingButTheDocumentedWeaknesses) {
@@ -101,7 +114,7 @@ TEST_F(ScenarioTest, AnOptionBelowItsRangeIsRefused) {
   }
 }
 
-// In one of the workloads: each has transactions of another kind.
+// One of the workloads must catch it: each has transactions of a different kind.
 TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
   constexpr std::array<std::string_view, 3> kKinds = {"registers", "foreign_keys", "bank"};
   for (const MutantSpec& mutant : protocols[0].mutants) {

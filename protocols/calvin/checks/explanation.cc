@@ -4,20 +4,23 @@
 
 #include <algorithm>
 
+#include "protocols/calvin/checks/state_difference.h"
+#include "protocols/calvin/convert.h"
 #include "protocols/calvin/core/partitioning.h"
 #include "protocols/calvin/procedures/operation.h"
 #include "protocols/calvin/procedures/procedure.h"
+#include "sim/check/payload.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::calvin {
 namespace {
 
-// What a client did last, and what must be put in order again, stands beside what clients write.
+// True for Calvin's own records: a client's last operation, or a pending restart.
 bool is_own_record(const std::string& key) {
   return key.starts_with(kLast) || key.starts_with(kAgain);
 }
 
-// Amounts are numbers of eight bytes.
+// A value of eight bytes that is not text is printed as an integer.
 std::string in_words(const std::string& value) {
   const bool is_text =
       std::all_of(value.begin(), value.end(), [](char byte) { return byte >= ' ' && byte <= '~'; });
@@ -31,12 +34,13 @@ std::string in_words(const std::string& key, const Value& value) {
     return fmt::format("{} the last operation of {}", value ? "the record of" : "no record of",
                        client);
   }
-  if (key.starts_with(kAgain)) return value ? "the record that it must restart" : "that it is over";
+  if (key.starts_with(kAgain)) return value ? "a restart record" : "no restart record";
   return value ? fmt::format("{}={}", key, in_words(*value)) : fmt::format("{}=none", key);
 }
 
-// Of `all`, what `others` does not have. Values of clients, if any of these differ.
-Values beyond(const Values& all, const Values& others, Partition partition, uint32_t count) {
+// The entries of `all` that belong to `partition` and are absent from `others` or different there.
+Values entries_not_in(const Values& all, const Values& others, Partition partition,
+                      uint32_t count) {
   Values found;
   for (const auto& [key, value] : all) {
     const auto other = others.find(key);
@@ -46,7 +50,7 @@ Values beyond(const Values& all, const Values& others, Partition partition, uint
   return found;
 }
 
-// Whether `own` is what `all` has of the partition's keys.
+// True if `own` equals the entries of `all` that belong to `partition`.
 bool is_same(const Values& own, const Values& all, Partition partition, uint32_t count) {
   auto next = own.begin();
   for (const auto& change : all) {
@@ -61,16 +65,40 @@ void leave_out_own_records(Values* changes) {
   std::erase_if(*changes, [](const auto& change) { return is_own_record(change.first); });
 }
 
+// Formats the client data among `rows`, or else the first of Calvin's own records with its value.
+std::string rows_in_words(Values rows) {
+  const bool has_client_data =
+      !std::ranges::all_of(rows, [](const auto& row) { return is_own_record(row.first); });
+  if (has_client_data) return data_in_words(std::move(rows));
+  const auto& [key, value] = *rows.begin();
+  return fmt::format("{}={}", key, value ? in_words(*value) : "none");
+}
+
 Fact fact_at(const Explanations::Place& place, std::string text) {
   return {.event = place.event, .time = place.time, .node = place.server, .text = std::move(text)};
 }
 
-// What clients have written says more than what servers remember of them.
-Explanations::Difference of_clients(const Explanations::Difference& all) {
+// Leaves out Calvin's own records, unless they are the only difference.
+Explanations::Difference client_data_of(const Explanations::Difference& all) {
   Explanations::Difference difference = all;
   leave_out_own_records(&difference.actual);
   leave_out_own_records(&difference.expected);
   return difference.actual.empty() && difference.expected.empty() ? all : difference;
+}
+
+// The keys in which the state in `report` is wrong, if its digest reveals them.
+std::optional<StateDifference> difference_in(const Report& report, const Order& order,
+                                             const std::vector<Values>& unlogged) {
+  const Partition partition = order.layout().partition_of(report.event.node);
+  const uint32_t count = order.layout().partitions();
+  std::vector<Values> writes;
+  size_t applied = 0;
+  for (const Placed& placed : order.transactions()) {
+    writes.push_back(entries_not_in(placed.changes, {}, partition, count));
+    if (placed.id.epoch <= report.epoch) applied = writes.size();
+  }
+  for (const Values& one : unlogged) writes.push_back(entries_not_in(one, {}, partition, count));
+  return find_difference(writes, applied, report.hash);
 }
 
 }  // namespace
@@ -81,11 +109,11 @@ std::string in_words(const TxnId& id, const Request& request) {
 }
 
 std::string in_words(const Values& changes) {
-  constexpr size_t kMost = 4;
+  constexpr size_t kMaxShown = 4;
   std::vector<std::string> words;
   for (const auto& [key, value] : changes) {
-    if (words.size() == kMost) {
-      words.push_back(fmt::format("{} more", changes.size() - kMost));
+    if (words.size() == kMaxShown) {
+      words.push_back(fmt::format("{} more", changes.size() - kMaxShown));
       break;
     }
     words.push_back(in_words(key, value));
@@ -98,9 +126,18 @@ std::string data_in_words(Values values) {
   return in_words(values);
 }
 
+bool Explanations::needs(Topic topic) {
+  return Reports::needs(topic) || is_about<wire::Overwrite>(topic);
+}
+
 void Explanations::follow(const TraceEvent& event) {
   if (event.index <= seen_ && event.index != kNoEvent) return;
   seen_ = event.index;
+  if (event.kind == EventKind::kSend) {
+    const auto* overwrite = payload_as<wire::Overwrite>(event);
+    if (overwrite != nullptr) unlogged_.push_back(values_in(overwrite->values()));
+    return;
+  }
   for (const Report& report : reports_->due(event)) look(report);
 }
 
@@ -121,17 +158,17 @@ void Explanations::look(const Report& report) {
     if (!right[report.placed->number]) right[report.placed->number] = place;
     return;
   }
-  first_.try_emplace(partition,
-                     Difference{.id = report.id,
-                                .place = place,
-                                .actual = beyond(report.changes, *due, partition, count),
-                                .expected = beyond(*due, report.changes, partition, count)});
+  first_.try_emplace(
+      partition, Difference{.id = report.id,
+                            .place = place,
+                            .actual = entries_not_in(report.changes, *due, partition, count),
+                            .expected = entries_not_in(*due, report.changes, partition, count)});
 }
 
 std::optional<Explanation> Explanations::why(Partition partition) const {
   const auto place = first_.find(partition);
   if (place == first_.end()) return std::nullopt;
-  const Difference difference = of_clients(place->second);
+  const Difference difference = client_data_of(place->second);
   const TxnId& id = difference.id;
   const std::string transaction = in_words(id, reports_->order().find(id)->request);
   const std::string server = fmt::format("n{}", number(difference.place.server));
@@ -145,7 +182,7 @@ std::optional<Explanation> Explanations::why(Partition partition) const {
   why.facts = {decided};
   if (const auto original = original_of(id)) {
     why.message = fmt::format("{} ran {} a second time, and wrote {}", server, transaction, wrote);
-    why.contrast.expected += fmt::format(": it was done already, at {}", to_string(*original));
+    why.contrast.expected += fmt::format(": it was already executed at {}", to_string(*original));
     note_right(partition, *original, "runs {}, the same request, and writes {}", &why);
     if (std::optional<Fact> again = reports_->order().logged(id)) {
       again->text =
@@ -157,7 +194,7 @@ std::optional<Explanation> Explanations::why(Partition partition) const {
   } else {
     why.message = fmt::format("{} ran {}, and wrote {}; it should have written {}", server,
                               transaction, wrote, due);
-    why.contrast.expected += ": what its place in the log makes it write, on every replica";
+    why.contrast.expected += ", as in a serial execution in log order";
     note_right(partition, id, "runs {}, and writes {}", &why);
   }
   std::sort(why.facts.begin(), why.facts.end(),
@@ -165,15 +202,15 @@ std::optional<Explanation> Explanations::why(Partition partition) const {
   return why;
 }
 
-// Who was the first to make of that transaction what is due.
+// Adds the first correct execution of transaction `id` to the facts of `why`.
 void Explanations::note_right(Partition partition, const TxnId& id, std::string_view text,
                               Explanation* why) const {
   const Order& order = reports_->order();
   const Placed& placed = *order.find(id);
   const auto& right = right_[number(partition)];
   if (placed.number >= right.size() || !right[placed.number]) return;
-  Values changes = beyond(placed.changes, {}, partition, order.layout().partitions());
-  changes = of_clients({.actual = std::move(changes)}).actual;
+  Values changes = entries_not_in(placed.changes, {}, partition, order.layout().partitions());
+  changes = client_data_of({.actual = std::move(changes)}).actual;
   why->facts.push_back(fact_at(*right[placed.number],
                                fmt::format(fmt::runtime(text), to_string(id), in_words(changes))));
 }
@@ -185,7 +222,8 @@ std::optional<TxnId> Explanations::original_of(const TxnId& id) const {
   return done && *done < id ? done : std::nullopt;
 }
 
-// Each transaction was run as it should be: it is the time at which its changes count.
+// If every transaction had the right writes, the store has lost some or applied them in the wrong
+// epoch.
 Explanation Explanations::why_state(const Report& report) const {
   const Partition partition = reports_->order().layout().partition_of(report.event.node);
   if (auto why = this->why(partition)) return *std::move(why);
@@ -198,7 +236,14 @@ Explanation Explanations::why_state(const Report& report) const {
   if (const auto last = last_change(partition, report.epoch)) {
     why.contrast.expected += fmt::format("; the last are by {}", words_of(*last, partition));
   }
-  why.facts = {fact(report.event, fmt::format("takes its state as of epoch {}", report.epoch))};
+  why.facts = {fact(report.event, fmt::format("reports its state after epoch {}", report.epoch))};
+  if (const auto difference = difference_in(report, reports_->order(), unlogged_)) {
+    const std::string actual = rows_in_words(difference->actual);
+    const std::string expected = rows_in_words(difference->expected);
+    why.message += fmt::format(": it has {} instead of {}", actual, expected);
+    why.contrast.actual = fmt::format("{}; {}", actual, why.contrast.actual);
+    why.contrast.expected = fmt::format("{}, from {}", expected, why.contrast.expected);
+  }
   return why;
 }
 
@@ -211,8 +256,8 @@ std::string Explanations::what_state_holds(const Report& report, Partition parti
                        words_of(latest->second, partition));
   }
   return fmt::format(
-      "it ran every transaction through {} rightly, yet some of their writes are missing from this "
-      "epoch, or others are in it",
+      "it ran every transaction through {} correctly, but its state lacks some of their writes or "
+      "has others",
       to_string(latest->second));
 }
 
@@ -222,7 +267,7 @@ std::optional<TxnId> Explanations::last_change(Partition partition, Epoch epoch)
   for (size_t left = all.size(); left > 0; --left) {
     const Placed& placed = all[left - 1];
     if (placed.id.epoch > epoch) continue;
-    if (!beyond(placed.changes, {}, partition, order.layout().partitions()).empty())
+    if (!entries_not_in(placed.changes, {}, partition, order.layout().partitions()).empty())
       return placed.id;
   }
   return std::nullopt;
@@ -232,7 +277,7 @@ std::string Explanations::words_of(const TxnId& id, Partition partition) const {
   const Order& order = reports_->order();
   const Placed* placed = order.find(id);
   if (placed == nullptr) return to_string(id);
-  Values changes = beyond(placed->changes, {}, partition, order.layout().partitions());
+  Values changes = entries_not_in(placed->changes, {}, partition, order.layout().partitions());
   leave_out_own_records(&changes);
   return fmt::format("{}, which writes {}", in_words(id, placed->request), in_words(changes));
 }

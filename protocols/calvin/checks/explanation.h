@@ -1,6 +1,6 @@
-// Explanations: states are compared by their digests, which tell nobody anything. This finds the
-// first transaction of which a server has made something else than the order does, and says which
-// values these are, who asked for it, and who has made of it what is due.
+// Explanations: turns a mismatch of state digests into keys and values. It finds the first
+// transaction whose writes on a server differ from those of the serial execution. If there is none,
+// it derives the differing keys from the digest (state_difference.h).
 //
 //   auto explanations = setup.views->get<Explanations>(reports);
 //   explanations->follow(event);                              // in on_event()
@@ -21,11 +21,11 @@
 
 namespace seedbed::calvin {
 
-// "transaction 93.0.0, transfer(a1,a2,30) of c9": with its place in the order.
+// Formats a transaction: "transaction 93.0.0, transfer(a1,a2,30) of c9".
 std::string in_words(const TxnId& id, const Request& request);
-// "a1=70, a2=130"; what is there for the protocol itself is named. "nothing" if there is none.
+// Formats writes: "a1=70, a2=130", or "nothing". Calvin's own records are described in words.
 std::string in_words(const Values& changes);
-// The same without what is there for the protocol itself.
+// Like in_words(), but leaves out Calvin's own records.
 std::string data_in_words(Values values);
 
 struct Explanation {
@@ -36,7 +36,7 @@ struct Explanation {
 
 class Explanations {
  public:
-  // Where a transaction was executed.
+  // The server and the event at which a transaction was executed.
   struct Place {
     EventIndex event{};
     Time time{};
@@ -45,19 +45,22 @@ class Explanations {
   struct Difference {
     TxnId id;
     Place place;
-    Values actual;    // of the keys that differ
-    Values expected;  // the same
+    Values actual;    // the server's writes that the serial execution lacks
+    Values expected;  // the serial execution's writes that the server lacks
   };
 
   explicit Explanations(ReportsPtr reports)
       : reports_(std::move(reports)), right_(reports_->order().layout().partitions()) {}
 
-  // Takes in an event, unless it has seen it.
+  // The events and topics that follow() needs, including those of Reports.
+  static EventKinds interests() { return Reports::interests().with(EventKind::kSend); }
+  static bool needs(Topic topic);
+  // Processes `event`, unless it has been processed already.
   void follow(const TraceEvent& event);
-  // Why a server of that partition does not hold what it should; nothing if each has made of every
-  // transaction what the order does.
+  // Describes the first transaction that a server of `partition` executed with wrong writes.
+  // Returns nothing if there is none.
   std::optional<Explanation> why(Partition partition) const;
-  // Why that state, which a server tells, is not what the order makes.
+  // Describes how the state in `report` differs from the result of the serial execution.
   Explanation why_state(const Report& report) const;
 
  private:
@@ -67,14 +70,15 @@ class Explanations {
   void note_right(Partition partition, const TxnId& id, std::string_view text,
                   Explanation* why) const;
   std::string what_state_holds(const Report& report, Partition partition) const;
-  // Where that request was done before; nothing if it was not.
+  // The position at which the operation of `id` was executed earlier; nothing if it was not.
   std::optional<TxnId> original_of(const TxnId& id) const;
 
   ReportsPtr reports_;
-  // Who was the first to do what is due: by partition, and the number of the transaction.
+  // The first correct execution of each transaction, by partition and Placed::number.
   std::vector<std::vector<std::optional<Place>>> right_;
   std::map<Partition, Difference> first_;
-  HashMap<NodeId, TxnId> latest_;  // that was run there
+  HashMap<NodeId, TxnId> latest_;  // the latest transaction that each server has executed
+  std::vector<Values> unlogged_;   // writes that were sent without being logged
   EventIndex seen_ = kNoEvent;
 };
 using ExplanationsPtr = std::shared_ptr<Explanations>;

@@ -1,6 +1,8 @@
-// EqualStates and SerialOracle: what servers hold.
+// EqualStates and SerialOracle: checks of the servers' states.
 #include <fmt/format.h>
 
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,7 +17,7 @@ namespace {
 
 using Kind = Report::Kind;
 
-bool tells_a_state(const Report& report) {
+bool reports_a_state(const Report& report) {
   return report.kind == Kind::kCompleted || report.kind == Kind::kCheckpointed ||
          (report.kind == Kind::kBegan && report.epoch > 0);
 }
@@ -30,10 +32,10 @@ class EqualStates final : public ReportChecker {
                    }}) {}
 
   EventKinds interests() const override {
-    return ReportChecker::interests().with(EventKind::kReached);
+    return Explanations::interests().with(EventKind::kReached);
   }
   bool needs(Topic topic) const override {
-    return topic.kind == EventKind::kReached || ReportChecker::needs(topic);
+    return topic.kind == EventKind::kReached || Explanations::needs(topic);
   }
 
   void on_event(const TraceEvent& event) override {
@@ -46,38 +48,49 @@ class EqualStates final : public ReportChecker {
   // The exit repairs the replica, but either its state or the comparison was wrong.
   void check_exit(const TraceEvent& event) {
     if (event.name != "calvin.differed") return;
+    const Fact exits = fact(event, "exits, because its state differs from its leader's");
+    if (auto why = explain(partition_of(event.node))) {
+      why->facts.push_back(exits);
+      return violate(event, std::move(why->message), std::move(why->facts),
+                     std::move(why->contrast));
+    }
     violate(event,
             fmt::format("n{} exits because its state differs from the state of its leader",
                         number(event.node)),
-            {fact(event, "finds another digest of the state in the log than its own")},
+            {exits},
             {.actual = "two digests for the state after one epoch",
              .expected = "the same digest on all replicas"});
   }
 
   void judge(const Report& report) override {
     const bool starts = report.event.kind == EventKind::kStart;
-    if (!starts && !tells_a_state(report)) return;
+    if (!starts && !reports_a_state(report)) return;
     if (!starts) {
       evaluated();
       view_.state = name_of(partition_of(report.event.node));
       view_.version.assign(1, {.source = 0, .count = report.epoch});
       view_.value = report.hash;
       view_.past = report.kind == Kind::kCheckpointed;
+      const Partition partition = partition_of(report.event.node);
+      if (report.hash != order().hash(report.epoch, partition))
+        first_wrong_.try_emplace(partition, report);
     }
     coherence_.on_event(report.event);
     if (!coherence_.violated()) return;
-    const Partition partition = partition_of(report.event.node);
-    auto why = explanations_->why(partition);
-    const bool is_wrong =
-        tells_a_state(report) && report.hash != order().hash(report.epoch, partition);
-    if (!why && is_wrong) why = explanations_->why_state(report);
-    if (why) {
+    if (auto why = explain(partition_of(report.event.node))) {
       return violate(report.event, std::move(why->message), std::move(why->facts),
                      std::move(why->contrast));
     }
     CheckResult found = coherence_.result();
     conclude(found.status, std::move(found.message), std::move(found.facts), found.event,
              std::move(found.contrast));
+  }
+
+  // Of two different states after one epoch, at least one differs from the serial execution.
+  std::optional<Explanation> explain(Partition partition) const {
+    const auto wrong = first_wrong_.find(partition);
+    if (wrong == first_wrong_.end()) return explanations_->why(partition);
+    return explanations_->why_state(wrong->second);
   }
 
   const std::string& name_of(Partition partition) {
@@ -87,7 +100,8 @@ class EqualStates final : public ReportChecker {
   }
 
   ExplanationsPtr explanations_;
-  std::vector<std::string> names_;  // of the partitions
+  std::vector<std::string> names_;           // of the partitions
+  std::map<Partition, Report> first_wrong_;  // the first state that is not the serial one
   ReplicaView view_;
   CoherenceChecker coherence_;
 };
@@ -97,6 +111,9 @@ class SerialOracle final : public ReportChecker {
   SerialOracle(ReportsPtr reports, ExplanationsPtr explanations)
       : ReportChecker("SerialOracle", std::move(reports)), explanations_(std::move(explanations)) {}
 
+  EventKinds interests() const override { return Explanations::interests(); }
+  bool needs(Topic topic) const override { return Explanations::needs(topic); }
+
   void on_event(const TraceEvent& event) override {
     explanations_->follow(event);
     ReportChecker::on_event(event);
@@ -104,7 +121,7 @@ class SerialOracle final : public ReportChecker {
 
  private:
   void judge(const Report& report) override {
-    if (!tells_a_state(report)) return;
+    if (!reports_a_state(report)) return;
     evaluated();
     const Partition partition = partition_of(report.event.node);
     if (order().hash(report.epoch, partition) == report.hash) return;
