@@ -62,5 +62,15 @@ TEST_F(RetainsTest, ACheckpointIsAnnouncedOnlyAfterItWasWritten) {
   EXPECT_TRUE(checker->violated());
 }
 
+TEST_F(RetainsTest, AServerNeverResumesBeforeACheckpointThatItAnnounced) {
+  checkpoint(4, 20, true);
+  wire::Began began;
+  for (const Epoch epoch : {20U, 19U}) {
+    began.set_epoch(epoch);
+    checker->on_event(message_event(EventKind::kProbe, NodeId{4}, began));
+    EXPECT_EQ(checker->violated(), epoch < 20);
+  }
+}
+
 }  // namespace
 }  // namespace seedbed::calvin

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -29,7 +30,7 @@ class Retains final : public Checker {
   EventKinds interests() const override { return Order::interests().with(EventKind::kSend); }
   bool needs(Topic topic) const override {
     return Order::needs(topic) || topic.kind == EventKind::kDurable ||
-           is_about<wire::Checkpointed, wire::HasCheckpoint, wire::Retained>(topic);
+           is_about<wire::Began, wire::Checkpointed, wire::HasCheckpoint, wire::Retained>(topic);
   }
 
   void on_event(const TraceEvent& event) override {
@@ -39,6 +40,9 @@ class Retains final : public Checker {
       checkpoints.written = checkpoints.taken;
     } else if (const auto* taken = payload_as<wire::Checkpointed>(event)) {
       checkpoints_[event.node].taken = taken->epoch();
+      check_not_before_announced(event, taken->epoch(), "takes");
+    } else if (const auto* began = payload_as<wire::Began>(event)) {
+      check_not_before_announced(event, began->epoch(), "resumes from");
     } else if (const auto* announced = payload_as<wire::HasCheckpoint>(event)) {
       check_announcement(event, announced->epoch());
     } else if (const auto* retained = payload_as<wire::Retained>(event)) {
@@ -53,7 +57,7 @@ class Retains final : public Checker {
   struct Checkpoints {
     Epoch taken = 0;      // the last one
     Epoch written = 0;    // the last one after which the disk has made anything durable
-    Epoch announced = 0;  // the highest one that other partitions were told of
+    Epoch announced = 0;  // the highest one announced to other partitions
   };
   struct Group {
     Epoch completed = 0;  // the highest that a member has reported
@@ -71,6 +75,20 @@ class Retains final : public Checker {
             {.actual = fmt::format("a checkpoint of epoch {} is announced", epoch),
              .expected = fmt::format("at most epoch {}, the last one that it has written",
                                      checkpoints.written)});
+  }
+
+  void check_not_before_announced(const TraceEvent& event, Epoch epoch, std::string_view verb) {
+    const Epoch announced = checkpoints_[event.node].announced;
+    if (epoch >= announced) return;
+    const std::string what = fmt::format("{} a checkpoint of epoch {}", verb, epoch);
+    violate(
+        event,
+        fmt::format("n{} {}, though it has announced one of epoch {}", number(event.node), what,
+                    announced),
+        {fact(event, what)},
+        {.actual = "it " + what,
+         .expected = fmt::format(
+             "epoch {} or later: other partitions may have dropped the earlier ones", announced)});
   }
 
   void check_retained(const TraceEvent& event, const wire::Retained& retained) {

@@ -1,5 +1,5 @@
-// What servers send each other: batches and reads within a replica, and whatever somebody has
-// missed.
+// Messages between servers: batches and remote reads within a replica, and retries for missing
+// ones.
 #include <algorithm>
 #include <utility>
 
@@ -10,10 +10,11 @@
 namespace seedbed::calvin {
 namespace {
 
-constexpr Epoch kMostAtOnce = 200;  // batches in an answer
-constexpr Duration kAskAfter = 25ms;
-// Who has been asked so often in vain, is asked only at each so manieth look: it may be cut off.
-constexpr size_t kAtEachLook = 4;
+constexpr Epoch kMaxBatchesPerReply = 200;
+constexpr Duration kRetryInterval = 25ms;
+// After this many unanswered rounds, a request is repeated only once in this many rounds, because
+// the receiver may be unreachable.
+constexpr size_t kBackoffRounds = 4;
 
 void to_wire(const EncodedBatch& batch, Partition reader, wire::Batches::Batch* message) {
   message->set_digest(batch.digest());
@@ -80,8 +81,9 @@ void Server::send_batches(NodeId to, Epoch first, Epoch last) {
   env_.send(to, std::move(message));
 }
 
-// Section 3.1, asynchronous replication: in this replica nobody waits for the others.
-void Server::take_at_once(std::string_view bytes) {
+// Asynchronous replication (section 3.1): the leader's replica executes a batch without waiting for
+// the other replicas.
+void Server::execute_speculatively(std::string_view bytes) {
   LoggedBatch batch;
   const EncodedBatch encoded = *EncodedBatch::of(bytes, layout_.partitions(), &batch);
   for (uint32_t other = 0; other < layout_.partitions(); ++other) {
@@ -127,7 +129,7 @@ void Server::send_reads(NodeId to, const TxnId& id, const Reads& reads) {
   env_.send(to, std::move(message));
 }
 
-void Server::tell_all(const Values& writes) {
+void Server::broadcast_writes(const Values& writes) {
   wire::Overwrite message;
   for (const auto& [key, value] : writes) add_value(key, value, message.add_values());
   for (uint32_t partition = 0; partition < layout_.partitions(); ++partition) {
@@ -137,13 +139,13 @@ void Server::tell_all(const Values& writes) {
   }
 }
 
-// --- What was missed ---
+// --- Missing batches and remote reads ---
 
 void Server::on_ask(NodeId from, const wire::Ask& message) {
   const Epoch first = message.first();
   bool too_late = first != 0 && first <= log_.dropped();
   if (first > log_.dropped() && first <= log_.last()) {
-    send_batches(from, first, std::min(log_.last(), first + kMostAtOnce - 1));
+    send_batches(from, first, std::min(log_.last(), first + kMaxBatchesPerReply - 1));
   }
   for (const wire::TxnId& wanted : message.reads()) {
     const TxnId id = from_wire(wanted);
@@ -158,10 +160,10 @@ bool Server::waits_for_others() const {
   return scheduler_.settled() < scheduler_.latest() || executor_.is_busy();
 }
 
-void Server::keep_asking() {
+void Server::run_retries() {
   for (;;) {
     while (!waits_for_others()) missed_.wait();
-    env_.sleep(kAskAfter);
+    env_.sleep(kRetryInterval);
     for (uint32_t other = 0; other < layout_.partitions(); ++other) {
       if (Partition{other} != self_) ask(Partition{other});
     }
@@ -172,8 +174,8 @@ void Server::keep_asking() {
 void Server::ask(Partition partition) {
   const Epoch first = scheduler_.first_missing(partition);
   const bool misses_batch = first <= scheduler_.latest();
-  if (const auto turn = turn_to_ask(batches_asked_[number(partition)],
-                                    misses_batch ? TxnId{.epoch = first} : TxnId())) {
+  if (const auto turn = next_attempt(batch_retries_[number(partition)],
+                                     misses_batch ? TxnId{.epoch = first} : TxnId())) {
     late_ = true;
     wire::Ask message;
     message.set_first(first);
@@ -182,24 +184,24 @@ void Server::ask(Partition partition) {
   std::vector<Executor::Missing> missing = executor_.missing();
   std::erase_if(missing, [&](const Executor::Missing& one) { return one.from != partition; });
   const TxnId oldest = missing.empty() ? TxnId() : missing.front().id;
-  if (const auto turn = turn_to_ask(reads_asked_[number(partition)], oldest)) {
+  if (const auto turn = next_attempt(read_retries_[number(partition)], oldest)) {
     wire::Ask message;
     for (const Executor::Missing& one : missing) to_wire(one.id, message.add_reads());
     env_.send(layout_.nearest(partition, env_.self(), *turn), std::move(message));
   }
 }
 
-// Only for what was missed at the last look, too: first in its own replica; if that does not help,
-// in the others.
-std::optional<size_t> Server::turn_to_ask(Asked& asked, const TxnId& oldest) {
-  if (oldest == TxnId() || oldest != asked.oldest) {
-    asked = {.oldest = oldest};
+// Returns the attempt number for Layout::nearest() if a request is due in this round. An item is
+// requested only if it was already missing in the previous round.
+std::optional<size_t> Server::next_attempt(Retry& retry, const TxnId& oldest) {
+  if (oldest == TxnId() || oldest != retry.oldest) {
+    retry = {.oldest = oldest};
     return std::nullopt;
   }
-  const size_t look = asked.looks++;
-  if (look >= kAtEachLook && look % kAtEachLook != 0) return std::nullopt;
-  if (asked.turn > 0) env_.reached("calvin.asked_another_replica");
-  return asked.turn++;
+  const size_t round = retry.rounds++;
+  if (round >= kBackoffRounds && round % kBackoffRounds != 0) return std::nullopt;
+  if (retry.turn > 0) env_.reached("calvin.asked_another_replica");
+  return retry.turn++;
 }
 
 void Server::fetch_checkpoint() {

@@ -1,4 +1,4 @@
-// Section 3.2: from the batches of all partitions to state and answers.
+// Section 3.2: executes the batches of all partitions, and answers clients.
 #include <utility>
 
 #include "protocols/calvin/convert.h"
@@ -11,11 +11,12 @@ constexpr Site kSlowWorker("calvin.slow_worker", ChoiceClass::kFault);
 
 }  // namespace
 
-// Whatever can go on, does.
+// Schedules and executes everything that is ready.
 void Server::advance() {
-  if (scheduler_.is_void()) return give_up("calvin.gave_up", "it has executed what no log has");
+  if (scheduler_.is_void())
+    return exit_to_recover("calvin.gave_up", "it has executed what no log has");
   if (comparison_.differs()) {
-    return give_up("calvin.differed", "it holds something else than its leader");
+    return exit_to_recover("calvin.differed", "it holds something else than its leader");
   }
   while (auto epoch = scheduler_.next(late_)) {
     report(*epoch);
@@ -23,18 +24,18 @@ void Server::advance() {
     late_ = false;
   }
   executor_.settle(scheduler_.settled());
-  while (executor_.take_effects(&effects_)) carry_out(effects_);
+  while (executor_.take_effects(&effects_)) apply_effects(effects_);
   if (waits_for_others()) missed_.notify_all();
 }
 
-// What it holds is worth nothing. The last checkpoint may be: it begins from there.
-void Server::give_up(ProbeName probe, std::string_view why) {
-  if (std::exchange(giving_up_, true)) return;
+// The state in memory is invalid. The server exits, and restarts from its last checkpoint.
+void Server::exit_to_recover(ProbeName probe, std::string_view why) {
+  if (std::exchange(exiting_, true)) return;
   env_.reached(probe);
   env_.spawn("give up", [this, why] { env_.fail_stop(why); });
 }
 
-void Server::carry_out(const Effects& effects) {
+void Server::apply_effects(const Effects& effects) {
   for (const TxnId& id : effects.locked) {
     to_wire(id, locked_.mutable_id());
     env_.probe(locked_);
@@ -58,7 +59,7 @@ void Server::carry_out(const Effects& effects) {
   if (!effects.epochs.empty()) end_epochs(effects.epochs);
 }
 
-// Phase 5. A checkpoint may have taken the place of all this meanwhile.
+// Phase 5. Does nothing if an installed checkpoint has superseded the transaction.
 void Server::execute(const TxnId& id) {
   if (!executor_.is_running(id)) return;
   const Executor::Running& running = executor_.at(id);
@@ -117,7 +118,8 @@ Participant Server::participant() const {
       .self = self_, .partitions = layout_.partitions(), .leads = leads_, .rules = options_.rules};
 }
 
-// Every server of the home knows; a client waits at one of them.
+// Every replica of the home partition computes the answer. Only a server at which the client waits
+// sends it.
 void Server::answer(const Request& request, const Outcome& outcome) {
   const auto waiting = waiting_.find({request.name.client, request.name.number});
   if (outcome.restarts || waiting == waiting_.end()) return;

@@ -1,4 +1,4 @@
-// Section 3.1: the way of a request into the log.
+// Section 3.1: takes client requests into the partition's log.
 #include <algorithm>
 #include <utility>
 
@@ -11,11 +11,12 @@ namespace seedbed::calvin {
 namespace {
 
 constexpr Duration kPeekTime = 40ms;
-constexpr Epoch kMostAhead = 100;  // epochs that a leader opens before it has executed earlier ones
+// A leader proposes at most this many epochs beyond the last one that it has completed.
+constexpr Epoch kMaxEpochsAhead = 100;
 
 }  // namespace
 
-// --- What clients ask ---
+// --- Client requests ---
 
 Request Server::request_of(const wire::Submit::Request& asked) const {
   return {.name = {.client = asked.client(), .number = asked.number()},
@@ -26,7 +27,7 @@ Request Server::request_of(const wire::Submit::Request& asked) const {
 
 Result<wire::Submit::Response> Server::on_submit(const wire::Submit::Request& request) {
   const Operation what = decode_operation(request.procedure());
-  if (!options_.rules.orders(writes(what))) return run_beside(request, what);
+  if (!options_.rules.orders(writes(what))) return run_unordered(request, what);
   const OperationName operation{request.client(), request.number()};
   const NodeTime deadline = env_.now() + options_.patience;
   ++waiting_[operation].requests;
@@ -46,9 +47,9 @@ Result<wire::Submit::Response> Server::on_submit(const wire::Submit::Request& re
   return *answer;
 }
 
-// Without a place in the order, with whatever is there at the moment.
-Result<wire::Submit::Response> Server::run_beside(const wire::Submit::Request& asked,
-                                                  const Operation& operation) {
+// Executes a request on the current state, bypassing the log (Rules::orders).
+Result<wire::Submit::Response> Server::run_unordered(const wire::Submit::Request& asked,
+                                                     const Operation& operation) {
   const auto request = declare_footprint(request_of(asked), operation);
   if (!request) return Error::kTimeout;
   const KeySet& wanted = request->footprint.reads;
@@ -59,11 +60,11 @@ Result<wire::Submit::Response> Server::run_beside(const wire::Submit::Request& a
   for (size_t i = 0; i < keys.size(); ++i) reads.emplace(keys[i], (*found)[i]);
   const Outcome outcome = run(*request, reads, participant());
   executor_.overwrite(outcome.writes);
-  if (!outcome.writes.empty()) tell_all(outcome.writes);
+  if (!outcome.writes.empty()) broadcast_writes(outcome.writes);
   return response_to(*request, outcome);
 }
 
-// A first guess needs nobody else, unless the keys depend on what is there.
+// Reconnaissance reads from other partitions only for a dependent transaction or a restart.
 std::optional<Request> Server::declare_footprint(Request request, const Operation& operation) {
   const bool ask_others = request.name.restarts > 0 || depends_on_data(operation);
   return declare(
@@ -73,7 +74,7 @@ std::optional<Request> Server::declare_footprint(Request request, const Operatio
 
 Result<std::vector<Value>> Server::peek(const std::vector<std::string>& keys, bool ask_others) {
   std::vector<Value> found(keys.size());
-  std::map<Partition, std::vector<size_t>> elsewhere;  // places in `keys`
+  std::map<Partition, std::vector<size_t>> elsewhere;  // indexes into `keys`
   for (size_t i = 0; i < keys.size(); ++i) {
     const Partition partition = partition_of(keys[i], layout_.partitions());
     if (partition == self_) {
@@ -111,11 +112,11 @@ Result<std::vector<Value>> Server::ask_for_values(Partition partition,
 
 // --- Epochs ---
 
-void Server::keep_sequencing() {
+void Server::run_sequencer() {
   constexpr Duration kShortest = 1ms;
   for (;;) {
     if (!leads_) {
-      hand_in();
+      forward_to_leader();
       requested_.wait_for(sequencer_.is_empty() ? kForever : SequencerOptions().again);
       continue;
     }
@@ -125,9 +126,9 @@ void Server::keep_sequencing() {
   }
 }
 
-// Where others are ahead, they wait for this partition.
+// If another partition is ahead, all schedulers wait for this one, so the next epoch opens at once.
 Duration Server::until_next_epoch() {
-  if (opened_ >= executor_.store().completed() + kMostAhead) return options_.epoch;
+  if (opened_ >= executor_.store().completed() + kMaxEpochsAhead) return options_.epoch;
   if (opened_ < scheduler_.latest()) return Duration::zero();
   const Duration length = sequencer_.has_new() ? options_.epoch : options_.idle_epoch;
   return opened_at_ + length - env_.now();
@@ -146,11 +147,11 @@ bool Server::open_epoch() {
   }
   opened_ = batch.epoch;
   opened_at_ = now;
-  if (options_.asynchronous) take_at_once(encode(batch));
+  if (options_.asynchronous) execute_speculatively(encode(batch));
   return true;
 }
 
-void Server::hand_in() {
+void Server::forward_to_leader() {
   const auto leader = member_.leader();
   if (!leader || *leader == env_.self()) return;
   wire::HandIn message;
@@ -162,24 +163,24 @@ void Server::hand_in() {
 
 // --- Restarts (section 3.2.1) ---
 
-// All members know what must be put in order again; whoever leads does it. It knows the whole log,
-// so it does it once.
+// Every member records pending restarts, and the leader sequences them. The leader has applied the
+// whole log, so it sequences each restart only once.
 void Server::find_restarts() {
   for (const auto& [key, value] : executor_.store().beginning_with(kAgain)) {
     const std::optional<Request> request = decode_request(value);
-    INVARIANT(request.has_value(), "{} holds no request", key);
+    INVARIANT(request.has_value(), "the value of {} is not a request", key);
     if (sequencer_.knows(request->name) || !declaring_.insert(request->name).second) continue;
-    env_.spawn("restart", [this, request = *request] { put_in_order_again(request); });
+    env_.spawn("restart", [this, request = *request] { resequence(request); });
   }
 }
 
-void Server::put_in_order_again(Request request) {
+void Server::resequence(Request request) {
   const RequestName name = request.name;
   const Operation operation = decode_operation(request.procedure);
   const auto declared = declare_footprint(std::move(request), operation);
   declaring_.erase(name);
   if (!declared || !leads_) return;
-  // Meanwhile somebody else may have done it.
+  // The restart may have been executed while the reconnaissance was blocked.
   for (const auto& [key, value] : executor_.store().beginning_with(kAgain)) {
     const auto still = decode_request(value);
     if (!still || still->name != name) continue;

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "protocols/calvin/core/partitioning.h"
+#include "protocols/calvin/procedures/operation.h"
 #include "sim/core/bytes.h"
 #include "sim/core/check.h"
 
@@ -35,15 +37,19 @@ Server::Server(Env& env, Layout layout, ServerOptions options)
       member_(env, group_of(env, layout_, options_.group), *this),
       requested_(env.scheduler()),
       answered_(env.scheduler()),
-      batches_asked_(layout_.partitions()),
-      reads_asked_(layout_.partitions()),
+      batch_retries_(layout_.partitions()),
+      read_retries_(layout_.partitions()),
       missed_(env.scheduler()) {}
 
 void Server::start() {
+  // Otherwise this server could not answer a duplicate request, or find pending restarts.
+  const std::string record = again_key(0, self_);
+  INVARIANT(partition_of(record, layout_.partitions()) == self_,
+            "{} is pinned to partition {}, but is stored in another one", record, number(self_));
   if (number(env_.incarnation()) == 1) describe_checkpoint(StateOrigin::kRecovered, "");
   listen();
-  env_.spawn("sequencer", [this] { keep_sequencing(); });
-  env_.spawn("ask", [this] { keep_asking(); });
+  env_.spawn("sequencer", [this] { run_sequencer(); });
+  env_.spawn("ask", [this] { run_retries(); });
   member_.run();
 }
 
@@ -52,7 +58,7 @@ void Server::start() {
 void Server::apply(const raft::Entry& command) {
   LoggedBatch batch;
   auto encoded = EncodedBatch::of(std::string_view(command.data), layout_.partitions(), &batch);
-  INVARIANT(encoded.has_value(), "entry {} is no batch", command.index);
+  INVARIANT(encoded.has_value(), "entry {} is not a batch", command.index);
   const Epoch epoch = batch.epoch;
   sequencer_.in_order(epoch, batch.requests);
   comparison_.told(batch.state);
@@ -68,7 +74,8 @@ void Server::apply(const raft::Entry& command) {
   advance();
 }
 
-// The state behind a point of the order, and the log from there on: both go on meanwhile.
+// A snapshot has the state after the last complete epoch, and the retained batches, which include
+// all later epochs. Execution does not pause for it.
 std::string Server::snapshot() const {
   const EncodedCheckpoint checkpoint = executor_.encoded_checkpoint();
   wire::Checkpointed checkpointed;
@@ -100,7 +107,18 @@ bool Server::restore(std::string_view state) {
   return true;
 }
 
-// So this server will never ask others for anything older.
+// The leader's log is longer than this server's, but its execution may be further behind. Storing
+// its state would undo a checkpoint that this server has announced, and other partitions may
+// already have dropped the epochs in between.
+std::optional<std::string> Server::merge_snapshot(std::string_view received) {
+  ByteReader in(received);
+  if (in.u64() >= executor_.store().completed()) return std::nullopt;
+  in.string_view();                                          // the leader's state
+  if (!log_.restore(in.string_view())) return std::nullopt;  // restore() reports it
+  return snapshot();
+}
+
+// Announces a durable checkpoint, so that other partitions may drop the data that it covers.
 void Server::kept(std::string_view state) {
   wire::HasCheckpoint message;
   message.set_epoch(ByteReader(state).u64());
@@ -136,7 +154,8 @@ void Server::schedule_own_log() {
   advance();
 }
 
-// The log is known up to its end: the next epoch is the one behind it, whatever was opened before.
+// A new leader has applied the whole log, so it continues after the log's last epoch, regardless of
+// what it proposed in earlier terms.
 void Server::lead(raft::Term) {
   env_.reached("calvin.took_over");
   leads_ = true;
@@ -145,7 +164,7 @@ void Server::lead(raft::Term) {
   requested_.notify_all();
 }
 
-// Only the office is lost. Whoever leads next puts in order what this one could not.
+// A deposed leader continues as a follower. The next leader sequences its pending requests.
 bool Server::deposed(raft::Term) {
   env_.reached("calvin.stepped_down");
   leads_ = false;

@@ -1,15 +1,15 @@
-// Server: one partition of one replica. It is a sequencer, which takes requests; a member of the
-// group that keeps the partition's log, one batch for each epoch; and a scheduler, which executes
-// the one order of all partitions' batches.
+// Server: one partition of one replica. It has three roles: a sequencer, which accepts requests; a
+// member of the Raft group that replicates the partition's log, one batch per epoch; and a
+// scheduler, which executes the global order of all partitions' batches.
 //
 //   client -> sequencer -> leader of the group -> log -> all replicas
 //   in each replica: batches of all partitions -> order -> locks -> phases -> state, answer
 //
-// Replicas never ask each other what to do: they have the same logs, and come to the same state.
-// Only who has missed something asks another one for it, in its own replica first.
+// Replicas do not coordinate execution: they have the same logs, so they reach the same state. A
+// server that misses a message requests it again, first within its own replica.
 //
-// sequencing.cc has the way into the log, exchange.cc what servers send each other, execution.cc
-// the way from the logs to state and answers.
+// sequencing.cc takes requests into the log, exchange.cc handles the messages between servers, and
+// execution.cc executes the logs and answers clients.
 #pragma once
 
 #include <map>
@@ -38,15 +38,15 @@
 namespace seedbed::calvin {
 
 struct ServerOptions {
-  raft::GroupOptions group;  // the voters are filled in
+  raft::GroupOptions group;  // the server sets config.voters
   Duration epoch = 10ms;
-  Duration idle_epoch = 50ms;  // where nobody asks for anything
-  Duration patience = 2s;      // for so long a client is kept waiting
-  Epoch keep = 600;            // for so many epochs at least others may ask for what was
-  // Whether a batch is executed in the replica of its leader before it is in the log for good.
+  Duration idle_epoch = 50ms;  // the length of an epoch without requests
+  Duration patience = 2s;      // how long the server waits for a request's result
+  Epoch keep = 600;            // minimum retention of batches and remote reads
+  // If true, the leader's replica executes a batch before it is committed.
   bool asynchronous = false;
   Rules rules = Rules();
-  bool reports_retention = false;  // in probes, for the check Retains
+  bool reports_retention = false;  // emit the probes that the check Retains reads
 };
 
 class Server final : public Process, private raft::GroupService {
@@ -60,12 +60,13 @@ class Server final : public Process, private raft::GroupService {
   void apply(const raft::Entry& command) override;
   std::string snapshot() const override;
   bool restore(std::string_view state) override;
+  std::optional<std::string> merge_snapshot(std::string_view received) override;
   void kept(std::string_view state) override;
   void lead(raft::Term term) override;
   bool deposed(raft::Term term) override;
-  // Goes on from there, unless it is further already.
+  // Resumes execution from `checkpoint`, unless the server has already completed its epoch.
   void install(Checkpoint checkpoint);
-  // Schedules the batches of its own log that the executor has not had yet.
+  // Gives the scheduler the batches of this partition's log that it still lacks.
   void schedule_own_log();
 
   // --- description.cc ---
@@ -74,49 +75,49 @@ class Server final : public Process, private raft::GroupService {
 
   // --- sequencing.cc ---
   Request request_of(const wire::Submit::Request& asked) const;
-  // These block.
+  // The functions of this group may block.
   Result<wire::Submit::Response> on_submit(const wire::Submit::Request& request);
-  Result<wire::Submit::Response> run_beside(const wire::Submit::Request& asked,
-                                            const Operation& operation);
+  Result<wire::Submit::Response> run_unordered(const wire::Submit::Request& asked,
+                                               const Operation& operation);
   std::optional<Request> declare_footprint(Request request, const Operation& operation);
   Result<std::vector<Value>> peek(const std::vector<std::string>& keys, bool ask_others);
   Result<std::vector<Value>> ask_for_values(Partition partition,
                                             const std::vector<std::string>& keys);
-  [[noreturn]] void keep_sequencing();
-  void put_in_order_again(Request request);
+  [[noreturn]] void run_sequencer();
+  void resequence(Request request);
 
   Duration until_next_epoch();
   bool open_epoch();
-  void hand_in();
+  void forward_to_leader();
   void find_restarts();
 
   // --- exchange.cc ---
   void listen();
   void send_batches(NodeId to, Epoch first, Epoch last);
-  void take_at_once(std::string_view bytes);
+  void execute_speculatively(std::string_view bytes);
   void on_batches(const wire::Batches& message);
   void on_ask(NodeId from, const wire::Ask& message);
   void send_reads(NodeId to, const TxnId& id, const Reads& reads);
-  void tell_all(const Values& writes);
-  // Whether there is work that cannot go on, unless others send something.
+  void broadcast_writes(const Values& writes);
+  // True if execution may be waiting for batches or remote reads from other partitions.
   bool waits_for_others() const;
-  [[noreturn]] void keep_asking();
-  // The oldest that was missed when a partition was asked last, how often it has been missed since,
-  // and how often it was asked for.
-  struct Asked {
+  [[noreturn]] void run_retries();
+  // The retry state for one partition: the oldest missing item in the last round, the number of
+  // rounds for which it has been missing since, and the number of requests sent for it.
+  struct Retry {
     TxnId oldest;
-    size_t looks = 0;
+    size_t rounds = 0;
     size_t turn = 0;
   };
   void ask(Partition partition);
-  std::optional<size_t> turn_to_ask(Asked& asked, const TxnId& oldest);
+  std::optional<size_t> next_attempt(Retry& retry, const TxnId& oldest);
   // Blocks.
   void fetch_checkpoint();
 
   // --- execution.cc ---
   void advance();
-  void give_up(ProbeName probe, std::string_view why);
-  void carry_out(const Effects& effects);
+  void exit_to_recover(ProbeName probe, std::string_view why);
+  void apply_effects(const Effects& effects);
   void execute(const TxnId& id);
   void report(const TxnId& id, const Outcome& outcome);
   void report(const EpochPart& epoch);
@@ -125,12 +126,12 @@ class Server final : public Process, private raft::GroupService {
   static wire::Submit::Response response_to(const Request& request, const Outcome& outcome);
   Participant participant() const;
 
-  // An operation for which a client waits here.
+  // An operation whose client waits at this server.
   struct Waiting {
-    size_t requests = 0;  // copies of it
+    size_t requests = 0;  // the number of Submit calls that wait for it
     std::optional<wire::Submit::Response> answer;
   };
-  using OperationName = std::pair<uint32_t, uint64_t>;  // the client, its number
+  using OperationName = std::pair<uint32_t, uint64_t>;  // client, operation number
 
   Env& env_;
   Layout layout_;
@@ -146,26 +147,26 @@ class Server final : public Process, private raft::GroupService {
   raft::GroupMember member_;
 
   bool leads_ = false;
-  Epoch opened_ = 0;  // as a leader: the last epoch whose batch was proposed
+  Epoch opened_ = 0;  // the last epoch that this server proposed as leader
   NodeTime opened_at_{};
-  std::set<RequestName> declaring_;  // restarts whose footprint is being looked for
-  Signal requested_;                 // there may be something to put in order
+  std::set<RequestName> declaring_;  // restarts whose reconnaissance is running
+  Signal requested_;                 // wakes the sequencer
 
   std::map<OperationName, Waiting> waiting_;
   Signal answered_;
 
-  std::vector<Asked> batches_asked_;  // by partition
-  std::vector<Asked> reads_asked_;    // the same
-  Signal missed_;                     // it may wait for others now
-  // The last effects and probes, kept for their memory.
+  std::vector<Retry> batch_retries_;  // by partition
+  std::vector<Retry> read_retries_;   // by partition
+  Signal missed_;                     // wakes the retry loop
+  // Buffers that are reused to avoid allocations.
   Effects effects_;
   wire::Locked locked_;
   wire::Entered entered_;
   wire::Executed executed_;
-  bool late_ = false;  // batches were asked for, and have not come
+  bool late_ = false;  // missing batches have been requested and have not arrived
   bool fetching_ = false;
-  bool giving_up_ = false;
-  uint64_t reported_ = 0;  // the state that was reported last
+  bool exiting_ = false;
+  uint64_t reported_ = 0;  // the digest of the last state reported in a probe
 };
 
 }  // namespace seedbed::calvin
