@@ -1,5 +1,5 @@
-// The bodies of Maelstrom's messages: JSON objects with a `type`, and perhaps a `msg_id` that the
-// reply repeats as `in_reply_to`.
+// The bodies of Maelstrom's messages: JSON objects with a `type`, and optionally a `msg_id` that
+// the reply repeats as `in_reply_to`.
 #pragma once
 
 #include <cstdint>
@@ -30,27 +30,28 @@ enum class ErrorCode : int {
 Json error(ErrorCode code, std::string_view text);
 bool is_error(const Json& body);
 bool is_error(const Json& body, ErrorCode code);
-// An error which says that the request had no effect, and never will.
+// True for a definite error: the request had no effect, and never will.
 bool is_refusal(const Json& body);
 
-// Null if it is absent, or `object` is none.
+// The field `name` of `object`. Null if the field is absent or `object` is not an object.
 const Json& field(const Json& object, const std::string& name);
-// Empty if it has none.
+// The `type` of `body`, or an empty string if it has none.
 std::string type_of(const Json& body);
-// `body` as the reply to `request`. Without a type it gets the request's, with "_ok".
+// Makes `body` the reply to `request`. Its type defaults to the request's type with "_ok" appended.
 Json reply_to(const Json& request, Json body);
-// Where a process begins to number its requests, so that no reply to an earlier one fits.
+// The first message id of an incarnation. The ranges are disjoint, so a reply to an earlier
+// incarnation matches no request of a later one.
 uint64_t first_message_id(Incarnation incarnation);
 
 // Deeper values would overflow the stack of a fiber.
 inline constexpr int kDeepestJson = 64;
-// Null unless it is a JSON object of at most that depth.
+// Parses `text`. Returns null unless it is a JSON object nested at most kDeepestJson levels.
 Json parse_object(std::string_view text);
-// On one line, with keys in order. Bytes that are no UTF-8 become U+FFFD.
+// Serializes `value` on one line, with sorted keys. Invalid UTF-8 becomes U+FFFD.
 std::string to_line(const Json& value);
-// For a sentence: what is long is cut.
+// Serializes `value` for a report: in ASCII, and truncated if it is long.
 std::string excerpt(const Json& value);
-// "key=1 value=5": all but its type and ids.
+// Formats all fields but the type and the message ids: "key=1 value=5".
 std::string fields_text(const Json& body);
 
 }  // namespace seedbed::maelstrom

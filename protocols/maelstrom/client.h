@@ -1,5 +1,5 @@
-// Session: a client of programs. For each attempt it picks a server, and lets its workload turn the
-// operation into requests.
+// Session: a client of the nodes under test. For each attempt it picks a server, and its workload
+// turns the operation into requests.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ class Session final : public Client {
     Ask ask;
     const Replies& replies;
     Duration timeout;
-    bool retries;  // also after a time-out
+    bool retries;  // whether to retry after a timeout too
   };
 
   Session(Env& env, Directory directory, const Options& options)
@@ -28,13 +28,13 @@ class Session final : public Client {
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return options_.retries; }
 
-  // For workloads. Both block, and return a reply of the right shape. After an error, or without a
-  // reply, `call` does not return: it ends the attempt. `try_call` returns the error.
+  // Both block, send one request, and return a reply of the expected shape. On an error or a
+  // timeout, call() ends the attempt and does not return, while try_call() returns the error.
   Json call(const std::string& type, Json fields = Json::object());
   Json try_call(const std::string& type, Json fields);
   // Later requests of this attempt go to the next server.
   void move_on() { ++server_; }
-  // What the client remembers from one operation to the next.
+  // State that the workload keeps between this client's operations.
   Json& memory() { return memory_; }
 
  private:
@@ -45,7 +45,7 @@ class Session final : public Client {
   Json memory_ = Json::object();
 };
 
-// Failed if the error is definite; else unknown.
+// The outcome of an operation that got `error`: fail if the error is definite, otherwise info.
 Response response_after(const Json& error);
 
 }  // namespace seedbed::maelstrom

@@ -1,5 +1,5 @@
 // Directory: the names by which nodes, clients and services address each other: "n1", "c4",
-// "lin-kv". They are those of reports.
+// "lin-kv". Reports use the same names.
 #pragma once
 
 #include <map>

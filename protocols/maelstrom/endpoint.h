@@ -1,5 +1,5 @@
-// Endpoint: Maelstrom's protocol for C++ that runs inside the simulator, over Env. Clients and
-// services are made of it, and so is a node of your own that is built as a shared object:
+// Endpoint: Maelstrom's protocol over Env, for C++ that runs inside the simulator. Clients and
+// services use it, and so does a node of your own that is built as a shared object:
 //
 //   extern "C" void seedbed_node(Endpoint& node) {
 //     node.on("echo", [](const Request& request) { return Json{{"echo", request.body["echo"]}}; });
@@ -32,10 +32,11 @@ struct Request {
 class Endpoint final : public Process {
  public:
   using Main = std::function<void(Endpoint& node)>;
-  // Returns the reply, which needs no type if that is the request's with "_ok"; null: no reply.
+  // Returns the reply, or null for none. The reply's type defaults to the request's type with
+  // "_ok".
   using Handler = std::function<Json(const Request& request)>;
 
-  // As a process, it runs `main`.
+  // start() runs `main`.
   Endpoint(Env& env, Directory directory, Main main = nullptr);
   void start() override { main_(*this); }
 
@@ -43,15 +44,16 @@ class Endpoint final : public Process {
   std::string id() const { return directory_.name(env_.self()); }
   const std::vector<std::string>& node_ids() const { return directory_.servers(); }
 
-  // Each request is handled on a fiber of its own, which may block.
+  // Registers the handler for requests of `type`. Each request runs on its own fiber and may block.
   void on(const std::string& type, Handler handler);
-  // Blocks for good, and serves requests. Those that came before it are lost.
+  // Blocks forever, and serves requests. Requests that arrived before this call are lost.
   void run();
-  // The same for a service: it ignores the network's duplicates, and refuses malformed requests.
+  // Like run(), but ignores duplicates made by the network, and answers a malformed request with an
+  // error.
   void run_as_service();
 
   void send(const std::string& dest, const Json& body);
-  // Blocks until the reply comes; after `timeout` that is the error kTimeout.
+  // Blocks until the reply arrives, and returns it. Returns the error kTimeout after `timeout`.
   Json call(const std::string& dest, Json body, Duration timeout);
 
  private:

@@ -7,7 +7,7 @@
 namespace seedbed::maelstrom {
 namespace {
 
-// So that checks can add to it.
+// Integers must stay below this, so that checks can add to them without overflow.
 constexpr double kLargestInteger = 4e18;
 
 bool fits(const Json& value, const Json& shape) {
@@ -33,7 +33,7 @@ std::string shape_text(const Json& shape) {
   return text + (shape.size() == 1 ? ", ...]" : "]");
 }
 
-// The same steps, with what the reads found.
+// True if `answered` repeats the steps of `asked`. Only the results of reads may differ.
 bool answers_steps(const Json& asked, const Json& answered) {
   return std::equal(asked.begin(), asked.end(), answered.begin(), answered.end(),
                     [](const Json& step, const Json& answer) {
@@ -54,18 +54,18 @@ std::optional<std::string> Replies::what_is_due(const Json& request, const Json&
     return R"({"type": "error", "code": INTEGER})";
   }
   const std::string type = type_of(request);
-  bool in_order = type_of(reply) == type + "_ok";
+  bool is_valid = type_of(reply) == type + "_ok";
   std::string due = fmt::format(R"({{"type": "{}_ok")", type);
   for (const auto& [key, shape] : shapes_.at(type).items()) {
     const bool optional = key.ends_with('?');
     const std::string name = key.substr(0, key.size() - (optional ? 1 : 0));
-    in_order &= (optional && field(reply, name).is_null()) ||
+    is_valid &= (optional && field(reply, name).is_null()) ||
                 (reply.contains(name) && fits(reply[name], shape));
     due += fmt::format(R"(, "{}": {}{})", name, shape_text(shape), optional ? " or null" : "");
   }
-  if (!in_order) return due + "}";
+  if (!is_valid) return due + "}";
   if (type == "txn" && !answers_steps(request["txn"], reply["txn"])) {
-    return "the steps that were asked for, with what each read found: " + excerpt(request["txn"]);
+    return "the requested steps, with the result of each read: " + excerpt(request["txn"]);
   }
   return std::nullopt;
 }

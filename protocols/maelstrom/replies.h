@@ -1,10 +1,10 @@
-// Replies: the requests of a workload, and what a reply to each must look like.
+// Replies: the request types of a workload, and the expected shape of the reply to each.
 //
 //   {{"read", R"({"messages": [0]})"}}     // read_ok has a list of integers
 //
-// A shape is an example: 0 stands for any integer, "" for any text, true for either truth, null for
-// any value, [x] for a list of x, [x, y] for a pair, and {"*": x} for an object of x. A field whose
-// name ends in '?' may be null or absent. Further fields are allowed.
+// A shape is an example: 0 stands for any integer, "" for any string, true for any boolean, null
+// for any value, [x] for a list of x, [x, y] for a pair, and {"*": x} for an object of x. A field
+// whose name ends in '?' may be null or absent. Extra fields are allowed.
 #pragma once
 
 #include <initializer_list>
@@ -22,7 +22,8 @@ class Replies {
   Replies() = default;
   Replies(std::initializer_list<std::pair<const char*, const char*>> shapes);
 
-  // What `reply` should have been; nothing if it is in order. Errors are, but for kNotSupported.
+  // Returns nothing if `reply` is a valid reply to `request`, and otherwise describes the expected
+  // reply. Every error with an integer code is valid, except kNotSupported.
   std::optional<std::string> what_is_due(const Json& request, const Json& reply) const;
   const std::map<std::string, Json>& shapes() const { return shapes_; }
 

@@ -34,7 +34,7 @@ std::vector<OptionSpec> option_specs() {
   constexpr int64_t kLarge = 100'000'000;
   return {
       {"client_timeout_ms", "how long a client waits for a reply", 1, kLarge},
-      {"topology", "the neighbours that a broadcast node is told"},
+      {"topology", "the neighbours that each broadcast node is given"},
       {"consistency", "the isolation level that transactions must keep"},
       {"read_percent", "the share of reads", 0, 100},
       {"no_services", "nodes may use only each other and their disks"},
@@ -148,7 +148,8 @@ WorkloadSpec workload_spec(const Kind& kind) {
   return spec;
 }
 
-// Workloads may share the name of a check. Each stands where the last of them has it.
+// Several workloads may have a check of the same name. It is listed once, at the position of its
+// last occurrence, and runs the version of the scenario's workload.
 std::vector<CheckSpec> checks_of_workloads() {
   std::vector<CheckSpec> specs;
   for (const Kind& kind : kinds()) {
@@ -213,7 +214,7 @@ ProtocolSpec spec() {
     spec.workloads.push_back(kind.name);
     spec.own_workloads.push_back(workload_spec(kind));
   }
-  // What a program survives, its scenario says by asking for it. Every node comes back.
+  // The scenario alone decides which faults a program must survive. No node is lost permanently.
   spec.survives = [](const Setup& setup) {
     return Tolerance{.servers_down = static_cast<uint32_t>(setup.servers.size()),
                      .servers_lost = 0,

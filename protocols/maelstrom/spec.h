@@ -1,4 +1,5 @@
-// Nodes that are programs in any language, and speak Maelstrom's protocol (README.md).
+// The ProtocolSpec for nodes that are programs in any language and speak Maelstrom's protocol
+// (README.md).
 #pragma once
 
 #include "sim/run/protocol.h"

@@ -1,4 +1,4 @@
-// What reports call the messages and probes of programs (ProtocolSpec has what each is for).
+// Formats the messages and probes of programs for reports. ProtocolSpec describes each function.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// OddData: keys and values that are legal, and that code often mishandles. Private to sim/workload.
+// OddData: legal keys and values that code often mishandles. Private to Seedbed's own workloads.
 //
 //   const OddData odd(choices, "c4", 30);
 //   odd.key(3);               // "k3", or in 30 % of the runs "", "k", "ключ東京", ...

@@ -16,7 +16,7 @@ class Checks : public WithNodes {
     return said.substr(0, said.find(':'));
   }
 
-  // A log that is right on one node, but for what `polled` does to its pairs `p`.
+  // A log that is correct on one node, except that `polled` transforms the pairs `p` of each poll.
   static std::string log_with(const std::string& polled, const std::string& committed = "kv") {
     return R"py(send="log.append(r) or dict(offset=len(log))",
       commit_offsets="kv.update(r['offsets']) or {}",
@@ -69,7 +69,41 @@ TEST_F(Checks, SilenceIsNoPass) {
   EXPECT_EQ(judged("election", "status='dict(term=1, leader=None)'", "LeaderIsAgreed"), "liveness");
 }
 
-// Whatever a node answers, there is a verdict on it, and no client or check falls over.
+TEST_F(Checks, OnlyOddDataCatchesANodeThatMishandlesIt) {
+  struct Case {
+    const char* workload;
+    const char* replies;
+    const char* check;
+  };
+  const std::vector<Case> cases{
+      {"echo", R"py(echo="dict(echo=r['echo'][:100])")py", "EchoesBack"},
+      {"g-set", R"py(add="log.append(r['element']) or {}",
+         read="dict(value=[e.upper() if isinstance(e, str) else e for e in log])")py",
+       "NothingInvented"},
+      {"g-counter", R"py(add="log.append(r['delta']) or {}",
+         read="dict(value=sum(log) % 2**32)")py",
+       "NoIncrementLost"},
+      {"txn-rw-register", R"py(txn="dict(txn=[[f, k, kv.get(str(k).lower()) if f == 'r' else "
+         "kv.update({str(k).lower(): v}) or v] for f, k, v in r['txn']])")py",
+       "Isolated"}};
+  for (const auto& [workload, replies, check] : cases) {
+    EXPECT_EQ(judged(workload, replies, check), "pass") << workload;
+    EXPECT_EQ(judged(workload, replies, check, "--set workload.odd_data_percent=100"), "violation")
+        << workload;
+  }
+}
+
+TEST_F(Checks, TheBuiltInNodePassesWithOddData) {
+  for (const std::string workload : {"echo", "broadcast", "g-set", "g-counter", "pn-counter",
+                                     "lin-kv", "txn-list-append", "txn-rw-register", "kafka"}) {
+    const Ran ran =
+        type("run maelstrom/" + workload +
+             " --seed 1 --set workload.odd_data_percent=50 --set workload.operations=60");
+    EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+  }
+}
+
+// Any reply leads to a verdict: no client or check crashes.
 TEST_F(Checks, RandomRepliesEndInAVerdict) {
   cooperative(R"(import random
 def value(depth=0):

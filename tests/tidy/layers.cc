@@ -43,7 +43,7 @@ const std::vector<Layer>& layers() {
       {"protocols/registry.", {"sim/", "protocols/"}, {"fmt/"}},
       // Its nodes are the user's. All of it is test bed: hosts, workloads and their checks.
       {"protocols/maelstrom/",
-       {"sim/child/", "sim/check/", "sim/history/", "sim/run/"},
+       {"sim/child/", "sim/check/", "sim/history/", "sim/run/", "sim/workload/odd_data.h"},
        {"fmt/", "nlohmann/"}},
       // What users copy into programs of their own.
       {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/"}},

@@ -21,7 +21,7 @@ void program_runs(const Observed& run, Judge& judge) {
   for (const Misdeed& misdeed : run.misdeeds()) {
     if (misdeed.kind == wire::Breakdown::MISSPOKE) continue;
     Judge::Breach breach = breach_of(run, misdeed);
-    breach.facts.front().text = "cannot go on";
+    breach.facts.front().text = "cannot continue";
     if (misdeed.kind == wire::Breakdown::HAS_TIMERS) {
       breach.message += ": it polls or has timers of its own, so run it with --real-time";
       breach.status = CheckStatus::kInconclusive;
@@ -60,7 +60,7 @@ void is_available(const Observed& run, Judge& judge) {
   }
 }
 
-// Else a node that has lost everything could hide that by silence.
+// Without this check, a node that has lost its data could hide the loss by not answering.
 void final_reads_are_answered(const Observed& run, Judge& judge) {
   judge.evaluated(run.calls().size());
   std::map<std::string, const Call*> last;

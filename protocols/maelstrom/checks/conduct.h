@@ -1,4 +1,4 @@
-// The checks of every program, whatever its workload.
+// The checks that apply to every workload.
 #pragma once
 
 #include <vector>
@@ -7,9 +7,10 @@
 
 namespace seedbed::maelstrom {
 
-// That it runs and speaks the protocol. They explain whatever else goes wrong, so they come first.
+// Checks that the program runs and follows the protocol. A failure here explains any other failure,
+// so these come first.
 std::vector<CheckSpec> checks_of_conduct();
-// That it answers, and what that may cost.
+// Checks of availability, progress and the number of messages.
 std::vector<CheckSpec> checks_of_service();
 
 }  // namespace seedbed::maelstrom

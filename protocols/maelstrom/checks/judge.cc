@@ -13,7 +13,7 @@ Judge::Judge(std::string name, const Setup& setup, Rule rule)
       rule_(rule),
       options_(setup.options_as<wire::Options>()),
       planned_operations_(VALUE_OR_DEFAULT(setup.scenario->workload(), operations)),
-      // Final reads wait for half of the bound; other clients may have ended a little later.
+      // Final reads wait for half of the bound. The rest is a margin for clients that finish later.
       time_to_spread_(setup.liveness_bound * 2 / 5) {}
 
 void Judge::find(Breach breach) {

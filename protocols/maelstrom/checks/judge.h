@@ -1,12 +1,12 @@
-// Judge: a check that is one function of what was observed, called when the run is over.
+// Judge: a check written as one function of the observed run, which is called when the run ends.
 //
-//   void nobody_reads_nine(const Observed& run, Judge& judge) {
+//   void no_read_returns_nine(const Observed& run, Judge& judge) {
 //     for (const Call* read : run.acknowledged("read")) {
 //       judge.evaluated();
 //       if (read->reply["value"] == 9) return judge.find({"it read 9", {read->answered}, "8"});
 //     }
 //   }
-//   check("NoNine", "nobody reads nine", nobody_reads_nine)
+//   check("NoNine", "no read returns nine", no_read_returns_nine)
 #pragma once
 
 #include <memory>
@@ -23,8 +23,8 @@ class Judge final : public Checker {
   using Rule = void (*)(const Observed& run, Judge& judge);
   struct Breach {
     std::string message;
-    std::vector<Fact> facts;  // the first is where it went wrong
-    std::string due;          // what should have been
+    std::vector<Fact> facts;  // the first fact is the cause
+    std::string due;          // the expected behaviour
     CheckStatus status = CheckStatus::kViolation;
     std::vector<std::string> topics = {};  // as in Contrast
   };
@@ -35,13 +35,14 @@ class Judge final : public Checker {
   void finish() override { rule_(*observed_, *this); }
 
   using Checker::evaluated;
-  // The first stands.
+  // Reports a finding. Only the first one is kept.
   void find(Breach breach);
 
   const wire::Options& options() const { return options_; }
-  // That the scenario asks for.
+  // The number of operations that the scenario specifies.
   uint64_t planned_operations() const { return planned_operations_; }
-  // Whether `call` was acknowledged so long before a final read that all servers must know of it.
+  // True if `call` was acknowledged so long before `final_read` that it must have reached all
+  // servers.
   bool has_spread(const Call& call, const Call& final_read) const {
     return call.ok() && call.answered.time + time_to_spread_ <= final_read.arrived.time;
   }
@@ -54,7 +55,8 @@ class Judge final : public Checker {
   Duration time_to_spread_;
 };
 
-// `applies`: to scenarios with these options; null: to all.
+// Makes a check from `rule`. It runs if `applies` is null, or returns true for the scenario's
+// options.
 CheckSpec check(std::string name, std::string promise, Judge::Rule rule,
                 bool (*applies)(const wire::Options& options) = nullptr);
 

@@ -18,7 +18,11 @@ std::string body_text(const Json& body) {
   constexpr size_t kLongest = 120;
   const std::string fields = fields_text(body);
   if (fields.empty()) return type_of(body);
-  return fmt::format("{} {}{}", type_of(body), fields.substr(0, kLongest),
+  size_t length = std::min(fields.size(), kLongest);
+  // Does not cut a UTF-8 sequence.
+  while (length < fields.size() && (static_cast<unsigned char>(fields[length]) & 0xc0) == 0x80)
+    --length;
+  return fmt::format("{} {}{}", type_of(body), fields.substr(0, length),
                      fields.size() > kLongest ? ".." : "");
 }
 
@@ -55,7 +59,7 @@ void Observed::follow(const TraceEvent& event) {
     case EventKind::kCrash: outages_.push_back({fact(event, "crashes")}); break;
     case EventKind::kPause: outages_.push_back({fact(event, "is paused")}); break;
     case EventKind::kStart:
-    case EventKind::kResume: came_back(event); break;
+    case EventKind::kResume: resumed(event); break;
     case EventKind::kDurable:
       durable_writes_.push_back(fact(event, "writes to disk"));
       horizons_of_writes_.push_back(horizons_[number(event.node)]);
@@ -69,14 +73,14 @@ void Observed::sent(const TraceEvent& event, const wire::Message& message) {
   if (directory_.is(event.peer, kClient)) return answered(event, parse_object(message.body()));
   carried_[event.id] = horizons_[number(event.node)];
   if (directory_.is(event.node, kServer) && directory_.is(event.peer, kServer)) {
-    between_servers_.push_back(fact(event, "sends one more"));
+    between_servers_.push_back(fact(event, "sends another message"));
   }
 }
 
 void Observed::asked(const TraceEvent& event, Json request) {
   const std::string type = type_of(request);
   if (!replies_->shapes().contains(type)) return;
-  Asking& client = clients_[event.node];
+  ClientState& client = clients_[event.node];
   Call& call = sent_.emplace_back(Call{.client = event.node,
                                        .server = directory_.name(event.peer),
                                        .type = type,
@@ -105,7 +109,7 @@ void Observed::answered(const TraceEvent& event, Json reply) {
                          *std::move(due)});
     return;
   }
-  // Of the replies to a duplicated request, a refusal says nothing about the other copy.
+  // A duplicated request has two replies. A refusal of one copy says nothing about the other.
   if (call.ok() || (!call.reply.is_null() && is_refusal(reply))) return;
   call.answered =
       fact(event, fmt::format("answers {} with {}", body_text(call.request), body_text(reply)));
@@ -134,7 +138,7 @@ void Observed::probed(const TraceEvent& event) {
   }
 }
 
-void Observed::came_back(const TraceEvent& event) {
+void Observed::resumed(const TraceEvent& event) {
   if (event.kind == EventKind::kStart && directory_.is(event.node, kServer)) ++starts_;
   for (Outage& outage : outages_) {
     if (outage.begin.node == event.node) outage.end = std::min(outage.end, event.time);

@@ -1,8 +1,8 @@
-// Observed: what went in and out of the programs in one run, by the world's own events. The checks
-// of all workloads share one.
+// Observed: the requests and replies of one run, taken from the simulator's own events. The checks
+// of all workloads share one instance.
 //
-// It knows more than a client does: a request that was lost never arrived, and a reply that was
-// lost still was an acknowledgement. So few outcomes are unknown, and bounds are tight.
+// It has more information than a client's history: a lost request never arrived, and a lost reply
+// still counts as an acknowledgement. Few outcomes are therefore unknown, and bounds are tight.
 #pragma once
 
 #include <deque>
@@ -20,8 +20,8 @@
 
 namespace seedbed::maelstrom {
 
-// Of each node, its last event from which a chain of messages between servers and services leads
-// here.
+// A vector clock: for each node, its last event that happened before this point, through messages
+// between servers and services.
 using Horizon = std::vector<EventIndex>;
 
 // A request of a client that has reached a server.
@@ -30,25 +30,25 @@ struct Call {
   std::string server;
   std::string type;
   Json request;
-  Json reply;  // of the right shape, or an error; null: none was sent
+  Json reply;  // a valid reply or an error; null if none was sent
   Fact arrived;
   Fact answered;
-  bool is_final = false;           // a part of a final read
+  bool is_final = false;           // part of a final read
   bool heard = false;              // the client got the reply in time
-  const Call* previous = nullptr;  // of the same operation
-  Horizon horizon;                 // of the server when it answered
+  const Call* previous = nullptr;  // the previous call of the same operation
+  Horizon horizon;                 // the server's vector clock when it answered
 
   bool ok() const { return !reply.is_null() && !is_error(reply); }
   bool may_have_happened() const { return !is_refusal(reply); }
-  // It was acknowledged before the other arrived.
+  // True if this call was acknowledged before `other` arrived.
   bool precedes(const Call& other) const { return ok() && answered.event < other.arrived.event; }
-  // Whether its server can have known of the other when it answered.
+  // True if the arrival of `other` happened before this call's reply, or if there was no reply.
   bool may_know(const Call& other) const {
     return reply.is_null() || horizon[number(other.arrived.node)] >= other.arrived.event;
   }
 };
 
-// What a service has done (services/effects.h).
+// An action of a service (services/effects.h).
 struct Effect {
   std::string service;
   std::string what;
@@ -56,14 +56,14 @@ struct Effect {
   Fact fact;
 };
 
-// What a program did that ends a run or spoils a call.
+// A failure or protocol violation of a program, which ends the run or invalidates a call.
 struct Misdeed {
   wire::Breakdown::Kind kind{};
   Fact fact;
   std::string due;
 };
 
-// A time in which a node was down or paused.
+// An interval in which a node was down or paused.
 struct Outage {
   Fact begin;
   Time end = Time::max();
@@ -71,16 +71,16 @@ struct Outage {
 
 class Observed {
  public:
-  // Before the first event; `replies` must outlive it.
+  // Call this before the first event. `replies` must outlive this object.
   void watch(Directory directory, const Replies& replies, size_t nodes);
   static EventKinds interests();
-  // The same event again changes nothing.
+  // Processes `event`, unless it is the same as in the previous call.
   void follow(const TraceEvent& event);
 
   const Directory& directory() const { return directory_; }
-  // In the order of their arrival; of that type, or all.
+  // The calls of `type`, or all calls if it is empty, in order of arrival.
   std::vector<const Call*> calls(std::string_view type = {}) const;
-  // Those of them that were acknowledged.
+  // Like calls(), but only the acknowledged ones.
   std::vector<const Call*> acknowledged(std::string_view type) const;
   std::vector<const Call*> final_reads() const;
   const std::vector<Effect>& effects() const { return effects_; }
@@ -92,11 +92,11 @@ class Observed {
   const std::vector<Horizon>& horizons_of_writes() const { return horizons_of_writes_; }
   uint64_t starts() const { return starts_; }
   Time now() const { return now_; }
-  // Whether the run came to its planned end, so that all work should be finished.
+  // True if the run reached its planned end, so that all work should be finished.
   bool completed() const { return completed_; }
 
  private:
-  struct Asking {
+  struct ClientState {
     bool is_final = false;
     Call* latest = nullptr;
   };
@@ -106,7 +106,7 @@ class Observed {
   void answered(const TraceEvent& event, Json reply);
   void received(const TraceEvent& event);
   void probed(const TraceEvent& event);
-  void came_back(const TraceEvent& event);
+  void resumed(const TraceEvent& event);
 
   Directory directory_;
   const Replies* replies_ = nullptr;
@@ -114,7 +114,7 @@ class Observed {
   std::vector<const Call*> arrived_;
   std::map<uint64_t, Call*> by_message_;
   std::map<std::pair<NodeId, Json>, Call*> by_id_;
-  std::map<NodeId, Asking> clients_;
+  std::map<NodeId, ClientState> clients_;
   std::vector<Horizon> horizons_;        // by node
   std::map<uint64_t, Horizon> carried_;  // by message
   std::vector<Effect> effects_;

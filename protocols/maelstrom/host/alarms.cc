@@ -7,7 +7,7 @@ namespace seedbed::maelstrom {
 
 Alarms::Alarms(Env& env, std::function<void(Json reply)> ring)
     : env_(env), ring_(std::move(ring)), changed_(env.scheduler()) {
-  env_.spawn("alarms", [this] { keep_ringing(); });
+  env_.spawn("alarms", [this] { run(); });
 }
 
 void Alarms::set(Duration after, Json reply) {
@@ -22,12 +22,12 @@ void Alarms::cancel(const Json& in_reply_to) {
   if (const auto alarm = by_request_.extract(in_reply_to)) queue_.erase(alarm.mapped());
 }
 
-void Alarms::keep_ringing() {
+void Alarms::run() {
   for (;;) {
     if (queue_.empty()) {
       changed_.wait();
     } else if (const Duration left = queue_.begin()->first - env_.now(); left > Duration::zero()) {
-      // On a clock that drifts, less could round to no time at all.
+      // On a drifting clock, a shorter wait could round to zero and loop forever.
       changed_.wait_for(std::max<Duration>(left, 1us));
     } else {
       Json reply = std::move(queue_.begin()->second);

@@ -1,5 +1,5 @@
-// Alarms: replies that a program gets when its clock has come so far: the ends of its sleeps, and
-// the time-outs of its requests.
+// Alarms: a program's timers. Each is a reply that the program gets at a set time of its node's
+// clock: the end of a sleep, or the timeout of a request.
 #pragma once
 
 #include <functional>
@@ -12,17 +12,17 @@ namespace seedbed::maelstrom {
 
 class Alarms {
  public:
-  // Starts a fiber, which calls `ring`.
+  // Starts a fiber that calls `ring` with the reply of each alarm that expires.
   Alarms(Env& env, std::function<void(Json reply)> ring);
 
-  // Replaces an alarm with the same `in_reply_to`.
+  // Schedules `reply` for `after` from now, replacing any alarm with the same `in_reply_to`.
   void set(Duration after, Json reply);
   void cancel(const Json& in_reply_to);
 
  private:
   using Queue = std::multimap<NodeTime, Json>;
 
-  void keep_ringing();
+  void run();
 
   Env& env_;
   std::function<void(Json reply)> ring_;

@@ -11,14 +11,15 @@
 namespace seedbed::maelstrom {
 namespace {
 
-constexpr size_t kChecksumWidth = 9;  // with the blank behind it
+constexpr size_t kChecksumWidth = 9;  // including the space after it
 constexpr uint64_t kWholeFile = uint64_t{1} << 32;
 
 std::string framed(std::string_view record) {
   return fmt::format("{:08x} {}\n", hash_bytes(record) >> 32, record);
 }
 
-// Takes a whole record from the front of `bytes`.
+// Removes the first record from `*bytes` and returns it. Returns nothing if it is incomplete or
+// damaged.
 std::optional<std::string_view> take_record(std::string_view* bytes) {
   const size_t end = bytes->find('\n');
   if (end == std::string_view::npos || end < kChecksumWidth) return std::nullopt;
@@ -49,7 +50,7 @@ std::string records_text(std::string_view bytes) {
 
 DiskService::DiskService(Env& env, std::function<void(Json reply)> answer)
     : env_(env), answer_(std::move(answer)), submitted_(env.scheduler()) {
-  env_.spawn("disk", [this] { keep_working(); });
+  env_.spawn("disk", [this] { run(); });
 }
 
 void DiskService::submit(Json request) {
@@ -62,17 +63,17 @@ void DiskService::submit(Json request) {
   submitted_.notify_all();
 }
 
-void DiskService::keep_working() {
+void DiskService::run() {
   for (;;) {
     while (requests_.empty()) submitted_.wait();
     const Json request = std::move(requests_.front());
     requests_.pop_front();
-    Json reply = carry_out(request);
+    Json reply = execute(request);
     if (request.contains("msg_id")) answer_(reply_to(request, std::move(reply)));
   }
 }
 
-Json DiskService::carry_out(const Json& request) {
+Json DiskService::execute(const Json& request) {
   const std::string type = type_of(request);
   const std::string file = request.value("file", "log");
   if (type == "read") return {{"data", read(file)}};

@@ -1,11 +1,11 @@
-// DiskService: the simulated disk of a program's own node, which it asks as "disk". Requests are
-// carried out and answered in their order. A crash loses or tears what no `sync` has covered.
+// DiskService: the simulated disk of a program's node, which the program addresses as "disk".
+// Requests are executed and answered in order. A crash may lose or tear data that is not synced.
 //
-//   append {file, data}      text, as it is           read {file} -> {data}
+//   append {file, data}      raw text                 read {file} -> {data}
 //   append {file, record}    any JSON, checksummed    recover {file} -> {records}
 //   sync {file}              the file and its name    truncate {file, size}
 //
-// `recover` returns the records before the first damaged one, cuts off the rest, and syncs.
+// `recover` returns the records before the first damaged one, truncates the rest, and syncs.
 #pragma once
 
 #include <deque>
@@ -21,16 +21,17 @@ namespace seedbed::maelstrom {
 
 class DiskService {
  public:
-  // Starts a fiber, which calls `answer` for each request that has a `msg_id`.
+  // Starts a fiber that calls `answer` with the reply to each request that has a `msg_id`.
   DiskService(Env& env, std::function<void(Json reply)> answer);
 
-  // Throws BadOutput.
+  // Queues `request`. Throws BadOutput if it is malformed.
   void submit(Json request);
 
  private:
-  // All of these block. A disk that fails ends the process, as nobody knows then what it holds.
-  void keep_working();
-  Json carry_out(const Json& request);
+  // All of these block. A disk error ends the process, because the file's contents are then
+  // unknown.
+  void run();
+  Json execute(const Json& request);
   std::string read(const std::string& file);
   void append(const std::string& file, std::string bytes);
   void truncate(const std::string& file, uint64_t size);
@@ -44,10 +45,10 @@ class DiskService {
   std::deque<Json> requests_;
   Signal submitted_;
   std::map<std::string, uint64_t> sizes_;
-  std::set<std::string> named_;  // durably
+  std::set<std::string> named_;  // files whose directory entry is durable
 };
 
-// What `bytes` that were appended say, without their checksums.
+// Formats appended `bytes` for a report, without the checksums of records.
 std::string records_text(std::string_view bytes);
 
 }  // namespace seedbed::maelstrom

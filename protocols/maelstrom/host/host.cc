@@ -12,7 +12,7 @@ namespace seedbed::maelstrom {
 namespace {
 
 constexpr Site kProgramSeed("maelstrom.seed", ChoiceClass::kAmbient);
-// Sends `init` and the briefing. Programs take whoever begins with a c for a client.
+// The sender of `init` and of the briefing. Programs treat a name that starts with "c" as a client.
 constexpr const char* kOperator = "c0";
 constexpr Duration kRealTimeTick = 1ms;
 constexpr Duration kTimeToInitialise = 10s;
@@ -26,8 +26,9 @@ std::vector<std::string> lines_in(const std::string& text) {
   return lines;
 }
 
-// Some runtimes name the mistake at the top of a stack trace, and some at its end.
-std::string last_words(const std::string& errors) {
+// Summarizes stderr after a failure. Some runtimes print the error at the top of a stack trace and
+// others at its end, so both ends are kept.
+std::string stderr_summary(const std::string& errors) {
   constexpr ptrdiff_t kAtEachEnd = 3;
   std::vector<std::string> lines = lines_in(errors);
   std::erase_if(lines, [](const std::string& line) {
@@ -50,7 +51,7 @@ void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, c
   breakdown.set_kind(kind);
   breakdown.set_what(what);
   breakdown.set_due(due);
-  // Not through Env, which is deaf once a crash has been set off in this step.
+  // Bypasses Env, which drops probes once a crash has been triggered in this step.
   const MessageType& type = message_type<wire::Breakdown>();
   env.scheduler().stream().emit({.kind = EventKind::kProbe,
                                  .node = env.self(),
@@ -85,11 +86,11 @@ void Host::start() {
   const Json offer{{"v", 1},
                    {"seed", env_.random(kProgramSeed, uint64_t{1} << 53)},
                    {"first_msg_id", first_message_id(env_.incarnation())}};
-  hand_over(kOperator, {{"type", "init"},
-                        {"msg_id", 1},
-                        {"node_id", name_},
-                        {"node_ids", directory_.servers()},
-                        {"sim", offer}});
+  deliver(kOperator, {{"type", "init"},
+                      {"msg_id", 1},
+                      {"node_id", name_},
+                      {"node_ids", directory_.servers()},
+                      {"sim", offer}});
   if (!program_) return;
   if (program_->level() == Level::kCooperative) env_.reached("maelstrom.cooperative");
   if (program_->level() == Level::kUnmodified) env_.reached("maelstrom.unmodified");
@@ -112,10 +113,10 @@ void Host::receive(const std::string& src, Json body) {
     return;
   }
   if (!request.is_null()) alarms_.cancel(request);
-  hand_over(src, std::move(body));
+  deliver(src, std::move(body));
 }
 
-void Host::hand_over(const std::string& src, Json body) {
+void Host::deliver(const std::string& src, Json body) {
   const std::string occasion = fmt::format("on {} from {}", type_of(body), src);
   Json message;
   message["id"] = ++steps_;
@@ -132,19 +133,19 @@ void Host::take_step(const std::string& occasion,
   if (!program_) return;
   try {
     std::vector<Output> outputs = step();
-    pass_on_stderr();
-    for (Output& output : outputs) carry_out(std::move(output));
+    forward_stderr();
+    for (Output& output : outputs) route(std::move(output));
     if (initialised_ && !serves_) begin_to_serve();
     return;
   } catch (const BadOutput& bad) {
     break_down(env_, wire::Breakdown::MISSPOKE, bad.what(), bad.due());
-  } catch (const ChildNeverIdle& restless) {
-    break_down(env_, wire::Breakdown::HAS_TIMERS, restless.what(), "");
+  } catch (const ChildNeverIdle& never_idle) {
+    break_down(env_, wire::Breakdown::HAS_TIMERS, never_idle.what(), "");
   } catch (const ChildFailure& failure) {
     const std::string errors = program_->take_stderr();
     if (options_.show_stderr) show(errors);
     break_down(env_, wire::Breakdown::FAILED,
-               fmt::format("{} {}{}", failure.what(), occasion, last_words(errors)), "");
+               fmt::format("{} {}{}", failure.what(), occasion, stderr_summary(errors)), "");
   }
   program_.reset();
 }
@@ -153,12 +154,12 @@ void Host::begin_to_serve() {
   serves_ = true;
   if (!options_.briefing.is_null()) {
     options_.briefing["msg_id"] = 2;
-    hand_over(kOperator, options_.briefing);
+    deliver(kOperator, options_.briefing);
   }
-  for (auto& [src, body] : std::exchange(held_back_, {})) hand_over(src, std::move(body));
+  for (auto& [src, body] : std::exchange(held_back_, {})) deliver(src, std::move(body));
 }
 
-void Host::carry_out(Output output) {
+void Host::route(Output output) {
   if (output.timeout)
     alarms_.set(*output.timeout, reply_to(output.body, error(ErrorCode::kTimeout, "timed out")));
   if (output.dest == kOperator) {
@@ -201,7 +202,8 @@ void Host::send(Output output) {
   account_for(message.body());
 }
 
-// What a program prints is its own choice, and so a part of the run's hash.
+// Records a program's output as a choice, so that it is part of the run's hash, and enforces the
+// rate limits.
 void Host::account_for(const std::string& body) {
   env_.scheduler().stream().emit({.kind = EventKind::kChoice,
                                   .node = env_.self(),
@@ -223,10 +225,11 @@ void Host::account_for(const std::string& body) {
   }
 }
 
-void Host::pass_on_stderr() {
+void Host::forward_stderr() {
   const std::string errors = program_->take_stderr();
   if (options_.show_stderr) show(errors);
-  // The logs of others have times of day in them, and runtimes greet when they start.
+  // Only a cooperative program's stderr enters the trace, and not that of its first step: other
+  // programs log wall-clock times, and runtimes print banners at startup.
   if (program_->level() != Level::kCooperative || steps_ == 1) return;
   for (const std::string& line : lines_in(errors)) env_.log(line);
 }

@@ -1,8 +1,10 @@
-// Host: the process of a node whose code is a program. It hands the program what arrives, and
-// carries out what it prints: messages for the network, for its "disk", and sleeps for "sim".
+// Host: the simulated process of a node whose code is an external program. It delivers incoming
+// messages to the program, and routes the program's output to the network, to its "disk", or to its
+// timers ("sim").
 //
-// The program lives as long as its host: a crash kills it, and a restart starts another. One that
-// dies, hangs, floods or prints nonsense ends the run with a Breakdown, which checks report.
+// The program lives as long as its host: a crash kills it, and a restart starts a new one. A
+// program that dies, hangs, floods or prints invalid output ends the run with a Breakdown probe,
+// which the checks report.
 #pragma once
 
 #include <functional>
@@ -25,10 +27,10 @@ struct HostOptions {
   ChildLimits limits;
   bool real_time = false;
   bool show_stderr = false;
-  uint64_t messages_per_second = 0;  // of virtual time, at most
+  uint64_t messages_per_second = 0;  // the limit per second of virtual time
   Json briefing;                     // a request that follows `init`; null: none
-  // The field of replies to clients that is a set. It is sorted: hash tables differ from run to
-  // run.
+  // The field of replies to clients that holds a set. The host sorts it, because the order of a
+  // program's hash table can differ between runs.
   std::string unordered;
 };
 
@@ -39,12 +41,12 @@ class Host final : public Process {
 
  private:
   void receive(const std::string& src, Json body);
-  void hand_over(const std::string& src, Json body);
+  void deliver(const std::string& src, Json body);
   void take_step(const std::string& occasion, const std::function<std::vector<Output>()>& step);
-  void carry_out(Output output);
+  void route(Output output);
   void send(Output output);
   void account_for(const std::string& body);
-  void pass_on_stderr();
+  void forward_stderr();
   void show(const std::string& errors) const;
   void begin_to_serve();
 
@@ -52,12 +54,12 @@ class Host final : public Process {
   Directory directory_;
   HostOptions options_;
   std::string name_;
-  std::optional<Program> program_;  // none after a breakdown
+  std::optional<Program> program_;  // empty after a breakdown
   Alarms alarms_;
   DiskService disk_;
-  bool initialised_ = false;  // it has said init_ok
+  bool initialised_ = false;  // the program has sent init_ok
   bool serves_ = false;
-  std::vector<std::pair<std::string, Json>> held_back_;  // requests that came before that
+  std::vector<std::pair<std::string, Json>> held_back_;  // requests that arrived before init_ok
   uint64_t steps_ = 0;
   uint64_t next_serial_;
   NodeTime second_began_{};
@@ -65,7 +67,7 @@ class Host final : public Process {
   size_t bytes_this_second_ = 0;
 };
 
-// Ends the run, as this node cannot go on.
+// Ends the run because this node cannot continue. `what` and `due` go into the Breakdown probe.
 void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due);
 
 }  // namespace seedbed::maelstrom

@@ -51,7 +51,7 @@ Program::~Program() {
     step({{"src", "sim"}, {"body", {{"type", "restart"}}}});
     Child::keep(std::move(child_));
   } catch (const std::runtime_error&) {
-    // Then it is killed like any other.
+    // The process cannot be reused, so the destructor of child_ kills it.
   }
 }
 
@@ -64,7 +64,7 @@ std::vector<Output> Program::step(const Json& message) {
   if (level_ == Level::kUnmodified) {
     for (const std::string& line : child_->lines_until_idle())
       outputs.push_back(parse_output(line));
-    // Which of its threads printed first is not for the run to depend on.
+    // The run must not depend on which of the program's threads printed first.
     std::stable_sort(outputs.begin(), outputs.end(),
                      [](const Output& a, const Output& b) { return a.dest < b.dest; });
   }

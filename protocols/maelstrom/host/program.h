@@ -1,9 +1,9 @@
-// Program: one life of a node's process, step by step: a message goes in, and what it prints until
-// it is done comes out. How its end is known is its level:
+// Program: one incarnation of a node's external process. In each step the program gets one message,
+// and its output is collected until it is done. Its level says how the end of a step is detected:
 //
 //   cooperative   its first message has a field `sim`, and it ends each step with `done`
 //   unmodified    all its threads sleep (sim/child/threads.h)
-//   real time     it is not known: virtual time keeps pace with the real one
+//   real time     it is not detected: virtual time keeps pace with real time
 #pragma once
 
 #include <memory>
@@ -25,10 +25,11 @@ struct Output {
   std::string src;  // may be empty
   std::string dest;
   Json body;
-  std::optional<Duration> timeout;  // after which it wants an error instead of the reply
+  std::optional<Duration> timeout;  // the program gets a timeout error if no reply comes in time
 };
 
-// It printed what the protocol does not allow. what() is a predicate.
+// The program's output violates the protocol. what() is a verb phrase, such as "printed ...", and
+// due() describes the expected output.
 class BadOutput : public std::runtime_error {
  public:
   BadOutput(const std::string& what, const char* due) : std::runtime_error(what), due_(due) {}
@@ -38,12 +39,12 @@ class BadOutput : public std::runtime_error {
   const char* due_;
 };
 
-// Throws BadOutput.
+// Parses one line of a program's stdout. Throws BadOutput if it is not a message.
 Output parse_output(const std::string& line);
-// A number of milliseconds, of at most a day. Throws BadOutput.
+// Throws BadOutput unless `milliseconds` is a number from zero to one day.
 Duration parse_duration(const Json& milliseconds);
 
-// Its functions throw ChildFailure and BadOutput.
+// The member functions throw ChildFailure and BadOutput.
 class Program {
  public:
   Program(const ChildCommand& command, const ChildLimits& limits, bool real_time);
@@ -51,9 +52,9 @@ class Program {
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
 
-  // The first message is `init`.
+  // Sends `message` to the program, and returns its output. The first message must be `init`.
   std::vector<Output> step(const Json& message);
-  // In real time: lets so much of it pass.
+  // For Level::kRealTime: waits for `time` of real time, and returns the output of that period.
   std::vector<Output> pass(Duration time);
   // Known after the first step.
   std::optional<Level> level() const { return level_; }
@@ -66,7 +67,7 @@ class Program {
   std::unique_ptr<Child> child_;
   bool real_time_;
   std::optional<Level> level_;
-  bool can_restart_ = false;  // it can replace itself by a fresh process
+  bool can_restart_ = false;  // the program can replace itself with a fresh process
   bool in_step_ = false;
 };
 

@@ -1,4 +1,5 @@
-// What services say that they have done. Checks go by it, and diagrams show it: "commits t7".
+// The probes by which services report their actions. Checks read them, and diagrams show them:
+// "commits t7".
 #pragma once
 
 #include <string>

@@ -7,7 +7,8 @@ namespace {
 
 constexpr Site kRefusal("maelstrom.refusal", ChoiceClass::kAmbient);
 
-// By the work and not by its turn, so that a shrunk run has the same refusals.
+// The choice is keyed by `work`, not by order of arrival, so that a shrunk run has the same
+// refusals.
 bool refuses(Endpoint& service, const Json& work) {
   Choices& choices = service.env().scheduler().choices();
   return below(choices.ambient(kRefusal, choices.scope(service.id() + " " + to_line(work)), 0),

@@ -50,14 +50,14 @@ class SequentialStore {
 
   Values latest_;
   uint64_t version_ = 0;
-  std::deque<std::pair<Json, std::optional<Json>>> undo_;  // what writes replaced, the last first
+  std::deque<std::pair<Json, std::optional<Json>>> undo_;  // overwritten values, newest first
   std::map<std::string, uint64_t> seen_;
 };
 
 class LastWriterStore {
  public:
   Json handle(Env& env, const Request& request) {
-    if (env.random(kReplicasMeet, 2) == 0) meet();
+    if (env.random(kReplicasMeet, 2) == 0) merge();
     const uint64_t replica = env.random(kReplica, 2);
     const Json& key = request.body.at("key");
     Cell& cell = cells_[key][replica];
@@ -74,7 +74,7 @@ class LastWriterStore {
     uint64_t stamp = 0;
   };
 
-  void meet() {
+  void merge() {
     for (const Json& key : std::exchange(unmerged_, {})) {
       std::array<Cell, 2>& both = cells_[key];
       const size_t winner = both[0].stamp < both[1].stamp ? 1 : 0;

@@ -4,9 +4,9 @@ namespace seedbed::maelstrom {
 namespace {
 
 Json serve_from_store(Endpoint& node, const Kind& kind, const Json& request) {
-  constexpr Duration kPatience = 200ms;
+  constexpr Duration kStoreTimeout = 200ms;
   for (;;) {
-    const Json read = node.call("lin-kv", {{"type", "read"}, {"key", "state"}}, kPatience);
+    const Json read = node.call("lin-kv", {{"type", "read"}, {"key", "state"}}, kStoreTimeout);
     if (is_error(read, ErrorCode::kTimeout))
       return error(ErrorCode::kUnavailable, "lin-kv is silent");
     const Json before = read.value("value", Json::object());
@@ -19,7 +19,7 @@ Json serve_from_store(Endpoint& node, const Kind& kind, const Json& request) {
                               {"from", before},
                               {"to", after},
                               {"create_if_not_exists", true}},
-                             kPatience);
+                             kStoreTimeout);
     if (!is_error(swapped)) return reply;
     if (!is_error(swapped, ErrorCode::kPreconditionFailed)) return swapped;
   }

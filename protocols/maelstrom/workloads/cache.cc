@@ -1,5 +1,5 @@
-// Caches in front of the service "db": read {key} -> {value}; write {key, value}. No value is
-// written twice, so the order in which the database stored them says which is older.
+// Caches in front of the service "db": read {key} -> {value}; write {key, value}. Values are
+// unique, so the order in which the database stored them tells which is older.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,9 +12,10 @@ namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_lookup(Draw& draw) {
-  std::string key = fmt::format("k{}", draw.below(draw.keys) + 1);
+  const uint64_t index = draw.below(draw.keys) + 1;
+  std::string key = draw.key(index, fmt::format("k{}", index));
   if (draw.reads()) return Operation::get(std::move(key));
-  return Operation::put(std::move(key), fmt::format("v{}", draw.unique()));
+  return Operation::put(std::move(key), draw.unique_text(fmt::format("v{}", draw.unique())));
 }
 
 Response ask_cache(Session& session, const Operation& operation) {
@@ -26,7 +27,7 @@ Response ask_cache(Session& session, const Operation& operation) {
   return value.is_null() ? Response::absent() : Response::found(value);
 }
 
-// When the database stored each value: more than once, if a node tried again.
+// The events at which the database stored each value. A retry by a node stores a value again.
 std::map<Json, std::vector<Fact>> stored_values(const Observed& run) {
   std::map<Json, std::vector<Fact>> stored;
   for (const Effect& one : run.effects()) {
@@ -43,7 +44,7 @@ void writes_go_through(const Observed& run, Judge& judge) {
     if (stored.contains(value) && stored.at(value).front().event < write->answered.event) continue;
     return judge.find({fmt::format("{} acknowledged {} before db had it", write->server, value),
                        {write->answered},
-                       "first db stores " + value + ", as it is"});
+                       "db stores " + value + " unchanged before the reply"});
   }
 }
 

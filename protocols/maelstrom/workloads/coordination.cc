@@ -1,4 +1,4 @@
-// Work that three services do all together or not at all, judged by what the services did:
+// Atomic work across three services. The checks read the actions of the services:
 //
 //   commit   run {txn} -> {committed}, over the participants p1, p2 and p3
 //   saga     order {order} -> {completed}, over the steps stock, payment and shipping
@@ -14,18 +14,19 @@
 namespace seedbed::maelstrom {
 namespace {
 
-// What the services have done about one transaction or order.
+// The actions of the services for one transaction or order.
 struct Work {
   std::vector<const Effect*> effects;
 
-  // The first; by any service, unless one is named.
+  // The first action `what` by `service`, or by any service if that is empty. Null if there is
+  // none.
   const Effect* find(std::string_view what, std::string_view service = {}) const {
     for (const Effect* one : effects) {
       if (one->what == what && (service.empty() || one->service == service)) return one;
     }
     return nullptr;
   }
-  // `first`, and then all the rest.
+  // The facts of all actions, with `first` in front.
   std::vector<Fact> story(const Fact& first) const {
     std::vector<Fact> facts{first};
     for (const Effect* one : effects) {
@@ -46,7 +47,7 @@ bool came_before(const Effect* one, const Effect& other) {
   return one != nullptr && one->fact.event < other.fact.event;
 }
 
-// Work that is dropped halfway was often dropped in a crash.
+// Adds an outage near the first fact, because a crash is the usual cause of unfinished work.
 std::vector<Fact> with_next_outage(const Observed& run, std::vector<Fact> facts) {
   const Time time = facts.front().time;
   for (const Outage& outage : run.outages()) {
@@ -57,13 +58,13 @@ std::vector<Fact> with_next_outage(const Observed& run, std::vector<Fact> facts)
   return facts;
 }
 
-struct Undertaking {
+struct Coordination {
   const char* request;
   const char* subject;
   const char* outcome;
   std::array<const char*, 3> services;
   std::string_view success;   // the effect that each service must have
-  std::string_view reversal;  // and none may have
+  std::string_view reversal;  // the effect that no service may have
 
   bool succeeded(const Work& work) const {
     return work.find(reversal) == nullptr &&
@@ -71,16 +72,17 @@ struct Undertaking {
                        [&](const char* service) { return work.find(success, service) != nullptr; });
   }
 };
-constexpr Undertaking kTwoPhases{
+constexpr Coordination kTwoPhases{
     "run", "txn", "committed", {"p1", "p2", "p3"}, effect::kCommits, effect::kAborts};
-constexpr Undertaking kSaga{"order",       "order",
-                            "completed",   {"stock", "payment", "shipping"},
-                            effect::kDoes, effect::kUndoes};
+constexpr Coordination kSaga{"order",       "order",
+                             "completed",   {"stock", "payment", "shipping"},
+                             effect::kDoes, effect::kUndoes};
 
-template <const Undertaking& kWhat>
+template <const Coordination& kWhat>
 struct Coordinated {
   static Operation draw(Draw& draw) {
-    return {.function = "begin", .key = fmt::format("{}{}", kWhat.subject[0], draw.unique())};
+    return {.function = "begin",
+            .key = draw.unique_text(fmt::format("{}{}", kWhat.subject[0], draw.unique()))};
   }
 
   static Response ask(Session& session, const Operation& operation) {
@@ -99,7 +101,7 @@ struct Coordinated {
       return judge.find(
           {fmt::format("{} told its client that {} is {}{}, and in the end it is{}", call->server,
                        name, said ? "" : "not ", kWhat.outcome, said ? " not" : ""),
-           works[name].story(call->answered), "the client is told what really becomes of " + name});
+           works[name].story(call->answered), "the client is told the real outcome of " + name});
     }
   }
 
@@ -122,7 +124,7 @@ struct Coordinated {
     kind.draw = draw;
     kind.ask = ask;
     kind.checks.push_back(check(
-        "AnswerIsTrue", "a client is told the outcome that the services come to", answer_is_true));
+        "AnswerIsTrue", "a client is told the outcome that the services reach", answer_is_true));
     kind.checks.push_back(
         check("GetsWorkDone", "most work that no service refuses succeeds", gets_work_done));
     kind.services.clear();
@@ -153,7 +155,7 @@ void one_decision(const Observed& run, Judge& judge) {
     return judge.find({fmt::format("{} was told to commit {}, and {} to abort it", commit->service,
                                    txn, abort->service),
                        {commit->fact, abort->fact},
-                       "one decision on " + txn + ", for good"});
+                       "a single, final decision on " + txn});
   }
 }
 
@@ -205,10 +207,10 @@ void all_or_nothing(const Observed& run, Judge& judge) {
       const Effect* step = work.find(effect::kDoes, service);
       if (step == nullptr || work.find(effect::kUndoes, service) != nullptr) continue;
       return judge.find(
-          {fmt::format("{} is left half done: the step of {} stands, and others do not", order,
-                       service),
+          {fmt::format("{} is left half done: the step of {} is in effect, and others are not",
+                       order, service),
            with_next_outage(run, work.story(step->fact)),
-           "all three steps of " + order + " stand, or none"});
+           "all three steps of " + order + " are in effect, or none"});
     }
   }
 }
@@ -237,7 +239,7 @@ Kind saga_kind() {
        .replies = {{"order", R"({"completed": true})"}},
        .checks = {check("StepsInOrder", "steps are done in their order, and undone in reverse",
                         steps_in_order),
-                  check("AllOrNothing", "in the end all steps of an order stand, or none",
+                  check("AllOrNothing", "in the end all steps of an order are in effect, or none",
                         all_or_nothing)}},
       serve_saga_step);
 }

@@ -10,7 +10,7 @@ namespace {
 
 Operation draw_increment(Draw& draw) {
   if (draw.reads()) return Operation::read("");
-  return Operation::increment("", static_cast<int64_t>(draw.below(5)) + 1);
+  return Operation::increment("", draw.amount(static_cast<int64_t>(draw.below(5)) + 1));
 }
 
 Operation draw_up_or_down(Draw& draw) {
@@ -27,12 +27,12 @@ Response ask_counter(Session& session, const Operation& operation) {
 }
 
 Json serve_counter(const Json& request, Json& state) {
-  if (type_of(request) == "read") return {{"value", state.value("sum", 0)}};
-  state["sum"] = state.value("sum", 0) + request["delta"].get<int>();
+  if (type_of(request) == "read") return {{"value", state.value("sum", int64_t{0})}};
+  state["sum"] = state.value("sum", int64_t{0}) + request["delta"].get<int64_t>();
   return Json::object();
 }
 
-// A final read, beside what the additions allow.
+// A final read, with the least and the greatest sum that the additions allow.
 struct FinalCount {
   const Call* read = nullptr;
   int64_t value = 0;
@@ -63,7 +63,8 @@ std::vector<FinalCount> final_counts(const Observed& run, Judge& judge) {
   return counts;
 }
 
-// Nobody can tell which addition it was; in a shrunk run it is among the last.
+// The miscounted addition cannot be identified. In a shrunk run it is one of the last, so the
+// report shows those.
 Judge::Breach miscounted(const Observed& run, const FinalCount& count) {
   const std::vector<const Call*> adds = run.acknowledged("add");
   std::vector<Fact> facts{count.read->answered};

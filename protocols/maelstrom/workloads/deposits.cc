@@ -9,7 +9,8 @@ namespace {
 
 Operation draw_deposit(Draw& draw) {
   if (draw.reads()) return Operation::read("");
-  const std::string amount = std::to_string(10 * (draw.below(3) + 1));
+  const std::string amount =
+      std::to_string(draw.amount(static_cast<int64_t>(10 * (draw.below(3) + 1))));
   return {.function = "deposit", .key = std::to_string(draw.number), .argument = amount};
 }
 
@@ -20,7 +21,8 @@ Response ask_account(Session& session, const Operation& operation) {
   return Response::done();
 }
 
-// The deposits of each client, each counted once, by when they came to count.
+// The running total of each client's deposits, ordered by the event `moment`. A repeated `seq`
+// counts once.
 class Ledgers {
  public:
   struct Sum {
@@ -70,7 +72,7 @@ void at_most_once(const Observed& run, Judge& judge) {
 }
 
 void at_least_once(const Observed& run, Judge& judge) {
-  // What is said to a client that has given up and gone on is no promise.
+  // An acknowledgement that the client did not receive in time promises nothing.
   std::vector<const Call*> heard = run.acknowledged("deposit");
   std::erase_if(heard, [](const Call* deposit) { return !deposit->heard; });
   Ledgers acknowledged(heard, &Call::answered);
@@ -86,7 +88,7 @@ void at_least_once(const Observed& run, Judge& judge) {
 
 Kind deposits_kind() {
   return {.name = "deposits",
-          .meaning = "deposits that are sent again and again, and count once",
+          .meaning = "deposits that are retried, and count once",
           .replies = {{"deposit", "{}"}, {"read", R"({"balance": 0})"}},
           .draw = draw_deposit,
           .ask = ask_account,

@@ -7,7 +7,7 @@ namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_echo(Draw& draw) {
-  return {.function = "echo", .argument = fmt::format("Hello {}", draw.unique())};
+  return {.function = "echo", .argument = draw.any_text(fmt::format("Hello {}", draw.unique()))};
 }
 
 Response ask_echo(Session& session, const Operation& operation) {

@@ -1,4 +1,5 @@
-// status -> {term, leader}: whom a node takes for the leader of its term, or null.
+// status -> {term, leader}: the node's current term, and the leader that it knows for that term, or
+// null.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -30,7 +31,7 @@ void one_leader_per_term(const Observed& run, Judge& judge) {
                                    to_line(call->reply["term"]), first->server,
                                    leader_in(first->reply), call->server, leader_in(call->reply)),
                        {call->answered, first->answered},
-                       "one leader in a term: it takes the votes of a majority"});
+                       "one leader per term, elected by a majority"});
   }
 }
 
@@ -81,7 +82,7 @@ Kind election_kind() {
       .ask = ask_status,
       .checks = {check("OneLeaderPerTerm", "no two nodes lead the same term", one_leader_per_term),
                  check("LeaderIsReplaced",
-                       "nobody follows a leader that has been silent for two seconds",
+                       "no node follows a leader that has been silent for two seconds",
                        leader_is_replaced),
                  check("LeaderIsAgreed", "once the faults are over, all nodes follow one leader",
                        leader_is_agreed)},

@@ -1,4 +1,4 @@
-// Sets that only grow, in two wordings:
+// Grow-only sets. The two workloads differ in the names of their messages:
 //
 //   broadcast   topology {topology}; broadcast {message}; read -> {messages}
 //   g-set       add {element}; read -> {value}
@@ -14,25 +14,25 @@
 namespace seedbed::maelstrom {
 namespace {
 
-struct SetWords {
+struct SetNames {
   const char* add;
   const char* element;
   const char* elements;
 };
-constexpr SetWords kBroadcastWords{"broadcast", "message", "messages"};
-constexpr SetWords kGSetWords{"add", "element", "value"};
+constexpr SetNames kBroadcastWords{"broadcast", "message", "messages"};
+constexpr SetNames kGSetWords{"add", "element", "value"};
 
-template <const SetWords& kWords>
+template <const SetNames& kWords>
 struct GrowingSet {
   static Operation draw(Draw& draw) {
     if (draw.reads()) return Operation::read("");
-    return {.function = kWords.add, .argument = std::to_string(draw.unique())};
+    return {.function = kWords.add, .argument = draw.unique_json(draw.unique())};
   }
 
   static Response ask(Session& session, const Operation& operation) {
     if (operation.function != kWords.add)
       return Response::found(to_line(session.call("read")[kWords.elements]));
-    session.call(kWords.add, {{kWords.element, std::stoll(operation.argument)}});
+    session.call(kWords.add, {{kWords.element, Json::parse(operation.argument)}});
     return Response::done();
   }
 
@@ -118,7 +118,7 @@ struct GrowingSet {
   }
 };
 
-// Of two positions, the first the smaller.
+// `pair` has the indexes of two nodes, the smaller one first.
 bool are_neighbours(wire::Topology topology, std::pair<size_t, size_t> pair, size_t nodes) {
   const auto [a, b] = pair;
   size_t side = 1;
@@ -149,7 +149,7 @@ Json topology_request(const Directory& directory, const wire::Options& options) 
 
 Kind broadcast_kind() {
   Kind kind =
-      GrowingSet<kBroadcastWords>::kind("broadcast", "what one node is told reaches all",
+      GrowingSet<kBroadcastWords>::kind("broadcast", "a message sent to one node reaches all nodes",
                                         {{"broadcast", "{}"}, {"read", R"({"messages": [null]})"}});
   kind.briefing = topology_request;
   return kind;

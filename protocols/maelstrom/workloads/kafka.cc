@@ -12,13 +12,15 @@ namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_log_operation(Draw& draw) {
-  std::string key = std::to_string(draw.below(draw.keys) + 1);
+  const uint64_t index = draw.below(draw.keys) + 1;
+  std::string key = draw.key(index, std::to_string(index));
   if (!draw.reads())
-    return {.function = "send", .key = key, .argument = std::to_string(draw.unique())};
+    return {.function = "send", .key = key, .argument = draw.unique_json(draw.unique())};
   return {.function = draw.below(4) == 0 ? "resume" : "poll", .key = key};
 }
 
-// Moves `next` behind what it gets. False if that was nothing new.
+// Polls the log `key` from offset `*next`, and advances `*next` past the messages returned. Returns
+// false if there were no new ones.
 bool poll_log(Session& session, const std::string& key, int64_t* next) {
   const Json reply = session.call("poll", {{"offsets", {{key, *next}}}});
   const Json& records = field(reply["msgs"], key);
@@ -27,7 +29,7 @@ bool poll_log(Session& session, const std::string& key, int64_t* next) {
   return true;
 }
 
-// The client remembers, for each key that it has used, where it goes on.
+// The client remembers its next offset for each key that it has used.
 Response ask_log(Session& session, const Operation& operation) {
   if (operation.function == kFinalRead) {
     for (const auto& log : session.memory().items()) {
@@ -40,7 +42,7 @@ Response ask_log(Session& session, const Operation& operation) {
   int64_t next = session.memory().emplace(key, 0).first.value();
   if (operation.function == "send") {
     return Response::number_is(
-        session.call("send", {{"key", key}, {"msg", std::stoll(operation.argument)}})["offset"]);
+        session.call("send", {{"key", key}, {"msg", Json::parse(operation.argument)}})["offset"]);
   }
   if (operation.function == "resume") {
     next = session.call("list_committed_offsets", {{"keys", Json::array({key})}})["offsets"].value(
@@ -74,7 +76,7 @@ Json serve_log(const Json& request, Json& state) {
   return {{"msgs", found}};
 }
 
-// Somebody has said that this message stands at this offset.
+// A claim, in the reply to `said_in`, that a log has `message` at `offset`.
 struct LogRecord {
   std::string key;
   int64_t offset = 0;
@@ -82,7 +84,7 @@ struct LogRecord {
   const Call* said_in = nullptr;
 };
 
-// Those of sends first.
+// The claims of all sends, followed by those of all polls.
 std::vector<LogRecord> log_records(const Observed& run) {
   std::vector<LogRecord> records;
   for (const Call* send : run.acknowledged("send"))
@@ -192,17 +194,17 @@ Kind kafka_kind() {
                   {"list_committed_offsets", R"({"offsets": {"*": 0}})"}},
       .draw = draw_log_operation,
       .ask = ask_log,
-      .checks = {check("NothingInvented", "a read finds only what clients have written",
-                       no_record_invented),
-                 check("OffsetsAgree",
-                       "all nodes have the same message at an offset, and there alone",
-                       offsets_agree),
-                 check("PollsSkipNothing",
-                       "polls return a log in order and without holes, and in the end all of it",
-                       polls_skip_nothing),
-                 check("CommitsAreReal",
-                       "an offset is listed as committed only if a client committed it",
-                       commits_are_real)},
+      .checks =
+          {check("NothingInvented", "a read finds only what clients have written",
+                 no_record_invented),
+           check("OffsetsAgree",
+                 "all nodes agree on the message at each offset, and no message has two offsets",
+                 offsets_agree),
+           check("PollsSkipNothing",
+                 "polls return a log in order and without holes, and in the end all of it",
+                 polls_skip_nothing),
+           check("CommitsAreReal", "an offset is listed as committed only if a client committed it",
+                 commits_are_real)},
       .serve = serve_log,
       .ends_with_reads = true};
 }

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "protocols/maelstrom/services/stores.h"
 #include "sim/run/defaults.h"
+#include "sim/workload/odd_data.h"
 
 namespace seedbed::maelstrom {
 namespace {
@@ -25,6 +27,10 @@ class DrawnWorkload final : public Workload {
     first_.clients = VALUE_OR_DEFAULT(scenario, clients);
     first_.keys = VALUE_OR_DEFAULT(scenario.workload(), keys);
     first_.read_percent = setup.options_as<wire::Options>().read_percent();
+    if (const int32_t percent = scenario.workload().odd_data_percent(); percent > 0) {
+      first_.odd = &odd_.emplace(choices_, fmt::format("c{}", number(env.self())),
+                                 static_cast<uint64_t>(percent));
+    }
   }
 
   Operation next(uint64_t operation) override {
@@ -45,10 +51,47 @@ class DrawnWorkload final : public Workload {
   Scope scope_;
   std::vector<NodeId> servers_;
   uint64_t operations_;
+  std::optional<workloads::OddData> odd_;
   Draw first_;
 };
 
 }  // namespace
+
+std::string Draw::key(uint64_t index, std::string plain) const {
+  if (odd == nullptr) return plain;
+  std::string drawn = odd->key(index);
+  return drawn == fmt::format("k{}", index) ? std::move(plain) : std::move(drawn);
+}
+
+std::string Draw::name(std::string_view prefix, uint64_t index) const {
+  return odd == nullptr ? fmt::format("{}{}", prefix, index) : odd->name(prefix, index);
+}
+
+std::string Draw::unique_text(std::string plain) const {
+  if (odd == nullptr) return plain;
+  return odd->unique(std::move(plain), number);
+}
+
+std::string Draw::any_text(std::string plain) const {
+  if (odd == nullptr) return plain;
+  return odd->value(std::move(plain), number);
+}
+
+int64_t Draw::amount(int64_t plain) const {
+  return odd == nullptr ? plain : odd->amount(plain, number);
+}
+
+std::string Draw::json_key(uint64_t index) const {
+  const std::string digits = std::to_string(index);
+  const std::string text = key(index, digits);
+  return text == digits ? digits : to_line(text);
+}
+
+std::string Draw::unique_json(uint64_t plain) const {
+  const std::string digits = std::to_string(plain);
+  const std::string text = unique_text(digits);
+  return text == digits ? digits : to_line(text);
+}
 
 Services standard_services() {
   return {{"lin-kv", serve_lin_kv},

@@ -1,5 +1,5 @@
-// Kind: a workload for programs, with all that belongs to it: what clients ask, how they say it,
-// what replies look like, and how it is judged. To add one: a file here, and a row in kinds().
+// Kind: the definition of a workload for programs: its operations, their requests, the shapes of
+// replies, and its checks. To add one, add a file here and a row in kinds().
 #pragma once
 
 #include <memory>
@@ -12,9 +12,13 @@
 #include "protocols/maelstrom/client.h"
 #include "sim/run/protocol.h"
 
+namespace seedbed::workloads {
+class OddData;
+}
+
 namespace seedbed::maelstrom {
 
-// What one operation is made from.
+// The inputs and random bits from which one operation is generated.
 struct Draw {
   uint64_t client = 0;  // from 0
   uint64_t clients = 0;
@@ -22,11 +26,24 @@ struct Draw {
   uint64_t keys = 0;
   uint64_t read_percent = 0;
   uint64_t bits = 0;
+  const workloads::OddData* odd = nullptr;  // null: all data is plain
 
   uint64_t below(uint64_t bound) { return seedbed::below(bits = scramble(bits + 1), bound); }
   bool reads() { return below(100) < read_percent; }
-  // From 1; no other operation of the run has the same.
+  // A number from 1 that is unique among the operations of the run.
   uint64_t unique() const { return (number - 1) * clients + client + 1; }
+
+  // These return plain data, or odd data as often as workload.odd_data_percent says. All clients
+  // get the same key and the same name for an `index`, which counts from 1.
+  std::string key(uint64_t index, std::string plain) const;
+  std::string name(std::string_view prefix, uint64_t index) const;
+  // unique_text() keeps a unique `plain` unique. any_text() may also be empty or repeat a value.
+  std::string unique_text(std::string plain) const;
+  std::string any_text(std::string plain) const;
+  int64_t amount(int64_t plain) const;
+  // JSON text for a field of any type: the integer `index` or `plain`, or else an odd string.
+  std::string json_key(uint64_t index) const;
+  std::string unique_json(uint64_t plain) const;
 };
 
 using Services = std::vector<std::pair<std::string, void (*)(Endpoint& service)>>;
@@ -40,21 +57,22 @@ struct Kind {
   Operation (*draw)(Draw& draw) = nullptr;
   Session::Ask ask = nullptr;
   std::vector<CheckSpec> checks;
-  // What a single server would do, for the built-in node; null: there is none for this workload.
+  // Handles a request as a single server would, for the built-in node. Null if the workload has no
+  // built-in node.
   Json (*serve)(const Json& request, Json& state) = nullptr;
   bool ends_with_reads = false;  // its final operations are kFinalRead
-  bool retries = false;          // clients send a request again after a time-out
+  bool retries = false;          // clients resend a request after a timeout
   std::string unordered;         // the field of replies that is a set
   Json (*briefing)(const Directory& directory, const wire::Options& options) = nullptr;
   Services services = standard_services();
 };
 
 const std::vector<Kind>& kinds();
-// It must be one of them.
+// CHECK-fails unless kinds() has a workload called `name`.
 const Kind& kind_named(std::string_view name);
 std::unique_ptr<Workload> make_workload(Env& client, const Setup& setup, uint64_t operations);
 
-// Maelstrom's.
+// Maelstrom's workloads.
 Kind echo_kind();
 Kind unique_ids_kind();
 Kind broadcast_kind();
@@ -65,7 +83,7 @@ Kind lin_kv_kind();
 Kind txn_list_append_kind();
 Kind txn_rw_register_kind();
 Kind kafka_kind();
-// Those of exercises.
+// The workloads of the exercises.
 Kind deposits_kind();
 Kind or_set_kind();
 Kind siblings_kind();

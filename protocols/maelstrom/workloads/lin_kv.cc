@@ -13,23 +13,25 @@ namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_register(Draw& draw) {
-  std::string key = std::to_string(draw.below(draw.keys) + 1);
+  std::string key = draw.json_key(draw.below(draw.keys) + 1);
   if (draw.reads()) return Operation::get(std::move(key));
-  // Few values let a cas find what it expects; unique ones show where a read got its own.
-  std::string value = std::to_string(draw.below(2) == 0 ? draw.below(2) : draw.unique() + 1);
+  // Keys and values are JSON text. The values 0 and 1 let a cas succeed, and unique values show
+  // which write a read has seen.
+  std::string value =
+      draw.below(2) == 0 ? std::to_string(draw.below(2)) : draw.unique_json(draw.unique() + 1);
   if (draw.below(3) != 0) return Operation::put(std::move(key), std::move(value));
   return Operation::cas(std::move(key), std::to_string(draw.below(2)), std::move(value));
 }
 
 Response ask_register(Session& session, const Operation& operation) {
-  const int64_t key = std::stoll(operation.key);
+  const Json key = Json::parse(operation.key);
   if (operation.function == kGet) {
     const Json reply = session.try_call("read", {{"key", key}});
     if (is_error(reply) && !is_error(reply, ErrorCode::kNoSuchKey)) return response_after(reply);
     return is_error(reply) || reply["value"].is_null() ? Response::absent()
                                                        : Response::found(to_line(reply["value"]));
   }
-  const int64_t value = std::stoll(operation.argument);
+  const Json value = Json::parse(operation.argument);
   if (operation.function == kPut) {
     session.call("write", {{"key", key}, {"value", value}});
     return Response::done();
@@ -63,12 +65,12 @@ void majority_confirms(const Observed& run, Judge& judge) {
         {fmt::format("{} acknowledged a write that only {} of {} nodes can have confirmed",
                      write->server, heard, servers.size()),
          {write->answered, write->arrived},
-         "first a majority confirms it: the next leader is then one that has it"});
+         "a majority confirms the write first, so that the next leader has it"});
   }
 }
 
-// The servers that may have made the write durable, and may have said so before its reply: each
-// wrote to its disk after it could know of the write, and was heard from after that.
+// Counts the servers that may have synced `write` before its reply. For each, the request happened
+// before a durable write, and that durable write happened before the reply.
 size_t disks_that_may_hold(const Observed& run, const Call& write) {
   const std::vector<Fact>& durable = run.durable_writes();
   auto one = std::partition_point(durable.begin(), durable.end(), [&](const Fact& fact) {
@@ -98,7 +100,7 @@ void majority_syncs(const Observed& run, Judge& judge) {
              "{} acknowledged a write that only {} of {} nodes can have confirmed as synced",
              write->server, disks, servers),
          {write->answered, write->arrived},
-         "first a majority syncs it: a power failure then cannot take it"});
+         "a majority syncs the write first, so that it survives a power failure"});
   }
 }
 
@@ -126,29 +128,29 @@ void reads_skip_disk(const Observed& run, Judge& judge) {
 }  // namespace
 
 Kind lin_kv_kind() {
-  return {
-      .name = "lin-kv",
-      .meaning = "a linearizable store with read, write and cas",
-      .replies = {{"read", R"({"value": null})"}, {"write", "{}"}, {"cas", "{}"}},
-      .draw = draw_register,
-      .ask = ask_register,
-      .checks = {{"Linearizable",
-                  "each operation takes effect at one instant between its call and its return",
-                  Evidence::kClients,
-                  [](const Setup&) {
-                    return std::make_unique<LinearizabilityChecker>("Linearizable",
-                                                                    key_value_model());
-                  }},
-                 check("MajorityConfirms",
-                       "a write is acknowledged only after word from a majority", majority_confirms,
-                       [](const wire::Options& options) { return options.majority_writes(); }),
-                 check("MajoritySyncs",
-                       "a write is acknowledged only after a majority has synced it",
-                       majority_syncs,
-                       [](const wire::Options& options) { return options.synced_writes(); }),
-                 check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
-                       [](const wire::Options& options) { return options.reads_skip_disk(); })},
-      .serve = serve_register};
+  return {.name = "lin-kv",
+          .meaning = "a linearizable store with read, write and cas",
+          .replies = {{"read", R"({"value": null})"}, {"write", "{}"}, {"cas", "{}"}},
+          .draw = draw_register,
+          .ask = ask_register,
+          .checks = {{"Linearizable",
+                      "each operation takes effect at one instant between its call and its return",
+                      Evidence::kClients,
+                      [](const Setup&) {
+                        return std::make_unique<LinearizabilityChecker>("Linearizable",
+                                                                        key_value_model());
+                      }},
+                     check("MajorityConfirms",
+                           "a write is acknowledged only after a majority has confirmed it",
+                           majority_confirms,
+                           [](const wire::Options& options) { return options.majority_writes(); }),
+                     check("MajoritySyncs",
+                           "a write is acknowledged only after a majority has synced it",
+                           majority_syncs,
+                           [](const wire::Options& options) { return options.synced_writes(); }),
+                     check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
+                           [](const wire::Options& options) { return options.reads_skip_disk(); })},
+          .serve = serve_register};
 }
 
 }  // namespace seedbed::maelstrom

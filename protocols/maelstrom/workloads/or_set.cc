@@ -1,5 +1,5 @@
-// An add-wins set: add {element}; remove {element}; read -> {value}. What a node had seen is not
-// asked of it: it cannot know what no message has brought, and it must know what it has shown.
+// An add-wins set: add {element}; remove {element}; read -> {value}. The checks infer what a node
+// had observed: at most what messages can have brought to it, and at least what it has returned.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,10 +9,10 @@
 namespace seedbed::maelstrom {
 namespace {
 
-// Elements come and go, so that each has a short past.
+// The range of elements moves as the run goes on, so that each element has a short history.
 Operation draw_set_change(Draw& draw) {
   if (draw.reads()) return Operation::read("");
-  std::string element = fmt::format("e{}", draw.number / 2 + draw.below(2) + 1);
+  std::string element = draw.name("e", draw.number / 2 + draw.below(2) + 1);
   return {.function = std::string(draw.below(2) == 0 ? kAdd : kRemove),
           .argument = std::move(element)};
 }
@@ -23,31 +23,31 @@ Response ask_set(Session& session, const Operation& operation) {
   return Response::done();
 }
 
-struct ElementPast {
+struct ElementHistory {
   std::vector<const Call*> adds;
   std::vector<const Call*> removes;
   std::vector<const Call*> shown_by;
 };
 
-std::map<std::string, ElementPast> pasts_of_elements(const Observed& run) {
-  std::map<std::string, ElementPast> pasts;
+std::map<std::string, ElementHistory> pasts_of_elements(const Observed& run) {
+  std::map<std::string, ElementHistory> pasts;
   for (const Call* call : run.calls()) {
     if (call->type == "read" && call->ok()) {
       for (const Json& element : call->reply["value"]) pasts[element].shown_by.push_back(call);
     } else if (call->type != "read" && call->may_have_happened()) {
-      ElementPast& past = pasts[call->request["element"]];
+      ElementHistory& past = pasts[call->request["element"]];
       (call->type == "add" ? past.adds : past.removes).push_back(call);
     }
   }
   return pasts;
 }
 
-bool shows(const Call* read, const ElementPast& past) {
+bool shows(const Call* read, const ElementHistory& past) {
   return std::count(past.shown_by.begin(), past.shown_by.end(), read) > 0;
 }
 
-// A removal that has surely seen the addition; nullptr: none has.
-const Call* sure_removal(const Call& add, const ElementPast& past) {
+// A removal that has certainly observed `add`, or null if there is none.
+const Call* sure_removal(const Call& add, const ElementHistory& past) {
   for (const Call* remove : past.removes) {
     const auto before_it = [&](const Call* call) {
       return call->server == remove->server && call->precedes(*remove);
@@ -110,7 +110,7 @@ void removed_stays_away(const Observed& run, Judge& judge) {
   for (const Call* read : run.final_reads()) {
     judge.evaluated();
     for (const std::string element : read->reply["value"]) {
-      const ElementPast& past = pasts.at(element);
+      const ElementHistory& past = pasts.at(element);
       std::vector<Fact> facts{read->answered};
       const auto is_undone = [&](const Call* add) {
         const Call* remove = sure_removal(*add, past);
@@ -120,7 +120,7 @@ void removed_stays_away(const Observed& run, Judge& judge) {
       };
       if (!std::all_of(past.adds.begin(), past.adds.end(), is_undone)) continue;
       return judge.find({fmt::format("in the end {} has {}, though {}", read->server, element,
-                                     past.adds.empty() ? "nobody added it"
+                                     past.adds.empty() ? "no client added it"
                                                        : "a removal had seen each addition of it"),
                          facts, fmt::format("{} is gone", element)});
     }
@@ -138,7 +138,8 @@ Kind or_set_kind() {
           .checks = {check("SetsConverge", "in the end all nodes have the same elements",
                            sets_converge),
                      check("AddWins", "an addition that no removal has seen stays", add_wins),
-                     check("RemovedStaysAway", "what was removed does not come back by itself",
+                     check("RemovedStaysAway",
+                           "a removed element does not reappear without a new addition",
                            removed_stays_away)},
           .ends_with_reads = true,
           .unordered = "value"};

@@ -1,6 +1,6 @@
 // Sessions of a web site: put {session, step, token}; logout {session, token}; get {session, token}
-// -> {step}; list -> {sessions}. Every reply may have a token, which the client brings along the
-// next time. Only its owner changes a session, and its steps rise.
+// -> {step}; list -> {sessions}. Any reply may have a token, which the client sends with its next
+// request for that session. Only a session's owner changes it, and its steps increase.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,11 +11,11 @@ namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_visit(Draw& draw) {
-  constexpr uint64_t kLife = 10;  // operations of its owner
+  constexpr uint64_t kLife = 10;  // a session lasts for this many operations of its owner
   constexpr uint64_t kLogoutAt = 7;
   const uint64_t age = draw.number % kLife;
   const auto session_of = [&](uint64_t client) {
-    return fmt::format("s{}", draw.number / kLife * draw.clients + client + 1);
+    return draw.name("s", draw.number / kLife * draw.clients + client + 1);
   };
   const bool ends = draw.number / kLife % 2 == 0;
   if (ends && age == kLogoutAt) return {.function = "logout", .key = session_of(draw.client)};
@@ -35,7 +35,7 @@ Response ask_session(Session& session, const Operation& operation) {
   return field(reply, "step").is_null() ? Response::absent() : Response::number_is(reply["step"]);
 }
 
-// What a call wrote or found; 0: nothing.
+// The step that `call` wrote or read; 0 if there is none.
 int64_t step_of(const Call& call) {
   const Json& step = field(call.type == "get" ? call.reply : call.request, "step");
   return step.is_null() ? 0 : step.get<int64_t>();
@@ -49,7 +49,7 @@ std::map<Json, const Call*> first_logouts(const Observed& run) {
   return logouts;
 }
 
-// No get falls behind an earlier call of that type by the same client.
+// Checks that no get returns an earlier step than a previous call of `type` by the same client.
 void never_behind(const Observed& run, Judge& judge, std::string_view type) {
   const auto logouts = first_logouts(run);
   std::map<std::pair<NodeId, std::string>, const Call*> latest;
@@ -80,10 +80,10 @@ void logout_is_final(const Observed& run, Judge& judge) {
   const auto logouts = first_logouts(run);
   const auto came_back = [&](const Call& read, const Call& logout) {
     const std::string session = logout.request["session"];
-    judge.find(
-        {fmt::format("{} ended {}, and later {} has it alive", logout.server, session, read.server),
-         {read.answered, logout.answered},
-         session + " stays logged out"});
+    judge.find({fmt::format("{} ended {}, and later {} still returns it", logout.server, session,
+                            read.server),
+                {read.answered, logout.answered},
+                session + " stays logged out"});
   };
   for (const Call* get : run.acknowledged("get")) {
     judge.evaluated();
@@ -135,7 +135,7 @@ void no_step_invented(const Observed& run, Judge& judge) {
 Kind sessions_kind() {
   return {
       .name = "sessions",
-      .meaning = "sessions that never go back, on replicas that lag",
+      .meaning = "session guarantees on replicas that lag",
       .replies = {{"put", "{}"},
                   {"logout", "{}"},
                   {"get", R"({"step?": 0})"},

@@ -1,5 +1,5 @@
 // One document that keeps concurrent writes: get -> {values, context}; put {value, context}. A put
-// replaces the values of the get whose context it brings, and no others.
+// replaces exactly the values returned by the get whose context it carries.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,11 +12,11 @@ namespace {
 Operation draw_edit(Draw& draw) {
   if (draw.reads()) return Operation::read("");
   return {.function = "edit",
-          .argument = fmt::format("v{}", draw.unique()),
+          .argument = draw.unique_text(fmt::format("v{}", draw.unique())),
           .amount = static_cast<int64_t>(draw.below(2))};
 }
 
-// An edit with an amount writes to another node than it has read from.
+// An edit with a nonzero `amount` reads from one node and writes to the next.
 Response ask_document(Session& session, const Operation& operation) {
   const Json found = session.call("get");
   if (operation.argument.empty()) return Response::found(to_line(found["values"]));
@@ -88,7 +88,7 @@ Kind siblings_kind() {
       .replies = {{"get", R"({"values": [""], "context?": null})"}, {"put", "{}"}},
       .draw = draw_edit,
       .ask = ask_document,
-      .checks = {check("NoWriteLost", "a value stays until a writer who has read it replaces it",
+      .checks = {check("NoWriteLost", "a value stays until a writer that has read it replaces it",
                        no_write_lost),
                  check("NoFalseSibling", "a value that was replaced is gone", no_false_sibling)},
       .ends_with_reads = true,

@@ -8,24 +8,25 @@ namespace {
 
 using Act = TransactionStep::Act;
 
-// Keys come and go, so that what each holds has a short past.
+// The range of keys moves as the run goes on, so that each key has a short history. Keys are JSON
+// text, and values are always integers.
 template <Act kReading, Act kChanging>
 Operation draw_transaction(Draw& draw) {
-  constexpr uint64_t kMostSteps = 4;
-  constexpr uint64_t kLife = 6;
-  std::vector<TransactionStep> steps(1 + draw.below(kMostSteps));
-  uint64_t value = draw.unique() * 10;
+  constexpr uint64_t kMaxSteps = 4;
+  constexpr uint64_t kOperationsPerKey = 6;
+  std::vector<TransactionStep> steps(1 + draw.below(kMaxSteps));
+  int64_t value = draw.amount(static_cast<int64_t>(draw.unique() * 10));
   for (TransactionStep& step : steps) {
     step.act = draw.reads() ? kReading : kChanging;
-    step.key = std::to_string(draw.number / kLife + draw.below(draw.keys) + 1);
+    step.key = draw.json_key(draw.number / kOperationsPerKey + draw.below(draw.keys) + 1);
     if (step.changes()) step.value = std::to_string(++value);
   }
   return Operation::transaction(std::move(steps));
 }
 
 Json step_json(const TransactionStep& step) {
-  if (!step.changes()) return {"r", std::stoll(step.key), nullptr};
-  return {step.act == Act::kAppend ? "append" : "w", std::stoll(step.key), std::stoll(step.value)};
+  if (!step.changes()) return {"r", Json::parse(step.key), nullptr};
+  return {step.act == Act::kAppend ? "append" : "w", Json::parse(step.key), std::stoll(step.value)};
 }
 
 Response ask_transaction(Session& session, const Operation& operation) {
@@ -67,7 +68,7 @@ std::unique_ptr<Checker> isolation_checker(const Setup& setup) {
 Kind txn_list_append_kind() {
   return {.name = "txn-list-append",
           .meaning = "transactions that append to lists and read them",
-          .replies = {{"txn", R"({"txn": [["", 0, null]]})"}},
+          .replies = {{"txn", R"({"txn": [["", null, null]]})"}},
           .draw = draw_transaction<Act::kReadList, Act::kAppend>,
           .ask = ask_transaction,
           .checks = {{"Isolated", "transactions keep the isolation level that the scenario names",

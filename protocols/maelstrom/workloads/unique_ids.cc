@@ -33,7 +33,7 @@ void ids_are_unique(const Observed& run, Judge& judge) {
 
 Kind unique_ids_kind() {
   return {.name = "unique-ids",
-          .meaning = "nodes give out ids, and none twice",
+          .meaning = "nodes generate globally unique ids",
           .replies = {{"generate", R"({"id": null})"}},
           .draw = [](Draw&) { return Operation{.function = "generate"}; },
           .ask = ask_for_id,
