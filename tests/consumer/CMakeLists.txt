@@ -35,7 +35,11 @@ consumer_test(BuildsAgainstTheInstalledPackage
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFromSourceWhatItLinks
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})
+# It compiles the library a second time, so only tools/test --ci and --full run it.
+set_property(TEST Consumer.BuildsFromSourceWhatItLinks APPEND PROPERTY LABELS rebuild)
 consumer_test(CallsTheScriptOfAClone
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clone $<TARGET_FILE:seedbed> ${place}/clone)
+consumer_test(BuildsOnlyTheProtocolThatACommandUses
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/choice $<TARGET_FILE:seedbed> ${place}/choice)
 consumer_test(RunsThePackagesWithoutTheSources
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages ${PROJECT_BINARY_DIR} ${place}/packages)

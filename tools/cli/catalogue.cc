@@ -1,7 +1,9 @@
 #include "tools/cli/catalogue.h"
 
 #include <fmt/format.h>
+#include <google/protobuf/text_format.h>
 
+#include <algorithm>
 #include <array>
 
 #include "sim/check/model/model.h"
@@ -12,6 +14,8 @@
 #include "sim/history/formats/format.h"
 #include "sim/run/options.h"
 #include "sim/run/simulation.h"
+#include "sim/run/text_blocks.h"
+#include "sim/run/text_error.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"
 #include "tools/cli/reproducers.h"
@@ -29,6 +33,12 @@ Json protocol_rows(const Context& context) {
                     {"checks", spec.checks.size()},
                     {"mutants", spec.mutants.size()},
                     {"probes", spec.probes.size()}});
+  }
+  for (const ProtocolSummary& other : context.program.other_protocols) {
+    const auto later = std::find_if(rows.begin(), rows.end(), [&](const Json& row) {
+      return row["protocol"].get_ref<const std::string&>() > other.name;
+    });
+    rows.insert(later, Json{{"protocol", other.name}, {"summary", other.summary}});
   }
   return rows;
 }
@@ -61,9 +71,36 @@ Json option_rows(const Context& context) {
   return rows;
 }
 
+// The row of a scenario whose protocol is among Program::other_protocols; otherwise nothing. The
+// options are not read, and the row has no numbers of nodes: both need the protocol's code.
+std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::string& text,
+                                       const Context& context) {
+  const std::vector<ProtocolSummary>& others = context.program.other_protocols;
+  if (others.empty()) return std::nullopt;
+  std::string without_options = with_ranges_expanded(text);
+  take_block(without_options, "options");
+  FirstError ignored(file.name);  // parse_scenario() reports errors
+  google::protobuf::TextFormat::Parser parser;
+  parser.RecordErrorsTo(&ignored);
+  Scenario scenario;
+  if (!parser.ParseFromString(without_options, &scenario.data)) return std::nullopt;
+  const run::Scenario& data = scenario.data;
+  const bool implied = data.protocol().empty() && !data.command().empty();
+  const std::string protocol = implied ? "maelstrom" : data.protocol();
+  const auto is_it = [&](const ProtocolSummary& other) { return other.name == protocol; };
+  if (std::none_of(others.begin(), others.end(), is_it)) return std::nullopt;
+  return Json{{"scenario", file.name},
+              {"protocol", protocol},
+              {"description", data.description()},
+              {"workload", data.workload().kind()},
+              {"expect", expected_verdict(scenario)},
+              {"file", file.path.string()}};
+}
+
 Json scenario_row(const ScenarioFile& file, const Context& context) {
-  const Scenario scenario = parse_scenario(plain_text(read_file(file.path)), file.name,
-                                           file.path.string(), context.protocols);
+  const std::string text = plain_text(read_file(file.path));
+  if (std::optional<Json> row = other_scenario_row(file, text, context)) return *row;
+  const Scenario scenario = parse_scenario(text, file.name, file.path.string(), context.protocols);
   const Setup setup = make_setup(scenario);
   return {{"scenario", file.name},
           {"protocol", scenario.protocol->name},
@@ -226,6 +263,10 @@ Catalogue catalogue(std::string_view name, const Context& context,
     result.columns = std::move(columns);
     result.rows = std::move(rows);
   };
+  constexpr std::array<std::string_view, 6> kFromCode{"versions", "options", "checks",
+                                                      "mutants",  "probes",  "workloads"};
+  result.lacks_other_protocols = !context.program.other_protocols.empty() &&
+                                 std::count(kFromCode.begin(), kFromCode.end(), name) > 0;
   if (name == "protocols") {
     fill("systems that can be tested", {"protocol", "summary"}, protocol_rows(context));
   } else if (name == "versions") {

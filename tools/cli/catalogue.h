@@ -16,7 +16,8 @@ struct Catalogue {
   std::string what;                  // one line about the rows
   std::vector<std::string> columns;  // the fields that text shows, the name first
   Json rows = Json::array();
-  std::vector<std::string> warnings;  // about what could not be listed
+  std::vector<std::string> warnings;   // about what could not be listed
+  bool lacks_other_protocols = false;  // the rows of Program::other_protocols are missing
 };
 
 // "protocols", "scenarios", ...: what there is.

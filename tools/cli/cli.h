@@ -18,6 +18,12 @@
 
 namespace seedbed {
 
+// A protocol that is known by name, without its code.
+struct ProtocolSummary {
+  std::string name;
+  std::string summary;
+};
+
 // What differs between the programs that have this command line.
 struct Program {
   std::string name = "seedbed";
@@ -36,6 +42,9 @@ struct Program {
   std::string revision;
   // Reproducers that came with it: `regress` replays them where the user keeps none. Empty: none.
   std::string reproducers;
+  // Protocols that are not linked into this executable, and that `command` builds when they are
+  // used. `list` shows them and their scenarios.
+  std::vector<ProtocolSummary> other_protocols;
 };
 
 // Parses, executes and prints; returns the exit code (tools/cli/exit_code.h). `protocols` must

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <memory>
 
 #include "sim/core/check.h"
@@ -31,10 +32,22 @@ bool matches(const Json& row, const std::string& filter) {
   });
 }
 
-void keep_matching(Catalogue& catalogue, const std::string& filter) {
+// Whether the arguments ask for what one protocol declares, as `list checks raft` does. Rows of
+// other protocols that merely mention its name are then left out.
+bool asks_about_one_protocol(const ListArguments& arguments, const Context& context) {
+  constexpr std::array<std::string_view, 5> kLists{"checks", "mutants", "options", "probes",
+                                                   "versions"};
+  return std::count(kLists.begin(), kLists.end(), arguments.what) > 0 &&
+         std::any_of(context.protocols.begin(), context.protocols.end(),
+                     [&](const ProtocolSpec& spec) { return spec.name == arguments.filter; });
+}
+
+void keep_matching(Catalogue& catalogue, const ListArguments& arguments, const Context& context) {
+  const std::string& filter = arguments.filter;
+  const bool by_protocol = asks_about_one_protocol(arguments, context);
   Json kept = Json::array();
   for (const Json& row : catalogue.rows) {
-    if (matches(row, filter)) kept.push_back(row);
+    if (by_protocol ? row["protocol"] == filter : matches(row, filter)) kept.push_back(row);
   }
   catalogue.rows = std::move(kept);
 }
@@ -98,7 +111,9 @@ int list_everything(const ListArguments& arguments, const Context& context) {
       page.append(table(listed, context));
       page.blank();
     } else if (name != "options") {  // the last line names them, to keep to one screen
-      page.hanging(fmt::format("  {:<10} {:>4}  ", name, listed.rows.size()), listed.what);
+      const std::string count =
+          listed.lacks_other_protocols ? "" : std::to_string(listed.rows.size());
+      page.hanging(fmt::format("  {:<10} {:>4}  ", name, count), listed.what);
     }
   }
   const std::string& program = context.program.name;
@@ -137,7 +152,7 @@ int list(const ListArguments& arguments, const Context& context) {
   Catalogue listed = of_a_store ? findings(arguments, context)
                                 : catalogue(arguments.what, context, arguments.directory);
   warn(listed, context);
-  if (!arguments.filter.empty()) keep_matching(listed, arguments.filter);
+  if (!arguments.filter.empty()) keep_matching(listed, arguments, context);
   fmt::print("{}", arguments.json ? dump(listed.rows) : table(listed, context));
   if (!listed.rows.empty() || arguments.filter.empty()) return kExitExpected;
   fmt::print(stderr, "{}: error: no {} match '{}'\n", context.program.name, arguments.what,
@@ -156,7 +171,8 @@ void add_list(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("WHAT", arguments->what,
                   fmt::format("{}, or findings (of a store of hunts);\nwithout it an overview",
                               fmt::join(catalogue_names(), ", ")));
-  verb.add_option("FILTER", arguments->filter, "Only what has this text in it");
+  verb.add_option("FILTER", arguments->filter,
+                  "Only what has this text in it, or is of this protocol");
   verb.add_option("--scenarios", arguments->directory, "Look up scenarios there, and nowhere else")
       ->type_name("DIR");
   verb.add_option("--store", arguments->store, "Whose findings [where hunts keep theirs]")

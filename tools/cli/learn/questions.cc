@@ -26,7 +26,11 @@ std::string as_compared(std::string_view text) {
 
 std::string ask_seedbed(const Course& course, const std::filesystem::path& folder,
                         const std::string& arguments) {
-  return run_in(folder, shell_word(course.context().executable) + " " + arguments).output;
+  // The exercise may ask about a run of a protocol that this executable lacks.
+  const Context& context = course.context();
+  const std::string& program =
+      context.program.other_protocols.empty() ? context.executable : context.command();
+  return run_in(folder, shell_word(program) + " " + arguments).output;
 }
 
 }  // namespace

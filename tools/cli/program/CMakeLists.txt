@@ -1,7 +1,8 @@
 # seedbed_program(NAME REGISTRY): the command line, with the protocols of that library. In a build
 # it finds the scenarios of this repository by a link beside it, so that no path is compiled in.
-add_library(seedbed_program_main OBJECT EXCLUDE_FROM_ALL main.cc place.cc)
+add_library(seedbed_program_main OBJECT EXCLUDE_FROM_ALL main.cc place.cc summaries.cc)
 target_link_libraries(seedbed_program_main PRIVATE seedbed::cli seedbed::run seedbed_options)
+seedbed_cold(seedbed_program_main)
 function(seedbed_program name registry)
   add_executable(${name} $<TARGET_OBJECTS:seedbed_program_main>)
   target_link_libraries(${name} PRIVATE seedbed::cli ${registry} seedbed_options)
@@ -27,3 +28,9 @@ foreach(spec IN LISTS specs)
   seedbed_program(seedbed_with_${protocol} seedbed_registry_${protocol})
   set_target_properties(seedbed_with_${protocol} PROPERTIES EXCLUDE_FROM_ALL ON)
 endforeach()
+
+# For commands that use no protocol, such as `help` and `check` of a history.
+add_library(seedbed_registry_empty STATIC EXCLUDE_FROM_ALL no_protocols.cc)
+target_link_libraries(seedbed_registry_empty PUBLIC seedbed::run PRIVATE seedbed_options)
+seedbed_program(seedbed_without_protocols seedbed_registry_empty)
+set_target_properties(seedbed_without_protocols PROPERTIES EXCLUDE_FROM_ALL ON)

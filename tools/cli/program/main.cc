@@ -4,6 +4,7 @@
 #include "protocols/registry.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/program/place.h"
+#include "tools/cli/program/summaries.h"
 
 int main(int argc, char** argv) {
   const std::vector<seedbed::ProtocolSpec> protocols = seedbed::all_protocols();
@@ -21,5 +22,6 @@ int main(int argc, char** argv) {
        .store = root == nullptr ? seedbed::installed_store().string()
                                 : std::string(root) + "/results/raw/hunt.sqlite",
        .revision = seedbed::library_revision(),
-       .reproducers = installed.empty() ? "" : (installed / "regressions").string()});
+       .reproducers = installed.empty() ? "" : (installed / "regressions").string(),
+       .other_protocols = seedbed::protocols_other_than(protocols)});
 }

@@ -1,0 +1,29 @@
+#include "tools/cli/program/summaries.h"
+
+#include <algorithm>
+
+namespace seedbed {
+
+std::vector<ProtocolSummary> protocols_other_than(std::span<const ProtocolSpec> linked) {
+  // The test PartialProgram.ListsWhatTheFullOneDoes compares this table with the ProtocolSpecs.
+  std::vector<ProtocolSummary> others{
+      {"calvin", "deterministic transactions, ordered before they run"},
+      {"choreography", "orders across four services, driven by events"},
+      {"crdt", "sets, maps, registers and counters that merge (CRDT)"},
+      {"crdt_counter", "replicated counters that merge without conflicts (CRDT)"},
+      {"isolation", "transactions on one server, at four isolation levels"},
+      {"maelstrom", "your own nodes, as programs in any language"},
+      {"outbox", "stateless service with transactional outbox, queue, inbox"},
+      {"primary_backup", "key-value store with primary, backups and failover"},
+      {"raft", "consensus: a replicated log under a key-value store"},
+      {"saga", "orders across four services, with compensation"},
+      {"two_phase_commit", "atomic commit across participants, with locks and logs"},
+  };
+  std::erase_if(others, [&](const ProtocolSummary& other) {
+    return std::ranges::any_of(linked,
+                               [&](const ProtocolSpec& spec) { return spec.name == other.name; });
+  });
+  return others;
+}
+
+}  // namespace seedbed
