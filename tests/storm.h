@@ -12,6 +12,7 @@
 
 #include "sim/run/run.h"
 #include "sim/run/scenario.h"
+#include "tests/full_suite.h"
 
 namespace seedbed {
 
@@ -32,7 +33,9 @@ class StormTest : public ::testing::Test {
     return scenario;
   }
 
+  // The full suite runs all of the seeds, the default suite a third of them.
   void expect_passes(const Scenario& scenario, uint64_t seeds) {
+    if (!is_full_suite()) seeds = (seeds + 2) / 3;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
       const RunResult result = runner.run(scenario, seed);
       EXPECT_EQ(result.verdict, Verdict::kPass)

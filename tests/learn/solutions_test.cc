@@ -1,5 +1,6 @@
 // The grader is graded: each skeleton fails, each reference solution passes, and each wrong one is
-// recognised. SEEDBED_SEEDS=500 gives the references that many seeds in each scenario, not 50.
+// recognised. SEEDBED_SEEDS=500 gives the references that many seeds in each scenario; otherwise
+// they get 4, and 50 in the full suite.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -8,6 +9,7 @@
 #include <regex>
 #include <sstream>
 
+#include "tests/full_suite.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 
@@ -92,8 +94,8 @@ TEST_P(Solutions, TheSkeletonStartsAndFailsEveryPart) {
 TEST_P(Solutions, TheReferencePasses) {
   hand_in(reference);
   const char* seeds = std::getenv("SEEDBED_SEEDS");
-  const Ran ran =
-      learn(std::string("grade --key tests --reveal --seeds ") + (seeds == nullptr ? "50" : seeds));
+  if (seeds == nullptr) seeds = is_full_suite() ? "50" : "4";
+  const Ran ran = learn(std::string("grade --key tests --reveal --seeds ") + seeds);
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
 }
 

@@ -9,6 +9,7 @@
 #include "protocols/registry.h"
 #include "sim/run/run.h"
 #include "tests/budget/processor_time.h"
+#include "tests/full_suite.h"
 
 namespace seedbed {
 namespace {
@@ -53,7 +54,8 @@ void crash_everywhere(std::string_view text, Deed deed, uint64_t stride = 1,
   ::testing::Test::RecordProperty(kCountsFor, scenario.protocol->name);
   Runner runner;
   uint64_t points = 0;
-  for (uint64_t seed = 1; seed <= 2; ++seed) {
+  const uint64_t seeds = is_full_suite() ? 2 : 1;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
     CountDeeds calm(victim);
     (void)runner.run(scenario, seed, {.watchers = {&calm}});
     ASSERT_GT(calm.of(deed), 20u);

@@ -16,6 +16,7 @@
 #include "sim/trace/recorder.h"
 #include "sim/trace/trace.pb.h"
 #include "tests/budget/processor_time.h"
+#include "tests/full_suite.h"
 #include "tests/places/places.h"
 
 namespace seedbed {
@@ -101,7 +102,8 @@ TEST_P(Scenarios, HaveTheVerdictThatTheyExpectHoweverMessagesTravel) {
   Scenario serialized = scenario;
   set_field(serialized, "network.serialize=true");
   CountThreads threads;
-  for (uint64_t seed = 1; seed <= 4; ++seed) {
+  const uint64_t seeds = is_full_suite() ? 4 : 1;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     const RunResult objects = runner.run(scenario, seed, {.watchers = {&threads}});
     expect_verdict(objects);
@@ -125,12 +127,14 @@ std::string in_words(const std::vector<CheckResult>& checks) {
   return text;
 }
 
-// With a mutant in it, so that there is something to say: about four in each scenario, and others
-// in the next.
+// With a mutant in it, so that there is something to say: one in each scenario (about four in the
+// full suite), and others in the next.
 TEST_P(Scenarios, AreJudgedAlikeFromTheirTraces) {
   const auto names = scenario_names();
   const size_t place = std::find(names.begin(), names.end(), GetParam()) - names.begin();
-  const size_t step = std::max<size_t>((scenario.protocol->mutants.size() + 3) / 4, 1);
+  const size_t wanted = is_full_suite() ? 4 : 1;
+  const size_t step =
+      std::max<size_t>((scenario.protocol->mutants.size() + wanted - 1) / wanted, 1);
   for (size_t i = place % step; i < scenario.protocol->mutants.size(); i += step) {
     const MutantSpec& mutant = scenario.protocol->mutants[i];
     Scenario wrong = scenario;

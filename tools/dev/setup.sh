@@ -9,7 +9,7 @@ packages_build=(g++ cmake ninja-build ccache libboost-context-dev libprotobuf-de
   libfmt-dev libcli11-dev nlohmann-json3-dev libsqlite3-dev libzstd-dev zlib1g-dev)
 packages_test=(libgtest-dev git file dpkg-dev python3)
 # Without these some checks are skipped, and say so.
-packages_optional=(libbenchmark-dev valgrind clang clang-tidy clang-format-14 flake8 mypy)
+packages_optional=(libbenchmark-dev valgrind clang libclang-rt-dev clang-tidy clang-format-14)
 
 exit_internal=3  # the build is broken
 exit_usage=4     # something that only the user can change
@@ -162,9 +162,10 @@ configure() {
     { tail -n 40 "$directory/configure.log" >&2; return 1; }
 }
 
-# configure_tests: adds the tests and benchmarks to build/release.
+# configure_tests [OFF]: adds the tests to build/release, and the benchmarks unless OFF is given.
 configure_tests() {
-  (cd "$root" && cmake --preset release -DSEEDBED_TESTS=ON >build/release/configure.log 2>&1)
+  (cd "$root" && cmake --preset release -DSEEDBED_TESTS=ON "-DSEEDBED_BENCHMARKS=${1:-ON}" \
+    >build/release/configure.log 2>&1)
 }
 
 # build PRESET TARGET...: configures and builds, and shows how far it is and what went wrong.

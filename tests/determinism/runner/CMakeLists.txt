@@ -3,13 +3,14 @@ target_link_libraries(determinism_runner PRIVATE
   seedbed::registry leaky processor_time seedbed_options)
 seedbed_cold(determinism_runner)
 
-# Ten runs of every scenario are what they were. A test for each folder of scenarios.
+# Three runs of every scenario are what they were; tools/test --full compares all ten. A test for
+# each folder of scenarios.
 if(NOT SEEDBED_LIBRARY_ONLY)
   file(GLOB folders CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/scenarios
     ${PROJECT_SOURCE_DIR}/scenarios/*)
   list(REMOVE_ITEM folders regressions)
   foreach(folder IN LISTS folders)
-    add_test(NAME Baseline.IsWhatRunsDo/${folder} COMMAND determinism_runner ${folder}/
+    add_test(NAME Baseline.IsWhatRunsDo/${folder} COMMAND determinism_runner --seeds 3 ${folder}/
       WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     set_tests_properties(Baseline.IsWhatRunsDo/${folder} PROPERTIES TIMEOUT 600 LABELS slow)
   endforeach()

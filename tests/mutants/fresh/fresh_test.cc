@@ -11,6 +11,7 @@
 #include "protocols/registry.h"
 #include "sim/core/hash.h"
 #include "sim/explore/detection.h"
+#include "tests/full_suite.h"
 #include "tests/mutants/tables.h"
 #include "tools/cli/cli.h"
 
@@ -20,12 +21,14 @@ namespace {
 constexpr size_t kMutantsARun = 3;
 constexpr uint64_t kRanges = 9;
 constexpr uint64_t kPatience = 4;  // medians
+// Only the full suite tries bugs that take more seeds than this to find.
+constexpr uint64_t kLargestQuickMedian = 10;
 
 // Those of the table that were measured, in an order that the revision decides.
 std::vector<Median> shuffled(uint64_t revision) {
   std::vector<Median> medians;
   for (const Median& median : read_medians()) {
-    medians.push_back(median);
+    if (is_full_suite() || median.median <= kLargestQuickMedian) medians.push_back(median);
   }
   std::sort(medians.begin(), medians.end(), [&](const Median& a, const Median& b) {
     return hash_bytes(a.mutant, revision) < hash_bytes(b.mutant, revision);

@@ -52,7 +52,7 @@ endif()
 
 # What nearly every file includes is parsed once for all libraries, and once for all tests (which
 # are compiled as programs are, and have GoogleTest): a third of the time that a build takes. What a
-# folder forgets to include shows in the preset O0, which does without.
+# folder forgets to include shows in the presets O0 and clang-asan, which do without.
 function(seedbed_precompiled name)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${name}.cc CONTENT "")
   add_library(${name} OBJECT ${PROJECT_BINARY_DIR}/${name}.cc)
