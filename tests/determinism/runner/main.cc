@@ -23,6 +23,7 @@
 #include "protocols/registry.h"
 #include "sim/core/arena.h"
 #include "sim/core/hash.h"
+#include "sim/core/sanitizers.h"
 #include "sim/run/run.h"
 #include "sim/trace/full_hash.h"
 #include "tests/budget/processor_time.h"
@@ -32,7 +33,8 @@
 namespace seedbed {
 namespace {
 
-constexpr uint64_t kRunAgain = 3;  // so many of the seeds are run twice
+// So many of the seeds are run twice. AddressSanitizer has its own heap, and is too slow for it.
+constexpr uint64_t kRunAgain = sanitizers::kAddress ? 0 : 3;
 constexpr const char* kBaseline = "tests/determinism/baseline.txt";
 
 std::string read_file(const std::filesystem::path& path) {
