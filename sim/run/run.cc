@@ -1,9 +1,11 @@
 #include "sim/run/run.h"
 
+#include <google/protobuf/descriptor_database.h>
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/text_format.h>
 
 #include <memory>
+#include <mutex>
 
 #include "sim/core/arena.h"
 #include "sim/core/hash.h"
@@ -22,10 +24,27 @@ void build_tables_of(const google::protobuf::Descriptor* type) {
     std::unique_ptr<google::protobuf::Message> message(prototype->New());
     std::string text;
     google::protobuf::TextFormat::PrintToString(*message, &text);
-    google::protobuf::TextFormat::ParseFromString(text, message.get());
-    message->ParseFromString(message->SerializeAsString());
+    // The message is empty, so it lacks any required fields.
+    google::protobuf::TextFormat::Parser parser;
+    parser.AllowPartialMessage(true);
+    parser.ParseFromString(text, message.get());
+    message->ParsePartialFromString(message->SerializePartialAsString());
   }
   for (int i = 0; i < type->nested_type_count(); ++i) build_tables_of(type->nested_type(i));
+}
+
+void build_tables_of(const google::protobuf::FileDescriptor& file) {
+  for (int i = 0; i < file.message_type_count(); ++i) build_tables_of(file.message_type(i));
+}
+
+// For scenarios that draw their configuration: another seed may use any schema of the program.
+void build_tables_of_all_schemas() {
+  using google::protobuf::DescriptorPool;
+  std::vector<std::string> names;
+  CHECK(DescriptorPool::internal_generated_database()->FindAllFileNames(&names));
+  for (const std::string& name : names) {
+    build_tables_of(*DescriptorPool::generated_pool()->FindFileByName(name));
+  }
 }
 
 bool has_arena(const Scenario& scenario) {
@@ -35,8 +54,7 @@ bool has_arena(const Scenario& scenario) {
 }  // namespace
 
 void build_message_tables(const google::protobuf::Message& any_of_the_file) {
-  const google::protobuf::FileDescriptor* file = any_of_the_file.GetDescriptor()->file();
-  for (int i = 0; i < file->message_type_count(); ++i) build_tables_of(file->message_type(i));
+  build_tables_of(*any_of_the_file.GetDescriptor()->file());
 }
 
 Runner::Runner() = default;
@@ -44,6 +62,10 @@ Runner::~Runner() = default;
 
 std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
   if (!has_arena(resolved)) return {};
+  if (!resolved.data.drawn().empty()) {
+    static std::once_flag built;
+    std::call_once(built, build_tables_of_all_schemas);
+  }
   const std::string& workload = resolved.data.workload().kind();
   if (!rehearsed_.insert(resolved.name + " " + resolved.mutant + " " + workload).second) return {};
   build_message_tables(*resolved.options);
