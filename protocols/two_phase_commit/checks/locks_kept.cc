@@ -63,9 +63,10 @@ class LocksKept final : public Checker {
     uint32_t key = 0;
     uint32_t place = 0;
   };
-  // In which life of a participant a round was done last. It may be done again after a crash.
+  // A round of work that a machine executed. The round may be executed again after a crash, or by
+  // another member of the group: even by a deposed leader, after its successor.
   struct Done {
-    NodeId participant{};
+    NodeId machine{};
     uint32_t round = 0;
     uint32_t life = 0;
   };
@@ -81,9 +82,7 @@ class LocksKept final : public Checker {
   void use(const TraceEvent& event, const wire::Work::Response& done) {
     const TxnId id = from_wire(done.id());
     const uint32_t round = done.round();
-    note_life(
-        id,
-        {.participant = roles_.name_of(event.node), .round = round, .life = done.incarnation()});
+    lives_.add(id, {.machine = event.node, .round = round, .life = done.incarnation()});
     if (!done_.insert(event.node, id, round)) return;
     Uses& all = uses_[event.node];
     asked_->for_each({.machine = event.node, .id = id, .number = round}, [&](KeysAsked::Key key) {
@@ -98,27 +97,24 @@ class LocksKept final : public Checker {
     });
   }
 
-  void note_life(const TxnId& id, const Done& done) {
-    Done* const before = lives_.find(id, [&](const Done& other) {
-      return other.participant == done.participant && other.round == done.round;
-    });
-    if (before == nullptr) return lives_.add(id, done);
-    before->life = done.life;
-  }
-
-  bool was_done_in_two_lives(NodeId participant, const TxnId& id) const {
-    const Done* last =
-        lives_.find(id, [&](const Done& done) { return done.participant == participant; });
-    const auto differs = [&](const Done& done) {
-      return done.participant == participant && done.life != last->life;
+  // True if the participant executed a round of the transaction that the voter's last life did not.
+  bool was_done_in_two_lives(NodeId voter, const TxnId& id) const {
+    const Done* last = lives_.find(id, [&](const Done& done) { return done.machine == voter; });
+    if (last == nullptr) return false;  // a successor repeats the vote that is in the journal
+    const auto is_missing = [&](const Done& done) {
+      if (done.life == last->life) return false;
+      if (roles_.name_of(done.machine) != roles_.name_of(voter)) return false;
+      return lives_.find(id, [&](const Done& again) {
+        return again.machine == voter && again.life == last->life && again.round == done.round;
+      }) == nullptr;
     };
-    return last != nullptr && lives_.find(id, differs) != nullptr;
+    return lives_.find(id, is_missing) != nullptr;
   }
 
   void judge(const TraceEvent& event, const TxnId& id) {
     if (!voted_.insert(event.node, id)) return;
     evaluated();
-    if (was_done_in_two_lives(roles_.name_of(event.node), id)) {
+    if (was_done_in_two_lives(event.node, id)) {
       violate(event,
               fmt::format("n{} votes for {}, and has forgotten a part of its locks since",
                           number(event.node), to_string(id)),

@@ -220,6 +220,30 @@ TEST(LocksKept, RefusesAVoteForWorkOfTwoLives) {
   EXPECT_EQ(stage.end().status, CheckStatus::kViolation);
 }
 
+// n4 and n6 are members of one participant. Each executes rounds of a transaction, and n6 votes.
+CheckStatus vote_after_a_change_of_leader(
+    const std::vector<std::pair<uint32_t, uint32_t>>& rounds) {
+  std::vector<NodeId> servers;
+  for (uint32_t server = 1; server <= 6; ++server) servers.push_back(NodeId{server});
+  Stage stage(make_locks_kept(roles_of(servers, 1, 3)));
+  for (const auto& [machine, round] : rounds) {
+    auto done = about<wire::Work::Response>(1);
+    done.set_incarnation(machine);  // its term
+    done.set_round(round);
+    stage.send(machine, 1, done);
+  }
+  stage.send(6, 1, vote(1, wire::VOTE_YES));
+  return stage.end().status;
+}
+
+TEST(LocksKept, IgnoresACopyThatADeposedLeaderExecutesLate) {
+  EXPECT_EQ(vote_after_a_change_of_leader({{6, 0}, {4, 0}, {6, 1}}), CheckStatus::kPass);
+}
+
+TEST(LocksKept, RefusesAVoteForARoundThatOnlyTheDeposedLeaderExecuted) {
+  EXPECT_EQ(vote_after_a_change_of_leader({{4, 0}, {4, 1}, {6, 1}}), CheckStatus::kViolation);
+}
+
 TEST(LocksKept, LetsOthersUseWhatWasVotedOn) {
   Stage stage(make_locks_kept(roles_of({NodeId{1}, NodeId{2}, NodeId{3}}, 1)));
   work_on_x(stage, 1, Act::kRead);
