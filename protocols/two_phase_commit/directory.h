@@ -18,8 +18,9 @@ class Directory {
 
   const Roles& roles() const { return roles_; }
 
-  // Blocks. As Env::call, of whoever is believed to lead there. If there is no answer, as members
-  // give none that do not lead, another one is believed next time.
+  // Blocks. Calls the member that is believed to lead the group of `server`. Followers never answer,
+  // so after a timeout the next member is believed. A member that answered the previous call gets
+  // a second chance: a leader is also silent while a request waits for a lock.
   template <class Rpc>
   Result<typename Rpc::Response> call(NodeId server, typename Rpc::Request request,
                                       Duration timeout) {
@@ -27,7 +28,12 @@ class Directory {
     if (group.members.empty()) group.members = roles_.members(server);
     const size_t believed = group.leader;
     auto answer = env_.call<Rpc>(group.members[believed], std::move(request), timeout);
-    if (!answer && group.leader == believed) group.leader = (believed + 1) % group.members.size();
+    if (answer) {
+      group.leader = believed;
+      group.answered = true;
+    } else if (group.leader == believed && !std::exchange(group.answered, false)) {
+      group.leader = (believed + 1) % group.members.size();
+    }
     return answer;
   }
 
@@ -36,8 +42,10 @@ class Directory {
   template <class Rpc>
   Result<typename Rpc::Response> call_any(NodeId server, const typename Rpc::Request& request,
                                           Duration timeout) {
+    const size_t members = roles_.members(server).size();
+    const size_t calls = members > 1 && groups_[server].answered ? members + 1 : members;
     auto answer = call<Rpc>(server, request, timeout);
-    for (size_t asked = 1; !answer && asked < roles_.members(server).size(); ++asked) {
+    for (size_t asked = 1; !answer && asked < calls; ++asked) {
       answer = call<Rpc>(server, request, timeout);
     }
     return answer;
@@ -46,7 +54,8 @@ class Directory {
  private:
   struct Group {
     std::vector<NodeId> members;
-    size_t leader = 0;  // which of them is believed to lead
+    size_t leader = 0;      // which of them is believed to lead
+    bool answered = false;  // true if that member answered the last call that ended
   };
 
   Env& env_;
