@@ -64,6 +64,9 @@ constexpr std::array kMutants = {
     MutantInfo{Mutant::kTwoLives, "two_phase_commit.work-of-two-lives",
                "The coordinator goes on with a participant that has restarted between two rounds.",
                "LocksKept", "a YES that is taken for one to all rounds"},
+    MutantInfo{Mutant::kRecoveryOmitsPeers, "two_phase_commit.recovery-omits-peers",
+               "Recovery forgets which other participants an in-doubt transaction has.",
+               "Recovered", "Bernstein, Hadzilacos, Goodman 1987, section 7.4"},
 };
 
 }  // namespace

@@ -46,6 +46,9 @@ void Participant::start() {
   }
   state_ = *std::move(image);
   if (state_.undo_losers() > 0) env_.reached("two_phase_commit.undone_at_restart");
+  if (!options_.rules.recovers_peers()) {
+    for (auto& [id, prepared] : state_.in_doubt) prepared.writers.clear();
+  }
   const auto describe = [this](StateFields& fields) {
     describe_durable(state_, journal_->end(), fields);
   };

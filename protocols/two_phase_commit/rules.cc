@@ -48,6 +48,11 @@ bool Rules::locks_before_serving() const {
   return mutant_ != Mutant::kB12;
 }
 
+bool Rules::recovers_peers() const {
+  // The loss does no harm while the coordinator answers, so clients hardly ever notice it.
+  return mutant_ != Mutant::kRecoveryOmitsPeers;
+}
+
 uint64_t Rules::next_incarnation(uint64_t known) const {
   // 2PC-B08: a COMMIT of the transaction that had the number before hits the one that has it now.
   return mutant_ == Mutant::kB08 ? 1 : known + 1;

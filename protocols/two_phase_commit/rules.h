@@ -34,6 +34,8 @@ class Rules {
   bool keeps_read_locks(bool to_write) const;
   // Whether what is in doubt must be locked before anybody is served.
   bool locks_before_serving() const;
+  // Whether recovery restores the other writers of an in-doubt transaction.
+  bool recovers_peers() const;
 
   // --- Coordinators ---
 

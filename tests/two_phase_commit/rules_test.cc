@@ -17,6 +17,7 @@ std::string opinions(const Rules& rules) {
   say(rules.keeps_locks_in_doubt());
   say(rules.asks_in_doubt());
   say(rules.locks_before_serving());
+  say(rules.recovers_peers());
   say(rules.keeps_decisions());
   say(rules.forces_decision());
   say(rules.notices_restarts());
