@@ -16,6 +16,12 @@ namespace seedbed {
 // draw. A combination that is not valid is drawn again.
 Scenario draw_configuration(const Scenario& scenario, uint64_t seed);
 
+// Where a field is written, for error messages.
+using PlaceOfField = std::function<std::string(std::string_view field)>;
+
+// Checks each field against its own range, without the protocol's rules about combinations.
+void validate_fields(const Scenario& scenario, const PlaceOfField& place_of);
+
 // Throws ConfigError if a draw names no field, has no values, or has one outside the field's range.
 void validate_draws(const Scenario& scenario, const PlaceOfField& place_of);
 

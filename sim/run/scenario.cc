@@ -23,8 +23,7 @@ constexpr Site kShape("scenario.shape", ChoiceClass::kShape);
 // Collects what is wrong with values; the first complaint stands.
 class Validator {
  public:
-  using PlaceOf = std::function<std::string(std::string_view field)>;
-  explicit Validator(const PlaceOf& place_of) : place_of_(place_of) {}
+  explicit Validator(const PlaceOfField& place_of) : place_of_(place_of) {}
 
   void within(std::string_view field, int64_t value, int64_t low, int64_t high) const {
     if (value >= low && value <= high) return;
@@ -42,7 +41,7 @@ class Validator {
   }
 
  private:
-  const PlaceOf& place_of_;
+  const PlaceOfField& place_of_;
 };
 
 constexpr int64_t kDay = 86'400'000;  // ms: no scenario needs longer
@@ -219,6 +218,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   validate_rates(data, check);
   validate_version(data.start_version(), *scenario.protocol, check);
   check.within("limits.progress_ms", data.limits().progress_ms(), 0, kDay);
+  check.within("limits.finish_ms", data.limits().finish_ms(), 0, kDay);
   check.within("limits.settle_ms", data.limits().settle_ms(), 0, kDay);
   if (data.limits().has_events()) {
     check.within("limits.events", data.limits().events(), 1, int64_t{1} << 50);

@@ -65,9 +65,6 @@ void validate(const Scenario& scenario, std::string_view place);
 // The same; `place_of` says where a field stands: "faults.dose[0].slots".
 void validate(const Scenario& scenario,
               const std::function<std::string(std::string_view field)>& place_of);
-// Checks each field against its own range, without the protocol's rules about combinations.
-using PlaceOfField = std::function<std::string(std::string_view field)>;
-void validate_fields(const Scenario& scenario, const PlaceOfField& place_of);
 
 // What is possible, and can hardly be meant.
 struct Doubt {

@@ -28,6 +28,9 @@ Duration faults_end(const run::Scenario& data) {
 Duration progress_bound(const run::Scenario& data) {
   return ms(VALUE_OR_DEFAULT(data.limits(), progress_ms));
 }
+Duration finish_bound(const run::Scenario& data) {
+  return std::max(progress_bound(data), ms(data.limits().finish_ms()));
+}
 Duration settle_time(const run::Scenario& data) {
   return ms(VALUE_OR_DEFAULT(data.limits(), settle_ms));
 }
@@ -40,7 +43,7 @@ Ratio percent(int64_t parts) { return {static_cast<uint64_t>(parts), 100}; }
 
 SchedulerOptions scheduler_options(const run::Scenario& data) {
   Limits limits;
-  limits.end = kStart + faults_end(data) + progress_bound(data) + settle_time(data) + 1s;
+  limits.end = kStart + faults_end(data) + finish_bound(data) + settle_time(data) + 1s;
   limits.events = static_cast<uint64_t>(VALUE_OR_DEFAULT(data.limits(), events));
   limits.memory = static_cast<size_t>(VALUE_OR_DEFAULT(data.limits(), memory_mib)) << 20;
   return {.limits = limits, .keyed_wakeups = data.keyed_wakeups()};

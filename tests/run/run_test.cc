@@ -6,6 +6,7 @@
 #include <set>
 
 #include "sim/check/history_checker.h"
+#include "sim/run/simulation.h"
 #include "tests/run/memory_store.h"
 
 namespace seedbed {
@@ -80,6 +81,17 @@ TEST(Run, GivesADoseTheRangeOfItsFaultUnlessTheScenarioSetsOne) {
       lines_with([](run::Dose& dose) { dose.mutable_magnitude()->set_max(0); });
   ASSERT_EQ(none.size(), 1u);
   EXPECT_NE(none[0].find(" 0 us a message"), std::string::npos) << none[0];
+}
+
+TEST(Run, GivesClientsTimeToFinishWithoutLooseningTheBoundOnProgress) {
+  Scenario backlog = scenario();
+  set_fields(backlog,
+             std::vector<std::string>{"workload.final_operations=2000", "limits.progress_ms=200"});
+  Runner runner;
+  EXPECT_EQ(runner.run(backlog, 1).verdict, Verdict::kLiveness);
+  set_field(backlog, "limits.finish_ms=60000");
+  EXPECT_EQ(runner.run(backlog, 1).verdict, Verdict::kPass);
+  EXPECT_EQ(make_setup(backlog).liveness_bound, 200ms);
 }
 
 TEST(Run, LetsClientsMakeUpForAnOutage) {
