@@ -6,7 +6,6 @@
 
 #include "protocols/journal/disk_journal.h"
 #include "protocols/journal/group_server.h"
-#include "protocols/raft/raft.pb.h"
 #include "protocols/saga/checks/timers.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/spec_parts.h"
@@ -16,7 +15,6 @@
 #include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
 #include "sim/run/recovery_check.h"
-#include "sim/run/run.h"
 
 namespace seedbed::saga {
 namespace {
@@ -139,9 +137,6 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 }
 
 ProtocolSpec orchestrated(std::string name, std::string summary) {
-  // A rehearsal (sim/core/arena.h) with one orchestrator leaves Raft's tables unbuilt, and a later
-  // seed may draw several.
-  build_message_tables(raft::wire::RequestVote());
   ProtocolSpec spec{.name = std::move(name), .summary = std::move(summary)};
   spec.default_options = &default_options();
   spec.options = declared_options();
