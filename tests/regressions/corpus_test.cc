@@ -50,6 +50,17 @@ TEST(Corpus, StillShowsWhatItWasKeptFor) {
   }
 }
 
+// A replica that keeps its name loses its disk, long after an article was removed from a cart.
+TEST(Corpus, ExcusesAFinalStateByADiskThatWasLostAfterTheOperation) {
+  const std::string path = repository() + "/tests/regressions/cart_after_wipe.repro";
+  Runner runner;
+  const RunResult result = replay(runner, parse_reproducer(read_whole(path), path, protocols()));
+  const auto check = std::find_if(result.checks.begin(), result.checks.end(),
+                                  [](const auto& one) { return one.name == "NothingComesBack"; });
+  ASSERT_NE(check, result.checks.end());
+  EXPECT_EQ(check->status, CheckStatus::kAssumptionBroken);
+}
+
 TEST(Corpus, HasEveryPlantedBug) {
   std::set<std::string> kept;
   for (const Reproducer& reproducer : corpus()) kept.insert(reproducer.scenario.mutant);

@@ -33,6 +33,7 @@ bool is_in(std::string_view key, std::string value, const std::string& article) 
 void CartsAsLeft::on_event(const TraceEvent& event) {
   history_->follow(event);
   shown_->follow(event);
+  if (shown_->latest() != nullptr) last_report_ = event.index;
 }
 
 void CartsAsLeft::finish() {
@@ -78,7 +79,9 @@ void CartsAsLeft::judge(const ShownState& state, const std::string& article, con
                     .keys = {key}};
   const Deed* rival = find_rival(state, article, last, deeds);
   if (rival == nullptr) {
-    conclude(CheckStatus::kViolation, message, std::move(facts), last.event, std::move(contrast));
+    // The final state is wrong, not the operation: a disk may have been lost between the two.
+    conclude(CheckStatus::kViolation, message, std::move(facts), std::max(last.event, last_report_),
+             std::move(contrast));
     return;
   }
   facts.push_back(fact(*rival, fmt::format("makes {} concurrently", rival->in_words())));

@@ -49,6 +49,7 @@ class CartsAsLeft final : public Checker {
   Word word_;
   std::shared_ptr<ShownStates> shown_;
   std::shared_ptr<TrueHistory> history_;
+  EventIndex last_report_ = kNoEvent;  // of any replica's state
 };
 
 // Each checkout of a cart has observed all earlier ones, so nothing is ordered twice. Orders lost
