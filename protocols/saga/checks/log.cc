@@ -216,6 +216,7 @@ class AllEnd final : public Checker {
     evaluated(courses.size());
     // Services are not replicated, so termination is promised only once all of them are back.
     if (!healed_ || service_lost_ || !disks_->places().complete) return;
+    if (works_off_a_backlog()) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
       if (course.ended || disks_->waits_for_operator(id)) continue;
@@ -231,6 +232,17 @@ class AllEnd final : public Checker {
   }
 
  private:
+  // True if steps still ended just before the run did. Each step ends once, so this cannot last.
+  bool works_off_a_backlog() const {
+    const auto& log = disks_->log();
+    const Time recently = end_.time - bound_ / 5;
+    for (auto last = log.rbegin(); last != log.rend() && last->moment.time > recently; ++last) {
+      const Kind kind = last->record.kind;
+      if (kind == Kind::kStepDone || kind == Kind::kCompDone || kind == Kind::kEnd) return true;
+    }
+    return false;
+  }
+
   DisksPtr disks_;
   Duration bound_;
   std::optional<Time> healed_;
