@@ -46,7 +46,7 @@ template <class Function>
 Function* real(const char* name, Function*& known) {
   if (known == nullptr) [[unlikely]] {
     void* found = arena_state::inside ? next_outside(name) : dlsym(RTLD_NEXT, name);
-    CHECK(found != nullptr && "the guard needs a C library that is linked dynamically");
+    SEEDBED_CHECK(found != nullptr && "the guard needs a C library that is linked dynamically");
     std::memcpy(&known, &found, sizeof known);
   }
   return known;
