@@ -1,5 +1,7 @@
 #include "sim/world/env.h"
 
+#include <stdexcept>
+
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed {
@@ -9,5 +11,17 @@ void Env::log(std::string_view text) {
   line.set_text(std::string(text));
   probe(line);
 }
+
+// These are not pure, so that implementations of Env without components keep compiling.
+Env& Env::component(std::string_view /*name*/) {
+  throw std::logic_error("this implementation of Env has no components");
+}
+
+void Env::start_component(std::string_view name,
+                          std::function<std::unique_ptr<Process>(Env& env)> /*make*/) {
+  component(name);
+}
+
+void Env::stop_component(std::string_view name) { component(name); }
 
 }  // namespace seedbed

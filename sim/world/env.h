@@ -20,6 +20,7 @@
 
 #include <concepts>
 #include <functional>
+#include <memory>
 #include <string_view>
 #include <type_traits>
 #include <utility>
@@ -49,6 +50,8 @@ class ProbeName {
   std::string_view text_;
   uint64_t hash_;
 };
+
+class Process;
 
 class Env {
  public:
@@ -172,6 +175,19 @@ class Env {
   // Calls `describe` when this process is about to crash, wherever its fibers are blocked. Whatever
   // `describe` refers to must live as long as the process.
   virtual void report_state_at_crash(const DescribeState& /*describe*/) {}
+
+  // --- Components: several systems, or several groups of one, on a node ---
+
+  // The Env of a component on this node. It has its own messages, fibers, choices, probes and
+  // directory, and exchanges messages with the component of the same name on other nodes. It crashes
+  // and pauses with the node. `name` is relative to this Env, unless it begins with ':'.
+  virtual Env& component(std::string_view name);
+  // Runs a process in that Env, until the node crashes or the component is stopped.
+  virtual void start_component(std::string_view name,
+                               std::function<std::unique_ptr<Process>(Env& env)> make);
+  // Blocks. Ends the process, fibers and handlers of that component and of those in it. Its files
+  // stay, and it can be started again. A component cannot stop itself.
+  virtual void stop_component(std::string_view name);
 
  protected:
   using Handler = std::function<void(NodeId from, const SealedMessage& message)>;

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/prefetch.h"
+#include "sim/world/component_name.h"
 #include "sim/world/connection.pb.h"
 #include "sim/world/node.h"
 #include "sim/world/sites.h"
@@ -61,6 +62,16 @@ void Network::attach(Node& node) {
   nodes_[number(node.id())] = &node;
 }
 
+ComponentName& Network::component(std::string_view path) {
+  auto known = components_.find(path);
+  if (known == components_.end()) {
+    known = components_.emplace(path, std::make_unique<ComponentName>(path)).first;
+  }
+  return *known->second;
+}
+
+const MessageType& Packet::scoped_type() const { return component->scoped(plain_type()); }
+
 std::string Network::name_of(NodeId id) const {
   return id == kWorld ? "world" : nodes_.at(number(id))->name();
 }
@@ -103,6 +114,7 @@ PacketPtr Network::duplicate_of(const Packet& packet) {
   copy->from = packet.from;
   copy->to = packet.to;
   copy->message = packet.message;
+  copy->component = packet.component;
   copy->label = packet.label;
   copy->role = packet.role;
   copy->call = packet.call;
@@ -190,6 +202,7 @@ void Network::break_connection(Packet& packet, const Lot& lot, Duration delay) {
     PacketPtr answer = new_packet();
     answer->from = packet.to;
     answer->to = packet.from;
+    answer->component = packet.component;
     answer->message = seal(std::move(back));
     answer->id = ++messages_;
     answer->copy = 0;

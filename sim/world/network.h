@@ -19,6 +19,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -31,6 +32,7 @@
 
 namespace seedbed {
 
+class ComponentName;
 class Network;
 class Node;
 
@@ -85,7 +87,13 @@ class Packet final : public Action {
   explicit Packet(Network& network) : network_(network) {}
   void fire() override;
   void prefetch(uint32_t step) const override;
-  const MessageType& type() const { return message ? message.type() : kRefusal; }
+  // The type as handlers know it, and as events name it: with the prefix of its component.
+  const MessageType& plain_type() const { return message ? message.type() : kRefusal; }
+  const MessageType& type() const {
+    if (component != nullptr) [[unlikely]]
+      return scoped_type();
+    return plain_type();
+  }
   size_t bytes() const { return message ? message.get().ByteSizeLong() : 0; }
   // What arrives will not be what was sent.
   void replace(SealedMessage other) {
@@ -98,15 +106,18 @@ class Packet final : public Action {
   SealedMessage message;  // empty for a refusal
   Label label{};
   PacketRole role = PacketRole::kOneWay;
-  CallId call;              // pairs a response with its request
-  uint64_t id = 0;          // given by the network
-  uint32_t copy = 0;        // 0, or which duplicate
-  bool duplicated = false;  // there is another copy of it
-  bool as_sent = true;      // the message is the one that was sent
+  CallId call;                         // pairs a response with its request
+  uint64_t id = 0;                     // given by the network
+  uint32_t copy = 0;                   // 0, or which duplicate
+  bool duplicated = false;             // there is another copy of it
+  bool as_sent = true;                 // the message is the one that was sent
+  ComponentName* component = nullptr;  // of sender and receiver; null: the nodes' own processes
 
  private:
   friend class Network;
   friend struct RecyclePacket;
+  [[gnu::noinline]] const MessageType& scoped_type() const;
+
   Network& network_;
   Packet* next_ = nullptr;  // among those that are free, or held by one link
 };
@@ -126,6 +137,9 @@ class Network {
   // From now on packets to this node arrive there: `node.receive()` is called, as an action, and
   // decides whether there is somebody to receive them.
   void attach(Node& node);
+
+  // The one object for the component with that path.
+  ComponentName& component(std::string_view path);
 
   // An empty packet. Must not outlive the network.
   PacketPtr new_packet();
@@ -216,6 +230,7 @@ class Network {
   FlatTable<Sequence> sequences_;   // by link, and hash of the type: those in use
   std::deque<Packet> packets_;      // all that were ever made
   Packet* free_packets_ = nullptr;  // those without an owner
+  std::map<std::string, std::unique_ptr<ComponentName>, std::less<>> components_;
 };
 
 inline PacketPtr Network::new_packet() {

@@ -94,7 +94,9 @@ void Node::emit(EventKind kind, std::string_view why) {
 }
 
 void Node::operate(std::string_view order, NodeId about) {
-  if (process_ != nullptr && !paused_ && !doomed_) process_->operate(order, about);
+  if (process_ == nullptr || paused_ || doomed_) return;
+  process_->operate(order, about);
+  env_->operate_components(order, about);
 }
 
 void Node::install(size_t version) {
@@ -146,7 +148,7 @@ void Node::end_process(std::string_view why) {
 void Node::doom() {
   CHECK(up() && !doomed_);
   doomed_ = paused_ = true;
-  env_->tasks().freeze();
+  env_->freeze_tasks();
   env_->doom();
   disk_.doom();
 }
@@ -181,7 +183,7 @@ void Node::revive() {
 void Node::fail_stop(std::string_view why) {
   CHECK(up() && !doomed_);
   paused_ = true;  // messages of this instant wait at the door, and go with the process
-  env_->tasks().freeze();
+  env_->freeze_tasks();
   supervisor_ = std::make_unique<Supervisor>(*this, std::string(why));
   scheduler_.schedule_in(*supervisor_, Duration::zero());
 }
@@ -234,7 +236,7 @@ void Node::pause() {
   CHECK(up());
   if (paused_) return;
   paused_ = true;
-  env_->tasks().freeze();
+  env_->freeze_tasks();
   emit(EventKind::kPause);
 }
 
@@ -242,7 +244,7 @@ void Node::resume() {
   if (!paused_) return;
   paused_ = false;
   emit(EventKind::kResume);
-  env_->tasks().thaw();
+  env_->thaw_tasks();
   std::deque<PacketPtr> waiting = std::move(waiting_);
   waiting_.clear();
   for (PacketPtr& packet : waiting) hand_over(std::move(packet));
@@ -263,7 +265,7 @@ void Node::add_drift(int64_t more_ppb) {
   const int64_t ppb = std::max(options_.clock.drift_ppb() + extra_drift_ppb_, kSlowestClock);
   interval_clock_.catch_up(scheduler_.now(), clock_);
   clock_.set_drift(scheduler_.now(), ppb);
-  if (env_ != nullptr) env_->tasks().set_clock_rate(ppb);
+  if (env_ != nullptr) env_->set_clock_rate(ppb);
   scheduler_.stream().emit({.kind = EventKind::kClock,
                             .node = id_,
                             .id = static_cast<uint64_t>(nanoseconds(clock_.now(scheduler_.now()))),
@@ -307,15 +309,16 @@ void Node::emit_wall_clock() {
 inline void Node::hand_over(PacketPtr&& packet) {
   // It may have waited for something else since it was sent.
   scheduler_.stream().resume_from(packet->cause());
+  const MessageType& type = packet->type();
   scheduler_.stream().emit({.kind = EventKind::kReceive,
                             .as_sent = packet->as_sent,
                             .node = id_,
                             .peer = packet->from,
                             .id = packet->id,
                             .value = packet->copy,
-                            .name = packet->type().name,
+                            .name = type.name,
                             .payload = packet->message ? &packet->message.get() : nullptr},
-                           packet->type().hash);
+                           type.hash);
   env_->deliver(std::move(packet));
 }
 

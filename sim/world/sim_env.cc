@@ -6,7 +6,10 @@
 #include <exception>
 
 #include "sim/core/asides.h"
+#include "sim/core/component_event.h"
 #include "sim/core/may_wait.h"
+#include "sim/world/component_disk.h"
+#include "sim/world/component_name.h"
 #include "sim/world/sites.h"
 #include "sim/world/state_report.pb.h"
 
@@ -56,11 +59,15 @@ class SimEnv::Call {
   SealedMessage response;
 };
 
-SimEnv::SimEnv(Node& node, Scheduler& scheduler, Network& network)
+SimEnv::SimEnv(Node& node, Scheduler& scheduler, Network& network, SimEnv* root,
+               ComponentName* name)
     : node_(node),
       scheduler_(scheduler),
       network_(network),
-      scope_text_(fmt::format("{}.{}", node.name(), number(node.incarnation()))),
+      name_(name),
+      root_(root == nullptr ? *this : *root),
+      scope_text_(root == nullptr ? fmt::format("{}.{}", node.name(), number(node.incarnation()))
+                                  : root->scope_text_ + kComponentSeparator + name->path()),
       scope_(scheduler.choices().scope(scope_text_)),
       tasks_(scheduler, scope_text_),
       sabotage_(node.options_.sabotage),
@@ -114,18 +121,33 @@ void SimEnv::sleep(Duration duration) {
 
 Disk& SimEnv::disk() {
   require_open();
+  if (disk_ != nullptr) return *disk_;
   return node_.disk();
+}
+
+template <class Returned, class... Arguments>
+std::function<Returned(Arguments...)> SimEnv::naming_failures(
+    std::function<Returned(Arguments...)> function) const {
+  return [name = name_, function = std::move(function)](Arguments... arguments) {
+    try {
+      return function(arguments...);
+    } catch (const InvariantFailure& failure) {
+      throw InvariantFailure(fmt::format("in {}: {}", name->path(), failure.message()));
+    }
+  };
 }
 
 void SimEnv::spawn(std::string_view name, std::function<void()> body) {
   require_open();
+  if (name_ != nullptr) body = naming_failures(std::move(body));
   scheduler_.spawn(tasks_, name, std::move(body));
 }
 
 void SimEnv::fail_stop(std::string_view why) {
   require_open();
   CHECK(scheduler_.current() != nullptr && "fail_stop() is for fibers");
-  CHECK(&scheduler_.current()->group() == &tasks_);
+  // The fiber of one component may run the client of another.
+  CHECK(&scheduler_.current()->group() == &tasks_ || !root_.components_.empty());
   if (!doomed()) node_.fail_stop(why);
   seal();
   throw ProcessKilled{};
@@ -207,12 +229,14 @@ SimEnv::Held& SimEnv::held_as(std::string_view what) {
 size_t SimEnv::bytes_held() const {
   size_t sum = 0;
   for (const Held& held : held_) sum += held.bytes;
+  for (const auto& component : components_) sum += component->bytes_held();
   return sum;
 }
 
 size_t SimEnv::requests_running() const {
   size_t sum = 0;
   for (const auto& service : services_) sum += service->running;
+  for (const auto& component : components_) sum += component->requests_running();
   return sum;
 }
 
@@ -227,7 +251,8 @@ inline MessageType SimEnv::type_of_probe(const google::protobuf::Message& fact) 
 }
 
 MessageType SimEnv::new_type_of_probe(const google::protobuf::Message& fact) {
-  const MessageType type = type_described_by(*fact.GetDescriptor());
+  MessageType type = type_described_by(*fact.GetDescriptor());
+  if (name_ != nullptr) type = name_->scoped(type);
   // Dynamic messages of all types are of one class.
   if (fact.GetReflection()->GetMessageFactory() ==
       google::protobuf::MessageFactory::generated_factory()) {
@@ -272,12 +297,17 @@ void SimEnv::report_final_states() {
   // A doomed process has gone on with results that the world never gave it.
   if (life_ != Life::kAlive) return;
   for (const DescribeState& describe : final_states_) emit_state(StateOrigin::kLive, describe);
+  for (const auto& component : components_) {
+    if (component->process_ != nullptr) component->report_final_states();
+  }
 }
 
 void SimEnv::reached(ProbeName name) {
   if (doomed()) return;
+  MessageType probe{.name = name.text(), .hash = name.hash()};
+  if (name_ != nullptr) probe = name_->scoped(probe);
   scheduler_.stream().emit(
-      {.kind = EventKind::kReached, .node = node_.id(), .id = name.hash(), .name = name.text()});
+      {.kind = EventKind::kReached, .node = node_.id(), .id = probe.hash, .name = probe.name});
 }
 
 void SimEnv::send_sealed(NodeId to, SealedMessage message, Label label) {
@@ -285,6 +315,7 @@ void SimEnv::send_sealed(NodeId to, SealedMessage message, Label label) {
   PacketPtr packet = network_.new_packet();
   packet->from = node_.id();
   packet->to = to;
+  packet->component = name_;
   packet->message = std::move(message);
   packet->label = label;
   network_.send(std::move(packet));
@@ -296,6 +327,7 @@ void SimEnv::handle(const MessageType& type, Handler handler) {
     INVARIANT(listener.type != &type, "two handlers for {}: the second would never be asked",
               type.name);
   }
+  if (name_ != nullptr) handler = naming_failures(std::move(handler));
   listeners_.push_back({.type = &type, .handler = std::move(handler)});
 }
 
@@ -303,6 +335,7 @@ void SimEnv::serve_sealed(const MessageType& type, size_t concurrency, Server se
   require_open();
   INVARIANT(service_for(type) == nullptr, "{} is served twice: the second would never be asked",
             type.name);
+  if (name_ != nullptr) server = naming_failures(std::move(server));
   services_.push_back(std::make_unique<Service>(
       Service{.type = &type, .server = std::move(server), .concurrency = concurrency}));
 }
@@ -315,6 +348,7 @@ Result<SealedMessage> SimEnv::call_sealed(NodeId to, SealedMessage request, Dura
   PacketPtr packet = network_.new_packet();
   packet->from = node_.id();
   packet->to = to;
+  packet->component = name_;
   packet->message = std::move(request);
   packet->label = label;
   packet->role = PacketRole::kRequest;
@@ -373,7 +407,7 @@ inline SimEnv::Service* SimEnv::service_for(const MessageType& type) {
 }
 
 inline void SimEnv::execute(PacketPtr&& packet) {
-  const MessageType& type = packet->type();
+  const MessageType& type = packet->plain_type();
   if (packet->role == PacketRole::kRequest) {
     if (Service* service = service_for(type)) {
       serve_request(*service, std::move(packet));
@@ -408,7 +442,7 @@ SimEnv::Call* SimEnv::mistaken_for(const Packet& late) {
   for (const CallSlot& slot : calls_) {
     Call* const call = slot.call;
     if (call == nullptr || !call->answered.waiting() || call->to != late.from) continue;
-    if (kind(call->request) != kind(late.type())) continue;
+    if (kind(call->request) != kind(late.plain_type())) continue;
     strike(scheduler_.stream(), node_.id(), sabotage_);
     return call;
   }
@@ -446,6 +480,8 @@ void SimEnv::prefetch(const Packet& packet, uint32_t step) const {
 }
 
 void SimEnv::deliver(PacketPtr&& packet) {
+  if (packet->component != name_) [[unlikely]]
+    return deliver_to_component(std::move(packet));
   if (packet->role == PacketRole::kResponse || packet->role == PacketRole::kRefusal) {
     answer(*packet);
   } else {

@@ -1,5 +1,6 @@
 // SimEnv: the Env of one incarnation in the simulation. Made by its Node at a start, sealed at a
-// crash, gone when the last of the process is.
+// crash, gone when the last of the process is. The Env of a component is a SimEnv, too
+// (sim_env_components.cc).
 #pragma once
 
 #include <array>
@@ -13,19 +14,31 @@
 
 namespace seedbed {
 
+class ComponentDisk;
+
 class SimEnv final : public Env {
  public:
-  SimEnv(Node& node, Scheduler& scheduler, Network& network);
+  // With `root` and `name`, the Env of that component within the node's Env `root`.
+  SimEnv(Node& node, Scheduler& scheduler, Network& network, SimEnv* root = nullptr,
+         ComponentName* name = nullptr);
   ~SimEnv() override;
 
+  // The following act on the node's process and on all its components.
+
   // From now on every call throws ProcessKilled.
-  void seal() { life_ = Life::kSealed; }
+  void seal();
   // From now on nothing that the process does has an effect; it does not notice.
-  void doom() { life_ = Life::kDoomed; }
+  void doom();
   // Emits the descriptions that the process registered with report_state_at_crash().
   void report_final_states();
   // Unwinds every fiber of the process.
-  void kill_tasks() { tasks_.kill(); }
+  void kill_tasks();
+  void freeze_tasks();
+  void thaw_tasks();
+  void set_clock_rate(int64_t ppb);
+  // Passes an operator's order to the processes of the components.
+  void operate_components(std::string_view order, NodeId about);
+
   TaskGroup& tasks() { return tasks_; }
 
   // A packet for this process.
@@ -56,6 +69,9 @@ class SimEnv final : public Env {
   void reached(ProbeName name) override;
   void report_state(StateOrigin origin, const DescribeState& describe) override;
   void report_state_at_crash(const DescribeState& describe) override;
+  SimEnv& component(std::string_view name) override;
+  void start_component(std::string_view name, ProcessFactory make) override;
+  void stop_component(std::string_view name) override;
 
  private:
   struct Service {
@@ -132,10 +148,23 @@ class SimEnv final : public Env {
   void serve_request(Service& service, PacketPtr&& packet);
   void respond(PacketPtr&& packet, Result<SealedMessage>&& response);
 
+  std::string path_of(std::string_view name) const;
+  SimEnv* find_component(const ComponentName* name) const;
+  void reset_stopped_component();
+  [[gnu::noinline]] void deliver_to_component(PacketPtr&& packet);
+  template <class Visit>
+  void for_each_env(Visit visit);
+  // `function`, with the name of the component in the message of an assertion that fails in it.
+  template <class Returned, class... Arguments>
+  std::function<Returned(Arguments...)> naming_failures(
+      std::function<Returned(Arguments...)> function) const;
+
   Node& node_;
   Scheduler& scheduler_;
   Network& network_;
-  std::string scope_text_;  // "n1.2": node and incarnation
+  ComponentName* const name_;  // null in the node's own Env
+  SimEnv& root_;               // the node's own Env
+  std::string scope_text_;     // "n1.2": node and incarnation; "n1.2:left" in a component
   Scope scope_;
   TaskGroup tasks_;
   enum class Life : uint8_t { kAlive, kDoomed, kSealed };
@@ -158,6 +187,12 @@ class SimEnv final : public Env {
   std::vector<ProbeType> probe_types_;
   std::array<uint64_t, 32> sites_off_{};  // hashes of some places of buggify() that never fire
   std::vector<DescribeState> final_states_;
+
+  std::vector<std::unique_ptr<SimEnv>> components_;  // of the root, in the order of first use
+  // Of a component:
+  std::unique_ptr<ComponentDisk> disk_;
+  std::unique_ptr<Process> process_;
+  bool hosts_process_ = false;  // also while `process_` is being constructed
 };
 
 }  // namespace seedbed
