@@ -20,6 +20,7 @@
 #include "sim/check/transactions/lists.h"
 #include "sim/check/transactions/orders.h"
 #include "sim/check/transactions/serializability.h"
+#include "sim/run/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 
@@ -314,6 +315,7 @@ ProtocolSpec spec() {
   spec.options = option_specs();
   spec.survives = survives;
   spec.needs_server = needs_server;
+  spec.objects_to = objection_to_numbers;
   spec.make_process = make_process;
   spec.make_client = make_client;
   spec.checks = checks();

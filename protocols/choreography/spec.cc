@@ -22,6 +22,7 @@
 #include "protocols/saga/spec_parts.h"
 #include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
+#include "sim/run/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::choreography {
@@ -257,6 +258,7 @@ ProtocolSpec spec() {
   spec.survives = saga::survives;
   spec.options = declared_options();
   spec.objects_to = [](const Setup& setup) {
+    if (auto objection = objection_to_numbers(setup)) return objection;
     return saga::too_few_servers(setup, kRoles,
                                  "the bus, four services, the provider and the monitor");
   };

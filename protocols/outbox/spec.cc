@@ -17,6 +17,7 @@
 #include "sim/check/linear/staleness_checker.h"
 #include "sim/check/model/model.h"
 #include "sim/check/payload.h"
+#include "sim/run/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 
@@ -215,7 +216,8 @@ std::vector<OptionSpec> declared_options() {
   };
 }
 
-std::optional<Objection> too_few_servers(const Setup& setup) {
+std::optional<Objection> objection_to(const Setup& setup) {
+  if (auto objection = objection_to_numbers(setup)) return objection;
   if (setup.servers.size() > number(kConsumerNode)) return std::nullopt;
   return Objection{"servers", fmt::format("servers = {} is too few: database, cache, queue, "
                                           "consumer and one replica need at least 5",
@@ -285,7 +287,7 @@ ProtocolSpec spec() {
                     .summary = "stateless service with transactional outbox, queue, inbox"};
   spec.default_options = &default_options();
   spec.options = declared_options();
-  spec.objects_to = too_few_servers;
+  spec.objects_to = objection_to;
   spec.needs_server = needs_server;
   spec.workloads = {"register", "lookup", "append"};
   // Any one of them at a time; but there is one database, one queue and one consumer.

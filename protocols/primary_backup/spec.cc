@@ -17,6 +17,7 @@
 #include "sim/check/payload.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/check/replicas/progress.h"
+#include "sim/run/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::primary_backup {
@@ -110,6 +111,7 @@ AckPolicy promised_policy(const Setup& setup) {
 }
 
 std::optional<Objection> objects_to(const Setup& setup) {
+  if (auto objection = objection_to_numbers(setup)) return objection;
   if (!setup.servers.empty() && is_authority(setup, setup.servers.back())) {
     return Objection{"options.authority",
                      fmt::format("options.authority = {} leaves none of the {} servers to be a "

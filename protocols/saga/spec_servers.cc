@@ -14,6 +14,7 @@
 #include "protocols/services/service.h"
 #include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
+#include "sim/run/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::saga {
@@ -176,6 +177,7 @@ void assign_roles(ProtocolSpec& spec, const std::function<Places(const Setup& se
     return server == places.provider || !places.service_at(server).empty();
   };
   spec.objects_to = [=](const Setup& setup) {
+    if (auto objection = objection_to_numbers(setup)) return objection;
     const auto orchestrators = static_cast<size_t>(options_of(setup).orchestrators());
     return too_few_servers(
         setup, orchestrators + services(setup),

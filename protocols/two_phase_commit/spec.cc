@@ -23,6 +23,7 @@
 #include "sim/check/transactions/lists.h"
 #include "sim/check/transactions/orders.h"
 #include "sim/check/transactions/serializability.h"
+#include "sim/run/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::two_phase_commit {
@@ -79,6 +80,7 @@ uint32_t last_coordinating(const Setup& setup) {
 }
 
 std::optional<Objection> objection_to(const Setup& setup) {
+  if (auto objection = objection_to_numbers(setup)) return objection;
   if (setup.servers.size() > last_coordinating(setup)) return std::nullopt;
   return Objection{"servers",
                    fmt::format("servers = {} leaves no participant: options.coordinators times "

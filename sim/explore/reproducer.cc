@@ -9,6 +9,8 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/reproducer.pb.h"
+#include "sim/run/components.h"
+#include "sim/run/simulation.h"
 #include "sim/run/text_blocks.h"
 #include "sim/run/text_error.h"
 #include "sim/trace/frame.h"
@@ -43,6 +45,9 @@ std::string script_text(const run::Script& script) {
   for (const auto& choice : script.choice()) text += one_line("choice", choice);
   for (const auto& kept : script.kept()) text += one_line("kept", kept);
   for (const std::string& name : script.absent()) text += fmt::format("  absent: \"{}\"\n", name);
+  for (const std::string& name : script.absent_component()) {
+    text += fmt::format("  absent_component: \"{}\"\n", name);
+  }
   for (const std::string& site : script.quiet()) text += fmt::format("  quiet: \"{}\"\n", site);
   return text + "}\n";
 }
@@ -64,6 +69,28 @@ void validate(const run::Script& script, const NodeNames& names) {
         throw ConfigError(fmt::format("fault {}: {} is absent", fault.id(), name));
       }
     }
+  }
+}
+
+void validate_absent_components(const run::Script& script, const Scenario& scenario) {
+  if (script.absent_component().empty()) return;
+  const Setup whole = make_setup(scenario);
+  for (const std::string& name : script.absent_component()) {
+    if (find_component(whole, name) == nullptr) {
+      throw ConfigError(fmt::format("absent_component: the scenario has no component {}", name));
+    }
+  }
+  const Setup present = make_setup(scenario, &script);
+  size_t clients = 0;
+  for (const auto& component : present.components) {
+    clients += component->own_clients.size();
+    if (component->setup.components.size() <
+        find_component(whole, component->name)->setup.components.size()) {
+      throw ConfigError(fmt::format("absent_component: {} uses it", component->name));
+    }
+  }
+  if (present.components.empty() || clients < present.clients.size()) {
+    throw ConfigError("absent_component: its clients must be absent, and a component must be left");
   }
 }
 
@@ -161,6 +188,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   try {
     validate(reproducer.script, NodeNames(reproducer.scenario));
+    validate_absent_components(reproducer.script, reproducer.scenario);
   } catch (const ConfigError& wrong) {
     throw ConfigError(fmt::format("{}: {}", place, wrong.what()));
   }

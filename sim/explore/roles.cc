@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/run/components.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -31,6 +32,16 @@ bool can_remove_server(const Scenario& scenario, const run::Script& script, Node
   run::Script smaller = script;
   smaller.add_absent(node_names(scenario)[number(server)]);
   return roles_in_run(scenario, &smaller) == others;
+}
+
+bool can_remove_component(const Scenario& scenario, const run::Script& script,
+                          std::string_view name) {
+  const Setup setup = make_setup(scenario, &script);
+  const auto uses_it = [&](const auto& other) {
+    return find_component(other->setup, name) != nullptr;
+  };
+  return std::none_of(setup.components.begin(), setup.components.end(), uses_it) &&
+         find_component(setup, name)->own_clients.size() < setup.clients.size();
 }
 
 }  // namespace seedbed

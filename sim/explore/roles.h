@@ -21,4 +21,8 @@ std::vector<std::string> roles_in_run(const Scenario& scenario, const run::Scrip
 // last server of each role.
 bool can_remove_server(const Scenario& scenario, const run::Script& script, NodeId server);
 
+// False if another component uses this one, or if no client would be left without it.
+bool can_remove_component(const Scenario& scenario, const run::Script& script,
+                          std::string_view name);
+
 }  // namespace seedbed

@@ -11,6 +11,7 @@
 #include "sim/core/hash.h"
 #include "sim/explore/roles.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
 #include "sim/workload/sites.h"
@@ -268,6 +269,7 @@ class Shrinker {
 
   bool one_round() {
     bool changed = false;
+    changed |= remove_components();
     changed |= shorten();
     changed |= remove_kinds();
     changed |= remove_faults();
@@ -277,6 +279,27 @@ class Shrinker {
     changed |= quieten();
     changed |= remove_operations();
     changed |= simplify_faults();
+    return changed;
+  }
+
+  // The last first: a component can go only when its users have gone.
+  bool remove_components() {
+    const Scenario scenario = best_.scenario;
+    const auto components = make_setup(scenario, &best_.script).components;
+    if (components.empty()) return false;
+    say("components");
+    const NodeNames names(scenario);
+    bool changed = false;
+    for (auto component = components.rbegin(); component != components.rend(); ++component) {
+      if (!can_remove_component(scenario, best_.script, (*component)->name)) continue;
+      const auto remove = [&](Reproducer& r) {
+        r.script.add_absent_component((*component)->name);
+        for (const NodeId client : (*component)->own_clients) {
+          make_absent(r.script, names.name(client));
+        }
+      };
+      changed |= try_to(remove, kManySeeds);
+    }
     return changed;
   }
 

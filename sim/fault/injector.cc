@@ -152,9 +152,10 @@ bool Injector::serves(NodeId server) const {
   });
 }
 
-uint32_t Injector::down_with(const std::vector<NodeId>& targets) const {
+uint32_t Injector::down_with(const std::vector<NodeId>& targets,
+                             const std::vector<NodeId>& among) const {
   uint32_t down = 0;
-  for (const NodeId server : options_.topology.servers) {
+  for (const NodeId server : among) {
     const bool hit = std::find(targets.begin(), targets.end(), server) != targets.end();
     if (hit || !serves(server)) ++down;
   }
@@ -175,13 +176,20 @@ bool Injector::within_servers(const Fault& fault, const Tolerance& tolerance) co
   const Cost cost = cost_of(fault);
   if (!takes_servers(cost)) return true;
   if (cost == Cost::kPower && tolerance.survives_power_loss) return true;
-  return down_with(fault.targets) <= tolerance.servers_down;
+  for (const ServerBudget& budget : tolerance.budgets) {
+    if (down_with(fault.targets, budget.servers) > budget.servers_down) return false;
+  }
+  return down_with(fault.targets, options_.topology.servers) <= tolerance.servers_down;
 }
 
 bool Injector::within_disks(const Fault& fault, const Tolerance& tolerance) const {
   if (!takes_disks(cost_of(fault))) return true;
   std::set<NodeId> lost = disks_lost_;
   lost.insert(fault.targets.begin(), fault.targets.end());
+  for (const ServerBudget& budget : tolerance.budgets) {
+    const auto is_own = [&](NodeId server) { return contains(budget.servers, server); };
+    if (std::count_if(lost.begin(), lost.end(), is_own) > budget.disks_lost) return false;
+  }
   return lost.size() <= tolerance.disks_lost;
 }
 

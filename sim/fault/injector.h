@@ -87,7 +87,7 @@ class Injector final : public EventSink {
   bool within_disks(const Fault& fault, const Tolerance& tolerance) const;
   bool within_versions(const Fault& fault, const Tolerance& tolerance) const;
   bool within_drift(const Fault& fault, const Tolerance& tolerance) const;
-  uint32_t down_with(const std::vector<NodeId>& targets) const;
+  uint32_t down_with(const std::vector<NodeId>& targets, const std::vector<NodeId>& among) const;
   bool may_begin(const Fault& fault) const;
   void count(const TraceEvent& event, Deed deed);
   void count(NodeId node, Deed deed);

@@ -11,6 +11,13 @@
 
 namespace seedbed {
 
+// How many of some servers may fail: those of one component.
+struct ServerBudget {
+  std::vector<NodeId> servers;
+  uint32_t servers_down = 0;
+  uint32_t disks_lost = 0;
+};
+
 struct Tolerance {
   uint32_t servers_down = 0;  // at the same time: crashed, paused, or otherwise not serving
   // Of these, how many may never come back [all of them].
@@ -26,6 +33,7 @@ struct Tolerance {
   // Its checks know what lost links excuse. Without, progress is asked only where enough servers
   // all reach each other.
   bool judges_lost_links = false;
+  std::vector<ServerBudget> budgets = {};  // all of them apply, beside the totals above
 };
 
 }  // namespace seedbed

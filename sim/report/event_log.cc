@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/core/component_event.h"
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed {
@@ -12,6 +13,9 @@ bool tells_something(EventKind kind) {
 }
 
 std::string message_name(std::string_view type) {
+  if (const size_t end = type.rfind(kComponentSeparator); end != std::string_view::npos) {
+    return std::string(type.substr(0, end + 1)) + message_name(type.substr(end + 1));
+  }
   const auto last_part = [&] {
     const size_t dot = type.rfind('.');
     const std::string_view last = dot == std::string_view::npos ? type : type.substr(dot + 1);

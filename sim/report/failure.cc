@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/fault/catalogue.h"
+#include "sim/report/component_focus.h"
 #include "sim/report/diagram.h"
 #include "sim/report/event_log.h"
 #include "sim/report/fault_spans.h"
@@ -27,9 +28,18 @@ constexpr size_t kWidestLead = 30;
 constexpr size_t kLongestPrompt = 140;
 constexpr size_t kRowsOfSmallRun = 26;
 
+// The system whose promise the verdict is about.
+std::string promising_system(const ReportInput& input) {
+  if (input.protocol.runs_commands) return "the program";
+  if (input.protocol.components.empty()) return input.protocol.name;
+  const ComponentSpec* owner = component_of(input.protocol, input.result.reason_check);
+  if (owner == nullptr) return "a component";
+  return fmt::format("the component {} ({})", owner->name, owner->protocol->name);
+}
+
 // What the word of the verdict means.
 std::string opening_sentence(const ReportInput& input) {
-  const std::string protocol = input.protocol.runs_commands ? "the program" : input.protocol.name;
+  const std::string protocol = promising_system(input);
   switch (input.result.verdict) {
     case Verdict::kViolation: return fmt::format("A promise that {} makes was broken.", protocol);
     case Verdict::kExpectedWeakness:
@@ -536,7 +546,9 @@ void small_run(Page& page, const ReportInput& small, const ReportStyle& style) {
 
 }  // namespace
 
-std::string render_failure(const ReportInput& input, const ReportStyle& style) {
+std::string render_failure(const ReportInput& whole, const ReportStyle& style) {
+  const ComponentFocus focus(whole);
+  const ReportInput& input = focus.input();
   const CheckResult* decided = deciding_check(input.result);
   Page page;
   opening(page, input, Ink(style.colour));
@@ -544,7 +556,7 @@ std::string render_failure(const ReportInput& input, const ReportStyle& style) {
   if (input.small != nullptr) {
     other_findings(page, input.result, decided);
     waiting_servers(page, input, Ink(style.colour));
-    small_run(page, *input.small, style);
+    small_run(page, ComponentFocus(*input.small).input(), style);
   } else {
     waiting_servers(page, input, Ink(style.colour));
     story(page, input, decided, style);
@@ -554,7 +566,9 @@ std::string render_failure(const ReportInput& input, const ReportStyle& style) {
   return page.take();
 }
 
-std::string render_brief(const ReportInput& input, size_t lines, const ReportStyle& style) {
+std::string render_brief(const ReportInput& whole, size_t lines, const ReportStyle& style) {
+  const ComponentFocus focus(whole);
+  const ReportInput& input = focus.input();
   constexpr size_t kFewestRows = 3;
   constexpr size_t kColumns = 5;
   const CheckResult* decided = deciding_check(input.result);

@@ -48,7 +48,9 @@ std::vector<NextStep> steps_after_pass(const ReportInput& input) {
         {fmt::format("{} replay {}", program_of(input), input.kept_bug),
          mutant ? "see a kept run in which it does" : "see a planted bug, and what catches it"});
   } else if (!mutant && !input.protocol.checks.empty()) {
-    steps.push_back({fmt::format("{} list checks {}", program_of(input), input.protocol.name),
+    const auto& components = input.protocol.components;
+    const ProtocolSpec& listed = components.empty() ? input.protocol : *components[0].protocol;
+    steps.push_back({fmt::format("{} list checks {}", program_of(input), listed.name),
                      "what each check promises"});
   }
   return steps;
@@ -144,10 +146,12 @@ void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probe
 
 std::string cast(const ReportInput& input) {
   const size_t nodes = input.node_names.empty() ? 0 : input.node_names.size() - 1 - input.services;
+  const ProtocolSpec& protocol = input.protocol;
+  const std::string& system = protocol.components.empty() ? protocol.name : protocol.summary;
   if (input.servers == 0 || input.servers > nodes) {
-    return fmt::format("{}, {}", input.protocol.name, count_text(nodes, "node"));
+    return fmt::format("{}, {}", system, count_text(nodes, "node"));
   }
-  return fmt::format("{}, {}, {}", input.protocol.name,
+  return fmt::format("{}, {}, {}", system,
                      count_text(input.servers - input.absent_servers, "server"),
                      count_text(nodes - input.servers - input.absent_clients, "client"));
 }

@@ -5,10 +5,12 @@
 #include <google/protobuf/text_format.h>
 
 #include <charconv>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "sim/run/components.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
 #include "sim/run/text_error.h"
@@ -29,16 +31,16 @@ std::vector<std::string> field_names(const Message& message) {
 }
 
 // One step of a field path: "dose[1]", or "dose[crash]" for the first of that fault.
-struct Step {
+struct PathStep {
   std::string name;
   int index = -1;
   std::string fault = {};
 };
 
-Step parse_step(std::string_view text) {
+PathStep parse_step(std::string_view text) {
   const size_t bracket = text.find('[');
   if (bracket == std::string_view::npos) return {.name = std::string(text)};
-  Step step{.name = std::string(text.substr(0, bracket))};
+  PathStep step{.name = std::string(text.substr(0, bracket))};
   const std::string_view inside = text.substr(bracket + 1);
   if (inside.size() > 1 && inside.front() >= 'a' && inside.front() <= 'z' && inside.back() == ']') {
     step.fault = std::string(inside.substr(0, inside.size() - 1));
@@ -53,7 +55,7 @@ Step parse_step(std::string_view text) {
   return step;
 }
 
-const FieldDescriptor& field_of(const Message& message, const Step& step) {
+const FieldDescriptor& field_of(const Message& message, const PathStep& step) {
   const FieldDescriptor* field = message.GetDescriptor()->FindFieldByName(step.name);
   if (field == nullptr) {
     throw ConfigError(
@@ -79,7 +81,7 @@ Message* of_fault(Message& message, const FieldDescriptor& list, const std::stri
   return added;
 }
 
-Message* descend(Message& message, const Step& step) {
+Message* descend(Message& message, const PathStep& step) {
   const FieldDescriptor& field = field_of(message, step);
   if (field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) {
     throw ConfigError(fmt::format("'{}' has no fields of its own", step.name));
@@ -111,7 +113,7 @@ std::optional<int64_t> whole_number(std::string_view text) {
   return number;
 }
 
-void assign_value(Message& message, const Step& step, const std::string& value) {
+void assign_value(Message& message, const PathStep& step, const std::string& value) {
   const FieldDescriptor& field = field_of(message, step);
   const auto* reflection = message.GetReflection();
   if (field.message_type() == run::Range::descriptor()) {
@@ -144,22 +146,62 @@ void assign_value(Message& message, const Step& step, const std::string& value) 
   }
 }
 
-// The message that holds the field at `path`, and the last step of the path.
-std::pair<Message*, Step> locate(Scenario& scenario, std::string_view path) {
-  if (path == "protocol") throw ConfigError("'protocol' cannot be changed; use another scenario");
-  if (path == "options") {
-    throw ConfigError("'options' cannot be changed; change its fields, as in options.x=1");
+// Of "component[left]" or "component[0]".
+int component_index(const run::Scenario& data, const PathStep& step) {
+  if (step.index >= 0 && step.index < data.component_size()) return step.index;
+  std::vector<std::string> names;
+  for (const run::Component& component : data.component()) {
+    if (component.name() == step.fault) return static_cast<int>(names.size());
+    names.push_back(component.name());
   }
-  Message* message = &scenario.data;
-  if (path.starts_with(kOptionsPrefix)) {
-    message = scenario.options.get();
-    path.remove_prefix(kOptionsPrefix.size());
-  }
+  if (names.empty()) throw ConfigError("the scenario has no components");
+  throw ConfigError(fmt::format("name one of the components {}, as in component[{}].clients=2",
+                                fmt::join(names, ", "), names.front()));
+}
+
+using VisitField = std::function<void(Message& holder, const PathStep& last)>;
+
+void visit_path(Message* message, std::string_view path, const VisitField& visit) {
   for (size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.')) {
     message = descend(*message, parse_step(path.substr(0, dot)));
     path.remove_prefix(dot + 1);
   }
-  return {message, parse_step(path)};
+  visit(*message, parse_step(path));
+}
+
+// `path` is what follows "component[NAME].".
+void visit_component(Scenario& scenario, int index, std::string_view path,
+                     const VisitField& visit) {
+  run::Component& component = *scenario.data.mutable_component(index);
+  if (path == "clients" || path.starts_with("workload.")) {
+    return visit_path(&component, path, visit);
+  }
+  if (!path.starts_with(kOptionsPrefix)) {
+    throw ConfigError(
+        "of a component, only 'clients', 'workload.x' and 'options.x' can be changed");
+  }
+  const std::shared_ptr<Message> options = options_of_component(scenario, index);
+  visit_path(options.get(), path.substr(kOptionsPrefix.size()), visit);
+  component.mutable_options()->PackFrom(*options);
+}
+
+// Calls `visit` with the message that holds the field at `path`, and the last step of the path.
+void visit_field(Scenario& scenario, std::string_view path, const VisitField& visit) {
+  if (path == "protocol") throw ConfigError("'protocol' cannot be changed; use another scenario");
+  if (path == "options") {
+    throw ConfigError("'options' cannot be changed; change its fields, as in options.x=1");
+  }
+  const size_t dot = std::min(path.find('.'), path.size());
+  if (const PathStep first = parse_step(path.substr(0, dot)); first.name == "component") {
+    const std::string_view rest = path.substr(std::min(dot + 1, path.size()));
+    return visit_component(scenario, component_index(scenario.data, first), rest, visit);
+  }
+  if (!path.starts_with(kOptionsPrefix)) return visit_path(&scenario.data, path, visit);
+  if (!scenario.data.component().empty()) {
+    throw ConfigError(fmt::format("say which component has the option, as in component[{}].{}",
+                                  scenario.data.component(0).name(), path));
+  }
+  visit_path(scenario.options.get(), path.substr(kOptionsPrefix.size()), visit);
 }
 
 }  // namespace
@@ -180,13 +222,26 @@ Scenario deep_copy(const Scenario& scenario) {
 }
 
 void assign(Scenario& scenario, const Assignment& assignment) {
-  const auto [message, step] = locate(scenario, assignment.path);
-  assign_value(*message, step, std::string(assignment.value));
+  visit_field(scenario, assignment.path, [&](Message& holder, const PathStep& last) {
+    assign_value(holder, last, std::string(assignment.value));
+  });
 }
 
 const FieldDescriptor& field_at(Scenario& scenario, std::string_view path) {
-  const auto [message, step] = locate(scenario, path);
-  return field_of(*message, step);
+  const FieldDescriptor* field = nullptr;
+  visit_field(scenario, path,
+              [&](Message& holder, const PathStep& last) { field = &field_of(holder, last); });
+  return *field;
+}
+
+FieldOwner owner_of_field(const Scenario& scenario, std::string_view path) {
+  const size_t dot = path.find('.');
+  if (!path.starts_with("component[") || dot == std::string_view::npos) {
+    return {.protocol = *scenario.protocol, .path = path};
+  }
+  const int index = component_index(scenario.data, parse_step(path.substr(0, dot)));
+  return {.protocol = *scenario.protocol->components[static_cast<size_t>(index)].protocol,
+          .path = path.substr(dot + 1)};
 }
 
 void set_field(Scenario& scenario, std::string_view assignment) {

@@ -28,4 +28,11 @@ void assign(Scenario& scenario, const Assignment& assignment);
 // The field at `path`. Creates the messages on the way to it. Throws ConfigError if there is none.
 const google::protobuf::FieldDescriptor& field_at(Scenario& scenario, std::string_view path);
 
+// The protocol that a field belongs to, and the field's path without "component[NAME].".
+struct FieldOwner {
+  const ProtocolSpec& protocol;
+  std::string_view path;
+};
+FieldOwner owner_of_field(const Scenario& scenario, std::string_view path);
+
 }  // namespace seedbed

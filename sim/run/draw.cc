@@ -41,8 +41,11 @@ Domain domain_of(const run::Draw& draw, Scenario& scenario) {
     if (has_range) throw ConfigError(fmt::format("{} has both values and a range", path));
     return {.values = {draw.value().begin(), draw.value().end()}};
   }
+  const FieldOwner owner = owner_of_field(scenario, path);
   if (!has_range) {
-    if (path == "workload.kind") return {.values = scenario.protocol->workloads};
+    if (owner.path == "workload.kind" && !owner.protocol.workloads.empty()) {
+      return {.values = owner.protocol.workloads};
+    }
     std::vector<std::string> values = values_of_type(field_at(scenario, path));
     if (!values.empty()) return {.values = std::move(values)};
   }
@@ -50,8 +53,8 @@ Domain domain_of(const run::Draw& draw, Scenario& scenario) {
   if (!draw.has_min() || !draw.has_max()) {
     field_at(scenario, path);  // a misspelt name gets the better message
     const OptionSpec* declared =
-        path.starts_with(kOptionsPrefix)
-            ? declared_range(*scenario.protocol, path.substr(kOptionsPrefix.size()))
+        owner.path.starts_with(kOptionsPrefix)
+            ? declared_range(owner.protocol, owner.path.substr(kOptionsPrefix.size()))
             : nullptr;
     if (declared == nullptr) {
       throw ConfigError(fmt::format("{} has no declared range: give min and max, or values", path));

@@ -24,6 +24,7 @@ std::string place_of_field(std::string_view text, std::string_view place, std::s
     const auto found = place_of_name(*option_fields, field.substr(kOptionsPrefix.size()), place);
     if (found) return *found;
   }
+  take_component_option_fields(expanded);
   run::Scenario scenario;
   TextFormat::ParseInfoTree places;
   TextFormat::Parser parser;

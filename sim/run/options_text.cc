@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/run/components.h"
 #include "sim/run/text_blocks.h"
 
 namespace seedbed {
@@ -54,6 +55,17 @@ std::optional<std::string> take_option_fields(std::string& scenario) {
   if (first == "[") return take_block(*block, "]");  // [type.googleapis.com/NAME] { ... }
   scenario = std::move(without_fields);
   return block;
+}
+
+std::vector<std::optional<std::string>> take_component_option_fields(std::string& scenario) {
+  std::vector<std::optional<std::string>> fields;
+  edit_blocks(scenario, "component", [&](std::string& component) {
+    if (std::ssize(fields) == kMaxComponents) {
+      throw ConfigError(fmt::format("a scenario may have {} components at most", kMaxComponents));
+    }
+    fields.push_back(take_option_fields(component));
+  });
+  return fields;
 }
 
 void overwrite_options(Message& options, Message& given, const TextFormat::ParseInfoTree& written) {

@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace seedbed {
 
@@ -15,6 +16,8 @@ namespace seedbed {
 // there is no block, or if it holds serialized bytes. If the block does not name its type, its
 // fields are blanked in `scenario`, which protobuf can then parse.
 std::optional<std::string> take_option_fields(std::string& scenario);
+// The same for the `options` of each `component` block, in their order.
+std::vector<std::optional<std::string>> take_component_option_fields(std::string& scenario);
 
 // Moves each field that the text mentioned from `given` to `options`. A list replaces the default.
 void overwrite_options(google::protobuf::Message& options, google::protobuf::Message& given,

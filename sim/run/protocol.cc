@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/core/component_event.h"
 #include "sim/fault/catalogue.h"
 
 namespace seedbed {
@@ -24,6 +25,14 @@ std::string_view to_string(Evidence evidence) {
 const google::protobuf::Message& options_of(const ProtocolSpec& protocol) {
   if (protocol.default_options != nullptr) return *protocol.default_options;
   return google::protobuf::Empty::default_instance();
+}
+
+const ComponentSpec* component_of(const ProtocolSpec& protocol, std::string_view name) {
+  const size_t end = name.find(kComponentSeparator);
+  for (const ComponentSpec& component : protocol.components) {
+    if (end != std::string_view::npos && name.substr(0, end) == component.name) return &component;
+  }
+  return nullptr;
 }
 
 const WorkloadSpec* own_workload(const ProtocolSpec& protocol, std::string_view name) {

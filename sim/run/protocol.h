@@ -27,7 +27,9 @@
 
 namespace seedbed {
 
+struct Component;  // sim/run/components.h
 struct FaultInfo;
+struct ProtocolSpec;
 namespace run {
 class Scenario;  // sim/run/scenario.proto
 }
@@ -45,6 +47,8 @@ struct Setup {
   std::shared_ptr<SharedViews> views = std::make_shared<SharedViews>();
   std::vector<NodeId> services = {};        // in the order of WorkloadSpec::services
   const run::Scenario* scenario = nullptr;  // all that it says; null outside of runs
+  // In a scenario with components, all of them. For a component, those that it uses.
+  std::vector<std::shared_ptr<const Component>> components = {};
 
   // The options as their own type.
   template <class T>
@@ -172,6 +176,13 @@ struct Span {
   bool over = true;  // false: it still went on when the run ended
 };
 
+// A component of a scenario, and the protocol that it runs.
+struct ComponentSpec {
+  std::string name;
+  const ProtocolSpec* protocol = nullptr;
+  std::vector<std::string> uses;  // by their names
+};
+
 struct ProtocolSpec {
   std::string name;
   std::string summary;
@@ -229,10 +240,15 @@ struct ProtocolSpec {
   // True if removing `server` from `setup.servers` would change the role of another server, or
   // leave a role without one. The shrinker keeps such a server. May be empty.
   std::function<bool(const Setup& setup, NodeId server)> needs_server;
+  // Set only in the protocol that Seedbed makes for a scenario with components.
+  std::vector<ComponentSpec> components;
 };
 
 // Its default options; an empty message if it has none.
 const google::protobuf::Message& options_of(const ProtocolSpec& protocol);
+
+// The component that has the check, probe or mutant of that qualified name; else nullptr.
+const ComponentSpec* component_of(const ProtocolSpec& protocol, std::string_view name);
 
 // The workload of that name, if the protocol brings it along; else nullptr.
 const WorkloadSpec* own_workload(const ProtocolSpec& protocol, std::string_view name);

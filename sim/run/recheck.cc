@@ -98,7 +98,7 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   }
   const Scenario& scenario = recorded.scenario;
   const Setup setup = make_setup(scenario, recorded.script ? &*recorded.script : nullptr);
-  Tallies tallies;
+  Tallies tallies(setup);
   Ending ending;
   std::vector<EventSink*> sinks{&ending, &tallies};
   const auto checkers = make_checkers(scenario, setup);

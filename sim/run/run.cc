@@ -37,7 +37,8 @@ void build_tables_of(const google::protobuf::FileDescriptor& file) {
   for (int i = 0; i < file.message_type_count(); ++i) build_tables_of(file.message_type(i));
 }
 
-// For scenarios that draw their configuration: another seed may use any schema of the program.
+// For scenarios with components, and those that draw their configuration: another seed may use any
+// schema of the program.
 void build_tables_of_all_schemas() {
   using google::protobuf::DescriptorPool;
   std::vector<std::string> names;
@@ -62,7 +63,7 @@ Runner::~Runner() = default;
 
 std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
   if (!has_arena(resolved)) return {};
-  if (!resolved.data.drawn().empty()) {
+  if (!resolved.data.drawn().empty() || !resolved.data.component().empty()) {
     static std::once_flag built;
     std::call_once(built, build_tables_of_all_schemas);
   }

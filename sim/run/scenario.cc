@@ -7,6 +7,8 @@
 
 #include "sim/core/choice.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/component_rules.h"
+#include "sim/run/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
@@ -178,6 +180,41 @@ void ask_the_protocol(const Scenario& scenario, const Validator& check) {
   }
 }
 
+// Calls `validate_one` for each component, as a scenario of its own.
+template <class ValidateOne>
+void for_each_component(const Scenario& scenario, const PlaceOfField& place_of,
+                        ValidateOne validate_one) {
+  for (int i = 0; i < scenario.data.component_size(); ++i) {
+    const PlaceOfField place_in_component = [&](std::string_view field) {
+      return fmt::format("{}: component {}", place_of(fmt::format("component[{}].{}", i, field)),
+                         scenario.data.component(i).name());
+    };
+    validate_one(i, Validator(place_in_component));
+  }
+}
+
+void validate_workload_and_options(const Scenario& scenario, const Validator& check) {
+  validate_workload(scenario.data.workload(), *scenario.protocol, check);
+  if (const auto illegal = illegal_option(*scenario.protocol, *scenario.options)) {
+    check.fail(illegal->field, illegal->what);
+  }
+}
+
+void ask_the_components(const Scenario& scenario, const PlaceOfField& place_of) {
+  if (scenario.data.component().empty()) return;
+  if (const std::optional<Objection> objection = objection_to_components(scenario)) {
+    Validator(place_of).fail(objection->field, objection->what);
+  }
+  const Setup whole = make_setup(scenario);
+  for_each_component(scenario, place_of, [&](int index, const Validator& check) {
+    const Component& component = *whole.components[static_cast<size_t>(index)];
+    const auto& objects_to = component.scenario.protocol->objects_to;
+    if (const auto objection = objects_to ? objects_to(component.setup) : std::nullopt) {
+      check.fail(objection->field, objection->what);
+    }
+  });
+}
+
 void validate_expectation(const run::Expect& expect, const Validator& check) {
   static const std::vector<std::string> kVerdicts{
       "pass", "violation", "expected-weakness", "assumption-broken", "liveness", "inconclusive"};
@@ -201,6 +238,7 @@ void validate(const Scenario& scenario,
               const std::function<std::string(std::string_view field)>& place_of) {
   validate_fields(scenario, place_of);
   ask_the_protocol(scenario, Validator(place_of));
+  ask_the_components(scenario, place_of);
   validate_draws(scenario, place_of);
 }
 
@@ -210,7 +248,10 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   if (data.has_servers()) check.within("servers", data.servers(), 1, 10'000);
   if (data.has_clients()) check.within("clients", data.clients(), 1, 10'000);
   if (data.has_zones()) check.within("zones", data.zones(), 1, 10'000);
-  validate_workload(data.workload(), *scenario.protocol, check);
+  if (data.component().empty()) validate_workload_and_options(scenario, check);
+  for_each_component(scenario, place_of, [&](int index, const Validator& check_component) {
+    validate_workload_and_options(scenario_of_component(scenario, index), check_component);
+  });
   validate_network(data.network(), check);
   validate_disk(data.disk(), check);
   validate_clocks(data.clocks(), check);
@@ -227,9 +268,6 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
     check.within("limits.memory_mib", data.limits().memory_mib(), 1, 3500);
   }
   validate_expectation(data.expect(), check);
-  if (const auto illegal = illegal_option(*scenario.protocol, *scenario.options)) {
-    check.fail(illegal->field, illegal->what);
-  }
 }
 
 std::vector<Doubt> doubts_about(const Scenario& scenario) {
@@ -285,6 +323,11 @@ void set_mutant(Scenario& scenario, std::string_view name) {
       return;
     }
     names.emplace_back(sabotage.name);
+  }
+  for (const ComponentSpec& component : scenario.protocol->components) {
+    const std::string meant = qualified(component.name, name);
+    if (std::find(names.begin(), names.end(), meant) == names.end()) continue;
+    throw ConfigError(fmt::format("say which component has the mutant, as in {}", meant));
   }
   throw ConfigError(unknown_name(fmt::format("mutant of {}", scenario.protocol->name), name, names,
                                  "seedbed list mutants"));

@@ -28,7 +28,8 @@ struct Scenario {
   const ProtocolSpec* protocol = nullptr;
   // The protocol's options: its defaults, with what the file sets merged in.
   std::shared_ptr<google::protobuf::Message> options;
-  std::string mutant;  // empty: the correct protocol
+  std::string mutant;                                 // empty: the correct protocol
+  std::shared_ptr<const ProtocolSpec> composed = {};  // with components: owns `protocol`
 };
 
 // From a file's text; `place` is how messages call the file.

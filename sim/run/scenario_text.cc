@@ -3,6 +3,8 @@
 #include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
+#include "sim/run/components.h"
+#include "sim/run/composed_protocol.h"
 #include "sim/run/field_place.h"
 #include "sim/run/mistakes.h"
 #include "sim/run/options_text.h"
@@ -100,50 +102,140 @@ void parse_message(const std::string& text, std::string_view written, std::strin
 }
 
 // Options in an Any, whose type must be the protocol's.
-void unpack_options(const Scenario& scenario, std::string_view place, Message& given) {
-  if (scenario.data.options().UnpackTo(&given)) return;
+void unpack_options(const google::protobuf::Any& packed, const ProtocolSpec& protocol,
+                    std::string_view place, Message& given) {
+  if (packed.UnpackTo(&given)) return;
   const std::string& type = given.GetDescriptor()->full_name();
-  if (scenario.data.options().type_url().ends_with("/" + type)) {
+  if (packed.type_url().ends_with("/" + type)) {
     throw ConfigError(fmt::format(
         "{}: a text in 'options' is no UTF-8, which a `string` must be: make it `bytes` in {}",
         place, type));
   }
   throw ConfigError(fmt::format("{}: 'options' hold {}; protocol {} wants {}", place,
-                                scenario.data.options().type_url(), scenario.protocol->name, type));
+                                packed.type_url(), protocol.name, type));
+}
+
+// The text of a scenario, and how messages call its file.
+struct ScenarioSource {
+  std::string_view text;
+  std::string_view place;
+
+  std::string place_of(std::string_view field) const { return place_of_field(text, place, field); }
+};
+
+// An `options` block: as protobuf has parsed it, and its fields as text, if it has any.
+struct WrittenOptions {
+  std::string field;  // "options", "component[1].options"
+  const google::protobuf::Any& packed;
+  const std::optional<std::string>& fields;
+};
+
+// The protocol's defaults, overwritten by what the block says. `given_options` gets only the latter.
+std::shared_ptr<Message> read_options(const ProtocolSpec& protocol, const WrittenOptions& written,
+                                      const ScenarioSource& source,
+                                      google::protobuf::Any* given_options = nullptr) {
+  const Message& defaults = options_of(protocol);
+  std::shared_ptr<Message> options(defaults.New());
+  options->CopyFrom(defaults);
+  const std::unique_ptr<Message> given(defaults.New());
+  if (!written.packed.type_url().empty()) {
+    unpack_options(written.packed, protocol, source.place_of(written.field), *given);
+  }
+  if (written.fields) {
+    TextFormat::ParseInfoTree places;
+    parse_message(*written.fields, source.text, source.place, *given, &places);
+    if (given_options != nullptr) given_options->PackFrom(*given);
+    overwrite_options(*options, *given, places);
+  } else {
+    options->MergeFrom(*given);
+  }
+  return options;
+}
+
+// A program that was given a composed protocol knows the protocols of its components, too.
+const ProtocolSpec& find_component_protocol(std::string_view name, std::string_view place,
+                                            std::span<const ProtocolSpec> protocols) {
+  for (const ProtocolSpec& composed : protocols) {
+    for (const ComponentSpec& component : composed.components) {
+      if (component.protocol->name == name) return *component.protocol;
+    }
+  }
+  return find_protocol(name, place, protocols);
+}
+
+// Makes the scenario's protocol, and stores the complete options of each component in its block.
+void read_components(Scenario& scenario, std::span<const std::optional<std::string>> option_fields,
+                     const ScenarioSource& source, std::span<const ProtocolSpec> protocols) {
+  run::Scenario& data = scenario.data;
+  if (!data.protocol().empty() || data.has_options()) {
+    const char* field = data.has_options() ? "options" : "protocol";
+    throw ConfigError(fmt::format("{}: with components, '{}' belongs into each of them",
+                                  source.place_of(field), field));
+  }
+  if (std::ssize(option_fields) != data.component_size()) {
+    throw ConfigError(fmt::format("{}: write a block 'component {{ ... }}' for each component",
+                                  source.place_of("component[0]")));
+  }
+  std::vector<ComponentSpec> components;
+  for (run::Component& component : *data.mutable_component()) {
+    const std::string field = fmt::format("component[{}]", components.size());
+    const ProtocolSpec& protocol = find_component_protocol(
+        component.protocol(), source.place_of(field + ".protocol"), protocols);
+    require_no_mistakes(protocol, source.place);
+    const WrittenOptions written{field + ".options", component.options(),
+                                 option_fields[components.size()]};
+    const std::shared_ptr<Message> options = read_options(protocol, written, source);
+    component.mutable_options()->PackFrom(*options);
+    components.push_back({.name = component.name(),
+                          .protocol = &protocol,
+                          .uses = {component.uses().begin(), component.uses().end()}});
+  }
+  scenario.composed = std::make_shared<const ProtocolSpec>(compose(std::move(components)));
+  scenario.protocol = scenario.composed.get();
+}
+
+std::string message_as_text(const Message& message) {
+  std::string text;
+  CHECK(TextFormat::PrintToString(message, &text));
+  return text;
+}
+
+std::string component_blocks(const Scenario& scenario) {
+  std::string text;
+  for (int i = 0; i < scenario.data.component_size(); ++i) {
+    run::Component component = scenario.data.component(i);
+    component.clear_options();
+    const Scenario own = scenario_of_component(scenario, i);
+    const std::string options = options_block(*own.options, options_of(*own.protocol));
+    text += fmt::format("component {{\n{}}}\n", indented(message_as_text(component) + options));
+  }
+  return text;
 }
 
 }  // namespace
 
 Scenario parse_scenario(std::string_view text, std::string_view name, std::string_view place,
                         std::span<const ProtocolSpec> protocols) {
+  const ScenarioSource source{.text = text, .place = place};
   Scenario scenario{.name = std::string(name)};
+  run::Scenario& data = scenario.data;
   std::string expanded = with_ranges_expanded(text);
   const std::optional<std::string> option_fields = take_option_fields(expanded);
-  parse_message(expanded, text, place, scenario.data);
-  const auto place_of = [&](std::string_view field) { return place_of_field(text, place, field); };
-  for (const ProtocolSpec& protocol : protocols) {
-    const bool is_implied = protocol.runs_commands && !scenario.data.command().empty();
-    if (is_implied && scenario.data.protocol().empty()) scenario.data.set_protocol(protocol.name);
-  }
-  scenario.protocol = &find_protocol(scenario.data.protocol(), place_of("protocol"), protocols);
-  require_no_mistakes(*scenario.protocol, place);
-
-  const Message& defaults = options_of(*scenario.protocol);
-  scenario.options.reset(defaults.New());
-  scenario.options->CopyFrom(defaults);
-  const std::unique_ptr<Message> given(defaults.New());
-  if (!scenario.data.options().type_url().empty()) {
-    unpack_options(scenario, place_of("options"), *given);
-  }
-  if (option_fields) {
-    TextFormat::ParseInfoTree written;
-    parse_message(*option_fields, text, place, *given, &written);
-    scenario.data.mutable_options()->PackFrom(*given);
-    overwrite_options(*scenario.options, *given, written);
+  const auto component_option_fields = take_component_option_fields(expanded);
+  parse_message(expanded, text, place, data);
+  if (data.component().empty()) {
+    for (const ProtocolSpec& protocol : protocols) {
+      const bool is_implied = protocol.runs_commands && !data.command().empty();
+      if (is_implied && data.protocol().empty()) data.set_protocol(protocol.name);
+    }
+    scenario.protocol = &find_protocol(data.protocol(), source.place_of("protocol"), protocols);
+    require_no_mistakes(*scenario.protocol, place);
   } else {
-    scenario.options->MergeFrom(*given);
+    read_components(scenario, component_option_fields, source, protocols);
   }
-  validate(scenario, place_of);
+  scenario.options = read_options(*scenario.protocol, {"options", data.options(), option_fields},
+                                  source, option_fields ? data.mutable_options() : nullptr);
+  validate(scenario, [&](std::string_view field) { return source.place_of(field); });
   return scenario;
 }
 
@@ -155,11 +247,11 @@ std::string to_text(const Scenario& scenario) {
   rest.clear_description();
   rest.clear_protocol();
   rest.clear_options();
-  std::string head_text;
-  std::string rest_text;
-  CHECK(TextFormat::PrintToString(head, &head_text));
-  CHECK(TextFormat::PrintToString(rest, &rest_text));
-  return head_text + options_block(*scenario.options, options_of(*scenario.protocol)) + rest_text;
+  rest.clear_component();
+  const std::string systems = scenario.data.component().empty()
+                                  ? options_block(*scenario.options, options_of(*scenario.protocol))
+                                  : component_blocks(scenario);
+  return message_as_text(head) + systems + message_as_text(rest);
 }
 
 }  // namespace seedbed

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "sim/run/component_checks.h"
+#include "sim/run/components.h"
+#include "sim/run/composed_protocol.h"
 #include "sim/run/defaults.h"
 #include "sim/run/rates.h"
 #include "sim/run/tallies.h"
@@ -17,7 +20,12 @@ namespace {
 constexpr Site kDrift("clock.drift", ChoiceClass::kAmbient);
 
 int64_t servers_of(const run::Scenario& data) { return VALUE_OR_DEFAULT(data, servers); }
-int64_t clients_of(const run::Scenario& data) { return VALUE_OR_DEFAULT(data, clients); }
+int64_t clients_of(const run::Scenario& data) {
+  if (data.component().empty()) return VALUE_OR_DEFAULT(data, clients);
+  int64_t clients = 0;
+  for (int i = 0; i < data.component_size(); ++i) clients += clients_of_component(data, i);
+  return clients;
+}
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 Duration us(int64_t count) { return std::chrono::microseconds(count); }
@@ -138,8 +146,12 @@ Tolerance widened(Tolerance tolerance, const run::Bounds& bounds) {
   if (bounds.has_servers_down()) {
     tolerance.servers_down = static_cast<uint32_t>(bounds.servers_down());
     tolerance.servers_lost.reset();
+    for (ServerBudget& budget : tolerance.budgets) budget.servers_down = tolerance.servers_down;
   }
-  if (bounds.has_disks_lost()) tolerance.disks_lost = static_cast<uint32_t>(bounds.disks_lost());
+  if (bounds.has_disks_lost()) {
+    tolerance.disks_lost = static_cast<uint32_t>(bounds.disks_lost());
+    for (ServerBudget& budget : tolerance.budgets) budget.disks_lost = tolerance.disks_lost;
+  }
   if (bounds.has_goes_back()) tolerance.goes_back = bounds.goes_back();
   if (bounds.has_power_loss()) tolerance.survives_power_loss = bounds.power_loss();
   if (bounds.has_clock_drift_ppm()) tolerance.clock_drift_ppm = bounds.clock_drift_ppm();
@@ -192,6 +204,46 @@ bool lists(const google::protobuf::RepeatedPtrField<std::string>& names, std::st
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
+// `position` counts the clients of the scenario, or of the component, from 0.
+ClientPlan plan_of_client(const Scenario& scenario, NodeId id, int64_t position) {
+  const run::Scenario& data = scenario.data;
+  const run::Workload& workload = data.workload();
+  const int64_t operations = VALUE_OR_DEFAULT(workload, operations);
+  const int64_t clients = clients_of(data);
+  ClientPlan plan;
+  plan.operations = static_cast<uint64_t>((operations + clients - 1 - position) / clients);
+  plan.needed = (plan.operations * percent_needed(workload) + 99) / 100;
+  plan.final_operations = static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, final_operations));
+  plan.attempts = static_cast<uint32_t>(VALUE_OR_DEFAULT(workload, attempts));
+  plan.impatient_percent = static_cast<uint64_t>(workload.impatient_percent());
+  plan.faults_end = NodeTime(faults_end(data));
+  plan.first_id = number(id) * kOperationsOfAClient;
+  plan.rates = rates_of(data, FaultGroup::kClient);
+  plan.new_identities = sabotage_of(scenario) == Sabotage::kNewIdentity;
+  if (const WorkloadSpec* own = own_workload(scenario); own != nullptr && own->ends_with_reads) {
+    plan.quiet = progress_bound(data) / 2;
+    const auto share = static_cast<uint64_t>((servers_of(data) + clients - 1) / clients);
+    plan.final_operations = std::max(plan.final_operations, share);
+  }
+  if (workload.has_think_ms()) {
+    plan.think_min = ms(workload.think_ms().min());
+    plan.think_max = ms(workload.think_ms().max());
+  } else if (plan.operations > 0) {
+    // Half of the fault phase goes into thinking, and leaves half for the operations.
+    plan.think_max = faults_end(data) / static_cast<int64_t>(plan.operations);
+  }
+  return plan;
+}
+
+std::unique_ptr<Workload> shared_workload(const run::Workload& workload, Choices& choices,
+                                          std::string_view client) {
+  return make_workload(workload.kind(), choices, client,
+                       static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, keys)),
+                       {.odd_values = static_cast<uint64_t>(workload.odd_values_percent()),
+                        .at_once = static_cast<uint64_t>(workload.at_once_percent()),
+                        .odd_data = static_cast<uint64_t>(workload.odd_data_percent())});
+}
+
 }  // namespace
 
 Setup make_setup(const Scenario& scenario, const run::Script* script) {
@@ -213,6 +265,7 @@ Setup make_setup(const Scenario& scenario, const run::Script* script) {
   setup.workload = scenario.data.workload().kind();
   setup.start_version = scenario.data.start_version();
   setup.liveness_bound = progress_bound(scenario.data);
+  setup.components = make_components(scenario, setup, script);
   return setup;
 }
 
@@ -250,6 +303,8 @@ std::vector<std::string> node_parts(const Scenario& scenario) {
 }
 
 uint64_t minimum_ok(const Scenario& scenario) {
+  // Each component has its own minimum, and a check for it.
+  if (!scenario.data.component().empty()) return 0;
   const run::Workload& workload = scenario.data.workload();
   const int64_t operations = VALUE_OR_DEFAULT(workload, operations);
   return static_cast<uint64_t>(operations) * percent_needed(workload) / 100;
@@ -334,70 +389,56 @@ std::vector<ProcessFactory> Simulation::earlier_versions() const {
 }
 
 void Simulation::add_clients() {
-  const run::Workload& workload = scenario_.data.workload();
   const auto names = node_names(scenario_);
-  const int64_t operations = VALUE_OR_DEFAULT(workload, operations);
-  const int64_t clients = clients_of(scenario_.data);
-  const Rates rates = rates_of(scenario_.data, FaultGroup::kClient);
-  const Sabotage sabotage = sabotage_of(scenario_);
-  for (int64_t i = 0; i < clients; ++i) {
-    const NodeId client{static_cast<uint32_t>(servers_of(scenario_.data) + i + 1)};
-    const std::string& name = names[number(client)];
-    if (absent(name)) {
-      world_.skip_node();
-      continue;
+  auto id = static_cast<uint32_t>(servers_of(scenario_.data));
+  const auto add_all = [&](int64_t clients, const Component* component) {
+    for (int64_t i = 0; i < clients; ++i) {
+      const std::string& name = names[++id];
+      if (absent(name)) {
+        world_.skip_node();
+      } else {
+        add_client(NodeId{id}, name, i, component);
+      }
     }
-    ClientPlan plan;
-    plan.kept = kept_operations(name);
-    plan.operations = static_cast<uint64_t>((operations + clients - 1 - i) / clients);
-    plan.needed = (plan.operations * percent_needed(workload) + 99) / 100;
-    plan.final_operations = static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, final_operations));
-    plan.attempts = static_cast<uint32_t>(VALUE_OR_DEFAULT(workload, attempts));
-    plan.impatient_percent = static_cast<uint64_t>(workload.impatient_percent());
-    plan.faults_end = NodeTime(faults_end(scenario_.data));
-    plan.first_id = number(client) * kOperationsOfAClient;
-    plan.rates = rates;
-    plan.new_identities = sabotage == Sabotage::kNewIdentity;
-    if (const WorkloadSpec* own = own_workload(scenario_); own != nullptr && own->ends_with_reads) {
-      plan.quiet = progress_bound(scenario_.data) / 2;
-      const auto share =
-          static_cast<uint64_t>((servers_of(scenario_.data) + clients - 1) / clients);
-      plan.final_operations = std::max(plan.final_operations, share);
-    }
-    ClientProgress& progress = clients_progress_.emplace_back();
-    if (workload.has_think_ms()) {
-      plan.think_min = ms(workload.think_ms().min());
-      plan.think_max = ms(workload.think_ms().max());
-    } else if (plan.operations > 0) {
-      // Half of the fault phase goes into thinking, and leaves half for the operations.
-      plan.think_max = faults_end(scenario_.data) / static_cast<int64_t>(plan.operations);
-    }
-    world_.add_node({.name = name,
-                     .process =
-                         [this, plan, name, &progress](Env& env) {
-                           return std::make_unique<ClientProcess>(
-                               env, plan,
-                               present(scenario_.protocol->make_client(env, setup_), "make_client"),
-                               workload_of(env, name, plan), progress,
-                               [this] { clients_changed_.notify_all(); });
-                         },
-                     // Of what is wrong with processes, only this: how a client speaks.
-                     .sabotage = sabotage == Sabotage::kLateAnswer ? sabotage : Sabotage::kNone,
-                     .clock = Clock()});
+  };
+  const run::Scenario& data = scenario_.data;
+  if (data.component().empty()) add_all(clients_of(data), nullptr);
+  for (int i = 0; i < data.component_size(); ++i) {
+    add_all(clients_of_component(data, i), find_component(setup_, data.component(i).name()));
   }
 }
 
-std::unique_ptr<Workload> Simulation::workload_of(Env& client, std::string_view name,
-                                                  const ClientPlan& plan) {
-  if (const WorkloadSpec* own = own_workload(scenario_)) {
-    return own->make(client, setup_, plan.operations);
+void Simulation::add_client(NodeId id, const std::string& name, int64_t position,
+                            const Component* component) {
+  const Scenario& scenario = component == nullptr ? scenario_ : component->scenario;
+  const Setup& setup = component == nullptr ? setup_ : component->setup;
+  ClientPlan plan = plan_of_client(scenario, id, position);
+  plan.kept = kept_operations(name);
+  if (component != nullptr) plan.event_prefix = qualified(component->name, "");
+  ClientProgress& progress = clients_progress_.emplace_back();
+  ProcessFactory process = [this, &scenario, &setup, plan, name, &progress, component](Env& env) {
+    auto client = present(scenario.protocol->make_client(env, setup), "make_client");
+    const WorkloadSpec* own = own_workload(scenario);
+    auto workload = own != nullptr ? own->make(env, setup, plan.operations)
+                                   : shared_workload(scenario.data.workload(), choices_, name);
+    const auto finished = [this, &env, component] {
+      if (component != nullptr) env.reached(kClientFinished);
+      clients_changed_.notify_all();
+    };
+    return std::make_unique<ClientProcess>(env, plan, std::move(client), std::move(workload),
+                                           progress, finished);
+  };
+  if (component != nullptr) {
+    process = [component, process](Env& env) {
+      return host_components(env, {{component->name, process}});
+    };
   }
-  const run::Workload& workload = scenario_.data.workload();
-  return make_workload(workload.kind(), choices_, name,
-                       static_cast<uint64_t>(VALUE_OR_DEFAULT(workload, keys)),
-                       {.odd_values = static_cast<uint64_t>(workload.odd_values_percent()),
-                        .at_once = static_cast<uint64_t>(workload.at_once_percent()),
-                        .odd_data = static_cast<uint64_t>(workload.odd_data_percent())});
+  const Sabotage sabotage = sabotage_of(scenario_);
+  world_.add_node({.name = name,
+                   .process = std::move(process),
+                   // Of what is wrong with processes, only this: how a client speaks.
+                   .sabotage = sabotage == Sabotage::kLateAnswer ? sabotage : Sabotage::kNone,
+                   .clock = Clock()});
 }
 
 void Simulation::add_services() {
@@ -413,7 +454,7 @@ void Simulation::add_services() {
 
 void Simulation::add_checkers(const std::vector<EventSink*>& watchers) {
   EventStream& stream = scheduler_.stream();
-  tallies_ = std::make_unique<Tallies>();
+  tallies_ = std::make_unique<Tallies>(setup_);
   stream.watch(*tallies_);
   checkers_ = make_checkers(scenario_, setup_);
   for (const auto& checker : checkers_) stream.watch(*checker);

@@ -11,6 +11,8 @@ void Tallies::on_event(const TraceEvent& event) {
                        .time = event.time});
   } else if (event.kind == EventKind::kReached) {
     reached(event.name);
+  } else if (last_server_ != kWorld && event.node <= last_server_) {
+    return;
   } else if (event.kind == EventKind::kInvoke) {
     ++invoked_;
   } else {

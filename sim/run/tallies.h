@@ -13,6 +13,11 @@ namespace seedbed {
 
 class Tallies final : public EventSink {
  public:
+  Tallies() = default;
+  // Leaves out the operations that servers perform on other components.
+  explicit Tallies(const Setup& setup)
+      : last_server_(setup.components.empty() ? kWorld : setup.servers.back()) {}
+
   EventKinds interests() const override {
     return EventKinds(EventKind::kInvoke, EventKind::kReturn, EventKind::kReached,
                       EventKind::kAssumption);
@@ -28,6 +33,7 @@ class Tallies final : public EventSink {
   Tally probes(const ProtocolSpec& protocol) const;
 
  private:
+  NodeId last_server_ = kWorld;
   uint64_t invoked_ = 0;
   OperationCounts returned_;
   std::vector<BrokenAssumption> broken_;

@@ -129,6 +129,25 @@ std::optional<std::string> take_block(std::string& text, std::string_view name) 
   return std::nullopt;
 }
 
+void edit_blocks(std::string& text, std::string_view name,
+                 const std::function<void(std::string& content)>& edit) {
+  const std::string original = text;
+  const std::vector<TextToken> tokens = tokens_in(original);
+  size_t depth = 0;
+  size_t begin = 0;  // of the content; 0 outside of such a block
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    if (tokens[i].opens()) {
+      if (depth++ == 0 && name_before(tokens, i) == name) begin = tokens[i].offset + 1;
+    } else if (tokens[i].closes() && depth > 0 && --depth == 0 && begin != 0) {
+      std::string content = original.substr(0, tokens[i].offset);
+      blank_range(content, 0, begin);
+      edit(content);
+      text.replace(begin, content.size() - begin, content, begin);
+      begin = 0;
+    }
+  }
+}
+
 std::string_view first_token(std::string_view text) {
   const std::vector<TextToken> tokens = tokens_in(text);
   return tokens.empty() ? std::string_view() : tokens.front().text;

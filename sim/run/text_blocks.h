@@ -4,6 +4,7 @@
 // Every function keeps the lines of the text, so that errors point into the user's file.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,11 @@ std::string with_ranges_expanded(std::string_view scenario);
 // Finds the first outermost block that follows the token `name`, and blanks its content in `text`.
 // Returns the content at its original lines and columns, or nothing if there is no closed block.
 std::optional<std::string> take_block(std::string& text, std::string_view name);
+
+// Calls `edit` with the content of each outermost block that follows the token `name`, at its
+// original lines and columns. What `edit` blanks there is blanked in `text`.
+void edit_blocks(std::string& text, std::string_view name,
+                 const std::function<void(std::string& content)>& edit);
 
 // The first word or symbol outside of comments; empty if there is none.
 std::string_view first_token(std::string_view text);

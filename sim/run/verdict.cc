@@ -83,7 +83,9 @@ void excuse(RunResult& result, const ProtocolSpec& protocol) {
         if (rests_on_it && broken.event <= check.event) {
           if (check.status != CheckStatus::kAssumptionBroken) check.excused = check.status;
           check.status = CheckStatus::kAssumptionBroken;
-          check.weakness = broken.weakness;
+          const ComponentSpec* owner = component_of(protocol, check.name);
+          check.weakness = owner == nullptr ? broken.weakness
+                                            : weakness_behind(broken.assumption, *owner->protocol);
         }
       }
     }

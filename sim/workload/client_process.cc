@@ -69,12 +69,15 @@ void ClientProcess::perform(uint64_t number) {
   }
   const Operation operation = workload_->next(number);
   EventStream& stream = env_.scheduler().stream();
+  std::string prefixed;
+  if (!plan_.event_prefix.empty()) prefixed = plan_.event_prefix + operation.function;
+  const std::string_view name = prefixed.empty() ? operation.function : prefixed;
   history::Operation payload;
   store(operation, &payload);
   stream.emit({.kind = EventKind::kInvoke,
                .node = env_.self(),
                .id = plan_.first_id + number,
-               .name = operation.function,
+               .name = name,
                .payload = &payload});
   const Response response = attempt_until_known(operation, number);
   const size_t answered = response.steps.size();
@@ -87,7 +90,7 @@ void ClientProcess::perform(uint64_t number) {
                .node = env_.self(),
                .id = plan_.first_id + number,
                .value = static_cast<uint64_t>(response.outcome),
-               .name = operation.function,
+               .name = name,
                .payload = &payload});
 }
 

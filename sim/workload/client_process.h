@@ -44,7 +44,8 @@ struct ClientPlan {
   Rates rates{};  // of these by their sites, and of whatever else there is
   // Sabotage::kNewIdentity: every attempt has a number of its own, as if it were the first.
   bool new_identities = false;
-  Duration quiet{};  // before the final operations
+  Duration quiet{};               // before the final operations
+  std::string event_prefix = {};  // of the operations' names in events: "left:" in a component
 };
 
 class ClientProcess final : public Process {

@@ -31,7 +31,8 @@ consumer_test(CompilesTheExamplesOfTheSecondRelease
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsAgainstTheInstalledPackage
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed
-    ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips ${programs}
+    ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips
+    ${CMAKE_CURRENT_SOURCE_DIR}/gateway ${programs}
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFromSourceWhatItLinks
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})

@@ -55,7 +55,8 @@ const std::vector<Layer>& layers() {
         "signal.h"}},
       // The consumer lives outside the repository, as far as its includes go.
       {"tests/consumer/",
-       {"sim/", "tools/cli/cli.h", "protocols/saga/spec_business.h", "protocols/storage/wal.h"},
+       {"sim/", "tools/cli/cli.h", "protocols/raft/spec.h", "protocols/saga/spec_business.h",
+        "protocols/storage/wal.h"},
        {"fmt/", "google/protobuf/"}},
       {"tests/",
        {"sim/", "protocols/", "tools/", "tests/"},

@@ -12,6 +12,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/fault/fault_plan.h"
 #include "sim/history/formats/format.h"
+#include "sim/run/composed_protocol.h"
 #include "sim/run/options.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text_blocks.h"
@@ -79,6 +80,7 @@ std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::stri
   if (others.empty()) return std::nullopt;
   std::string without_options = with_ranges_expanded(text);
   take_block(without_options, "options");
+  edit_blocks(without_options, "component", [](std::string& one) { take_block(one, "options"); });
   FirstError ignored(file.name);  // parse_scenario() reports errors
   google::protobuf::TextFormat::Parser parser;
   parser.RecordErrorsTo(&ignored);
@@ -86,8 +88,13 @@ std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::stri
   if (!parser.ParseFromString(without_options, &scenario.data)) return std::nullopt;
   const run::Scenario& data = scenario.data;
   const bool implied = data.protocol().empty() && !data.command().empty();
-  const std::string protocol = implied ? "maelstrom" : data.protocol();
-  const auto is_it = [&](const ProtocolSummary& other) { return other.name == protocol; };
+  std::string protocol = implied ? "maelstrom" : data.protocol();
+  if (!data.component().empty()) protocol = kComposedProtocol;
+  const auto is_it = [&](const ProtocolSummary& other) {
+    const auto runs_it = [&](const run::Component& one) { return one.protocol() == other.name; };
+    return other.name == protocol ||
+           std::any_of(data.component().begin(), data.component().end(), runs_it);
+  };
   if (std::none_of(others.begin(), others.end(), is_it)) return std::nullopt;
   return Json{{"scenario", file.name},
               {"protocol", protocol},

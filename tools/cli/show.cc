@@ -4,10 +4,12 @@
 #include <memory>
 #include <set>
 
+#include "sim/core/component_event.h"
 #include "sim/report/event_log.h"
 #include "sim/report/event_words.h"
 #include "sim/report/node_state.h"
 #include "sim/report/text.h"
+#include "sim/run/recheck.h"
 #include "sim/run/suggest.h"
 #include "sim/trace/reader.h"
 #include "tools/cli/arguments.h"
@@ -24,6 +26,7 @@ struct ShowArguments {
   std::optional<std::string> to;
   std::vector<std::string> nodes;
   std::vector<std::string> keys;
+  std::optional<std::string> component;
   bool all = false;
   bool json = false;
 };
@@ -32,12 +35,38 @@ std::vector<std::string> nodes_of(const TraceReader& reader) {
   return {reader.header().nodes().begin(), reader.header().nodes().end()};
 }
 
-const ProtocolSpec* protocol_of(const TraceReader& reader, const Context& context) {
+// A scenario whose protocol is that of the trace, or null if this program does not know it.
+Scenario scenario_for(const TraceReader& reader, const Context& context) {
   for (const ProtocolSpec& protocol : context.protocols) {
-    if (protocol.name == reader.header().protocol()) return &protocol;
+    if (protocol.name == reader.header().protocol()) return {.protocol = &protocol};
   }
-  return nullptr;
+  try {
+    return recorded_run(reader, context.protocols).scenario;  // it may have components
+  } catch (const ConfigError&) {
+    return {};  // the events are shown without the protocol's captions
+  }
 }
+
+// Selects the events of one component, and those that concern whole nodes.
+class ChosenComponent {
+ public:
+  ChosenComponent(const Scenario& scenario, const std::optional<std::string>& name) : name_(name) {
+    std::vector<std::string> known;
+    for (const run::Component& one : scenario.data.component()) known.push_back(one.name());
+    if (!name || std::find(known.begin(), known.end(), *name) != known.end()) return;
+    if (known.empty()) throw ConfigError("--component: the run has no components");
+    throw ConfigError(
+        unknown_name("component", *name, known, fmt::format("{}", fmt::join(known, ", "))));
+  }
+
+  bool includes(const TraceEvent& event) const {
+    return !name_ || !can_belong_to_component(event.kind) ||
+           belongs_to_component(*name_, event.kind, event.name);
+  }
+
+ private:
+  std::optional<std::string> name_;
+};
 
 // "7.204s", "7s", "350ms": since the start of the run.
 Time moment(std::string_view option, const std::string& text) {
@@ -75,7 +104,9 @@ int show(const ShowArguments& arguments, const Context& context) {
   const Time from = arguments.from ? moment("--from", *arguments.from) : kStart;
   const Time to = arguments.to ? moment("--to", *arguments.to) : Time::max();
   const std::set<NodeId> nodes = chosen_nodes(reader, arguments.nodes);
-  EventWords words(nodes_of(reader), protocol_of(reader, context));
+  const Scenario scenario = scenario_for(reader, context);
+  const ChosenComponent component(scenario, arguments.component);
+  EventWords words(nodes_of(reader), scenario.protocol);
   uint64_t shown = 0;
   TraceEvent event;
   bool more = reader.next(&event);
@@ -87,7 +118,9 @@ int show(const ShowArguments& arguments, const Context& context) {
     const bool about = arguments.keys.empty() ||
                        std::any_of(arguments.keys.begin(), arguments.keys.end(),
                                    [&](const std::string& key) { return names_key(line, key); });
-    if (event.time < from || !wanted || !concerned || !about) continue;
+    if (event.time < from || !wanted || !concerned || !about || !component.includes(event)) {
+      continue;
+    }
     ++shown;
     if (!arguments.json) {
       fmt::print("{}\n", line);
@@ -109,6 +142,7 @@ int show(const ShowArguments& arguments, const Context& context) {
 struct StateArguments {
   std::string trace;
   std::optional<std::string> at;
+  std::optional<std::string> component;
   std::vector<std::string> nodes;
 };
 
@@ -117,11 +151,13 @@ int state(const StateArguments& arguments, const Context& context) {
   TraceReader reader(bytes, arguments.trace);
   const std::set<NodeId> chosen = chosen_nodes(reader, arguments.nodes);
   const std::vector<std::string> names = nodes_of(reader);
-  NodeStates states(names, protocol_of(reader, context));
+  const Scenario scenario = scenario_for(reader, context);
+  const ChosenComponent component(scenario, arguments.component);
+  NodeStates states(names, scenario.protocol);
   const Time end = arguments.at ? moment("--at", *arguments.at) : Time::max();
   Time now = kStart;
   for (TraceEvent event; reader.next(&event) && event.time <= end;) {
-    states.on_event(event);
+    if (component.includes(event)) states.on_event(event);
     now = event.time;
   }
   if (arguments.at) now = end;
@@ -154,6 +190,7 @@ void add_show(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--to", arguments->to, "End at this time");
   verb.add_option("--node", arguments->nodes, "Only what concerns this node\n(may be repeated)");
   verb.add_option("--key", arguments->keys, "Only what names this key\n(may be repeated)");
+  verb.add_option("--component", arguments->component, "Only what concerns this component");
   verb.add_flag("--all", arguments->all, "Timers, choices and steps of disk operations,\ntoo");
   verb.add_flag("--json", arguments->json, "One JSON object for each event");
   verb.callback([=, &context] { *chosen = [=, &context] { return show(*arguments, context); }; });
@@ -168,6 +205,7 @@ void add_state(CLI::App& app, const Context& context, Command* chosen) {
       ->required();
   verb.add_option("--at", arguments->at, "At this time of the run [its end]");
   verb.add_option("--node", arguments->nodes, "Only this node\n(may be repeated)");
+  verb.add_option("--component", arguments->component, "Only the state of this component");
   verb.callback([=, &context] { *chosen = [=, &context] { return state(*arguments, context); }; });
 }
 
