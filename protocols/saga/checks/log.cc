@@ -209,14 +209,16 @@ class AllEnd final : public Checker {
     if (event.kind == EventKind::kHeal) healed_ = event.time;
     if (event.kind == EventKind::kOutside && !disks_->service_at(event.node).empty())
       service_lost_ = true;
-    if (event.kind == EventKind::kEnd) end_ = moment_of(event);
+    if (event.kind != EventKind::kEnd) return;
+    end_ = moment_of(event);
+    completed_ = event.value == static_cast<uint64_t>(RunEnd::kCompleted);
   }
   void finish() override {
     const Courses& courses = disks_->courses();
     evaluated(courses.size());
     // Services are not replicated, so termination is promised only once all of them are back.
     if (!healed_ || service_lost_ || !disks_->places().complete) return;
-    if (works_off_a_backlog()) return;
+    if (completed_ && works_off_a_backlog()) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
       if (course.ended || disks_->waits_for_operator(id)) continue;
@@ -249,6 +251,7 @@ class AllEnd final : public Checker {
   // A service is down permanently, or no majority of the orchestrators can reach it any more.
   bool service_lost_ = false;
   Moment end_{.event = kNoEvent};
+  bool completed_ = false;  // all clients have finished
 };
 
 class CheckpointOk final : public Checker {
