@@ -46,7 +46,8 @@ TEST_F(ScenarioTest, TheProtocolPassesAStorm) {
 TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
     const bool of_rows = mutant.caught_by == "ForeignKeys" || mutant.caught_by == "Unique";
-    const Scenario wrong = with(mutant.name, storm_of(of_rows ? "foreign_keys" : "bank"));
+    Scenario wrong = with(mutant.name, storm_of(of_rows ? "foreign_keys" : "bank"));
+    wrong.data.set_check_recovery(mutant.caught_by == "Recovered");
     EXPECT_GT(broken(wrong, mutant.caught_by, 60), 0u) << mutant.name;
   }
 }
