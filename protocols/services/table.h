@@ -100,7 +100,7 @@ class SortedEntries {
       offset = end;
       previous = key;
     }
-    CHECK(offset <= UINT32_MAX);
+    SEEDBED_CHECK(offset <= UINT32_MAX);
     pool_.raw(source.raw(offset));
     if (entries < count) (void)source.raw(SIZE_MAX);  // fails
   }

@@ -18,7 +18,7 @@ class Directory {
 
   const Roles& roles() const { return roles_; }
 
-  // Blocks. Calls the member that is believed to lead the group of `server`. Followers never answer,
+  // Blocks. Calls the member that is believed to lead the group of `server`. Followers are silent,
   // so after a timeout the next member is believed. A member that answered the previous call gets
   // a second chance: a leader is also silent while a request waits for a lock.
   template <class Rpc>

@@ -1,5 +1,5 @@
-// ComponentFocus: a report's input without the events of components that have nothing to do with the
-// deciding check. Components that use each other, directly or not, stay together.
+// ComponentFocus: a report's input without the events of components that have nothing to do with
+// the deciding check. Components that use each other, directly or not, stay together.
 #pragma once
 
 #include <vector>

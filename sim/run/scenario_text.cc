@@ -130,7 +130,7 @@ struct WrittenOptions {
   const std::optional<std::string>& fields;
 };
 
-// The protocol's defaults, overwritten by what the block says. `given_options` gets only the latter.
+// The protocol's defaults, overwritten by the block's fields. `given_options` gets only those.
 std::shared_ptr<Message> read_options(const ProtocolSpec& protocol, const WrittenOptions& written,
                                       const ScenarioSource& source,
                                       google::protobuf::Any* given_options = nullptr) {

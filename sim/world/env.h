@@ -179,8 +179,8 @@ class Env {
   // --- Components: several systems, or several groups of one, on a node ---
 
   // The Env of a component on this node. It has its own messages, fibers, choices, probes and
-  // directory, and exchanges messages with the component of the same name on other nodes. It crashes
-  // and pauses with the node. `name` is relative to this Env, unless it begins with ':'.
+  // directory, and exchanges messages with the component of the same name on other nodes. It
+  // crashes and pauses with the node. `name` is relative to this Env, unless it begins with ':'.
   virtual Env& component(std::string_view name);
   // Runs a process in that Env, until the node crashes or the component is stopped.
   virtual void start_component(std::string_view name,

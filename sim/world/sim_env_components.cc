@@ -1,4 +1,4 @@
-// The components of a SimEnv. Each is a SimEnv of its own, with its own fibers, handlers and choices.
+// The components of a SimEnv. Each is a SimEnv of its own, with its own fibers and handlers.
 // The node's SimEnv owns all of them, however deeply they nest, and they share its fate.
 #include <fmt/format.h>
 

@@ -12,6 +12,7 @@ const std::vector<Exception>& exceptions() {
       {"sim/core/guard_symbols.cc", "banned-word", "is what stands behind these words in a run"},
       {"nodes/cpp/", "rooted-include", "is copied into a folder of the user's"},
       {"tests/learn/solutions/", "rooted-include", "is copied into a learner's folder"},
+      {"tests/consumer/gateway/", "rooted-include", "is the root of a project of its own"},
       {"tests/consumer/project/", "rooted-include", "is the root of a project of its own"},
       {"tests/consumer/register/", "rooted-include", "is the root of a project of its own"},
       {"tests/released/", "columns", "is kept as users wrote it"},
