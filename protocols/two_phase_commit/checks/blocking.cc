@@ -17,6 +17,8 @@ namespace {
 using Kind = Deed::Kind;
 
 constexpr std::string_view kWeakness = "2PC-W1";
+// Twice the longest pause between two inquiries of a participant.
+constexpr Duration kTimeToLearn = std::chrono::seconds(2);
 
 int64_t ms(Duration duration) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(duration).count();
@@ -34,12 +36,13 @@ class Ac5 final : public Checker {
   void on_event(const TraceEvent& event) override {
     blocking_.follow(event);
     last_ = event.index;
+    now_ = event.time;
   }
   void finish() override {
     evaluated(ledger_->deeds().size());
     for (const InDoubt& doubt : blocking_.in_doubt()) {
-      if (doubt.hopeless) continue;
       const Deed* vote = ledger_->find(Kind::kPrepared, doubt.participant, doubt.id);
+      if (doubt.hopeless || is_in_flight(vote)) continue;
       conclude(CheckStatus::kLiveness,
                fmt::format("{} is still in doubt on n{}, though somebody could tell",
                            to_string(doubt.id), number(doubt.participant)),
@@ -49,7 +52,10 @@ class Ac5 final : public Checker {
                 .expected = "it asks the coordinator or another participant, and is told"});
       return;
     }
-    const std::vector<TxnId> untold = blocking_.untold();
+    std::vector<TxnId> untold = blocking_.untold();
+    std::erase_if(untold, [&](const TxnId& id) {
+      return is_in_flight(ledger_->find(Kind::kDecision, id.coordinator, id));
+    });
     if (!untold.empty()) {
       conclude(CheckStatus::kLiveness,
                fmt::format("{} is committed, and still not known to all who have written",
@@ -63,9 +69,15 @@ class Ac5 final : public Checker {
   }
 
  private:
+  // Clients that are blocked or partly cut off may still be working when the run ends.
+  bool is_in_flight(const Deed* record) const {
+    return record != nullptr && now_ - record->time < kTimeToLearn;
+  }
+
   LedgerPtr ledger_;
   Blocking blocking_;
   EventIndex last_ = kNoEvent;
+  Time now_{};
 };
 
 // Judges each client alone, so that a blocked client does not excuse another one.
