@@ -27,13 +27,19 @@ class Retains final : public Checker {
         keep_(keep),
         groups_(order_->layout().partitions()) {}
 
-  EventKinds interests() const override { return Order::interests().with(EventKind::kSend); }
+  EventKinds interests() const override {
+    return Order::interests().with(EventKind::kSend).with(EventKind::kReached);
+  }
   bool needs(Topic topic) const override {
     return Order::needs(topic) || topic.kind == EventKind::kDurable ||
            is_about<wire::Began, wire::Checkpointed, wire::HasCheckpoint, wire::Retained>(topic);
   }
 
   void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kReached) {
+      if (event.name == "calvin.caught_up_by_checkpoint") fetched_ = event.index;
+      return;
+    }
     order_->follow(event);
     if (event.kind == EventKind::kDurable) {
       Checkpoints& checkpoints = checkpoints_[event.node];
@@ -42,7 +48,9 @@ class Retains final : public Checker {
       checkpoints_[event.node].taken = taken->epoch();
       check_not_before_announced(event, taken->epoch(), "takes");
     } else if (const auto* began = payload_as<wire::Began>(event)) {
-      check_not_before_announced(event, began->epoch(), "resumes from");
+      // A restarted server may fetch a peer's older checkpoint while it still reads its own.
+      if (event.cause != fetched_)
+        check_not_before_announced(event, began->epoch(), "resumes from");
     } else if (const auto* announced = payload_as<wire::HasCheckpoint>(event)) {
       check_announcement(event, announced->epoch());
     } else if (const auto* retained = payload_as<wire::Retained>(event)) {
@@ -153,6 +161,7 @@ class Retains final : public Checker {
   Epoch keep_;
   std::vector<Group> groups_;  // by partition
   std::map<NodeId, Checkpoints> checkpoints_;
+  std::optional<EventIndex> fetched_;  // when a server last received a peer's checkpoint
 };
 
 }  // namespace
