@@ -30,8 +30,11 @@ std::optional<wire::ClientCommand::Response> Connection::execute(const Command& 
   wire::ClientCommand::Request request;
   request.set_command(encode(command));
   for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    auto answer = env_.call<wire::ClientCommand>(server(), request, std::min(left, timeout_));
+    const NodeId asked = server();
+    auto answer = env_.call<wire::ClientCommand>(asked, request, std::min(left, timeout_));
     if (answer && answer->reply() == wire::REPLY_EXECUTED) return *std::move(answer);
+    // Another fiber may have found the leader meanwhile. A late timeout must not leave it again.
+    if (!answer && server() != asked) continue;
     if (!look_elsewhere(answer ? answer->leader() : 0)) env_.sleep(kPause);
   }
   return std::nullopt;
