@@ -18,6 +18,7 @@
 #include "protocols/saga/checks/course.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
+#include "sim/core/limits.h"
 
 namespace seedbed::choreography {
 namespace {
@@ -234,10 +235,14 @@ class StuckSeen final : public Checker {
     const saga::Courses& courses = disks_->courses();
     evaluated(courses.size());
     if (!healed_ || monitor_lost_ || !disks_->places().complete) return;
+    // Allows for the delivery to the monitor, and for the interval between its scans.
+    constexpr Duration kSlack = 1s;
+    // While the services work off a backlog, an order's last event may still wait in an outbox.
+    const bool has_backlog =
+        !disks_->log().empty() && disks_->log().back().moment.time > end_.time - kSlack;
+    if (has_backlog && end_.value == static_cast<uint64_t>(RunEnd::kCompleted)) return;
     for (const auto* one : courses.all()) {
       const auto& [id, course] = *one;
-      // Allows for the delivery to the monitor, and for the interval between its scans.
-      constexpr Duration kSlack = 1s;
       const Time due = std::max(course.last.time, *healed_) + stuck_after_ + kSlack;
       const auto said = said_.find(to_string(id));
       const bool seen = said != said_.end() && said->second > course.last.time;
