@@ -122,7 +122,13 @@ void Participant::perform(const News& cause, const Deed& deed) {
     end_transaction(number);
     // Retry only if the step waits for goods that other orders have reserved. ask_outside()
     // finishes a step that waits for the provider.
-    if (answer.reply != Reply::kLater || status(request.key) != Status::kNone) return;
+    if (answer.reply != Reply::kLater || status(request.key) != Status::kNone) {
+      if (!first) waiting_.erase(request.key);
+      return;
+    }
+    // One fiber waits for each step. Otherwise every duplicate of the event would retry and request
+    // an abort, too, and that load would cause more duplicates.
+    if (first && !waiting_.insert(request.key).second) return;
     env_.reached("choreography.waited_for_others");
     if (first && request.action == options_.expires) expire_later(cause);
     freed_.wait();

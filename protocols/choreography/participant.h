@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "protocols/choreography/choreography.pb.h"
@@ -91,6 +92,7 @@ class Participant final : public Process {
   Signal committed_;                    // a transaction has committed or aborted
   Signal freed_;                        // rows have changed, so waiting steps may retry
   HashMap<std::string, bool> failing_;  // whether it fails on each event, in this incarnation
+  std::set<std::string> waiting_;       // the keys of the steps that wait for reserved goods
 };
 
 }  // namespace seedbed::choreography
