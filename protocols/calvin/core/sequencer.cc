@@ -19,7 +19,11 @@ Batch Sequencer::close(NodeTime now) { return take(now, NodeTime::min()); }
 Batch Sequencer::to_hand_in(NodeTime now) { return take(now, now - options_.again); }
 
 Batch Sequencer::take(NodeTime now, NodeTime sent_before) {
-  std::erase_if(waiting_, [&](const Waiting& one) { return now - one.since > options_.patience; });
+  std::erase_if(waiting_, [&](const Waiting& one) {
+    // A restart in a proposed batch must stay known, or the leader would sequence it a second time.
+    const bool is_proposed_restart = one.request.name.restarts > 0 && one.sent;
+    return !is_proposed_restart && now - one.since > options_.patience;
+  });
   Batch batch;
   for (Waiting& one : waiting_) {
     if (one.sent && *one.sent > sent_before) continue;
