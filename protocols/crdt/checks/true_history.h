@@ -104,7 +104,7 @@ class TrueHistory {
 
   std::map<clocks::Dot, std::vector<Deed>> deeds_;         // an update may have several operations
   mutable HashMap<std::string, ObjectHistory> of_object_;  // queries fill their caches
-  uint64_t sequence_ = 0;                                  // of the latest deed
+  uint64_t sequence_ = 0;                                  // of the latest update
   std::map<std::string, TrueText, std::less<>> texts_;
   EventIndex last_ = kNoEvent;
 };

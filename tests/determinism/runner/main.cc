@@ -33,7 +33,7 @@
 namespace seedbed {
 namespace {
 
-// So many of the seeds are run twice. AddressSanitizer has its own heap, and is too slow for it.
+// The number of seeds that run twice. Under AddressSanitizer none do: it is slow, and has no arena.
 constexpr uint64_t kRunAgain = sanitizers::kAddress ? 0 : 3;
 constexpr const char* kBaseline = "tests/determinism/baseline.txt";
 
