@@ -200,6 +200,16 @@ std::span<const ServiceSpec> services_of(const Scenario& scenario) {
   return workload == nullptr ? std::span<const ServiceSpec>() : workload->services;
 }
 
+// A protocol whose servers see their own names may have the option `names_from_n0`. Reports and
+// scripts then use the same names as the servers.
+bool names_from_n0(const Scenario& scenario) {
+  const google::protobuf::Message* options = scenario.options.get();
+  if (options == nullptr) return false;
+  const auto* field = options->GetDescriptor()->FindFieldByName("names_from_n0");
+  return field != nullptr && field->type() == google::protobuf::FieldDescriptor::TYPE_BOOL &&
+         !field->is_repeated() && options->GetReflection()->GetBool(*options, field);
+}
+
 bool lists(const google::protobuf::RepeatedPtrField<std::string>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -285,8 +295,10 @@ std::vector<std::string> node_names(const Scenario& scenario) {
   std::vector<std::string> names{"world"};
   const auto servers = static_cast<size_t>(servers_of(scenario.data));
   const size_t nodes = servers + static_cast<size_t>(clients_of(scenario.data));
+  const size_t first_server = names_from_n0(scenario) ? 0 : 1;
   for (size_t id = 1; id <= nodes; ++id) {
-    names.push_back(fmt::format("{}{}", id <= servers ? 'n' : 'c', id));
+    names.push_back(id <= servers ? fmt::format("n{}", id - 1 + first_server)
+                                  : fmt::format("c{}", id));
   }
   for (const ServiceSpec& service : services_of(scenario)) names.push_back(service.name);
   return names;
