@@ -6,9 +6,8 @@
 #include <tuple>
 
 #include "protocols/maelstrom/checks/conduct.h"
-#include "protocols/maelstrom/host/host.h"
+#include "protocols/maelstrom/spec_host.h"
 #include "protocols/maelstrom/words.h"
-#include "protocols/maelstrom/workloads/built_in.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/transactions/isolation_level.h"
 #include "sim/run/scenario.pb.h"
@@ -22,9 +21,7 @@ const wire::Options& default_options() {
     defaults.set_client_timeout_ms(1000);
     defaults.set_consistency("strict-serializable");
     defaults.set_read_percent(40);
-    defaults.set_step_limit_ms(5000);
-    defaults.set_memory_limit_mib(1024);
-    defaults.set_messages_per_second(20'000);
+    set_host_defaults(defaults);
     return defaults;
   }();
   return options;
@@ -32,13 +29,15 @@ const wire::Options& default_options() {
 
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kLarge = 100'000'000;
-  return {
+  std::vector<OptionSpec> specs{
       {"client_timeout_ms", "how long a client waits for a reply", 1, kLarge},
       {"topology", "the neighbours that each broadcast node is given"},
       {"consistency", "the isolation level that transactions must keep"},
       {"read_percent", "the share of reads", 0, 100},
       {"no_services", "nodes may use only each other and their disks"},
       {"show_stderr", "copy the nodes' stderr to the terminal"},
+      {"names_from_n0", "the servers are n0, n1, ..., as with Maelstrom's --node-count"},
+      {"bare_envelope", "messages have only Maelstrom's fields: no clocks, no offer to cooperate"},
       {"always_available", "check that a running node serves every request"},
       {"messages_per_operation", "check this bound on messages between servers; 0: none", 0,
        kLarge},
@@ -46,10 +45,10 @@ std::vector<OptionSpec> option_specs() {
       {"reads_skip_disk", "check that reads write nothing"},
       {"majority_writes", "check that writes wait for a majority"},
       {"synced_writes", "check that writes wait for the disks of a majority"},
-      {"step_limit_ms", "real time for one step of a node", 1, kLarge},
-      {"memory_limit_mib", "resident memory of a node with its child processes", 1, kLarge},
-      {"messages_per_second", "messages from one node, in virtual time", 1, kLarge},
   };
+  const std::vector<OptionSpec> of_host = host_option_specs();
+  specs.insert(specs.end(), of_host.begin(), of_host.end());
+  return specs;
 }
 
 std::optional<Objection> objection_to(const Setup& setup) {
@@ -71,13 +70,13 @@ std::optional<Objection> objection_to(const Setup& setup) {
     return Objection{"network.deliver_corrupt",
                      "programs get their messages whole or not at all: leave deliver_corrupt out"};
   }
-  return std::nullopt;
+  return objection_to_host(setup);
 }
 
 Directory directory_of(const Setup& setup) {
   Directory directory;
   for (const NodeId node : setup.servers)
-    directory.add(node, fmt::format("n{}", number(node)), Directory::Role::kServer);
+    directory.add(node, server_name(setup, node), Directory::Role::kServer);
   for (const NodeId node : setup.clients)
     directory.add(node, fmt::format("c{}", number(node)), Directory::Role::kClient);
   if (setup.options_as<wire::Options>().no_services()) return directory;
@@ -86,46 +85,6 @@ Directory directory_of(const Setup& setup) {
                   Directory::Role::kService);
   }
   return directory;
-}
-
-void run_in_process(Endpoint& node, const ChildCommand& command, const Kind& kind) {
-  if (command.line.empty()) {
-    if (kind.serve == nullptr)
-      return break_down(node.env(), wire::Breakdown::FAILED,
-                        "has no program: name one with --command", "");
-    node.env().reached("maelstrom.built_in");
-    return run_built_in_node(node, kind);
-  }
-  void (*main)(Endpoint&) = nullptr;
-  try {
-    main = reinterpret_cast<decltype(main)>(symbol_in(command, "seedbed_node"));
-  } catch (const ChildFailure& failure) {
-    return break_down(node.env(), wire::Breakdown::FAILED, failure.what(), "");
-  }
-  node.env().reached("maelstrom.in_process");
-  main(node);
-}
-
-std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
-  const auto& options = setup.options_as<wire::Options>();
-  const Kind& kind = kind_named(setup.workload);
-  const ChildCommand command{.line = setup.scenario->command(),
-                             .directory = setup.scenario->directory()};
-  const Directory directory = directory_of(setup);
-  if (command.line.empty() || is_shared_object(command)) {
-    return std::make_unique<Endpoint>(
-        env, directory, [command, &kind](Endpoint& node) { run_in_process(node, command, kind); });
-  }
-  return std::make_unique<Host>(
-      env, directory,
-      HostOptions{.command = command,
-                  .limits = {.step = std::chrono::milliseconds(options.step_limit_ms()),
-                             .memory_bytes = static_cast<size_t>(options.memory_limit_mib()) << 20},
-                  .real_time = setup.scenario->real_time(),
-                  .show_stderr = options.show_stderr(),
-                  .messages_per_second = static_cast<uint64_t>(options.messages_per_second()),
-                  .briefing = kind.briefing == nullptr ? Json() : kind.briefing(directory, options),
-                  .unordered = kind.unordered});
 }
 
 std::unique_ptr<Client> make_client(Env& env, const Setup& setup) {
@@ -185,23 +144,6 @@ std::vector<CheckSpec> checks() {
   return specs;
 }
 
-std::vector<ProbeSpec> levels() {
-  return {
-      {"maelstrom.cooperative",
-       "Level: cooperative. The nodes say when they are done, and their time is virtual.", true},
-      {"maelstrom.unmodified",
-       "Level: unmodified. The nodes are watched until they sleep. If they rely on timers of their "
-       "own, add --real-time.",
-       true},
-      {"maelstrom.real_time",
-       "Level: real time. This run is NOT REPRODUCIBLE: the seed fixes only its faults and "
-       "requests.",
-       true},
-      {"maelstrom.in_process", "Level: in process. The nodes are C++ over Env.", true},
-      {"maelstrom.built_in",
-       "The nodes are the built-in example. Test your own with --command ./node.", true}};
-}
-
 }  // namespace
 
 ProtocolSpec spec() {
@@ -222,7 +164,9 @@ ProtocolSpec spec() {
                      .clock_drift_ppm = 1'000'000,
                      .clock_error = std::chrono::hours(24)};
   };
-  spec.make_process = make_process;
+  spec.make_process = [](Env& env, const Setup& setup) {
+    return make_server(env, setup, directory_of(setup));
+  };
   spec.make_client = make_client;
   spec.checks = checks();
   const std::string not_promised = "this workload does not promise it";
@@ -235,7 +179,7 @@ ProtocolSpec spec() {
       {Guarantee::kDurability,
        {"ReachesAll", "NoIncrementLost", "PollsSkipNothing", "AtLeastOnce", "NoWriteLost"},
        not_promised}};
-  spec.probes = levels();
+  spec.probes = host_probes();
   spec.caption = caption;
   spec.content = content;
   spec.message_name = name_of_message;

@@ -12,8 +12,7 @@ namespace seedbed::maelstrom {
 namespace {
 
 constexpr Site kProgramSeed("maelstrom.seed", ChoiceClass::kAmbient);
-// The sender of `init` and of the briefing. Programs treat a name that starts with "c" as a client.
-constexpr const char* kOperator = "c0";
+constexpr uint64_t kBriefingId = 2;  // its msg_id; that of `init` is 1
 constexpr Duration kRealTimeTick = 1ms;
 constexpr Duration kTimeToInitialise = 10s;
 constexpr size_t kBytesPerSecond = size_t{64} << 20;
@@ -74,36 +73,47 @@ Host::Host(Env& env, Directory directory, HostOptions options)
 void Host::start() {
   env_.on<wire::Message>([this](NodeId from, const wire::Message& message) {
     Json body = parse_object(message.body());
-    if (!body.is_null())
-      receive(message.client().empty() ? directory_.name(from) : message.client(), std::move(body));
+    if (body.is_null()) return;
+    if (options_.router) return deliver(message.src(), std::move(body), message.serial());
+    receive(message.client().empty() ? directory_.name(from) : message.client(), std::move(body));
   });
   try {
     program_.emplace(options_.command, options_.limits, options_.real_time);
   } catch (const ChildFailure& failure) {
     return break_down(env_, wire::Breakdown::FAILED, failure.what(), "");
   }
-  // Every language can hold 53 bits in a number.
-  const Json offer{{"v", 1},
+  Json init{
+      {"type", "init"}, {"msg_id", 1}, {"node_id", name_}, {"node_ids", directory_.servers()}};
+  if (!options_.bare_envelope) {
+    // Every language can hold 53 bits in a number.
+    init["sim"] = {{"v", 1},
                    {"seed", env_.random(kProgramSeed, uint64_t{1} << 53)},
                    {"first_msg_id", first_message_id(env_.incarnation())}};
-  deliver(kOperator, {{"type", "init"},
-                      {"msg_id", 1},
-                      {"node_id", name_},
-                      {"node_ids", directory_.servers()},
-                      {"sim", offer}});
+  }
+  // A router numbers its own messages after those of `init`.
+  deliver(options_.operator_name, std::move(init),
+          options_.router ? std::optional<uint64_t>(number(env_.self()) - 1) : std::nullopt);
   if (!program_) return;
   if (program_->level() == Level::kCooperative) env_.reached("maelstrom.cooperative");
   if (program_->level() == Level::kUnmodified) env_.reached("maelstrom.unmodified");
   if (program_->level() == Level::kRealTime) env_.reached("maelstrom.real_time");
-  env_.spawn("patience", [this] {
-    if (!initialised_) env_.sleep(kTimeToInitialise);
-    if (!initialised_)
-      break_down(env_, wire::Breakdown::MISSPOKE, "never answered init", "init_ok");
-  });
+  if (!options_.router) env_.spawn("patience", [this] { await_setup(); });
   while (options_.real_time) {
     env_.sleep(kRealTimeTick);
     take_step("in real time", [&] { return program_->pass(kRealTimeTick); });
   }
+}
+
+// Ends the run unless the program answers `init`, and then the briefing, in time.
+void Host::await_setup() {
+  if (!initialised_) env_.sleep(kTimeToInitialise);
+  if (!initialised_)
+    return break_down(env_, wire::Breakdown::MISSPOKE, "never answered init", "init_ok");
+  // Several sleeps, so that one pause of the node cannot use up all the time.
+  for (int i = 0; i < 10 && briefing_is_open_; ++i) env_.sleep(kTimeToInitialise / 10);
+  if (!briefing_is_open_) return;
+  const std::string type = type_of(options_.briefing);
+  break_down(env_, wire::Breakdown::MISSPOKE, "never answered " + type, (type + "_ok").c_str());
 }
 
 void Host::receive(const std::string& src, Json body) {
@@ -116,14 +126,19 @@ void Host::receive(const std::string& src, Json body) {
   deliver(src, std::move(body));
 }
 
-void Host::deliver(const std::string& src, Json body) {
+void Host::deliver(const std::string& src, Json body, std::optional<uint64_t> id) {
   const std::string occasion = fmt::format("on {} from {}", type_of(body), src);
   Json message;
   message["id"] = ++steps_;
   message["src"] = src;
   message["dest"] = name_;
-  message["now_ms"] = env_.now().time_since_epoch() / 1ms;
-  message["wall_ms"] = env_.wall_now().time_since_epoch() / 1ms;
+  if (options_.bare_envelope) {
+    // As in Maelstrom, no two nodes see the same id. A scenario has fewer than 256 servers.
+    message["id"] = id.value_or(steps_ * 256 + number(env_.self()));
+  } else {
+    message["now_ms"] = env_.now().time_since_epoch() / 1ms;
+    message["wall_ms"] = env_.wall_now().time_since_epoch() / 1ms;
+  }
   message["body"] = std::move(body);
   take_step(occasion, [&] { return program_->step(message); });
 }
@@ -143,7 +158,7 @@ void Host::take_step(const std::string& occasion,
     break_down(env_, wire::Breakdown::HAS_TIMERS, never_idle.what(), "");
   } catch (const ChildFailure& failure) {
     const std::string errors = program_->take_stderr();
-    if (options_.show_stderr) show(errors);
+    show(errors);
     break_down(env_, wire::Breakdown::FAILED,
                fmt::format("{} {}{}", failure.what(), occasion, stderr_summary(errors)), "");
   }
@@ -153,20 +168,20 @@ void Host::take_step(const std::string& occasion,
 void Host::begin_to_serve() {
   serves_ = true;
   if (!options_.briefing.is_null()) {
-    options_.briefing["msg_id"] = 2;
-    deliver(kOperator, options_.briefing);
+    options_.briefing["msg_id"] = kBriefingId;
+    // Our libraries let a node leave the briefing without a handler.
+    briefing_is_open_ = program_->level() != Level::kCooperative;
+    deliver(options_.operator_name, options_.briefing);
   }
   for (auto& [src, body] : std::exchange(held_back_, {})) deliver(src, std::move(body));
 }
 
 void Host::route(Output output) {
+  if (options_.router) return send_to_router(std::move(output));
   if (output.timeout)
     alarms_.set(*output.timeout, reply_to(output.body, error(ErrorCode::kTimeout, "timed out")));
-  if (output.dest == kOperator) {
-    if (!initialised_ && type_of(output.body) != "init_ok") {
-      throw BadOutput("answered init with " + excerpt(output.body), "init_ok");
-    }
-    initialised_ = true;
+  if (output.dest == options_.operator_name) {
+    answer_to_operator(output.body);
   } else if (output.dest == "disk") {
     account_for(to_line(output.body));
     disk_.submit(std::move(output.body));
@@ -178,6 +193,32 @@ void Host::route(Output output) {
   } else {
     send(std::move(output));
   }
+}
+
+void Host::answer_to_operator(const Json& body) {
+  if (!initialised_ && type_of(body) != "init_ok")
+    throw BadOutput("answered init with " + excerpt(body), "init_ok");
+  initialised_ = true;
+  if (!briefing_is_open_ || field(body, "in_reply_to") != kBriefingId) return;
+  const std::string type = type_of(options_.briefing);
+  if (type_of(body) != type + "_ok") {
+    throw BadOutput(fmt::format("answered {} with {}", type, excerpt(body)),
+                    "the type of the request with _ok, as in topology_ok");
+  }
+  briefing_is_open_ = false;
+}
+
+void Host::send_to_router(Output output) {
+  if (!output.extra_field.empty()) {
+    throw BadOutput("printed a message with the field " + output.extra_field,
+                    "only src, dest, body and an integer id");
+  }
+  wire::Message message;
+  message.set_body(to_line(output.body));
+  message.set_src(std::move(output.src));
+  message.set_dest(std::move(output.dest));
+  env_.send(*options_.router, message);
+  account_for(message.body());
 }
 
 void Host::send(Output output) {
@@ -227,7 +268,7 @@ void Host::account_for(const std::string& body) {
 
 void Host::forward_stderr() {
   const std::string errors = program_->take_stderr();
-  if (options_.show_stderr) show(errors);
+  show(errors);
   // Only a cooperative program's stderr enters the trace, and not that of its first step: other
   // programs log wall-clock times, and runtimes print banners at startup.
   if (program_->level() != Level::kCooperative || steps_ == 1) return;
@@ -235,7 +276,10 @@ void Host::forward_stderr() {
 }
 
 void Host::show(const std::string& errors) const {
+  if (errors.empty()) return;
   const ChildDoor door;
+  if (options_.on_stderr) options_.on_stderr(errors);
+  if (!options_.show_stderr) return;
   for (const std::string& line : lines_in(errors)) fmt::print(stderr, "{}: {}\n", name_, line);
 }
 

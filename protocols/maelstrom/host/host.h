@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -32,6 +33,17 @@ struct HostOptions {
   // The field of replies to clients that holds a set. The host sorts it, because the order of a
   // program's hash table can differ between runs.
   std::string unordered;
+  // Messages have only Maelstrom's fields: no clocks, and `init` has no offer to cooperate.
+  bool bare_envelope = false;
+  // If set, gets all that the program writes to stderr, in order. It is called inside a ChildDoor.
+  std::function<void(std::string_view text)> on_stderr = nullptr;
+  // If set, this node stands for the whole network. It gets every message that the program prints,
+  // also the reply to `init`, with the names in the envelope, and it alone judges them. Its own
+  // messages reach the program at once, with their `src`, and with their serial as `id`.
+  std::optional<NodeId> router = std::nullopt;
+  // The sender of `init` and of the briefing. Programs take a name that starts with "c" for a
+  // client.
+  std::string operator_name = "c0";
 };
 
 class Host final : public Process {
@@ -41,10 +53,13 @@ class Host final : public Process {
 
  private:
   void receive(const std::string& src, Json body);
-  void deliver(const std::string& src, Json body);
+  void deliver(const std::string& src, Json body, std::optional<uint64_t> id = std::nullopt);
   void take_step(const std::string& occasion, const std::function<std::vector<Output>()>& step);
   void route(Output output);
   void send(Output output);
+  void send_to_router(Output output);
+  void answer_to_operator(const Json& body);
+  void await_setup();
   void account_for(const std::string& body);
   void forward_stderr();
   void show(const std::string& errors) const;
@@ -59,6 +74,7 @@ class Host final : public Process {
   DiskService disk_;
   bool initialised_ = false;  // the program has sent init_ok
   bool serves_ = false;
+  bool briefing_is_open_ = false;  // the program has yet to acknowledge the briefing
   std::vector<std::pair<std::string, Json>> held_back_;  // requests that arrived before init_ok
   uint64_t steps_ = 0;
   uint64_t next_serial_;

@@ -34,7 +34,12 @@ Output parse_output(const std::string& line) {
                     R"({"src": "n1", "dest": "c4", "body": {"type": ...}})");
   }
   Output output{.dest = message["dest"], .body = std::move(message["body"])};
-  if (message["src"].is_string()) output.src = message["src"];
+  if (field(message, "src").is_string()) output.src = message["src"];
+  for (const auto& [name, value] : message.items()) {
+    const bool is_known = name == "src" || name == "dest" || name == "body" ||
+                          (name == "id" && value.is_number_integer());
+    if (!is_known) output.extra_field = excerpt(name) + ": " + excerpt(value);
+  }
   if (const Json& timeout = field(message, "timeout_ms"); !timeout.is_null())
     output.timeout = parse_duration(timeout);
   return output;
@@ -64,6 +69,10 @@ std::vector<Output> Program::step(const Json& message) {
   if (level_ == Level::kUnmodified) {
     for (const std::string& line : child_->lines_until_idle())
       outputs.push_back(parse_output(line));
+    if (std::exchange(echoed_offer_, false) && std::erase_if(outputs, is_done) > 0)
+      level_ = Level::kCooperative;
+  }
+  if (level_ == Level::kUnmodified) {
     // The run must not depend on which of the program's threads printed first.
     std::stable_sort(outputs.begin(), outputs.end(),
                      [](const Output& a, const Output& b) { return a.dest < b.dest; });
@@ -82,7 +91,9 @@ std::vector<Output> Program::pass(Duration time) {
 void Program::read_greeting(std::vector<Output>* outputs) {
   Output first = parse_output(child_->next_line());
   const Json& offer = field(first.body, "sim");
-  level_ = offer.is_object() ? Level::kCooperative : Level::kUnmodified;
+  // A program that copies the body of `init` into its reply cooperates only if it also says `done`.
+  echoed_offer_ = offer.is_object() && offer.contains("first_msg_id");
+  level_ = offer.is_object() && !echoed_offer_ ? Level::kCooperative : Level::kUnmodified;
   if (real_time_) level_ = Level::kRealTime;
   can_restart_ = level_ == Level::kCooperative && field(offer, "restart") == true;
   if (first.dest != "sim" || type_of(first.body) != "hello") outputs->push_back(std::move(first));

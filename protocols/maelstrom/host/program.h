@@ -26,6 +26,7 @@ struct Output {
   std::string dest;
   Json body;
   std::optional<Duration> timeout;  // the program gets a timeout error if no reply comes in time
+  std::string extra_field = {};  // a field of the envelope that Maelstrom rejects, with its value
 };
 
 // The program's output violates the protocol. what() is a verb phrase, such as "printed ...", and
@@ -69,6 +70,7 @@ class Program {
   std::optional<Level> level_;
   bool can_restart_ = false;  // the program can replace itself with a fresh process
   bool in_step_ = false;
+  bool echoed_offer_ = false;  // in the first step: the reply to `init` repeats its field `sim`
 };
 
 }  // namespace seedbed::maelstrom

@@ -126,6 +126,8 @@ bool are_neighbours(wire::Topology topology, std::pair<size_t, size_t> pair, siz
   switch (topology) {
     case wire::LINE: return b == a + 1;
     case wire::TREE: return a == (b - 1) / 2;
+    case wire::TREE3: return a == (b - 1) / 3;
+    case wire::TREE4: return a == (b - 1) / 4;
     case wire::TOTAL: return true;
     default: return b == a + side || (b == a + 1 && b % side != 0);
   }

@@ -20,8 +20,8 @@ class DrawnWorkload final : public Workload {
       : kind_(kind_named(setup.workload)),
         choices_(env.scheduler().choices()),
         scope_(choices_.scope(fmt::format("c{}", number(env.self())))),
-        servers_(setup.servers),
         operations_(operations) {
+    for (const NodeId server : setup.servers) servers_.push_back(server_name(setup, server));
     const run::Scenario& scenario = *setup.scenario;
     first_.client = number(env.self()) - VALUE_OR_DEFAULT(scenario, servers) - 1;
     first_.clients = VALUE_OR_DEFAULT(scenario, clients);
@@ -38,7 +38,7 @@ class DrawnWorkload final : public Workload {
     if (kind_.ends_with_reads && operation > operations_) {
       draw.number = operation - operations_;
       return {.function = std::string(kFinalRead),
-              .key = fmt::format("n{}", number(servers_[draw.unique() % servers_.size()]))};
+              .key = servers_[draw.unique() % servers_.size()]};
     }
     draw.number = operation;
     draw.bits = choices_.ambient(kOperationDrawn, scope_, operation);
@@ -49,7 +49,7 @@ class DrawnWorkload final : public Workload {
   const Kind& kind_;
   Choices& choices_;
   Scope scope_;
-  std::vector<NodeId> servers_;
+  std::vector<std::string> servers_;
   uint64_t operations_;
   std::optional<workloads::OddData> odd_;
   Draw first_;
@@ -127,6 +127,11 @@ const Kind& kind_named(std::string_view name) {
                                   [&](const Kind& kind) { return kind.name == name; });
   CHECK(found != kinds().end());
   return *found;
+}
+
+std::string server_name(const Setup& setup, NodeId server) {
+  const bool from_zero = setup.options_as<wire::Options>().names_from_n0();
+  return fmt::format("n{}", number(server) - (from_zero ? 1 : 0));
 }
 
 std::unique_ptr<Workload> make_workload(Env& client, const Setup& setup, uint64_t operations) {

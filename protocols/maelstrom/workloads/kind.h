@@ -70,6 +70,8 @@ struct Kind {
 const std::vector<Kind>& kinds();
 // CHECK-fails unless kinds() has a workload called `name`.
 const Kind& kind_named(std::string_view name);
+// The name by which programs know `server`: "n1" for the first, or "n0" with names_from_n0.
+std::string server_name(const Setup& setup, NodeId server);
 std::unique_ptr<Workload> make_workload(Env& client, const Setup& setup, uint64_t operations);
 
 // Maelstrom's workloads.

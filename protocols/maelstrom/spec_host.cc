@@ -1,0 +1,91 @@
+#include "protocols/maelstrom/spec_host.h"
+
+#include "protocols/maelstrom/workloads/built_in.h"
+#include "protocols/maelstrom/workloads/kind.h"
+#include "sim/run/scenario.pb.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+ChildCommand command_of(const Setup& setup) {
+  return {.line = setup.scenario->command(), .directory = setup.scenario->directory()};
+}
+
+void run_in_process(Endpoint& node, const ChildCommand& command, const Kind& kind) {
+  if (command.line.empty()) {
+    if (kind.serve == nullptr)
+      return break_down(node.env(), wire::Breakdown::FAILED,
+                        "has no program: name one with --command", "");
+    node.env().reached("maelstrom.built_in");
+    return run_built_in_node(node, kind);
+  }
+  void (*main)(Endpoint&) = nullptr;
+  try {
+    main = reinterpret_cast<decltype(main)>(symbol_in(command, "seedbed_node"));
+  } catch (const ChildFailure& failure) {
+    return break_down(node.env(), wire::Breakdown::FAILED, failure.what(), "");
+  }
+  node.env().reached("maelstrom.in_process");
+  main(node);
+}
+
+}  // namespace
+
+void set_host_defaults(wire::Options& defaults) {
+  defaults.set_step_limit_ms(5000);
+  defaults.set_memory_limit_mib(1024);
+  defaults.set_messages_per_second(20'000);
+}
+
+std::vector<OptionSpec> host_option_specs() {
+  constexpr int64_t kLarge = 100'000'000;
+  return {
+      {"step_limit_ms", "real time for one step of a node", 1, kLarge},
+      {"memory_limit_mib", "resident memory of a node with its child processes", 1, kLarge},
+      {"messages_per_second", "messages from one node, in virtual time", 1, kLarge},
+  };
+}
+
+std::optional<Objection> objection_to_host(const Setup& /*setup*/) { return std::nullopt; }
+
+std::vector<ProbeSpec> host_probes() {
+  return {
+      {"maelstrom.cooperative",
+       "Level: cooperative. The nodes say when they are done, and their time is virtual.", true},
+      {"maelstrom.unmodified",
+       "Level: unmodified. The nodes are watched until they sleep. If they rely on timers of their "
+       "own, add --real-time.",
+       true},
+      {"maelstrom.real_time",
+       "Level: real time. This run is NOT REPRODUCIBLE: the seed fixes only its faults and "
+       "requests.",
+       true},
+      {"maelstrom.in_process", "Level: in process. The nodes are C++ over Env.", true},
+      {"maelstrom.built_in",
+       "The nodes are the built-in example. Test your own with --command ./node.", true}};
+}
+
+HostOptions host_options(const Setup& setup, const Directory& directory) {
+  const auto& options = setup.options_as<wire::Options>();
+  const Kind& kind = kind_named(setup.workload);
+  return {.command = command_of(setup),
+          .limits = {.step = std::chrono::milliseconds(options.step_limit_ms()),
+                     .memory_bytes = static_cast<size_t>(options.memory_limit_mib()) << 20},
+          .real_time = setup.scenario->real_time(),
+          .show_stderr = options.show_stderr(),
+          .messages_per_second = static_cast<uint64_t>(options.messages_per_second()),
+          .briefing = kind.briefing == nullptr ? Json() : kind.briefing(directory, options),
+          .unordered = kind.unordered,
+          .bare_envelope = options.bare_envelope()};
+}
+
+std::unique_ptr<Process> make_server(Env& env, const Setup& setup, const Directory& directory) {
+  const ChildCommand command = command_of(setup);
+  if (!command.line.empty() && !is_shared_object(command))
+    return std::make_unique<Host>(env, directory, host_options(setup, directory));
+  const Kind& kind = kind_named(setup.workload);
+  return std::make_unique<Endpoint>(
+      env, directory, [command, &kind](Endpoint& node) { run_in_process(node, command, kind); });
+}
+
+}  // namespace seedbed::maelstrom
