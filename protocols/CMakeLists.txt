@@ -1,5 +1,7 @@
-# Every folder here that has a CMakeLists.txt is a protocol; registry.cc names them all.
-file(GLOB folders CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
+# Each folder of parts/ is a library that systems share. Every other folder is a system that a
+# scenario can name; registry.cc lists them.
+file(GLOB folders CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
+  parts/*/CMakeLists.txt */CMakeLists.txt)
 foreach(folder IN LISTS folders)
   cmake_path(GET folder PARENT_PATH folder)
   add_subdirectory(${folder})

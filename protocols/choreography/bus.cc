@@ -6,7 +6,7 @@
 
 #include "protocols/choreography/core/reactions.h"
 #include "protocols/choreography/wire.h"
-#include "protocols/services/calls.h"
+#include "protocols/parts/services/calls.h"
 
 namespace seedbed::choreography {
 namespace {

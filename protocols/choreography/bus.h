@@ -16,8 +16,8 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/letters.h"
 #include "protocols/choreography/rules.h"
+#include "protocols/parts/services/keeper.h"
 #include "protocols/saga/definition.h"
-#include "protocols/services/keeper.h"
 #include "sim/world/process.h"
 
 namespace seedbed::choreography {

@@ -4,9 +4,9 @@
 
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/wire.h"
+#include "protocols/parts/services/calls.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/shop/order.h"
-#include "protocols/services/calls.h"
 #include "sim/history/purchases.h"
 
 namespace seedbed::choreography {

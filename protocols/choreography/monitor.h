@@ -11,10 +11,10 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/rules.h"
+#include "protocols/parts/services/keeper.h"
+#include "protocols/parts/services/packed_store.h"
+#include "protocols/parts/services/transaction.h"
 #include "protocols/saga/definition.h"
-#include "protocols/services/keeper.h"
-#include "protocols/services/packed_store.h"
-#include "protocols/services/transaction.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 

@@ -1,5 +1,5 @@
 // The bugs that can be planted in rules.h and in the rules of services. mutants.cc names the check
-// that must catch each. "services" marks those of protocols/services/mutants.h.
+// that must catch each. "services" marks those of protocols/parts/services/mutants.h.
 #pragma once
 
 #include <optional>

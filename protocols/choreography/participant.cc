@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "protocols/choreography/wire.h"
-#include "protocols/services/calls.h"
-#include "protocols/services/outside.h"
+#include "protocols/parts/services/calls.h"
+#include "protocols/parts/services/outside.h"
 
 namespace seedbed::choreography {
 namespace {

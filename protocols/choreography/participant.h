@@ -1,6 +1,6 @@
 // Participant: a service in a choreographed saga. It receives other services' events, executes its
 // own steps, and publishes the results. A step and its event are one transaction
-// (protocols/services).
+// (protocols/parts/services).
 //
 //   Participant payment(env, {.name = "payment", .definition = order_saga(), .actions = actions,
 //                             .bus = n1, .outside = provider});
@@ -18,12 +18,12 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/reactions.h"
 #include "protocols/choreography/rules.h"
+#include "protocols/parts/services/desk.h"
+#include "protocols/parts/services/keeper.h"
+#include "protocols/parts/services/packed_store.h"
+#include "protocols/parts/services/sequence.h"
+#include "protocols/parts/services/transaction.h"
 #include "protocols/saga/definition.h"
-#include "protocols/services/desk.h"
-#include "protocols/services/keeper.h"
-#include "protocols/services/packed_store.h"
-#include "protocols/services/sequence.h"
-#include "protocols/services/transaction.h"
 #include "sim/core/hash_map.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"

@@ -1,13 +1,13 @@
 // The safety rules of choreographed services, as one small function each. rules.cc has each mutant
 // beside the rule that it breaks. The rules common to all services are in
-// protocols/services/rules.h.
+// protocols/parts/services/rules.h.
 #pragma once
 
 #include <string>
 
 #include "protocols/choreography/core/letters.h"
 #include "protocols/choreography/mutants.h"
-#include "protocols/services/rules.h"
+#include "protocols/parts/services/rules.h"
 
 namespace seedbed::choreography {
 

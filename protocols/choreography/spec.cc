@@ -16,13 +16,13 @@
 #include "protocols/choreography/places.h"
 #include "protocols/choreography/wire.h"
 #include "protocols/choreography/words.h"
+#include "protocols/parts/services/spec_probes.h"
 #include "protocols/saga/shop/business.h"
 #include "protocols/saga/shop/order.h"
 #include "protocols/saga/shop/provider.h"
 #include "protocols/saga/spec_parts.h"
-#include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
-#include "sim/run/numbered_roles.h"
+#include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::choreography {

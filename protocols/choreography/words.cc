@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "protocols/choreography/choreography.pb.h"
-#include "protocols/services/words.h"
+#include "protocols/parts/services/words.h"
 #include "sim/check/payload.h"
 
 namespace seedbed::choreography {

@@ -18,14 +18,14 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/clocks/causal_inbox.h"
-#include "protocols/clocks/vector_clock.h"
 #include "protocols/crdt/core/objects.h"
 #include "protocols/crdt/core/store.h"
 #include "protocols/crdt/core/update_log.h"
 #include "protocols/crdt/crdt.pb.h"
 #include "protocols/crdt/wire.h"
-#include "protocols/storage/wal.h"
+#include "protocols/parts/clocks/causal_inbox.h"
+#include "protocols/parts/clocks/vector_clock.h"
+#include "protocols/parts/storage/wal.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 

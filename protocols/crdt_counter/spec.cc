@@ -18,7 +18,7 @@
 #include "sim/check/replicas/availability.h"
 #include "sim/check/replicas/coherence.h"
 #include "sim/check/replicas/convergence.h"
-#include "sim/check/transactions/bank.h"
+#include "sim/check/workloads/bank.h"
 #include "sim/run/defaults.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"

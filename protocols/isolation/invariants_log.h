@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "protocols/isolation/records.h"
-#include "protocols/storage/invariants_durable_log.h"
-#include "protocols/storage/invariants_replay.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_replay.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"

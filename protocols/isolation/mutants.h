@@ -37,7 +37,7 @@ struct MutantInfo {
   std::string_view what;       // what it does wrong, one sentence
   std::string_view caught_by;  // the check that names it
   std::string_view reference;  // where it happened
-  // What transactions on registers or lists show then, as sim/check/transactions/anomaly.h names
+  // What transactions on registers or lists show then, as sim/check/isolation/anomaly.h names
   // it; empty: nothing, or nothing that the others do not show.
   std::string_view anomaly = {};
 };

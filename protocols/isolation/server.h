@@ -16,8 +16,8 @@
 
 #include "protocols/isolation/isolation.pb.h"
 #include "protocols/isolation/validation.h"
-#include "protocols/locks/lock_table.h"
-#include "protocols/storage/direct_wal.h"
+#include "protocols/parts/locks/lock_table.h"
+#include "protocols/parts/storage/direct_wal.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 #include "sim/world/state_fields.h"

@@ -11,11 +11,11 @@
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/model/model.h"
 #include "sim/check/replicas/progress.h"
-#include "sim/check/transactions/bank.h"
-#include "sim/check/transactions/books.h"
-#include "sim/check/transactions/constraints.h"
-#include "sim/check/transactions/lists.h"
-#include "sim/check/transactions/orders.h"
+#include "sim/check/workloads/bank.h"
+#include "sim/check/workloads/books.h"
+#include "sim/check/workloads/constraints.h"
+#include "sim/check/workloads/lists.h"
+#include "sim/check/workloads/orders.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::isolation {

@@ -11,8 +11,8 @@
 #include "protocols/isolation/weaknesses_asked_twice.h"
 #include "sim/check/cause_index.h"
 #include "sim/check/excused.h"
-#include "sim/check/transactions/isolation_checker.h"
-#include "sim/check/transactions/overlap.h"
+#include "sim/check/workloads/isolation_checker.h"
+#include "sim/check/workloads/overlap.h"
 #include "sim/history/books.h"
 
 namespace seedbed::isolation {

@@ -12,11 +12,11 @@
 #include "protocols/isolation/invariants_log.h"
 #include "protocols/isolation/isolation.pb.h"
 #include "sim/check/cause_index.h"
+#include "sim/check/isolation/isolation.h"
 #include "sim/check/payload.h"
 #include "sim/check/run_history.h"
-#include "sim/check/transactions/accessed_keys.h"
-#include "sim/check/transactions/isolation.h"
-#include "sim/check/transactions/rewritten_lists.h"
+#include "sim/check/workloads/accessed_keys.h"
+#include "sim/check/workloads/rewritten_lists.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::isolation {

@@ -7,7 +7,7 @@
 #include "protocols/isolation/invariants_log.h"
 #include "protocols/isolation/isolation.pb.h"
 #include "protocols/isolation/records.h"
-#include "protocols/storage/written.h"
+#include "protocols/parts/storage/written.h"
 #include "sim/check/payload.h"
 #include "sim/check/stored_text.h"
 

@@ -9,7 +9,7 @@
 #include "protocols/maelstrom/spec_host.h"
 #include "protocols/maelstrom/words.h"
 #include "protocols/maelstrom/workloads/kind.h"
-#include "sim/check/transactions/isolation_level.h"
+#include "sim/check/isolation/isolation_level.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocols/idempotent/store.h"
 #include "protocols/outbox/outbox.pb.h"
+#include "protocols/parts/idempotent/store.h"
 
 namespace seedbed::outbox {
 namespace {

@@ -1,6 +1,6 @@
 #include "protocols/outbox/consumer.h"
 
-#include "protocols/services/calls.h"
+#include "protocols/parts/services/calls.h"
 
 namespace seedbed::outbox {
 namespace {

@@ -1,6 +1,6 @@
 #include "protocols/outbox/front_end.h"
 
-#include "protocols/services/calls.h"
+#include "protocols/parts/services/calls.h"
 
 namespace seedbed::outbox {
 namespace {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/services/invariants_progress.h"
-#include "protocols/storage/invariants_checkpoint.h"
+#include "protocols/parts/services/invariants_progress.h"
+#include "protocols/parts/storage/invariants_checkpoint.h"
 #include "sim/check/payload.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/operation.h"

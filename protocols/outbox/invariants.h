@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "protocols/outbox/states.h"
-#include "protocols/storage/invariants_durable_log.h"
-#include "protocols/storage/invariants_replay.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_replay.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/hash.h"

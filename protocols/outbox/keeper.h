@@ -1,10 +1,10 @@
 // How the parts keep what they must not forget: a state of states.h with its log
-// (protocols/services/keeper.h).
+// (protocols/parts/services/keeper.h).
 //
 //   Keeper<QueueState> keeper(env, kQueue, 64, kProbes);
 #pragma once
 
-#include "protocols/services/keeper.h"
+#include "protocols/parts/services/keeper.h"
 
 namespace seedbed::outbox {
 

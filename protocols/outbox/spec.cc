@@ -17,7 +17,7 @@
 #include "sim/check/linear/staleness_checker.h"
 #include "sim/check/model/model.h"
 #include "sim/check/payload.h"
-#include "sim/run/numbered_roles.h"
+#include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 

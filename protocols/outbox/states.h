@@ -13,9 +13,9 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/idempotent/store.h"
 #include "protocols/outbox/outbox.pb.h"
-#include "protocols/services/field_list.h"
+#include "protocols/parts/idempotent/store.h"
+#include "protocols/parts/services/field_list.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::outbox {

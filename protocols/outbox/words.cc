@@ -4,10 +4,10 @@
 
 #include <optional>
 
-#include "protocols/idempotent/words.h"
 #include "protocols/outbox/outbox.pb.h"
 #include "protocols/outbox/states.h"
-#include "protocols/storage/written.h"
+#include "protocols/parts/idempotent/words.h"
+#include "protocols/parts/storage/written.h"
 #include "sim/check/payload.h"
 #include "sim/check/stored_text.h"
 #include "sim/core/bytes.h"

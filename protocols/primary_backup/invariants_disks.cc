@@ -6,9 +6,9 @@
 #include <string>
 #include <variant>
 
-#include "protocols/idempotent/words.h"
+#include "protocols/parts/idempotent/words.h"
+#include "protocols/parts/storage/files.h"
 #include "protocols/primary_backup/store.h"
-#include "protocols/storage/files.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::primary_backup {

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "protocols/primary_backup/records.h"
-#include "protocols/storage/invariants_durable_log.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"

@@ -11,8 +11,8 @@
 #include <functional>
 #include <utility>
 
+#include "protocols/parts/storage/direct_wal.h"
 #include "protocols/primary_backup/records.h"
-#include "protocols/storage/direct_wal.h"
 
 namespace seedbed::primary_backup {
 

@@ -1,5 +1,5 @@
-// What a replica keeps on its disk: records of a write-ahead log (protocols/storage), and now and
-// then a checkpoint in place of them.
+// What a replica keeps on its disk: records of a write-ahead log (protocols/parts/storage), and now
+// and then a checkpoint in place of them.
 //
 //   epoch     the newest epoch that the replica has heard of (8)
 //   truncate  the first index to drop (8)
@@ -16,8 +16,8 @@
 #include <variant>
 #include <vector>
 
+#include "protocols/parts/storage/format.h"
 #include "protocols/primary_backup/types.h"
-#include "protocols/storage/format.h"
 
 namespace seedbed::primary_backup {
 

@@ -17,7 +17,7 @@
 #include "sim/check/payload.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/check/replicas/progress.h"
-#include "sim/run/numbered_roles.h"
+#include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::primary_backup {

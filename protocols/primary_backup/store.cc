@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "protocols/storage/describe_value.h"
+#include "protocols/parts/storage/describe_value.h"
 #include "sim/core/check.h"
 
 namespace seedbed::primary_backup {

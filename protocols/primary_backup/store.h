@@ -3,7 +3,7 @@
 //   Store store(rules);
 //   Outcome outcome = store.apply({7, Epoch{2}}, command);      // the same on every replica
 //
-// The state is a map and the table of what was answered: protocols/idempotent.
+// The state is a map and the table of what was answered: protocols/parts/idempotent.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/idempotent/store.h"
+#include "protocols/parts/idempotent/store.h"
 #include "protocols/primary_backup/rules.h"
 #include "protocols/primary_backup/types.h"
 #include "sim/world/state_fields.h"

@@ -9,11 +9,11 @@
 #include <utility>
 #include <variant>
 
-#include "protocols/idempotent/words.h"
+#include "protocols/parts/idempotent/words.h"
+#include "protocols/parts/storage/written.h"
 #include "protocols/primary_backup/primary_backup.pb.h"
 #include "protocols/primary_backup/records.h"
 #include "protocols/raft/words.h"
-#include "protocols/storage/written.h"
 #include "sim/check/payload.h"
 #include "sim/check/stored_text.h"
 

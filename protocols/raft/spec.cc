@@ -21,7 +21,7 @@
 #include "sim/check/model/model.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/coherence.h"
-#include "sim/check/transactions/lists.h"
+#include "sim/check/workloads/lists.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 

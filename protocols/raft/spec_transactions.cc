@@ -2,11 +2,11 @@
 
 #include "protocols/raft/client/transactional.h"
 #include "protocols/raft/core/mutants.h"
-#include "sim/check/transactions/bank.h"
-#include "sim/check/transactions/books.h"
-#include "sim/check/transactions/orders.h"
-#include "sim/check/transactions/overlap.h"
-#include "sim/check/transactions/serializability.h"
+#include "sim/check/workloads/bank.h"
+#include "sim/check/workloads/books.h"
+#include "sim/check/workloads/orders.h"
+#include "sim/check/workloads/overlap.h"
+#include "sim/check/workloads/serializability.h"
 
 namespace seedbed::raft {
 namespace {

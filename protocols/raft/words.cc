@@ -8,9 +8,9 @@
 #include <string>
 #include <variant>
 
+#include "protocols/parts/storage/written.h"
 #include "protocols/raft/kv/command.h"
 #include "protocols/raft/raft.pb.h"
-#include "protocols/storage/written.h"
 #include "sim/check/payload.h"
 #include "sim/check/stored_text.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "protocols/parts/services/calls.h"
 #include "protocols/saga/shop/order.h"
-#include "protocols/services/calls.h"
 #include "sim/history/purchases.h"
 
 namespace seedbed::saga {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/parts/services/calls.h"
+#include "protocols/parts/services/services.pb.h"
 #include "protocols/saga/bank/transfer.h"
-#include "protocols/services/calls.h"
-#include "protocols/services/services.pb.h"
 
 namespace seedbed::saga {
 namespace {

@@ -28,7 +28,7 @@ enum class Mutant {
   kCh09,       // a timeout is treated as a refusal
   kInMemory,   // recovery does not resume open sagas
   kToldEarly,  // clients get an outcome before it is durable
-  kNoInbox,    // this and the next five: protocols/services/mutants.h
+  kNoInbox,    // this and the next five: protocols/parts/services/mutants.h
   kUndoesNothing,
   kNoTombstone,
   kEarlyAnswer,

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/journal/checkpoints.h"
-#include "protocols/services/calls.h"
+#include "protocols/parts/journal/checkpoints.h"
+#include "protocols/parts/services/calls.h"
 #include "sim/world/state_fields.h"
 
 namespace seedbed::saga {

@@ -14,12 +14,12 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/journal/journal.h"
+#include "protocols/parts/journal/journal.h"
+#include "protocols/parts/services/service.h"
 #include "protocols/saga/core/orchestrator.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/saga.pb.h"
-#include "protocols/services/service.h"
 #include "sim/world/process.h"
 
 namespace seedbed::saga {

@@ -11,7 +11,7 @@
 #include "protocols/saga/client_bank.h"
 #include "protocols/saga/spec_parts.h"
 #include "protocols/saga/spec_servers.h"
-#include "sim/check/transactions/bank.h"
+#include "sim/check/workloads/bank.h"
 
 namespace seedbed::saga {
 namespace {

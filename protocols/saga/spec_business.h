@@ -22,10 +22,10 @@
 
 #include <string>
 
+#include "protocols/parts/services/desk.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/shop/business.h"
 #include "protocols/saga/shop/order.h"
-#include "protocols/services/desk.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::saga {

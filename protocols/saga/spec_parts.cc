@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "protocols/parts/services/invariants_progress.h"
 #include "protocols/saga/checks/invariants.h"
-#include "protocols/services/invariants_progress.h"
 #include "sim/core/check.h"
 #include "sim/run/defaults.h"
 #include "sim/run/scenario.pb.h"

@@ -4,17 +4,17 @@
 
 #include <utility>
 
-#include "protocols/journal/disk_journal.h"
-#include "protocols/journal/group_server.h"
+#include "protocols/parts/journal/disk_journal.h"
+#include "protocols/parts/journal/group_server.h"
+#include "protocols/parts/services/rules.h"
+#include "protocols/parts/services/service.h"
+#include "protocols/parts/services/spec_probes.h"
 #include "protocols/saga/checks/timers.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/spec_parts.h"
 #include "protocols/saga/words.h"
-#include "protocols/services/rules.h"
-#include "protocols/services/service.h"
-#include "protocols/services/spec_probes.h"
 #include "sim/check/payload.h"
-#include "sim/run/numbered_roles.h"
+#include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::saga {

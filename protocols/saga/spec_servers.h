@@ -11,13 +11,13 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/services/desk.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/mutants.h"
 #include "protocols/saga/places.h"
 #include "protocols/saga/saga.pb.h"
 #include "protocols/saga/server.h"
 #include "protocols/saga/spec_parts.h"
-#include "protocols/services/desk.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::saga {

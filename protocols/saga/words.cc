@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "protocols/parts/services/words.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/saga.pb.h"
-#include "protocols/services/words.h"
 #include "sim/check/payload.h"
 
 namespace seedbed::saga {

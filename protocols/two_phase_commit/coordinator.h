@@ -23,7 +23,7 @@
 #include <set>
 #include <vector>
 
-#include "protocols/journal/journal.h"
+#include "protocols/parts/journal/journal.h"
 #include "protocols/two_phase_commit/directory.h"
 #include "protocols/two_phase_commit/records.h"
 #include "protocols/two_phase_commit/rules.h"

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/journal/checkpoints.h"
+#include "protocols/parts/journal/checkpoints.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/description.h"

@@ -18,7 +18,7 @@
 #include <optional>
 #include <string_view>
 
-#include "protocols/journal/journal.h"
+#include "protocols/parts/journal/journal.h"
 #include "protocols/two_phase_commit/directory.h"
 #include "protocols/two_phase_commit/records.h"
 #include "protocols/two_phase_commit/rules.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "protocols/journal/disk_journal.h"
-#include "protocols/journal/group_server.h"
+#include "protocols/parts/journal/disk_journal.h"
+#include "protocols/parts/journal/group_server.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/client.h"
@@ -17,13 +17,13 @@
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/model/model.h"
 #include "sim/check/payload.h"
-#include "sim/check/transactions/bank.h"
-#include "sim/check/transactions/books.h"
-#include "sim/check/transactions/constraints.h"
-#include "sim/check/transactions/lists.h"
-#include "sim/check/transactions/orders.h"
-#include "sim/check/transactions/serializability.h"
-#include "sim/run/numbered_roles.h"
+#include "sim/check/workloads/bank.h"
+#include "sim/check/workloads/books.h"
+#include "sim/check/workloads/constraints.h"
+#include "sim/check/workloads/lists.h"
+#include "sim/check/workloads/orders.h"
+#include "sim/check/workloads/serializability.h"
+#include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 
 namespace seedbed::two_phase_commit {

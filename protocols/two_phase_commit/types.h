@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/locks/lock_table.h"
+#include "protocols/parts/locks/lock_table.h"
 #include "sim/core/ids.h"
 
 namespace seedbed::two_phase_commit {

@@ -4,7 +4,7 @@
 
 #include <variant>
 
-#include "protocols/storage/written.h"
+#include "protocols/parts/storage/written.h"
 #include "protocols/two_phase_commit/checks/ledger.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/records.h"

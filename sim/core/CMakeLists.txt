@@ -1,13 +1,14 @@
 # guard_symbols.cc undoes what a fortified compiler defines, before it includes anything. The others
 # have macros of their own.
 seedbed_library(core HOT DEPENDS Boost::context fmt::fmt
-  ALONE guard_symbols.cc guard_doors.cc guard_locks.cc guard_exits.cc)
-set_source_files_properties(guard_symbols.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  ALONE guard/guard_symbols.cc guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc)
+set_source_files_properties(guard/guard_symbols.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 # A sanitizer calls some of these before it has set itself up.
-set_source_files_properties(guard_doors.cc guard_locks.cc guard_exits.cc PROPERTIES
-  COMPILE_OPTIONS -fno-sanitize=all SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc
+  PROPERTIES COMPILE_OPTIONS -fno-sanitize=all SKIP_PRECOMPILE_HEADERS ON)
 if(SEEDBED_SANITIZE)
-  set_source_files_properties(guard_doors.cc PROPERTIES COMPILE_DEFINITIONS SEEDBED_SANITIZED)
+  set_source_files_properties(guard/guard_doors.cc PROPERTIES
+    COMPILE_DEFINITIONS SEEDBED_SANITIZED)
 endif()
 
 option(SEEDBED_GUARD "Refuse the machine's clock, randomness, threads and files in a run" ON)

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/core/guard_refuse.h"
+#include "sim/core/guard/guard_refuse.h"
 
 namespace seedbed {
 

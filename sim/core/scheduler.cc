@@ -12,7 +12,7 @@
 #include <exception>
 #include <utility>
 
-#include "sim/core/arena_state.h"
+#include "sim/core/arena/arena_state.h"
 #include "sim/core/asides.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"

@@ -29,8 +29,8 @@
 // beyond it is an answer of `prepare()`, because a world that leaks fibers is a finding and not our
 // crash.
 //
-// One thread. The pool lives outside the arena of a run (sim/core/arena.h) and never allocates
-// after it was made, so that a run may use it.
+// One thread. The pool lives outside the arena of a run (sim/core/arena/arena.h) and never
+// allocates after it was made, so that a run may use it.
 #pragma once
 
 #include <cstddef>

@@ -9,7 +9,7 @@
 #include <array>
 #include <csignal>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
 #include "sim/core/last_check.h"
 #include "sim/core/sanitizers.h"

@@ -5,7 +5,7 @@
 #include <numeric>
 #include <utility>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/history/operation.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"

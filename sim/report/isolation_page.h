@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/check/transactions/isolation.h"
+#include "sim/check/isolation/isolation.h"
 #include "sim/history/history.h"
 
 namespace seedbed {

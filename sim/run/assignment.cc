@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/run/components.h"
+#include "sim/run/components/components.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
 #include "sim/run/text_error.h"

@@ -2,7 +2,7 @@
 
 #include <google/protobuf/text_format.h>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
 
 namespace seedbed {

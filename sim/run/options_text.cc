@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/run/components.h"
+#include "sim/run/components/components.h"
 #include "sim/run/text_blocks.h"
 
 namespace seedbed {

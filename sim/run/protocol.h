@@ -27,7 +27,7 @@
 
 namespace seedbed {
 
-struct Component;  // sim/run/components.h
+struct Component;  // sim/run/components/components.h
 struct FaultInfo;
 struct ProtocolSpec;
 namespace run {

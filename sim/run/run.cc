@@ -7,7 +7,7 @@
 #include <memory>
 #include <mutex>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
 #include "sim/history/history.pb.h"
 #include "sim/run/defaults.h"

@@ -7,8 +7,8 @@
 
 #include "sim/core/choice.h"
 #include "sim/fault/catalogue.h"
-#include "sim/run/component_rules.h"
-#include "sim/run/components.h"
+#include "sim/run/components/component_rules.h"
+#include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"

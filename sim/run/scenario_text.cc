@@ -3,8 +3,8 @@
 #include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
-#include "sim/run/components.h"
-#include "sim/run/composed_protocol.h"
+#include "sim/run/components/components.h"
+#include "sim/run/components/composed_protocol.h"
 #include "sim/run/field_place.h"
 #include "sim/run/mistakes.h"
 #include "sim/run/options_text.h"

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "sim/run/component_checks.h"
-#include "sim/run/components.h"
-#include "sim/run/composed_protocol.h"
+#include "sim/run/components/component_checks.h"
+#include "sim/run/components/components.h"
+#include "sim/run/components/composed_protocol.h"
 #include "sim/run/defaults.h"
 #include "sim/run/rates.h"
 #include "sim/run/tallies.h"

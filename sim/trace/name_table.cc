@@ -1,6 +1,6 @@
 #include "sim/trace/name_table.h"
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
 
 namespace seedbed {

@@ -2,7 +2,7 @@
 
 #include <google/protobuf/message.h>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 
 namespace seedbed {
 namespace {

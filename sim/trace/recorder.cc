@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
 #include "sim/trace/frame.h"
 #include "sim/trace/row.h"

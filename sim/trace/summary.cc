@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/trace/describe.h"
 
 namespace seedbed {

@@ -9,7 +9,7 @@
 #include <new>
 #include <stdexcept>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 
 namespace seedbed {
 namespace {

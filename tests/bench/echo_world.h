@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/world/world.h"
 #include "tests/bench/echo.pb.h"
 

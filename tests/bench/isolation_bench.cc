@@ -4,7 +4,7 @@
 //   seedbed_bench --benchmark_filter=Isolation
 #include <benchmark/benchmark.h>
 
-#include "sim/check/transactions/isolation.h"
+#include "sim/check/isolation/isolation.h"
 #include "tests/check/transactions/toy_store.h"
 
 namespace seedbed {

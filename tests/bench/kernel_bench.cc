@@ -19,7 +19,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/trace/recorder.h"
 #include "sim/trace/trace.pb.h"
 #include "sim/world/world.h"

@@ -6,7 +6,7 @@
 #include <deque>
 #include <vector>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/run/run.h"
 #include "sim/workload/client_process.h"
 #include "sim/world/world.h"

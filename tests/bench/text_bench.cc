@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/text/text.h"
+#include "protocols/parts/text/text.h"
 #include "tests/random.h"
 
 namespace seedbed {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/check/history_checker.h"
-#include "sim/check/transactions/overlap.h"
+#include "sim/check/workloads/overlap.h"
 #include "tests/check/script.h"
 
 namespace seedbed {

@@ -7,7 +7,7 @@
 #include "protocols/choreography/core/letters.h"
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/core/reactions.h"
-#include "protocols/services/store.h"
+#include "protocols/parts/services/store.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::choreography {

@@ -5,7 +5,7 @@
 
 #include "sim/core/sanitizers.h"
 #include "tests/shell/shell.h"
-#include "tools/cli/safe_output.h"
+#include "tools/cli/common/safe_output.h"
 
 namespace seedbed {
 namespace {

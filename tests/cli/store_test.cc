@@ -1,5 +1,5 @@
 // What a hunt keeps, whatever happens to it.
-#include "sim/explore/store.h"
+#include "sim/explore/campaign/store.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,9 +1,9 @@
-#include "protocols/clocks/vector_clock.h"
+#include "protocols/parts/clocks/vector_clock.h"
 
 #include <gtest/gtest.h>
 
-#include "protocols/clocks/causal_inbox.h"
-#include "protocols/clocks/dotted_version.h"
+#include "protocols/parts/clocks/causal_inbox.h"
+#include "protocols/parts/clocks/dotted_version.h"
 
 namespace seedbed::clocks {
 namespace {

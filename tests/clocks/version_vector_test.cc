@@ -1,4 +1,4 @@
-#include "protocols/clocks/version_vector.h"
+#include "protocols/parts/clocks/version_vector.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Scenarios with several components: what they run, whom they blame, and how they are written.
-#include "sim/run/components.h"
+#include "sim/run/components/components.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -11,8 +11,8 @@
 
 #include "protocols/registry.h"
 #include "sim/explore/record.h"
-#include "sim/explore/reproducer.h"
-#include "sim/explore/shrink.h"
+#include "sim/explore/reproducer/reproducer.h"
+#include "sim/explore/reproducer/shrink.h"
 #include "sim/report/event_log.h"
 #include "sim/report/report.h"
 #include "sim/run/recheck.h"

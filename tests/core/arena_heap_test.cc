@@ -1,4 +1,4 @@
-#include "sim/core/arena_heap.h"
+#include "sim/core/arena/arena_heap.h"
 
 #include <gtest/gtest.h>
 

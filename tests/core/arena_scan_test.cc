@@ -1,6 +1,6 @@
-// The rules of sim/core/arena.h are only worth something if breaking them is noticed. Here they are
-// broken on purpose.
-#include "sim/core/arena_scan.h"
+// The rules of sim/core/arena/arena.h are only worth something if breaking them is noticed. Here
+// they are broken on purpose.
+#include "sim/core/arena/arena_scan.h"
 
 #include <gtest/gtest.h>
 
@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/fiber.h"
 #include "sim/core/stack_pool.h"
 

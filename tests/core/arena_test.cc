@@ -1,4 +1,4 @@
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -105,7 +105,7 @@ TEST_F(GuardTable, HasADecisionForEveryFunctionOfTheCLibrary) {
         [&](const std::string& pattern) { return fnmatch(pattern.c_str(), name.c_str(), 0) == 0; });
     if (!harmless && !own.contains(name)) undecided += name + " ";
   }
-  EXPECT_EQ(undecided, "") << "guard them (sim/core/guard_doors.cc), or say in "
+  EXPECT_EQ(undecided, "") << "guard them (sim/core/guard/guard_doors.cc), or say in "
                               "tests/core/c_library.txt why not";
   for (const std::string& pattern : patterns) {
     EXPECT_FALSE(own.contains(pattern)) << pattern << " is guarded, and excused as well";

@@ -23,7 +23,7 @@
 #include <random>
 #include <thread>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/scheduler.h"
 
 // What a fortified compiler makes of calls, under the names that the C library has for it.

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "protocols/crdt/checks/true_history.h"
-#include "protocols/text/definition.h"
+#include "protocols/parts/text/definition.h"
 #include "sim/core/random.h"
 
 namespace seedbed::crdt {

@@ -2,7 +2,7 @@
 // where it is a call, else by comparing runs that should be the same.
 #include <gtest/gtest.h>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
 #include "sim/explore/record.h"
 #include "sim/explore/twice.h"

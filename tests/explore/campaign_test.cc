@@ -1,4 +1,4 @@
-#include "sim/explore/campaign.h"
+#include "sim/explore/campaign/campaign.h"
 
 #include <gtest/gtest.h>
 

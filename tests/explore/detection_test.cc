@@ -1,8 +1,8 @@
-#include "sim/explore/detection.h"
+#include "sim/explore/campaign/detection.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/explore/groups.h"
+#include "sim/explore/campaign/groups.h"
 #include "tests/cli/program/kv.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/expectation.h"
+#include "sim/explore/campaign/expectation.h"
 
 #include <gtest/gtest.h>
 

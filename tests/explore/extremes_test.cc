@@ -1,9 +1,9 @@
-#include "sim/explore/extremes.h"
+#include "sim/explore/campaign/extremes.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/explore/campaign.h"
-#include "sim/explore/extremes_watch.h"
+#include "sim/explore/campaign/campaign.h"
+#include "sim/explore/campaign/extremes_watch.h"
 #include "sim/run/run.h"
 #include "tests/cli/program/kv.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/explore/campaign.h"
+#include "sim/explore/campaign/campaign.h"
 #include "tests/cli/program/kv.h"
 
 namespace seedbed {

@@ -1,12 +1,12 @@
 // The shrinker may remove a server only if the others keep their roles.
-#include "sim/explore/roles.h"
+#include "sim/explore/reproducer/roles.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "sim/explore/shrink.h"
+#include "sim/explore/reproducer/shrink.h"
 #include "tests/cli/program/kv.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/seed_set.h"
+#include "sim/explore/campaign/seed_set.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/check/replicas/progress.h"
-#include "sim/explore/shrink.h"
+#include "sim/explore/reproducer/shrink.h"
 #include "sim/history/history.pb.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/store.h"
+#include "sim/explore/campaign/store.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "sim/core/check.h"
-#include "sim/explore/campaign.h"
+#include "sim/explore/campaign/campaign.h"
 #include "tests/cli/program/kv.h"
 #include "tests/explore/temporary.h"
 

@@ -9,9 +9,9 @@
 #include <tuple>
 #include <vector>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
-#include "sim/explore/expectation.h"
+#include "sim/explore/campaign/expectation.h"
 #include "sim/fault/catalogue.h"
 #include "tests/regressions/repository.h"
 

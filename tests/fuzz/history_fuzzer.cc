@@ -7,7 +7,7 @@
 #include "sim/core/hash.h"
 #include "sim/history/codec.h"
 #include "sim/history/formats/format.h"
-#include "sim/history/formats/fressian.h"
+#include "sim/history/formats/jepsen/fressian.h"
 #include "sim/history/object.h"
 #include "tests/fuzz/read_anything.h"
 

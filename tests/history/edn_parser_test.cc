@@ -1,4 +1,4 @@
-#include "sim/history/formats/edn_parser.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/history/formats/fressian.h"
+#include "sim/history/formats/jepsen/fressian.h"
 
 #include <gtest/gtest.h>
 

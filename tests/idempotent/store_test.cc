@@ -1,4 +1,4 @@
-#include "protocols/idempotent/store.h"
+#include "protocols/parts/idempotent/store.h"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "protocols/isolation/spec.h"
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/history/history.h"
 #include "tests/places/places.h"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/transactions/isolation.h"
+#include "sim/check/isolation/isolation.h"
 #include "sim/run/run.h"
 
 namespace seedbed::isolation {

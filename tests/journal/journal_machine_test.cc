@@ -1,4 +1,4 @@
-#include "protocols/journal/journal_machine.h"
+#include "protocols/parts/journal/journal_machine.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "protocols/locks/lock_table.h"
+#include "protocols/parts/locks/lock_table.h"
 
 #include <gtest/gtest.h>
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/storage/encoder.h"
+#include "protocols/parts/storage/files.h"
 #include "protocols/raft/server/storage.h"
 #include "protocols/raft/server/wal.h"
-#include "protocols/storage/encoder.h"
-#include "protocols/storage/files.h"
 #include "sim/core/event.h"
 #include "tests/random.h"
 

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <set>
 
-#include "sim/explore/regress.h"
-#include "sim/explore/shrink.h"
+#include "sim/explore/reproducer/regress.h"
+#include "sim/explore/reproducer/shrink.h"
 #include "sim/fault/catalogue.h"
 #include "tests/places/places.h"
 #include "tests/regressions/repository.h"
@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 std::vector<Reproducer> corpus() {
   std::vector<Reproducer> reproducers;
   const fs::path directory = fs::path(repository()) / "scenarios" / "regressions";
-  for (const auto& file : fs::directory_iterator(directory)) {
+  for (const auto& file : fs::recursive_directory_iterator(directory)) {
     if (file.path().extension() != ".repro") continue;
     const std::string path = file.path().string();
     reproducers.push_back(parse_reproducer(read_whole(path), path, protocols()));

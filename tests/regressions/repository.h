@@ -6,7 +6,7 @@
 #include <string>
 
 #include "protocols/registry.h"
-#include "sim/explore/reproducer.h"
+#include "sim/explore/reproducer/reproducer.h"
 #include "tests/places/places.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/reproducer.h"
+#include "sim/explore/reproducer/reproducer.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/explore/shrink.h"
+#include "sim/explore/reproducer/shrink.h"
 
 #include <gtest/gtest.h>
 

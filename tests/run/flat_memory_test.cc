@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/run/run.h"
 #include "tests/run/memory_store.h"
 

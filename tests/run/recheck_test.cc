@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/check/transactions/lists.h"
+#include "sim/check/workloads/lists.h"
 #include "sim/core/check.h"
 #include "sim/core/event_stream.h"
 #include "sim/history/history.h"

@@ -11,7 +11,7 @@
 #include "protocols/saga/checks/disks.h"
 #include "protocols/saga/shop/places.h"
 #include "protocols/saga/spec.h"
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/run/run.h"
 
 namespace seedbed::saga {

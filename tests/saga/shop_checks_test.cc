@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/services/transaction.h"
+#include "protocols/parts/storage/files.h"
+#include "protocols/parts/storage/format.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/shop/order.h"
-#include "protocols/services/transaction.h"
-#include "protocols/storage/files.h"
-#include "protocols/storage/format.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::saga {

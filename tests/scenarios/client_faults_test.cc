@@ -5,7 +5,7 @@
 #include <set>
 
 #include "protocols/registry.h"
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/run/run.h"
 
 namespace seedbed {

@@ -10,7 +10,7 @@
 #include "protocols/registry.h"
 #include "sim/core/hash.h"
 #include "sim/explore/record.h"
-#include "sim/explore/reproducer.h"
+#include "sim/explore/reproducer/reproducer.h"
 #include "sim/run/options.h"
 #include "sim/run/recheck.h"
 #include "tests/budget/processor_time.h"

@@ -1,5 +1,5 @@
 // Whatever comes in whatever order: each request is done once, or taken back.
-#include "protocols/services/desk.h"
+#include "protocols/parts/services/desk.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
 // A table that is read by position, while those who write to it overlap.
-#include "protocols/services/sequence.h"
+#include "protocols/parts/services/sequence.h"
 
 #include <gtest/gtest.h>
 
-#include "protocols/services/rules.h"
-#include "protocols/services/store.h"
+#include "protocols/parts/services/rules.h"
+#include "protocols/parts/services/store.h"
 
 namespace seedbed::services {
 namespace {

@@ -1,4 +1,4 @@
-#include "protocols/services/store.h"
+#include "protocols/parts/services/store.h"
 
 #include <gtest/gtest.h>
 
@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "protocols/services/desk.h"
-#include "protocols/services/transaction.h"
+#include "protocols/parts/services/desk.h"
+#include "protocols/parts/services/transaction.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::services {

@@ -1,4 +1,4 @@
-#include "protocols/services/table.h"
+#include "protocols/parts/services/table.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/services/fields.h"
+#include "protocols/parts/services/fields.h"
 #include "sim/core/bytes.h"
 #include "sim/core/hash.h"
 

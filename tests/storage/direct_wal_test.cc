@@ -1,9 +1,9 @@
 // What a log in direct style says while its disk fails.
-#include "protocols/storage/direct_wal.h"
+#include "protocols/parts/storage/direct_wal.h"
 
 #include <gtest/gtest.h>
 
-#include "protocols/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "tests/world/fixture.h"
 
 namespace seedbed::storage {

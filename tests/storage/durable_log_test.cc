@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "tests/random.h"
 
 namespace seedbed::storage {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/storage/invariants_durable_state.h"
+#include "protocols/parts/storage/invariants_durable_state.h"
 
 namespace seedbed::storage {
 namespace {

@@ -1,12 +1,12 @@
-#include "protocols/storage/format.h"
+#include "protocols/parts/storage/format.h"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-#include "protocols/storage/crc32c.h"
-#include "protocols/storage/files.h"
-#include "protocols/storage/recovery.h"
+#include "protocols/parts/storage/crc32c.h"
+#include "protocols/parts/storage/files.h"
+#include "protocols/parts/storage/recovery.h"
 #include "tests/random.h"
 
 namespace seedbed::storage {

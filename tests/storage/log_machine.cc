@@ -8,7 +8,7 @@
 #include <memory>
 #include <set>
 
-#include "protocols/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "sim/world/world.h"
 #include "tests/random.h"
 

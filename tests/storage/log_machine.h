@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/storage/wal.h"
+#include "protocols/parts/storage/wal.h"
 #include "sim/core/choice.h"
 
 namespace seedbed::storage {

@@ -1,7 +1,7 @@
 // Each mutant of the log breaks a promise, and the correct log keeps it in the same life.
 #include <gtest/gtest.h>
 
-#include "protocols/storage/recovery.h"
+#include "protocols/parts/storage/recovery.h"
 #include "tests/storage/log_machine.h"
 
 namespace seedbed::storage {

@@ -1,6 +1,6 @@
 // Recovery as a function of bytes: every subset of the sectors that a crash may leave, and damage
 // everywhere.
-#include "protocols/storage/recovery.h"
+#include "protocols/parts/storage/recovery.h"
 
 #include <gtest/gtest.h>
 

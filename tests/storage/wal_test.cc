@@ -1,5 +1,5 @@
 // What the log does with its disk, operation by operation.
-#include "protocols/storage/wal.h"
+#include "protocols/parts/storage/wal.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <map>
 #include <memory>
 
-#include "protocols/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "sim/world/world.h"
 
 namespace seedbed::storage {

@@ -1,9 +1,9 @@
 // Writes to a log in words, as reports have them.
-#include "protocols/storage/written.h"
+#include "protocols/parts/storage/written.h"
 
 #include <gtest/gtest.h>
 
-#include "protocols/storage/encoder.h"
+#include "protocols/parts/storage/encoder.h"
 
 namespace seedbed::storage {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/text/definition.h"
-#include "protocols/text/text.h"
+#include "protocols/parts/text/definition.h"
+#include "protocols/parts/text/text.h"
 #include "tests/random.h"
 
 namespace seedbed::text {

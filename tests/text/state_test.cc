@@ -1,7 +1,7 @@
 // Whole texts as messages, also such as no text has written.
 #include <gtest/gtest.h>
 
-#include "protocols/text/text.h"
+#include "protocols/parts/text/text.h"
 #include "tests/random.h"
 
 namespace seedbed::text {

@@ -1,5 +1,5 @@
 // What people see when they write one text.
-#include "protocols/text/text.h"
+#include "protocols/parts/text/text.h"
 
 #include <gtest/gtest.h>
 

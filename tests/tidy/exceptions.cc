@@ -6,10 +6,12 @@ namespace seedbed::tidy {
 
 const std::vector<Exception>& exceptions() {
   static const std::vector<Exception> kExceptions = {
-      {"sim/core/arena_scan.cc", "banned-word", "reads the memory map of its own process"},
+      {"sim/core/arena/arena_scan.cc", "banned-word", "reads the memory map of its own process"},
       {"sim/core/choice.h", "banned-word", "asks whether a key was there, never in which order"},
-      {"sim/core/guard_doors.cc", "banned-word", "is what stands behind these words in a run"},
-      {"sim/core/guard_symbols.cc", "banned-word", "is what stands behind these words in a run"},
+      {"sim/core/guard/guard_doors.cc", "banned-word",
+       "is what stands behind these words in a run"},
+      {"sim/core/guard/guard_symbols.cc", "banned-word",
+       "is what stands behind these words in a run"},
       {"nodes/cpp/", "rooted-include", "is copied into a folder of the user's"},
       {"tests/learn/solutions/", "rooted-include", "is copied into a learner's folder"},
       {"tests/consumer/gateway/", "rooted-include", "is the root of a project of its own"},

@@ -40,12 +40,13 @@ bool begins_with_any(std::string_view text, const std::vector<std::string_view>&
 
 bool is_cpp(std::string_view path) { return path.ends_with(".h") || path.ends_with(".cc"); }
 
-// "protocols/raft/" of "protocols/raft/core/log.h"; empty for files that are not in a protocol's
-// folder.
+// "protocols/raft/" of "protocols/raft/core/log.h", and "protocols/parts/locks/" of a file there;
+// empty for files that are in no such folder.
 std::string_view protocol_folder(std::string_view path) {
   constexpr std::string_view kProtocols = "protocols/";
   if (!path.starts_with(kProtocols)) return {};
-  const size_t slash = path.find('/', kProtocols.size());
+  constexpr std::string_view kParts = "protocols/parts/";
+  const size_t slash = path.find('/', path.starts_with(kParts) ? kParts.size() : kProtocols.size());
   return slash == std::string_view::npos ? std::string_view() : path.substr(0, slash + 1);
 }
 
@@ -86,8 +87,8 @@ bool reaches(const std::map<std::string, std::set<std::string>>& arrows, const s
 bool declares_use(std::string_view path, std::string_view include) {
   const auto& uses = declared_uses();
   return std::any_of(uses.begin(), uses.end(), [&](const DeclaredUse& use) {
-    return path.starts_with("protocols/" + std::string(use.protocol) + "/") &&
-           include.starts_with("protocols/" + std::string(use.uses) + "/");
+    return protocol_folder(path).ends_with("/" + std::string(use.protocol) + "/") &&
+           protocol_folder(include).ends_with("/" + std::string(use.uses) + "/");
   });
 }
 
@@ -98,6 +99,8 @@ bool may_include_ours(const Layer& layer, std::string_view path, std::string_vie
   return include.starts_with(own) || declares_use(path, include) ||
          begins_with_any(include, protocol_part(path)->folders);
 }
+
+bool is_compat(std::string_view path) { return path.find("/compat/") != std::string_view::npos; }
 
 bool is_standard(std::string_view include) {
   return include.find_first_of("./") == std::string_view::npos;
@@ -152,6 +155,9 @@ Findings check_includes(const SourceFile& file) {
     } else if (!include.quoted && rooted) {
       findings.push_back(
           {file.path, include.line, "rooted-include", "<" + name + ">: ours are quoted"});
+    } else if (is_compat(name) && !is_compat(file.path) && !file.path.starts_with("tests/")) {
+      findings.push_back({file.path, include.line, "compat",
+                          name + " exists for programs of earlier releases only"});
     } else if (rooted ? !may_include_ours(*layer, file.path, name)
                       : !is_standard(name) && !begins_with_any(name, layer->outside)) {
       findings.push_back({file.path, include.line, "layer",
@@ -170,12 +176,15 @@ Findings check_pure_cores(const std::vector<SourceFile>& tree) {
   for (const SourceFile& file : tree) {
     if (begins_a_pure_core(file.path)) add(file);
   }
+  std::map<std::string, std::vector<const SourceFile*>> implementations;  // by header
+  for (const SourceFile& file : tree) {
+    if (!file.path.starts_with("tests/"))
+      implementations[implemented_header(file)].push_back(&file);
+  }
   Findings findings;
   for (size_t i = 0; i < pure.size(); ++i) {
     const SourceFile& file = *pure[i];
-    for (const SourceFile& other : tree) {
-      if (implemented_header(other) == file.path && !other.path.starts_with("tests/")) add(other);
-    }
+    for (const SourceFile* implementation : implementations[file.path]) add(*implementation);
     for (const Include& include : includes(code_only(file.text))) {
       if (!include.quoted || include.name.starts_with("sim/core/")) continue;
       const bool schema = include.name.ends_with(".pb.h");

@@ -101,7 +101,8 @@ class InterfaceCheck {
 
   void check_released(const SourceFile& list) {
     for (const auto& [header, line] : list_entries(list)) {
-      if (public_.contains(manifest_name(header)) || forwarded_.contains(header)) continue;
+      if (public_.contains(manifest_name(header)) || forwarded_.contains(manifest_name(header)))
+        continue;
       report(list, line,
              header + " was released; it must be in " + std::string(kManifest) + " or in " +
                  std::string(kMovedHeaders));

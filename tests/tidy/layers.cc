@@ -56,7 +56,7 @@ const std::vector<Layer>& layers() {
       // The consumer lives outside the repository, as far as its includes go.
       {"tests/consumer/",
        {"sim/", "tools/cli/cli.h", "protocols/raft/spec.h", "protocols/saga/spec_business.h",
-        "protocols/storage/wal.h"},
+        "protocols/parts/storage/wal.h"},
        {"fmt/", "google/protobuf/"}},
       {"tests/",
        {"sim/", "protocols/", "tools/", "tests/"},

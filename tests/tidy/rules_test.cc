@@ -217,9 +217,24 @@ TEST(FunctionLength, ALambdaBelongsToTheFunctionAroundIt) {
   EXPECT_EQ(check_function_length({"a.cc", text}).size(), 1u);
 }
 
-TEST(Depth, AFourthLevelIsFound) {
-  EXPECT_EQ(check_depth({"a/b/c/d/e.cc", ""}).size(), 1u);
-  EXPECT_EQ(check_depth({"a/b/c/e.cc", ""}).size(), 0u);
+TEST(Depth, AFifthLevelIsFound) {
+  EXPECT_EQ(check_depth({"a/b/c/d/e/f.cc", ""}).size(), 1u);
+  EXPECT_EQ(check_depth({"a/b/c/d/f.cc", ""}).size(), 0u);
+}
+
+TEST(FolderSize, The51stFileIsFound) {
+  std::vector<SourceFile> tree = {{"a/b/other.cc", ""}};
+  for (int i = 0; i < 50; ++i) tree.push_back({"a/" + std::to_string(i) + ".cc", ""});
+  EXPECT_EQ(check_folder_sizes(tree).size(), 0u);
+  tree.push_back({"a/50.cc", ""});
+  EXPECT_EQ(check_folder_sizes(tree).size(), 1u);
+}
+
+TEST(Compat, IsIncludedOnlyByItselfAndByTests) {
+  const std::string text = "#include \"sim/check/compat/old.h\"\n";
+  EXPECT_EQ(check_includes({"sim/check/new.cc", text}).size(), 1u);
+  EXPECT_EQ(check_includes({"sim/check/compat/old.cc", text}).size(), 0u);
+  EXPECT_EQ(check_includes({"tests/check/old_test.cc", text}).size(), 0u);
 }
 
 TEST(PragmaOnce, IsNeededOnce) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <regex>
 #include <string>
 
@@ -152,7 +153,18 @@ Findings check_function_length(const SourceFile& file) {
 Findings check_depth(const SourceFile& file) {
   const auto folders = std::count(file.path.begin(), file.path.end(), '/');
   if (folders <= kMaxFolders) return {};
-  return {{file.path, 0, "depth", "more than three folders deep"}};
+  return {{file.path, 0, "depth", "more than four folders deep"}};
+}
+
+Findings check_folder_sizes(const std::vector<SourceFile>& tree) {
+  constexpr size_t kMaxFiles = 50;
+  std::map<std::string, size_t> sizes;
+  for (const SourceFile& file : tree) ++sizes[file.path.substr(0, file.path.rfind('/') + 1)];
+  Findings findings;
+  for (const auto& [folder, size] : sizes) {
+    if (size > kMaxFiles) findings.push_back({folder, 0, "folder-size", "more than 50 files"});
+  }
+  return findings;
 }
 
 Findings check_pragma_once(const SourceFile& file) {

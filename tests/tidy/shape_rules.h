@@ -8,7 +8,7 @@ namespace seedbed::tidy {
 inline constexpr int kMaxColumns = 100;
 inline constexpr int kMaxFileLines = 800;
 inline constexpr int kMaxFunctionLines = 70;
-inline constexpr int kMaxFolders = 3;  // levels of folders below the root
+inline constexpr int kMaxFolders = 4;  // levels of folders below the root
 
 // Lines of code, build files, schemas and scripts fit in 100 columns. Prose is not held to it.
 Findings check_columns(const SourceFile& file);
@@ -20,8 +20,11 @@ Findings check_file_length(const SourceFile& file);
 // by its braces; a lambda belongs to the function around it.
 Findings check_function_length(const SourceFile& file);
 
-// Folders are at most three deep.
+// Folders are at most four deep.
 Findings check_depth(const SourceFile& file);
+
+// No folder holds more than 50 files.
+Findings check_folder_sizes(const std::vector<SourceFile>& tree);
 
 // A header says `#pragma once`, once.
 Findings check_pragma_once(const SourceFile& file);

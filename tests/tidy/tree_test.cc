@@ -61,6 +61,8 @@ TEST(Tree, HasNoFoldersThatUseEachOtherInACircle) {
   EXPECT_EQ(to_string(without_exceptions(check_circles(tree()), exceptions())), "");
 }
 
+TEST(Tree, HasNoCrowdedFolder) { EXPECT_EQ(to_string(check_folder_sizes(tree())), ""); }
+
 TEST(Tree, DefinesEachTypeOnce) {
   EXPECT_EQ(to_string(without_exceptions(check_type_names(tree()), exceptions())), "");
 }
@@ -73,7 +75,7 @@ TEST(Tree, HasNoPathsOfAMachine) { EXPECT_EQ(broken(check_machine_paths), ""); }
 TEST(Tree, FitsInAHundredColumns) { EXPECT_EQ(broken(check_columns), ""); }
 TEST(Tree, HasNoFileThatIsTooLong) { EXPECT_EQ(broken(check_file_length), ""); }
 TEST(Tree, HasNoFunctionThatIsTooLong) { EXPECT_EQ(broken(check_function_length), ""); }
-TEST(Tree, IsAtMostThreeFoldersDeep) { EXPECT_EQ(broken(check_depth), ""); }
+TEST(Tree, IsAtMostFourFoldersDeep) { EXPECT_EQ(broken(check_depth), ""); }
 TEST(Tree, HeadersAreIncludedOnce) { EXPECT_EQ(broken(check_pragma_once), ""); }
 TEST(Tree, PagesHaveOneTitle) { EXPECT_EQ(broken(check_page_title), ""); }
 

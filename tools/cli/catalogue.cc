@@ -6,20 +6,20 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/check/isolation/isolation_level.h"
 #include "sim/check/model/model.h"
-#include "sim/check/transactions/isolation_level.h"
 #include "sim/core/check.h"
-#include "sim/explore/expectation.h"
+#include "sim/explore/campaign/expectation.h"
 #include "sim/fault/fault_plan.h"
 #include "sim/history/formats/format.h"
-#include "sim/run/composed_protocol.h"
+#include "sim/run/components/composed_protocol.h"
 #include "sim/run/options.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text_blocks.h"
 #include "sim/run/text_error.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"
-#include "tools/cli/reproducers.h"
+#include "tools/cli/common/reproducers.h"
 
 namespace seedbed {
 namespace {

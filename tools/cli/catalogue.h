@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/cli/context.h"
-#include "tools/cli/json.h"
+#include "tools/cli/common/context.h"
+#include "tools/cli/common/json.h"
 
 namespace seedbed {
 

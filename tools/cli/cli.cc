@@ -16,13 +16,13 @@
 #include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
+#include "tools/cli/common/context.h"
+#include "tools/cli/common/crash.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/safe_output.h"
+#include "tools/cli/common/selection.h"
 #include "tools/cli/completion.h"
-#include "tools/cli/context.h"
-#include "tools/cli/crash.h"
 #include "tools/cli/help.h"
-#include "tools/cli/output_file.h"
-#include "tools/cli/safe_output.h"
-#include "tools/cli/selection.h"
 
 namespace seedbed {
 namespace {

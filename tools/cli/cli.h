@@ -47,8 +47,8 @@ struct Program {
   std::vector<ProtocolSummary> other_protocols;
 };
 
-// Parses, executes and prints; returns the exit code (tools/cli/exit_code.h). `protocols` must
-// outlive the call. Never throws.
+// Parses, executes and prints; returns the exit code (tools/cli/common/exit_code.h). `protocols`
+// must outlive the call. Never throws.
 int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protocols,
                      const Program& program = {});
 

@@ -12,7 +12,7 @@
 #include "sim/run/scenario.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/catalogue.h"
-#include "tools/cli/reproducers.h"
+#include "tools/cli/common/reproducers.h"
 
 namespace seedbed {
 namespace {

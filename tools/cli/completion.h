@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/context.h"
+#include "tools/cli/common/context.h"
 
 namespace seedbed {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/cli/context.h"
+#include "tools/cli/common/context.h"
 
 namespace seedbed {
 

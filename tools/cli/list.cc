@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "sim/core/check.h"
-#include "sim/explore/store.h"
+#include "sim/explore/campaign/store.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/catalogue.h"

@@ -4,7 +4,7 @@
 #include "protocols/calvin/checks/invariants.h"
 #include "sim/check/excused.h"
 #include "sim/check/payload.h"
-#include "sim/check/transactions/accessed_keys.h"
+#include "sim/check/workloads/accessed_keys.h"
 
 namespace seedbed::calvin {
 namespace {

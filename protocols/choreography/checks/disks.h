@@ -9,12 +9,12 @@
 #include <string>
 
 #include "protocols/choreography/core/letters.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_durable_state.h"
+#include "protocols/parts/storage/invariants_replay.h"
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/disks.h"
 #include "protocols/saga/definition.h"
-#include "protocols/storage/invariants_durable_log.h"
-#include "protocols/storage/invariants_durable_state.h"
-#include "protocols/storage/invariants_replay.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/hash_map.h"
 

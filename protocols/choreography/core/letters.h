@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/services/field_list.h"
-#include "protocols/services/store.h"
-#include "protocols/services/table.h"
+#include "protocols/parts/services/field_list.h"
+#include "protocols/parts/services/store.h"
+#include "protocols/parts/services/table.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::choreography {

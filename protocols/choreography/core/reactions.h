@@ -20,9 +20,9 @@
 #include <vector>
 
 #include "protocols/choreography/core/news.h"
+#include "protocols/parts/services/packed_store.h"
+#include "protocols/parts/services/store.h"
 #include "protocols/saga/definition.h"
-#include "protocols/services/packed_store.h"
-#include "protocols/services/store.h"
 
 namespace seedbed::choreography {
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
-#include "protocols/storage/invariants_durable_log.h"
+#include "protocols/parts/clocks/version_vector.h"
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"
 #include "sim/core/hash_map.h"

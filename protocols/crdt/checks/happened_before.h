@@ -10,7 +10,7 @@
 #include <map>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
+#include "protocols/parts/clocks/version_vector.h"
 #include "sim/check/checker.h"
 
 namespace seedbed::crdt {

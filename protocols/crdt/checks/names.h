@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
 #include "protocols/crdt/checks/shown_states.h"
+#include "protocols/parts/clocks/version_vector.h"
 #include "sim/check/excused.h"
 
 namespace seedbed::crdt {

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
+#include "protocols/parts/clocks/version_vector.h"
 
 namespace seedbed::crdt {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
 #include "protocols/crdt/crdt.pb.h"
+#include "protocols/parts/clocks/version_vector.h"
 #include "sim/core/event.h"
 
 namespace seedbed::crdt {

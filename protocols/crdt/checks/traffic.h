@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "protocols/clocks/version_vector.h"
+#include "protocols/parts/clocks/version_vector.h"
 #include "sim/check/checker.h"
 #include "sim/core/hash_map.h"
 

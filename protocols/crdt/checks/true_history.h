@@ -28,10 +28,10 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/clocks/dotted_version.h"
 #include "protocols/crdt/checks/object_history.h"
 #include "protocols/crdt/checks/true_text.h"
 #include "protocols/crdt/crdt.pb.h"
+#include "protocols/parts/clocks/dotted_version.h"
 #include "sim/check/checker.h"
 #include "sim/core/hash_map.h"
 #include "sim/history/operation.h"

@@ -2,8 +2,8 @@
 // inserted characters (Weidner, Kleppmann: "The Art of the Fugue", 2025, algorithm 1 and definition
 // 6). A replica's text is the characters whose insertion it has seen and whose deletion it has not.
 //
-// It shares no code with protocols/text/text.h. A test compares it with the literal definition in
-// protocols/text/definition.h, which is too slow for long runs.
+// It shares no code with protocols/parts/text/text.h. A test compares it with the literal
+// definition in protocols/parts/text/definition.h, which is too slow for long runs.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
+#include "protocols/parts/clocks/version_vector.h"
 
 namespace seedbed::crdt {
 

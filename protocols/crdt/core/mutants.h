@@ -23,7 +23,7 @@ enum class Mutant {
   kB14,                      // a duplicated request is executed twice
   kB15,                      // a removal is not propagated
   kOneSibling,               // VC-B10: a write replaces only one of the siblings read
-  kTextByName,               // text (protocols/text/rules.h): the right origin is ignored
+  kTextByName,               // text (protocols/parts/text/rules.h): the right origin is ignored
   kTextByArrival,            // text: ties are broken by arrival
   kTextByPosition,           // text: a deletion is applied by position, not by id
   kSenderOnly,               // VC-B08: a receipt merges only the sender's clock entry

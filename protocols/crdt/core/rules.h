@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "protocols/clocks/version_vector.h"
 #include "protocols/crdt/core/mutants.h"
-#include "protocols/text/rules.h"
+#include "protocols/parts/clocks/version_vector.h"
+#include "protocols/parts/text/rules.h"
 
 namespace seedbed::crdt {
 

@@ -26,9 +26,9 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/clocks/version_vector.h"
 #include "protocols/crdt/core/rules.h"
-#include "protocols/text/text.h"
+#include "protocols/parts/clocks/version_vector.h"
+#include "protocols/parts/text/text.h"
 
 namespace seedbed::crdt {
 
@@ -44,8 +44,8 @@ struct Entry {
 };
 using Entries = std::vector<Entry>;  // sorted by dot; the dots are distinct
 
-// A local edit of a text (protocols/text): deletes `erased` characters at `position`, then inserts
-// `typed` there.
+// A local edit of a text (protocols/parts/text): deletes `erased` characters at `position`, then
+// inserts `typed` there.
 struct Edit {
   size_t position = 0;  // in characters
   size_t erased = 0;

@@ -1,7 +1,7 @@
 // txn {txn} -> {txn}, whose steps are ["r", key, found], and ["append", key, element] or
 // ["w", key, value].
 #include "protocols/maelstrom/workloads/kind.h"
-#include "sim/check/transactions/isolation_checker.h"
+#include "sim/check/workloads/isolation_checker.h"
 
 namespace seedbed::maelstrom {
 namespace {

@@ -7,10 +7,10 @@
 #include <utility>
 #include <variant>
 
+#include "protocols/parts/storage/files.h"
 #include "protocols/raft/checks/configurations.h"
 #include "protocols/raft/server/wal.h"
 #include "protocols/raft/words.h"
-#include "protocols/storage/files.h"
 
 namespace seedbed::raft {
 

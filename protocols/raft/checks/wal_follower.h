@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/parts/storage/invariants_durable_log.h"
 #include "protocols/raft/core/types.h"
 #include "protocols/raft/server/storage.h"
-#include "protocols/storage/invariants_durable_log.h"
 
 namespace seedbed::raft {
 

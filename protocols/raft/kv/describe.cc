@@ -5,8 +5,8 @@
 #include <type_traits>
 #include <variant>
 
+#include "protocols/parts/storage/describe_value.h"
 #include "protocols/raft/kv/kv.h"
-#include "protocols/storage/describe_value.h"
 #include "sim/world/state_fields.h"
 
 namespace seedbed::raft {

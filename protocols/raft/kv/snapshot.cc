@@ -19,8 +19,8 @@
 #include <span>
 #include <utility>
 
+#include "protocols/parts/storage/crc32c.h"
 #include "protocols/raft/kv/kv.h"
-#include "protocols/storage/crc32c.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::raft {

@@ -6,17 +6,17 @@
 //
 //   storage.save(snapshot, base, [](bool kept) {});          // compaction, beside the appends
 //
-// A thin layer: wal.h says how writes become records, and protocols/storage/wal.h what becomes of
-// those on a disk. A snapshot is the log's checkpoint: it replaces the records through the entry at
-// the log's base.
+// A thin layer: wal.h says how writes become records, and protocols/parts/storage/wal.h what
+// becomes of those on a disk. A snapshot is the log's checkpoint: it replaces the records through
+// the entry at the log's base.
 #pragma once
 
 #include <deque>
 #include <functional>
 
+#include "protocols/parts/storage/wal.h"
 #include "protocols/raft/core/rules.h"
 #include "protocols/raft/core/types.h"
-#include "protocols/storage/wal.h"
 #include "sim/world/disk.h"
 
 namespace seedbed::raft {

@@ -1,4 +1,4 @@
-// Raft's writes as records of a write-ahead log (protocols/storage), and back.
+// Raft's writes as records of a write-ahead log (protocols/parts/storage), and back.
 //
 //   storage::Batch batch;
 //   add_records(batch, write);                       // one batch: found whole, or not at all
@@ -23,8 +23,8 @@
 #include <string_view>
 #include <variant>
 
+#include "protocols/parts/storage/format.h"
 #include "protocols/raft/core/types.h"
-#include "protocols/storage/format.h"
 
 namespace seedbed::raft {
 

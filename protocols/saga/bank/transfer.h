@@ -17,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/parts/services/desk.h"
 #include "protocols/saga/definition.h"
-#include "protocols/services/desk.h"
 
 namespace seedbed::saga {
 

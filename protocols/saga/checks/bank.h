@@ -1,4 +1,4 @@
-// The checks of the bank, and the excuse for the history checks (sim/check/transactions/bank.h)
+// The checks of the bank, and the excuse for the history checks (sim/check/workloads/bank.h)
 // that require more isolation than sagas give.
 #pragma once
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/storage/invariants_checkpoint.h"
+#include "protocols/parts/storage/invariants_checkpoint.h"
 
 namespace seedbed::saga {
 namespace {

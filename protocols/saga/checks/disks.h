@@ -16,15 +16,15 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/journal/invariants_journal.h"
+#include "protocols/parts/journal/invariants_journal.h"
+#include "protocols/parts/services/packed_store.h"
+#include "protocols/parts/services/transaction.h"
+#include "protocols/parts/storage/invariants_durable_state.h"
+#include "protocols/parts/storage/invariants_replay.h"
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/core/orchestrator.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/places.h"
-#include "protocols/services/packed_store.h"
-#include "protocols/services/transaction.h"
-#include "protocols/storage/invariants_durable_state.h"
-#include "protocols/storage/invariants_replay.h"
 #include "sim/check/checker.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/check.h"

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "protocols/parts/services/packed_store.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/checks/store_checker.h"
-#include "protocols/services/packed_store.h"
 
 namespace seedbed::saga {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/services/services.pb.h"
+#include "protocols/parts/services/services.pb.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash.h"
 #include "sim/core/hash_map.h"

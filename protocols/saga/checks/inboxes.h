@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/services/transaction.h"
 #include "protocols/saga/checks/disks.h"
-#include "protocols/services/transaction.h"
 #include "sim/check/checker.h"
 #include "sim/core/event.h"
 

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/services/services.pb.h"
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/saga.pb.h"
-#include "protocols/services/services.pb.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
 #include "sim/history/history.pb.h"

@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/services/packed_store.h"
+#include "protocols/parts/services/words.h"
 #include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/effects.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/checks/store_checker.h"
 #include "protocols/saga/shop/business.h"
-#include "protocols/services/packed_store.h"
-#include "protocols/services/words.h"
 #include "sim/core/hash_map.h"
 
 namespace seedbed::saga {

@@ -9,8 +9,8 @@
 #include <tuple>
 #include <utility>
 
-#include "protocols/services/calls.h"
-#include "protocols/services/services.pb.h"
+#include "protocols/parts/services/calls.h"
+#include "protocols/parts/services/services.pb.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
 

@@ -19,12 +19,12 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/parts/services/field_list.h"
 #include "protocols/saga/core/plan.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/core/saga.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
-#include "protocols/services/field_list.h"
 
 namespace seedbed::saga {
 

@@ -14,11 +14,11 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/services/field_list.h"
 #include "protocols/saga/core/plan.h"
 #include "protocols/saga/core/records.h"
 #include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
-#include "protocols/services/field_list.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::saga {

@@ -1,5 +1,5 @@
 // The business logic of the shop's services, as changes to their rows. Each action is a few lines,
-// because protocols/services handles duplicates and crashes.
+// because protocols/parts/services handles duplicates and crashes.
 //
 // An amount that leaves one row is added to another of the same kind, so each kind sums to zero:
 //
@@ -12,8 +12,8 @@
 
 #include <functional>
 
+#include "protocols/parts/services/desk.h"
 #include "protocols/saga/shop/order.h"
-#include "protocols/services/desk.h"
 
 namespace seedbed::saga {
 

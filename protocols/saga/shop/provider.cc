@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocols/services/service.h"
+#include "protocols/parts/services/service.h"
 
 namespace seedbed::saga {
 namespace {

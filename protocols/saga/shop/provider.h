@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <memory>
 
+#include "protocols/parts/services/desk.h"
 #include "protocols/saga/shop/business.h"
-#include "protocols/services/desk.h"
 #include "sim/core/choice.h"
 #include "sim/world/process.h"
 

@@ -7,7 +7,7 @@
 
 #include "sim/check/replicas/progress.h"
 #include "sim/check/run_history.h"
-#include "sim/check/transactions/accessed_keys.h"
+#include "sim/check/workloads/accessed_keys.h"
 #include "sim/history/books.h"
 #include "sim/history/orders.h"
 

@@ -16,9 +16,9 @@
 #include <string>
 #include <vector>
 
-#include "protocols/journal/invariants_journal.h"
+#include "protocols/parts/journal/invariants_journal.h"
+#include "protocols/parts/storage/invariants_replay.h"
 #include "protocols/raft/checks/settled.h"
-#include "protocols/storage/invariants_replay.h"
 #include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/records.h"
 #include "protocols/two_phase_commit/roles.h"

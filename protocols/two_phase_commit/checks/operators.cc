@@ -9,7 +9,7 @@
 #include "sim/check/cause_index.h"
 #include "sim/check/excused.h"
 #include "sim/check/run_history.h"
-#include "sim/check/transactions/accessed_keys.h"
+#include "sim/check/workloads/accessed_keys.h"
 #include "sim/history/books.h"
 #include "sim/history/customers.h"
 

@@ -8,7 +8,7 @@
 
 #include "sim/history/balances.h"
 #include "sim/history/formats/bad_input.h"
-#include "sim/history/formats/edn_parser.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
 
 namespace seedbed {
 namespace {

@@ -4,8 +4,8 @@
 #include <fmt/core.h>
 
 #include "sim/history/formats/bad_input.h"
-#include "sim/history/formats/edn_ops.h"
-#include "sim/history/formats/edn_parser.h"
+#include "sim/history/formats/jepsen/edn_ops.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
 #include "sim/history/formats/lines.h"
 #include "sim/history/formats/readers.h"
 #include "sim/history/formats/session_draft.h"

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "sim/history/formats/bad_input.h"
-#include "sim/history/formats/edn_ops.h"
-#include "sim/history/formats/edn_parser.h"
 #include "sim/history/formats/etcd_words.h"
+#include "sim/history/formats/jepsen/edn_ops.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
 #include "sim/history/formats/lines.h"
 #include "sim/history/formats/readers.h"
 

@@ -10,7 +10,7 @@
 
 #include "sim/core/check.h"
 #include "sim/history/formats/bad_input.h"
-#include "sim/history/formats/edn_parser.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
 
 namespace seedbed {
 namespace {

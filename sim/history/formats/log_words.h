@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/history/formats/jepsen_op.h"
+#include "sim/history/formats/jepsen/jepsen_op.h"
 #include "sim/history/log_operation.h"
 
 namespace seedbed {

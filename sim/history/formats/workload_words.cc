@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/history/formats/bad_input.h"
-#include "sim/history/formats/edn_parser.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
 
 namespace seedbed {
 namespace {

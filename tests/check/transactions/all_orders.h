@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/transactions/isolation_level.h"
+#include "sim/check/isolation/isolation_level.h"
 #include "sim/history/history.h"
 #include "tests/random.h"
 

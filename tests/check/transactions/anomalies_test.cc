@@ -4,8 +4,8 @@
 
 #include <sstream>
 
-#include "sim/check/transactions/isolation.h"
-#include "sim/check/transactions/isolation_certificate.h"
+#include "sim/check/isolation/isolation.h"
+#include "sim/check/isolation/proof/isolation_certificate.h"
 #include "tests/check/transactions/all_orders.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/check/transactions/bank.h"
+#include "sim/check/workloads/bank.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

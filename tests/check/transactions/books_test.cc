@@ -1,4 +1,4 @@
-#include "sim/check/transactions/books.h"
+#include "sim/check/workloads/books.h"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 
 #include <bitset>
 
-#include "sim/check/transactions/isolation_level.h"
+#include "sim/check/isolation/isolation_level.h"
 #include "tests/check/transactions/random_history.h"
 
 namespace seedbed {

@@ -9,12 +9,12 @@
 #include <string>
 #include <utility>
 
-#include "sim/check/transactions/isolation.h"
-#include "sim/check/transactions/isolation_certificate.h"
-#include "sim/check/transactions/legal_reads.h"
-#include "sim/check/transactions/proof_text.h"
-#include "sim/check/transactions/versions.h"
-#include "sim/check/transactions/written_again.h"
+#include "sim/check/isolation/isolation.h"
+#include "sim/check/isolation/proof/isolation_certificate.h"
+#include "sim/check/isolation/proof/legal_reads.h"
+#include "sim/check/isolation/proof/proof_text.h"
+#include "sim/check/isolation/versions.h"
+#include "sim/check/isolation/written_again.h"
 #include "tests/check/how_many.h"
 
 namespace seedbed {

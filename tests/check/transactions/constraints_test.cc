@@ -1,4 +1,4 @@
-#include "sim/check/transactions/constraints.h"
+#include "sim/check/workloads/constraints.h"
 
 #include <gtest/gtest.h>
 

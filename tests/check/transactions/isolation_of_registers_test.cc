@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "sim/check/transactions/serializability.h"
+#include "sim/check/workloads/serializability.h"
 #include "tests/check/script.h"
 #include "tests/random.h"
 

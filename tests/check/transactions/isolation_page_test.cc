@@ -5,8 +5,8 @@
 #include <set>
 #include <sstream>
 
-#include "sim/check/transactions/anomaly.h"
-#include "sim/check/transactions/isolation_level.h"
+#include "sim/check/isolation/anomaly.h"
+#include "sim/check/isolation/isolation_level.h"
 #include "tests/places/places.h"
 
 namespace seedbed {

@@ -1,11 +1,11 @@
 // Isolation levels against the truth: all orders of many small histories.
-#include "sim/check/transactions/isolation.h"
+#include "sim/check/isolation/isolation.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/check/transactions/isolation_certificate.h"
-#include "sim/check/transactions/legal_reads.h"
-#include "sim/check/transactions/written_again.h"
+#include "sim/check/isolation/proof/isolation_certificate.h"
+#include "sim/check/isolation/proof/legal_reads.h"
+#include "sim/check/isolation/written_again.h"
 #include "tests/check/how_many.h"
 #include "tests/check/transactions/all_orders.h"
 #include "tests/check/transactions/toy_store.h"

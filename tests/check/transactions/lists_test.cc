@@ -1,4 +1,4 @@
-#include "sim/check/transactions/lists.h"
+#include "sim/check/workloads/lists.h"
 
 #include <gtest/gtest.h>
 

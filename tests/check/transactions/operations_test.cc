@@ -2,9 +2,9 @@
 // levels. Each read may have found any write of its value: all ways are tried.
 #include <gtest/gtest.h>
 
-#include "sim/check/transactions/isolation.h"
-#include "sim/check/transactions/translation.h"
-#include "sim/check/transactions/whole_orders.h"
+#include "sim/check/isolation/isolation.h"
+#include "sim/check/isolation/translation.h"
+#include "sim/check/isolation/whole_orders.h"
 #include "tests/check/transactions/all_orders.h"
 
 namespace seedbed {

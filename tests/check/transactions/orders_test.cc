@@ -1,4 +1,4 @@
-#include "sim/check/transactions/orders.h"
+#include "sim/check/workloads/orders.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/check/transactions/overlap.h"
+#include "sim/check/workloads/overlap.h"
 
 #include <gtest/gtest.h>
 
@@ -9,10 +9,10 @@
 
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/model/model.h"
-#include "sim/check/transactions/bank.h"
-#include "sim/check/transactions/lists.h"
-#include "sim/check/transactions/orders.h"
-#include "sim/check/transactions/serializability.h"
+#include "sim/check/workloads/bank.h"
+#include "sim/check/workloads/lists.h"
+#include "sim/check/workloads/orders.h"
+#include "sim/check/workloads/serializability.h"
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
 #include "sim/history/orders.h"

@@ -1,4 +1,4 @@
-#include "sim/check/transactions/serializability.h"
+#include "sim/check/workloads/serializability.h"
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>

@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "sim/check/transactions/isolation_level.h"
+#include "sim/check/isolation/isolation_level.h"
 #include "sim/history/history.h"
 
 namespace seedbed {

@@ -8,7 +8,7 @@
 #include <map>
 
 #include "sim/check/linear/linearizability_checker.h"
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/history/history.pb.h"
 #include "sim/run/scenario.pb.h"
 

@@ -9,7 +9,7 @@
 #include "protocols/raft/spec.h"
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/model/model.h"
-#include "sim/run/component_client.h"
+#include "sim/run/components/component_client.h"
 #include "tools/cli/cli.h"
 
 using namespace seedbed;

@@ -4,7 +4,7 @@
 #include <optional>
 #include <tuple>
 
-#include "protocols/storage/wal.h"
+#include "protocols/parts/storage/wal.h"
 #include "register.pb.h"
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/replicas/progress.h"

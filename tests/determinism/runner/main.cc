@@ -21,7 +21,7 @@
 #include <sstream>
 
 #include "protocols/registry.h"
-#include "sim/core/arena.h"
+#include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
 #include "sim/core/sanitizers.h"
 #include "sim/run/run.h"

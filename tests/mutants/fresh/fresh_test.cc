@@ -10,7 +10,7 @@
 
 #include "protocols/registry.h"
 #include "sim/core/hash.h"
-#include "sim/explore/detection.h"
+#include "sim/explore/campaign/detection.h"
 #include "tests/full_suite.h"
 #include "tests/mutants/tables.h"
 #include "tools/cli/cli.h"

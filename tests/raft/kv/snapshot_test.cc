@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
+#include "protocols/parts/storage/crc32c.h"
 #include "protocols/raft/kv/kv.h"
-#include "protocols/storage/crc32c.h"
 #include "sim/core/bytes.h"
 #include "tests/raft/kv/random_log.h"
 

@@ -4,8 +4,8 @@
 
 #include <map>
 
+#include "protocols/parts/storage/encoder.h"
 #include "protocols/raft/checks/wal_follower.h"
-#include "protocols/storage/encoder.h"
 #include "tests/raft/disk_events.h"
 #include "tests/random.h"
 

@@ -9,8 +9,8 @@
 
 #include "sim/run/suggest.h"
 #include "sim/run/text_error.h"
-#include "tools/cli/output_file.h"
-#include "tools/cli/selection.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/selection.h"
 
 namespace seedbed::learn {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/context.h"
+#include "tools/cli/common/context.h"
 #include "tools/cli/learn/learn.pb.h"
 
 namespace seedbed::learn {

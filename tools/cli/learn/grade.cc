@@ -2,12 +2,12 @@
 #include <fmt/format.h>
 
 #include "sim/report/text.h"
-#include "tools/cli/json.h"
-#include "tools/cli/junit.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/common/text.h"
+#include "tools/cli/hunt/junit.h"
 #include "tools/cli/learn/verbs.h"
-#include "tools/cli/output_file.h"
-#include "tools/cli/selection.h"
-#include "tools/cli/text.h"
 
 namespace seedbed::learn {
 namespace {

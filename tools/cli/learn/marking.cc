@@ -8,9 +8,9 @@
 #include "sim/explore/last_words.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
+#include "tools/cli/common/selection.h"
 #include "tools/cli/learn/questions.h"
-#include "tools/cli/selection.h"
-#include "tools/cli/small_run.h"
+#include "tools/cli/run/small_run.h"
 
 namespace seedbed::learn {
 namespace {

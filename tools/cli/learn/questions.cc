@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "tools/cli/json.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/selection.h"
 #include "tools/cli/learn/marking.h"
-#include "tools/cli/selection.h"
 
 namespace seedbed::learn {
 namespace {

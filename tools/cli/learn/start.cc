@@ -7,7 +7,7 @@
 #include <map>
 
 #include "sim/report/text.h"
-#include "tools/cli/json.h"
+#include "tools/cli/common/json.h"
 #include "tools/cli/learn/questions.h"
 #include "tools/cli/learn/verbs.h"
 

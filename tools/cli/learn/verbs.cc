@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "tools/cli/arguments.h"
+#include "tools/cli/common/arguments.h"
 
 namespace seedbed {
 namespace learn {

@@ -9,9 +9,9 @@
 #include <sstream>
 
 #include "sim/report/text.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/common/text.h"
 #include "tools/cli/learn/verbs.h"
-#include "tools/cli/selection.h"
-#include "tools/cli/text.h"
 
 namespace seedbed::learn {
 namespace {

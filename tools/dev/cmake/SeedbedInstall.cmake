@@ -33,7 +33,8 @@ foreach(header IN LISTS public_headers)
   endif()
   install(FILES ${files} DESTINATION ${include_root}/${folder} COMPONENT headers)
 endforeach()
-install(DIRECTORY ${moved_headers}/ DESTINATION ${include_root} COMPONENT headers)
+install(DIRECTORY ${moved_headers}/ DESTINATION ${include_root} COMPONENT headers
+  PATTERN "*.cc" EXCLUDE)
 
 install(DIRECTORY scenarios DESTINATION share/seedbed COMPONENT command
   FILES_MATCHING PATTERN "*.textproto" PATTERN "*.repro")

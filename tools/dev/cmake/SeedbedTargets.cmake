@@ -82,15 +82,19 @@ function(seedbed_protobuf target)
   endforeach()
 endfunction()
 
-# seedbed_files(RESULT PATTERN): the files of the current folder, and of its sub-folders but for
-# those that have a CMakeLists.txt of their own.
+# seedbed_files(RESULT PATTERN): the files of the current folder and of two levels of sub-folders,
+# except below a sub-folder that has a CMakeLists.txt of its own.
 function(seedbed_files result pattern)
-  file(GLOB files CONFIGURE_DEPENDS ${pattern} */${pattern})
-  foreach(file IN LISTS files)
-    cmake_path(GET file PARENT_PATH folder)
-    if(NOT folder STREQUAL CMAKE_CURRENT_SOURCE_DIR AND EXISTS ${folder}/CMakeLists.txt)
-      list(REMOVE_ITEM files ${file})
-    endif()
+  file(GLOB files CONFIGURE_DEPENDS ${pattern} */${pattern} */*/${pattern})
+  file(GLOB others */CMakeLists.txt */*/CMakeLists.txt)
+  foreach(other IN LISTS others)
+    cmake_path(GET other PARENT_PATH folder)
+    foreach(file IN LISTS files)
+      cmake_path(IS_PREFIX folder ${file} belongs_to_other)
+      if(belongs_to_other)
+        list(REMOVE_ITEM files ${file})
+      endif()
+    endforeach()
   endforeach()
   set(${result} ${files} PARENT_SCOPE)
 endfunction()

@@ -1,0 +1,98 @@
+// Functions that never return, and those that put another program in the place of this one and take
+// a list without end. In a run each would end the program as if all were well.
+//
+// Who calls exit() has no code for a return, and none for an exception either. So the program is
+// aborted, and whoever runs it says why: Scheduler::end_message() has the sentence.
+#include <unistd.h>
+
+#include <cstdarg>
+#include <cstdlib>
+#include <vector>
+
+#include "sim/core/guard/guard_door.h"
+
+#if defined(__GLIBC__) && !defined(SEEDBED_NO_GUARD)
+
+namespace seedbed {
+
+bool guard_exits_linked() { return true; }
+
+namespace {
+
+// The arguments that follow `first`, up to the null.
+std::vector<char*> listed(const char* first, va_list& rest) {
+  std::vector<char*> arguments;
+  for (const char* next = first; next != nullptr; next = va_arg(rest, const char*)) {
+    arguments.push_back(const_cast<char*>(next));
+  }
+  arguments.push_back(nullptr);
+  return arguments;
+}
+
+}  // namespace
+}  // namespace seedbed
+
+#define EXIT(name)                                                             \
+  [[noreturn]] SEEDBED_DOOR void guarded_##name(long) __asm__(#name);          \
+  void guarded_##name(long status) {                                           \
+    static constinit decltype(&guarded_##name) known = nullptr;                \
+    if (seedbed::in_a_run()) [[unlikely]] {                                    \
+      seedbed::refuse(#name, seedbed::kFailStop, __builtin_return_address(0)); \
+      std::abort();                                                            \
+    }                                                                          \
+    seedbed::real(#name, known)(status);                                       \
+    __builtin_unreachable();                                                   \
+  }
+
+extern "C" {
+
+EXIT(exit)
+EXIT(_exit)
+EXIT(_Exit)
+EXIT(quick_exit)
+EXIT(pthread_exit)
+EXIT(thrd_exit)
+
+// The others of this family are in guard_doors.cc.
+#define EXECUTE(name)                                                     \
+  if (seedbed::in_a_run()) [[unlikely]] {                                 \
+    seedbed::refuse(#name, seedbed::kSpawn, __builtin_return_address(0)); \
+    return -1;                                                            \
+  }                                                                       \
+  va_list rest;                                                           \
+  va_start(rest, first);                                                  \
+  std::vector<char*> arguments = seedbed::listed(first, rest)
+
+SEEDBED_DOOR int guarded_execl(const char* path, const char* first, ...) __asm__("execl");
+int guarded_execl(const char* path, const char* first, ...) {
+  EXECUTE(execl);
+  va_end(rest);
+  return execv(path, arguments.data());
+}
+
+SEEDBED_DOOR int guarded_execlp(const char* file, const char* first, ...) __asm__("execlp");
+int guarded_execlp(const char* file, const char* first, ...) {
+  EXECUTE(execlp);
+  va_end(rest);
+  return execvp(file, arguments.data());
+}
+
+SEEDBED_DOOR int guarded_execle(const char* path, const char* first, ...) __asm__("execle");
+int guarded_execle(const char* path, const char* first, ...) {
+  EXECUTE(execle);
+  char* const* environment = va_arg(rest, char* const*);
+  va_end(rest);
+  return execve(path, arguments.data(), environment);
+}
+
+}  // extern "C"
+
+#else
+
+namespace seedbed {
+
+bool guard_exits_linked() { return false; }
+
+}  // namespace seedbed
+
+#endif

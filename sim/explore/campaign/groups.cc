@@ -1,0 +1,92 @@
+#include "sim/explore/campaign/groups.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <numeric>
+#include <sstream>
+#include <tuple>
+
+#include "sim/explore/campaign/campaign.h"
+
+namespace seedbed {
+namespace {
+
+// Sets of findings, which only ever grow together.
+class Sets {
+ public:
+  explicit Sets(size_t size) : parent_(size) { std::iota(parent_.begin(), parent_.end(), 0); }
+
+  size_t find(size_t one) {
+    while (parent_[one] != one) one = parent_[one] = parent_[parent_[one]];
+    return one;
+  }
+  void join(size_t a, size_t b) { parent_[find(a)] = find(b); }
+
+ private:
+  std::vector<size_t> parent_;
+};
+
+// What a finding may have in common with others: a check that broke, or how the run ended.
+std::vector<std::string> marks_of(const CampaignFinding& finding, bool one_bug) {
+  if (one_bug && tells_of_a_bug(finding)) return {"the planted bug"};
+  // A run that said nothing, or was not repeatable, is another matter than what it broke.
+  if (!tells_of_a_bug(finding) || finding.check.empty()) {
+    return {finding.verdict + ' ' + finding.check};
+  }
+  std::vector<std::string> marks = finding.broken;
+  marks.push_back(finding.check);
+  return marks;
+}
+
+void add(Group& group, const CampaignFinding& finding) {
+  std::vector<std::string> faults = faults_of(finding);
+  if (group.first != nullptr) {
+    std::vector<std::string> both;
+    std::set_intersection(group.faults.begin(), group.faults.end(), faults.begin(), faults.end(),
+                          std::back_inserter(both));
+    faults = std::move(both);
+  }
+  group.faults = std::move(faults);
+  if (group.first == nullptr || finding.seed < group.first->seed) group.first = &finding;
+  ++group.count;
+  if (!finding.check.empty()) add_to(group.checks, finding.check, 1);
+}
+
+}  // namespace
+
+std::vector<std::string> faults_of(const CampaignFinding& finding) {
+  std::vector<std::string> faults;
+  std::istringstream in(finding.shape);
+  for (std::string fault; std::getline(in, fault, ',');) faults.push_back(fault);
+  return faults;
+}
+
+std::vector<Group> group_findings(const std::vector<CampaignFinding>& findings,
+                                  const Kinship& kinship) {
+  Sets sets(findings.size());
+  std::map<std::tuple<bool, size_t, std::string>, size_t> marked;  // and the first that has it
+  for (size_t i = 0; i < findings.size(); ++i) {
+    const size_t scenario = findings[i].scenario;
+    const bool akin = scenario < kinship.code.size();
+    const bool one_bug = scenario < kinship.one_bug.size() && kinship.one_bug[scenario];
+    for (std::string& mark : marks_of(findings[i], one_bug)) {
+      const size_t code = akin ? kinship.code[scenario] : scenario;
+      sets.join(i, marked.try_emplace({akin, code, std::move(mark)}, i).first->second);
+    }
+  }
+  std::map<size_t, Group> groups;
+  for (size_t i = 0; i < findings.size(); ++i) add(groups[sets.find(i)], findings[i]);
+  std::vector<Group> result;
+  for (auto& [set, group] : groups) {
+    std::stable_sort(group.checks.begin(), group.checks.end(),
+                     [](const auto& a, const auto& b) { return a.second > b.second; });
+    result.push_back(std::move(group));
+  }
+  std::stable_sort(result.begin(), result.end(), [](const Group& a, const Group& b) {
+    return std::tuple(b.count, a.first->seed) < std::tuple(a.count, b.first->seed);
+  });
+  return result;
+}
+
+}  // namespace seedbed

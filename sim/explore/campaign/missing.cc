@@ -1,0 +1,114 @@
+// What a campaign should have seen: a test that never tries something proves nothing about it.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/explore/campaign/campaign.h"
+#include "sim/explore/campaign/expectation.h"
+#include "sim/fault/catalogue.h"
+#include "sim/run/rates.h"
+
+namespace seedbed {
+namespace {
+
+// Fewer runs may leave out a fault that the scenario asks for, by chance.
+constexpr uint64_t kEnoughRuns = 20;
+
+// A fault that a swarm draws fires less surely: its rate may be next to nothing, its slots empty,
+// its target down already. The least that was measured is one in four of the runs into which it was
+// drawn (read errors in crdt/swarm; most fire in three of four). Even a fault that fires in one of
+// eight is silent in 100 such runs with a chance of 2 in a million. A fault is drawn into some 31
+// runs of 100, so that this takes a hunt of about 320.
+constexpr uint64_t kEnoughDraws = 100;
+
+std::string how_to_leave_out(std::string_view name) {
+  const FaultInfo* fault = find_fault(name);
+  if (fault == nullptr || !fault->is_rate()) return "give it a dose of 0 slots";
+  return fmt::format("set {} to 0", field_of(*fault));
+}
+
+// Verdicts that are accepted beside the expected one must not be all that there is.
+void miss_verdict(const Scenario& scenario, const ScenarioTotals& totals,
+                  std::vector<std::string>& missing) {
+  const std::string_view expected = expected_verdict(scenario);
+  const EndingCounts& endings = totals.endings;
+  const bool accepted = expected != to_string(Verdict::kInconclusive) &&
+                        is_expected(scenario, Verdict::kInconclusive);
+  if (accepted && endings[Verdict::kInconclusive] == totals.runs()) {
+    missing.push_back(fmt::format("{}: none of {} runs was conclusive, so nothing was shown",
+                                  scenario.name, totals.runs()));
+    return;
+  }
+  const auto ending = ending_named(expected);
+  if (expected == to_string(Verdict::kPass) || !scenario.mutant.empty() || !ending) return;
+  if (totals.runs() < kEnoughDraws || endings[*ending] > 0) return;
+  missing.push_back(fmt::format("{}: none of {} runs ended as it expects, with {}", scenario.name,
+                                totals.runs(), expected));
+}
+
+void add_probes_of_variants(const google::protobuf::RepeatedPtrField<run::Draw>& draws,
+                            std::vector<std::string>& probes) {
+  constexpr std::string_view kField = "expect.campaign_probe=";
+  for (const run::Draw& draw : draws) {
+    for (const run::Variant& variant : draw.variant()) {
+      for (const std::string& assignment : variant.set()) {
+        if (!assignment.starts_with(kField)) continue;
+        const std::string probe = assignment.substr(kField.size());
+        if (std::find(probes.begin(), probes.end(), probe) == probes.end()) probes.push_back(probe);
+      }
+      add_probes_of_variants(variant.draw(), probes);
+    }
+  }
+}
+
+void miss_probes(const Scenario& scenario, const ScenarioTotals& totals,
+                 std::vector<std::string>& missing) {
+  const auto& own = scenario.data.expect().campaign_probe();
+  std::vector<std::string> probes(own.begin(), own.end());
+  add_probes_of_variants(scenario.data.draw(), probes);
+  for (const std::string& probe : probes) {
+    if (count_of(totals.probes, probe) > 0) continue;
+    missing.push_back(fmt::format("{}: none of {} runs reached the probe {}", scenario.name,
+                                  totals.runs(), probe));
+  }
+}
+
+void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
+                     std::vector<std::string>& missing) {
+  for (const std::string_view fault : configured_faults(scenario.data)) {
+    // A drawn configuration may leave the fault out.
+    const uint64_t runs =
+        scenario.data.draw().empty() ? totals.runs() : count_of(totals.fault_runs, fault);
+    if (runs < kEnoughRuns || count_of(totals.faults, fault) > 0) continue;
+    missing.push_back(fmt::format("{}: the fault {} is configured, and did not fire in {} runs",
+                                  scenario.name, fault, runs));
+  }
+}
+
+// What only a swarm asks for, in some of the runs.
+void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals,
+                std::vector<std::string>& missing) {
+  const std::vector<std::string_view> configured = configured_faults(scenario.data);
+  for (const auto& [fault, runs] : totals.fault_runs) {
+    if (runs < kEnoughDraws || count_of(totals.faults, fault) > 0) continue;
+    if (std::find(configured.begin(), configured.end(), fault) != configured.end()) continue;
+    missing.push_back(fmt::format(
+        "{}: the fault {} was drawn into {} runs, and fired in none of them; if it cannot fire "
+        "there, {}",
+        scenario.name, fault, runs, how_to_leave_out(fault)));
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> missing_in(const Scenario& scenario, const ScenarioTotals& totals) {
+  std::vector<std::string> missing;
+  if (totals.runs() == 0) return missing;
+  miss_verdict(scenario, totals, missing);
+  miss_probes(scenario, totals, missing);
+  miss_configured(scenario, totals, missing);
+  miss_drawn(scenario, totals, missing);
+  return missing;
+}
+
+}  // namespace seedbed

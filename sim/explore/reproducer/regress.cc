@@ -1,0 +1,70 @@
+#include "sim/explore/reproducer/regress.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace seedbed {
+namespace {
+
+bool broke_anything(const RunResult& result) {
+  return result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness ||
+         result.verdict == Verdict::kAssumptionBroken;
+}
+
+// Whether the check that once broke has looked at the run and said nothing against it. What an
+// assertion or an exception ended has no check of that name, and went on this time.
+bool was_checked(const RunResult& result, const std::string& check) {
+  const bool cut_off =
+      result.verdict == Verdict::kInconclusive && is_resource_limit(result.run_end);
+  if (cut_off) return false;
+  if (check.empty() || check == "assertion" || check == "exception" || check == "guard") {
+    return true;
+  }
+  return std::any_of(result.checks.begin(), result.checks.end(), [&](const CheckResult& one) {
+    return one.name == check && one.status != CheckStatus::kInconclusive;
+  });
+}
+
+// In a few words: the check and what it says.
+std::string finding(const RunResult& result) {
+  return fmt::format("{} {}: {}", to_string(result.verdict), result.reason_check, result.reason);
+}
+
+}  // namespace
+
+RegressionResult check_regression(Runner& runner, const Reproducer& reproducer) {
+  const RunResult planted = replay(runner, reproducer);
+  RegressionResult result{
+      .stale = !planted.stale.empty(), .stale_lines = planted.stale, .run = planted};
+  for (const CheckResult& check : planted.checks) {
+    if (check.name == planted.reason_check) result.broken = check;
+  }
+  if (reproducer.scenario.mutant.empty()) {
+    const bool checked = was_checked(planted, reproducer.check);
+    result.ok = !broke_anything(planted) && !result.stale && checked;
+    result.what = broke_anything(planted)              ? "is back: " + finding(planted)
+                  : checked                            ? "stays fixed"
+                  : is_resource_limit(planted.run_end) ? planted.reason
+                                                       : reproducer.check + " had nothing to judge";
+    return result;
+  }
+  const std::string& check = reproducer.check;
+  if (!shows(planted, reproducer)) {
+    result.what = fmt::format("no longer breaks {}: {}", check, finding(planted));
+    return result;
+  }
+  Reproducer correct = reproducer;
+  correct.scenario.mutant.clear();
+  const RunResult without = replay(runner, correct);
+  if (broke_anything(without)) {
+    result.what = "breaks without the mutant as well: " + finding(without);
+    return result;
+  }
+  result.ok = !result.stale;
+  result.what =
+      fmt::format("breaks {} with {}, and nothing without", check, reproducer.scenario.mutant);
+  return result;
+}
+
+}  // namespace seedbed

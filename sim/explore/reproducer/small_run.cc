@@ -1,0 +1,71 @@
+#include "sim/explore/reproducer/small_run.h"
+
+#include <sys/fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <exception>
+#include <span>
+#include <string>
+
+#include "sim/explore/child.h"
+#include "sim/explore/reproducer/shrink.h"
+
+namespace seedbed {
+namespace {
+
+// On a machine that is busy; and for code that never lets go.
+constexpr std::chrono::seconds kMost(15);
+// Programs take a hundred times as long for an event, and some take long to start.
+constexpr std::chrono::seconds kMostForPrograms(3);
+constexpr unsigned kSecondsToDeath = 30;
+
+// What the code under test prints in worlds that nobody asked for is for nobody.
+void be_quiet() {
+  const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+  if (nowhere < 0) return;
+  dup2(nowhere, STDOUT_FILENO);
+  dup2(nowhere, STDERR_FILENO);
+}
+
+// A run that shows the same much later, by another way, explains less than the one there is. What
+// stands still must be watched to the end.
+std::optional<Time> patience_with(const RunResult& result) {
+  if (result.verdict != Verdict::kViolation) return std::nullopt;
+  Time noticed = kStart;
+  for (const CheckResult& check : result.checks) {
+    if (check.name != result.reason_check) continue;
+    for (const Fact& fact : check.facts) noticed = std::max(noticed, fact.time);
+  }
+  if (noticed == kStart) return std::nullopt;
+  return noticed + (noticed - kStart) / 2 + 300ms;
+}
+
+std::string search(const Scenario& scenario, uint64_t seed, const RunResult& result,
+                   uint64_t events) {
+  std::signal(SIGALRM, SIG_DFL);
+  alarm(kSecondsToDeath);
+  be_quiet();
+  Runner runner;
+  const Reproducer whole = record(runner, scenario, seed, "");
+  if (whole.trace_hash != result.trace_hash) return "";
+  const Shrunk shrunk =
+      shrink(runner, whole,
+             {.budget = scenario.data.command().empty() ? kMost : kMostForPrograms,
+              .events = events,
+              .patience = patience_with(result)});
+  return shrunk.failure.empty() ? to_text(shrunk.best) : "";
+}
+
+}  // namespace
+
+std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,
+                                         const RunResult& result, uint64_t events) {
+  const std::string text = in_child([&] { return search(scenario, seed, result, events); });
+  if (text.empty()) return std::nullopt;
+  return parse_reproducer(text, "the small run", std::span(scenario.protocol, 1));
+}
+
+}  // namespace seedbed

@@ -1,0 +1,139 @@
+#include "sim/run/components/component_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/check/run_history.h"
+#include "sim/core/component_event.h"
+#include "sim/core/limits.h"
+
+namespace seedbed {
+namespace {
+
+class ComponentChecker final : public Checker {
+ public:
+  ComponentChecker(const Component& component, std::unique_ptr<Checker> inner)
+      : Checker(qualified(component.name, inner->name())),
+        filter_(component),
+        inner_(std::move(inner)),
+        wanted_(inner_->interests()),
+        unfinished_(component.own_clients) {
+    inner_->share(component.setup.views->get<RunHistory>());
+  }
+
+  EventKinds interests() const override {
+    if (!wanted_.contains(EventKind::kEnd)) return wanted_;
+    return wanted_.with(EventKind::kReached).with(EventKind::kOutside);
+  }
+  bool needs(Topic topic) const override { return inner_->needs(filter_.unscoped(topic)); }
+
+  void on_event(const TraceEvent& event) override {
+    std::optional<TraceEvent> own = filter_.select(event);
+    if (!own) return;
+    if (own->kind == EventKind::kOutside ||
+        (own->kind == EventKind::kReached && own->id == kClientFinished.hash())) {
+      std::erase(unfinished_, own->node);
+    }
+    if (!wanted_.contains(own->kind)) return;
+    // If the run was cut off because the clients of another component wait, this one is complete.
+    if (own->kind == EventKind::kEnd && unfinished_.empty() &&
+        own->value == static_cast<uint64_t>(RunEnd::kTimeLimit)) {
+      own->value = static_cast<uint64_t>(RunEnd::kCompleted);
+    }
+    inner_->on_event(*own);
+    if (inner_->violated()) announce_violation();
+  }
+
+  void finish() override {
+    inner_->finish();
+    CheckResult found = inner_->result();
+    evaluated(found.evaluated);
+    if (found.status == CheckStatus::kPass) return;
+    if (found.status == CheckStatus::kExpectedWeakness) {
+      return excuse_by(std::move(found.weakness), found.excused, std::move(found.message),
+                       std::move(found.facts), found.event, std::move(found.contrast));
+    }
+    conclude(found.status, std::move(found.message), std::move(found.facts), found.event,
+             std::move(found.contrast));
+  }
+
+ private:
+  ComponentFilter filter_;
+  std::unique_ptr<Checker> inner_;
+  EventKinds wanted_;               // by `inner_`
+  std::vector<NodeId> unfinished_;  // the component's clients that still have work to do
+};
+
+class EnoughOperations final : public Checker {
+ public:
+  explicit EnoughOperations(const Component& component)
+      : Checker(std::string(kEnoughOperations)),
+        clients_(component.own_clients),
+        minimum_ok_(component.minimum_ok) {}
+
+  EventKinds interests() const override {
+    return EventKinds(EventKind::kReturn, EventKind::kOutside);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    if (!std::binary_search(clients_.begin(), clients_.end(), event.node)) return;
+    if (event.kind == EventKind::kOutside) ++cut_off_;
+    if (event.kind == EventKind::kReturn && outcome_from(event.value) == Outcome::kOk) ++ok_;
+  }
+
+  void finish() override {
+    evaluated(clients_.size());
+    const uint64_t needed = minimum_ok_ * (clients_.size() - cut_off_) / clients_.size();
+    if (ok_ >= needed) return;
+    conclude(CheckStatus::kInconclusive,
+             fmt::format("only {} operations ended ok, and {} are required", ok_, needed));
+  }
+
+ private:
+  std::vector<NodeId> clients_;  // sorted
+  uint64_t minimum_ok_;
+  uint64_t cut_off_ = 0;  // clients that cannot reach the servers after the faults
+  uint64_t ok_ = 0;
+};
+
+}  // namespace
+
+ComponentFilter::ComponentFilter(const Component& component)
+    : name_(component.name),
+      name_hash_(hash_bytes(component.name)),
+      nodes_(component.setup.servers) {
+  nodes_.insert(nodes_.end(), component.setup.clients.begin(), component.setup.clients.end());
+  std::sort(nodes_.begin(), nodes_.end());
+}
+
+bool ComponentFilter::has_node(NodeId node) const {
+  return node == kWorld || std::binary_search(nodes_.begin(), nodes_.end(), node);
+}
+
+std::optional<TraceEvent> ComponentFilter::select(const TraceEvent& event) const {
+  if (can_belong_to_component(event.kind)) return within_component(name_, event);
+  // These events name only the first of the nodes that a fault hits.
+  constexpr EventKinds kOfAllNodes(EventKind::kFaultBegin, EventKind::kFaultEnd,
+                                   EventKind::kAssumption);
+  if (kOfAllNodes.contains(event.kind)) return event;
+  if (has_node(event.node) && has_node(event.peer)) return event;
+  return std::nullopt;
+}
+
+Topic ComponentFilter::unscoped(Topic topic) const {
+  return {.kind = topic.kind, .type = unscoped_hash(name_hash_, topic.type)};
+}
+
+std::unique_ptr<Checker> check_within(const Component& component, std::unique_ptr<Checker> inner) {
+  if (inner == nullptr) return nullptr;
+  return std::make_unique<ComponentChecker>(component, std::move(inner));
+}
+
+std::unique_ptr<Checker> make_enough_operations(const Component& component) {
+  if (component.own_clients.empty()) return nullptr;
+  return std::make_unique<EnoughOperations>(component);
+}
+
+}  // namespace seedbed

@@ -1,0 +1,81 @@
+#include "sim/run/components/component_client.h"
+
+#include <map>
+#include <optional>
+
+#include "sim/history/history.pb.h"
+#include "sim/run/components/components.h"
+#include "sim/run/defaults.h"
+#include "sim/run/script.h"
+
+namespace seedbed {
+namespace {
+
+constexpr Site kComponentBackoff("component_client.backoff", ChoiceClass::kAmbient);
+constexpr Duration kShortestBackoff = 5ms;
+constexpr Duration kBackoffSpread = 45ms;
+
+// The last operation number of each node. Like the numbers of a workload's clients, it belongs to
+// the history and not to a process, so it goes on across restarts.
+struct OperationNumbers {
+  std::map<NodeId, uint64_t> last;
+};
+
+const Component& used_component(const Setup& setup, size_t used) {
+  INVARIANT(used < setup.components.size(),
+            "the protocol uses another component: name that one in the scenario, with 'uses'");
+  return *setup.components[used];
+}
+
+}  // namespace
+
+ComponentClient::ComponentClient(Env& env, const Setup& setup, size_t used)
+    : component_(used_component(setup, used)),
+      env_(env.component(qualified("", component_.name))),
+      client_(component_.scenario.protocol->make_client(env_, component_.setup)),
+      idle_(env.scheduler()) {}
+
+Response ComponentClient::perform(const Operation& operation) {
+  while (busy_) idle_.wait();
+  busy_ = true;
+  const uint64_t own = ++component_.setup.views->get<OperationNumbers>()->last[env_.self()];
+  INVARIANT(own < kOperationsOfAClient, "a server may perform {} operations on a component",
+            kOperationsOfAClient - 1);
+  const std::string name = qualified(component_.name, operation.function);
+  history::Operation payload;
+  TraceEvent event{.kind = EventKind::kInvoke,
+                   .node = env_.self(),
+                   .id = number(env_.self()) * kOperationsOfAClient + own,
+                   .name = name,
+                   .payload = &payload};
+  store(operation, &payload);
+  env_.scheduler().stream().emit(event);
+
+  Response response = attempt_until_known(operation, own);
+  payload.Clear();
+  store(response, &payload);
+  event.kind = EventKind::kReturn;
+  event.value = static_cast<uint64_t>(response.outcome);
+  env_.scheduler().stream().emit(event);
+  busy_ = false;
+  idle_.notify_all();
+  return response;
+}
+
+Response ComponentClient::attempt_until_known(const Operation& operation, uint64_t number) {
+  const int64_t attempts = VALUE_OR_DEFAULT(component_.scenario.data.workload(), attempts);
+  std::optional<Response> unknown;
+  for (int64_t attempt = 1;; ++attempt) {
+    Response response = client_->attempt(operation, number);
+    if (response.ok()) return response;
+    if (response.outcome == Outcome::kInfo) {
+      if (!client_->retries_are_safe()) return response;
+      unknown = response;
+    }
+    if (attempt >= attempts) return unknown.value_or(response);
+    const uint64_t jitter = env_.random(kComponentBackoff, kBackoffSpread.count());
+    env_.sleep(kShortestBackoff + Duration(static_cast<int64_t>(jitter)));
+  }
+}
+
+}  // namespace seedbed

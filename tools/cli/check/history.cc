@@ -1,0 +1,493 @@
+#include "tools/cli/check/history.h"
+
+#include <fmt/format.h>
+
+#include <unordered_set>
+
+#include "sim/check/isolation/proof/isolation_certificate.h"
+#include "sim/check/model/bank.h"
+#include "sim/core/check.h"
+#include "sim/history/formats/model_words.h"
+#include "sim/history/formats/time_order.h"
+#include "sim/history/object.h"
+#include "sim/history/printable.h"
+#include "sim/report/isolation_page.h"
+#include "sim/report/text.h"
+#include "sim/report/witness.h"
+#include "sim/run/recheck.h"
+#include "sim/run/simulation.h"
+#include "tools/cli/check/doubts.h"
+#include "tools/cli/check/operations.h"
+#include "tools/cli/check/otherwise.h"
+#include "tools/cli/check/verdict.h"
+#include "tools/cli/check/weaker.h"
+#include "tools/cli/check/workload.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/progress.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/common/text.h"
+
+namespace seedbed {
+namespace {
+
+// What a history holds.
+struct Contents {
+  uint64_t operations = 0, ok = 0, fail = 0, info = 0;
+  uint64_t processes = 0, keys = 0, steps = 0, asides = 0;
+};
+
+Contents contents_of(const History& history) {
+  Contents contents{.operations = history.size(), .asides = history.parts().asides.size()};
+  std::unordered_set<uint32_t> processes;
+  std::unordered_set<std::string_view> keys;
+  std::vector<bool> touched(history.parts().values.size());  // keys of steps
+  for (const Entry& entry : history.entries()) {
+    processes.insert(number(entry.client));
+    contents.ok += entry.ok() ? 1 : 0;
+    contents.fail += entry.outcome() == Outcome::kFail ? 1 : 0;
+    contents.info += entry.outcome() == Outcome::kInfo ? 1 : 0;
+    if (!entry.is_transaction()) keys.insert(entry.operation.key);
+    for (const Step& step : history.steps(entry)) {
+      ++contents.steps;
+      touched[number(step.key)] = true;
+    }
+  }
+  for (uint32_t key = 0; key < touched.size(); ++key) {
+    if (touched[key]) keys.insert(history.text(ValueId{key}));
+  }
+  contents.processes = processes.size();
+  contents.keys = keys.size();
+  return contents;
+}
+
+Convention convention_of(const History& history, const HistoryCheckOptions& options) {
+  Convention convention = history.convention();
+  if (options.initial) {
+    convention.initial = *options.initial == "nil" ? std::nullopt : options.initial;
+  }
+  if (options.nil_read) {
+    if (*options.nil_read != "nothing" && *options.nil_read != "unknown") {
+      throw ConfigError(
+          fmt::format("--nil-read {}: expected nothing or unknown", *options.nil_read));
+    }
+    convention.nil_read = *options.nil_read == "unknown" ? Convention::NilRead::kUnknown
+                                                         : Convention::NilRead::kNothing;
+  }
+  if (options.failed_cas) {
+    if (*options.failed_cas != "mismatch" && *options.failed_cas != "no-effect") {
+      throw ConfigError(
+          fmt::format("--failed-cas {}: expected mismatch or no-effect", *options.failed_cas));
+    }
+    convention.failed_cas = *options.failed_cas == "mismatch" ? Convention::FailedCas::kMismatch
+                                                              : Convention::FailedCas::kNoEffect;
+  }
+  return convention;
+}
+
+std::string convention_text(const Convention& convention) {
+  const bool unknown = convention.nil_read == Convention::NilRead::kUnknown;
+  const bool mismatch = convention.failed_cas == Convention::FailedCas::kMismatch;
+  return fmt::format("at first {}; a read of nil {}; a failed cas {}",
+                     convention.initial ? in_quotes(*convention.initial) : "nothing",
+                     unknown ? "tells nothing" : "found nothing",
+                     mismatch ? "saw another value" : "had no effect");
+}
+
+Json findings_json(const std::vector<Finding>& findings) {
+  Json rows = Json::array();
+  for (const Finding& finding : findings) {
+    rows.push_back({{"name", info_of(finding.kind).name},
+                    {"fatal", finding.fatal()},
+                    {"file", finding.file},
+                    {"line", finding.places == Places::kLines ? Json(finding.place) : Json()},
+                    {"byte", finding.places == Places::kBytes ? Json(finding.place) : Json()},
+                    {"found", finding.found},
+                    {"expected", finding.expected},
+                    {"more", finding.more},
+                    {"text", to_string(finding)}});
+  }
+  return rows;
+}
+
+// What was read, and how.
+struct Reading {
+  std::string format;
+  HistoryReading content;
+  ObjectKind object = ObjectKind::kUnknown;
+  std::string_view workload;  // the object, if it has a checker of its own; else empty
+  Contents contents;
+  std::vector<std::string> notes;  // what is judged in other words than those of the file
+
+  std::string_view object_name() const { return workload.empty() ? to_string(object) : workload; }
+};
+
+void print_json(const HistoryFile& file, const Reading& reading, const Json& verdict) {
+  const History& history = *reading.content.history;
+  const Contents& contents = reading.contents;
+  Json json{{"history", file.path()},
+            {"format", reading.format},
+            {"object", reading.object_name()},
+            {"operations", {{"ok", contents.ok}, {"fail", contents.fail}, {"info", contents.info}}},
+            {"processes", contents.processes},
+            {"keys", contents.keys},
+            {"steps", contents.steps},
+            {"asides", contents.asides},
+            {"convention", convention_text(history.convention())},
+            {"judged_as", reading.notes},
+            {"findings", findings_json(reading.content.findings)}};
+  json.update(verdict);
+  fmt::print("{}", dump(json));
+}
+
+std::string contents_text(const Contents& contents) {
+  std::string text = fmt::format(
+      "{} of {} on {}: {} ok, {} fail, {} unknown", count_text(contents.operations, "operation"),
+      contents.processes == 1 ? "1 process" : count_text(contents.processes) + " processes",
+      count_text(contents.keys, "key"), count_text(contents.ok), count_text(contents.fail),
+      count_text(contents.info));
+  if (contents.steps > 0) text += fmt::format("; {}", count_text(contents.steps, "step"));
+  if (contents.asides > 0) {
+    text += fmt::format("; {} kept aside", count_text(contents.asides, "event"));
+  }
+  return text;
+}
+
+// What was read, below its verdict.
+Page page_of(const HistoryFile& file, const Reading& reading, std::string_view verdict,
+             const Context& context) {
+  const History& history = *reading.content.history;
+  Page page;
+  page.line(fmt::format("{}  {}: {} of {}", verdict_text(verdict, context.terminal),
+                        plain(file.name()), reading.format, reading.object_name()));
+  page.item("read", contents_text(reading.contents));
+  if (reading.workload.empty()) page.item("taken for", convention_text(history.convention()));
+  for (const std::string& note : reading.notes) page.item("judged as", note);
+  for (const Finding& finding : reading.content.findings) {
+    page.item("finding", to_string(finding));
+  }
+  if (reading.content.findings.empty()) page.item("findings", "none");
+  return page;
+}
+
+// A certificate cannot name a history that came from standard input.
+std::string verify_command(const HistoryFile& file, const std::string& certificate,
+                           const Context& context) {
+  return fmt::format("{} check --verify {}{}", context.called, shell_word(certificate),
+                     file.path() == kStandardInput ? " FILE" : "");
+}
+
+// Where the files are that were asked for, or why there are none.
+void add_files(Page* page, const HistoryFile& file, const HistoryCheckOptions& options,
+               const Opinion& opinion, const Context& context) {
+  if (options.certificate && opinion.certificate) {
+    page->verbatim("certificate", *options.certificate);
+    page->verbatim("", verify_command(file, *options.certificate, context));
+  } else if (options.certificate) {
+    page->item("certificate", "not written: nothing was decided");
+  }
+  if (options.html && opinion.example) {
+    page->verbatim("timeline", *options.html);
+  } else if (options.html) {
+    page->item("timeline", "not written: there is no violation to show");
+  }
+}
+
+void print_opinion(const HistoryFile& file, const Reading& reading, WeakOpinion opinion,
+                   const HistoryCheckOptions& options, const Context& context) {
+  if (options.json) return print_json(file, reading, opinion.json);
+  Page page = page_of(file, reading, opinion.verdict, context);
+  page.append(opinion.page.take());
+  fmt::print("{}", page.take());
+}
+
+Reading read(const HistoryFile& file, const HistoryCheckOptions& options) {
+  Reading reading;
+  if (file.is_trace() && !options.format) {
+    reading.format = kTraceFormat;
+    reading.content.history = history_of_trace(file);
+  } else {
+    const Format& format = format_of(file, options.format);
+    reading.format = format.name;
+    reading.content = read_history(file.input(), format);
+  }
+  return reading;
+}
+
+// Of our own run: who answered, and what was wrong at that time.
+std::vector<std::string> witness_of(const HistoryFile& file, const Entry& suspect,
+                                    const Context& context) {
+  TraceReader reader(file.bytes(), file.path());
+  const RecordedRun recorded = recorded_run(reader, context.protocols);
+  EventLog log(*recorded.scenario.protocol);
+  LeaderLog leaders(*recorded.scenario.protocol);
+  replay(reader, {&log, &leaders});
+  return witness(log.events(), leaders, node_names(recorded.scenario), suspect);
+}
+
+void write_file(const std::string& path, const std::string& text) {
+  OutputFile file(path);
+  file.write(text);
+  file.commit();
+}
+
+void write_files(const HistoryCheckOptions& options, const History& history,
+                 const Opinion& opinion) {
+  if (options.certificate && opinion.certificate) {
+    write_file(*options.certificate, to_text(*opinion.certificate));
+  }
+  if (options.html && opinion.example) {
+    write_file(*options.html, to_html(opinion.timeline(history)));
+  }
+}
+
+// What must not be typed together, before anything is read.
+void expect_that_they_go_together(const HistoryCheckOptions& options, Consistency consistency) {
+  if (options.order && *options.order != "lines" && *options.order != "times") {
+    throw ConfigError(fmt::format("--order {}: expected lines or times", *options.order));
+  }
+  if (options.order == "times" && options.certificate) {
+    throw ConfigError(
+        "--certificate: is verified in the order of the lines, not with --order times");
+  }
+  const std::string_view name = to_string(consistency);
+  for (const auto& [option, given] : {std::pair("--certificate", options.certificate.has_value()),
+                                      std::pair("--html", options.html.has_value())}) {
+    if (!given || consistency == Consistency::kLinearizable) continue;
+    throw ConfigError(
+        fmt::format("{}: there is none of --consistency {}, only of linearizable", option, name));
+  }
+  for (const auto& [option, given] :
+       {std::pair("--max-versions", options.max_versions.has_value()),
+        std::pair("--max-staleness", options.max_staleness.has_value())}) {
+    if (!given || consistency == Consistency::kStaleness) continue;
+    throw ConfigError(fmt::format("{}: needs --consistency staleness", option));
+  }
+}
+
+// Where a verdict rests on what the file does not say.
+void add_first_value(const std::optional<std::string>& first, WeakOpinion* opinion) {
+  if (!first) return;
+  const std::string text = fmt::format("{} was there at first: it passes with --initial {}",
+                                       in_quotes(*first), shell_word(*first));
+  opinion->page.item("unless", text);
+  opinion->json["message"] = opinion->json["message"].get<std::string>() + "; unless " + text;
+}
+
+// Writes the proof, or says why there is none: `missing`, if that is known.
+void add_proof(const HistoryFile& file, const std::string& path, std::string_view missing,
+               std::optional<IsolationCertificate> certificate, const Context& context,
+               WeakOpinion* opinion) {
+  if (!certificate) {
+    opinion->page.item(
+        "certificate",
+        fmt::format("not written: {}", missing.empty() ? "nothing was decided, or by too long a "
+                                                         "search"
+                                                       : missing));
+    return;
+  }
+  certificate->history = file.path();
+  write_file(path, to_text(*certificate));
+  opinion->json["certificate"] = to_text(*certificate);
+  opinion->page.verbatim("certificate", path);
+  opinion->page.verbatim("", verify_command(file, path, context));
+}
+
+WeakOpinion answer_levels(const HistoryFile& file, Reading& reading,
+                          const HistoryCheckOptions& options, const Context& context) {
+  const History& history = *reading.content.history;
+  const bool operations = reading.object != ObjectKind::kTransactions;
+  if (operations) reading.notes.emplace_back("each operation is a transaction");
+  LevelQuestion question(history, reading.object, options.model,
+                         options.certificate || options.html);
+  const LevelInfo& asked = *level_asked(history, options.consistency);
+  uint64_t steps = 0;
+  auto [opinion, verdict, by_steps] = within(
+      options.effort, default_isolation_steps(history), context.terminal,
+      [&](uint64_t max_steps) {
+        steps = max_steps;
+        IsolationOptions bounds{.max_steps = max_steps};
+        if (options.consistency) bounds.only = asked.level;  // the others may take much longer
+        return question.judge(asked, bounds);
+      },
+      [](const LevelsOpinion& opinion) {
+        return opinion.said.code == kExitInconclusive && opinion.verdict.evaluated > 0;
+      });
+  if (opinion.code == kExitFinding) {
+    add_first_value(question.kept_if_first(asked, {.max_steps = steps}), &opinion);
+  }
+  if (options.certificate) {
+    // Whoever verifies it reads operations by the convention of their format.
+    const bool unknown = operations && (options.nil_read || options.failed_cas);
+    const std::string_view missing = unknown    ? "it would not know --nil-read, nor --failed-cas"
+                                     : by_steps ? ""
+                                                : "there is none of orders of whole operations";
+    auto certificate = missing.empty()
+                           ? prove_isolation(question.transactions(), asked.level, steps)
+                           : std::nullopt;
+    if (certificate) certificate->format = reading.format;
+    add_proof(file, *options.certificate, missing, std::move(certificate), context, &opinion);
+  }
+  if (options.html) {
+    write_file(*options.html, to_html(question.transactions(), verdict, file.path()));
+    opinion.page.verbatim("page", *options.html);
+  }
+  return std::move(opinion);
+}
+
+WeakOpinion answer_linearizable(const HistoryFile& file, Reading& reading, const Model* model,
+                                const HistoryCheckOptions& options, const Context& context) {
+  History& history = *reading.content.history;
+  MinimiserLine line(context.terminal);
+  Opinion opinion = within(
+      options.effort, usual_steps(history), context.terminal,
+      [&](uint64_t steps) {
+        return judge(history, model, reading.object, steps,
+                     {.on_progress = [&](const CounterexampleProgress& now) { line.show(now); }});
+      },
+      [](const Opinion& opinion) { return opinion.outcome.status == CheckStatus::kInconclusive; });
+  line.clear();
+  opinion.message += unless(&history, options, opinion);
+  if (opinion.certificate) {
+    opinion.certificate->history = file.path();
+    opinion.certificate->format = reading.format;
+  }
+  if (opinion.example && reading.format == kTraceFormat) {
+    opinion.witness = witness_of(file, entry_of(history, opinion.example->suspect), context);
+  }
+  write_files(options, history, opinion);
+  WeakOpinion said{.verdict = opinion.verdict, .code = opinion.code};
+  if (options.json) {
+    said.json = verdict_json(history, opinion);
+    return said;
+  }
+  add_verdict(said.page, history, opinion);
+  if (opinion.example) said.page.blank();
+  add_files(&said.page, file, options, opinion, context);
+  return said;
+}
+
+bool asks_for_level(const HistoryCheckOptions& options) {
+  return options.consistency && find_level(*options.consistency) != nullptr;
+}
+
+// Levels of isolation have names of their own, which only transactions understand.
+Consistency consistency_asked(const HistoryCheckOptions& options) {
+  if (asks_for_level(options)) return Consistency::kLinearizable;
+  return consistency_from(options.consistency.value_or("linearizable"));
+}
+
+// Judges the history and writes the files that `options` ask for. Prints nothing but progress.
+WeakOpinion answer_question(const HistoryFile& file, Reading& reading,
+                            const HistoryCheckOptions& options, const Context& context) {
+  const History& history = *reading.content.history;
+  if (auto judged = judge_workload(history, file, options, context.terminal)) {
+    reading.workload = judged->object;
+    reading.contents.keys = judged->keys;
+    return std::move(judged->opinion);
+  }
+  const Consistency consistency = consistency_asked(options);
+  const bool transactions = reading.object == ObjectKind::kTransactions && !options.model;
+  if (asks_for_level(options) || (transactions && consistency != Consistency::kStaleness)) {
+    return answer_levels(file, reading, options, context);
+  }
+  const Model* model = model_for(options.model, reading.object);
+  if (options.negative_balances) {
+    if (model != &bank_model()) {
+      throw ConfigError(fmt::format(
+          "--allow-negative-balances: needs accounts of a bank, judged by the model bank, and {}",
+          model == nullptr ? fmt::format("the file has {}", to_string(reading.object))
+                           : fmt::format("this is judged by {}", model->name)));
+    }
+    model = &indebted_bank_model();
+  }
+  if (consistency == Consistency::kSequential) {
+    return judge_sequential(history, model, reading.object);
+  }
+  if (consistency == Consistency::kStaleness) {
+    return judge_staleness(history, model, reading.object,
+                           bounds_from(options.max_versions, options.max_staleness), file.name());
+  }
+  return answer_linearizable(file, reading, model, options, context);
+}
+
+// The fields of a verdict that is withheld: its evidence is emptied.
+Json without_verdict(Json json, const std::string& reason) {
+  for (const char* name : {"counterexample", "certificate"}) {
+    if (json.contains(name)) json[name] = nullptr;
+  }
+  for (const char* name : {"facts", "witness", "order", "anomalies", "levels"}) {
+    if (json.contains(name)) json[name].clear();
+  }
+  json["verdict"] = "inconclusive";
+  json["message"] = reason;
+  return json;
+}
+
+// As answer_question(), unless the verdict rests on how the file was read (check_doubts.h).
+WeakOpinion answer_with_doubts(const HistoryFile& file, Reading& reading,
+                               const HistoryCheckOptions& options, const Context& context) {
+  HistoryCheckOptions quiet = options;
+  quiet.certificate.reset();
+  quiet.html.reset();
+  const QuietJudge judge_quietly = [&](History history) {
+    Reading other{.format = reading.format, .object = reading.object};
+    other.content.history = std::move(history);
+    return answer_question(file, other, quiet, context).code;
+  };
+  const History& history = *reading.content.history;
+  const std::string reason =
+      reason_to_withhold(history, reading.content.findings, options, judge_quietly);
+  WeakOpinion opinion = answer_question(file, reading, reason.empty() ? options : quiet, context);
+  if (!reason.empty()) {
+    WeakOpinion withheld{.json = without_verdict(std::move(opinion.json), reason)};
+    withheld.page.item("because", reason);
+    if (options.certificate) withheld.page.item("certificate", "not written: nothing was decided");
+    if (options.html) withheld.page.item("page", "not written: nothing was decided");
+    return withheld;
+  }
+  if (opinion.code != kExitFinding) return opinion;
+  if (const std::string hint = passes_in_time_order(history, options, judge_quietly);
+      !hint.empty()) {
+    opinion.page.item("unless", hint);
+    if (options.json)
+      opinion.json["message"] = opinion.json.value("message", "") + "; unless " + hint;
+  }
+  return opinion;
+}
+
+}  // namespace
+
+int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
+                  const Context& context) {
+  expect_that_they_go_together(options, consistency_asked(options));
+  Reading reading = read(file, options);
+  if (!reading.content.history) {
+    for (const Finding& finding : reading.content.findings) {
+      fmt::print(stderr, "{}: {}: {}\n", context.program.name,
+                 finding.fatal() ? "error" : "warning", printable(to_string(finding)));
+    }
+    return kExitUsage;
+  }
+  History& history = *reading.content.history;
+  history.set_convention(convention_of(history, options));
+  reading.contents = contents_of(history);
+  if (options.order == "times") {
+    if (!history.has_times() || history.order() != Order::kRealTime) {
+      throw ConfigError(fmt::format(
+          "--order times: not every event of {} has a whole number for its time", file.name()));
+    }
+    history = in_time_order(std::move(history));
+    reading.notes.emplace_back("events are in the order of their times");
+  }
+  ModelWords words = in_model_words(std::move(history));
+  history = std::move(words.history);
+  reading.notes.insert(reading.notes.end(), words.notes.begin(), words.notes.end());
+  reading.object = object_of(history);
+  WeakOpinion opinion = answer_with_doubts(file, reading, options, context);
+  const ExitCode code = opinion.code;
+  print_opinion(file, reading, std::move(opinion), options, context);
+  return code;
+}
+
+}  // namespace seedbed

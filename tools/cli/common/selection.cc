@@ -1,0 +1,126 @@
+#include "tools/cli/common/selection.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "sim/child/command.h"
+#include "sim/core/check.h"
+#include "sim/run/field_place.h"
+
+namespace seedbed {
+
+void SelectionArguments::add_to(CLI::App& verb) {
+  verb.add_option("--mutant", mutant, "Switch this planted bug on (seedbed list mutants)")
+      ->type_name("NAME");
+  verb.add_option("--set", settings,
+                  "Change a field of the scenario, as in workload.operations=50;\n"
+                  "may be given several times (seedbed list options)")
+      ->type_name("PATH=VALUE")
+      ->allow_extra_args(false);
+  verb.add_option("--command", command, "Each server is this program, in any language")
+      ->type_name("PROGRAM");
+  verb.add_flag("--real-time", real_time, "For a program with timers of its own; not reproducible");
+  verb.add_option("--scenarios", directory, "Look up scenarios there, and nowhere else")
+      ->type_name("DIR");
+}
+
+namespace {
+
+// On stderr, since the run goes on.
+void warn_of_doubts(const Scenario& scenario, const SelectionArguments& arguments,
+                    std::string_view text, std::string_view place, const Context& context) {
+  for (const Doubt& doubt : doubts_about(scenario)) {
+    const std::string name = doubt.field.substr(0, doubt.field.find('['));
+    const bool typed =
+        std::any_of(arguments.settings.begin(), arguments.settings.end(),
+                    [&](const std::string& setting) { return setting.starts_with(name); });
+    fmt::print(stderr, "{}: warning: {}: {}\n", context.program.name,
+               typed ? "--set" : place_of_field(text, place, doubt.field), doubt.what);
+  }
+}
+
+// A command in a file starts beside that file, and one that was typed starts here.
+void locate_command(const SelectionArguments& arguments, const std::filesystem::path& file,
+                    Selection& selection) {
+  run::Scenario& data = selection.scenario.data;
+  if (arguments.command) {
+    data.set_command(*arguments.command);
+    data.clear_directory();
+    selection.options += " --command " + shell_word(*arguments.command);
+    if (data.command().empty()) throw ConfigError("--command is empty: name a program");
+    validate(selection.scenario, "--command");
+  } else if (!data.command().empty()) {
+    data.set_directory((file.parent_path() / data.directory()).string());
+  }
+  if (arguments.real_time) {
+    data.set_real_time(true);
+    selection.options += " --real-time";
+  }
+}
+
+void require_runnable(const run::Scenario& data, std::string_view place) {
+  if (data.command().empty()) {
+    if (data.real_time()) throw ConfigError("real time is for programs: name one with --command");
+    return;
+  }
+  const std::string complaint =
+      complaint_about({.line = data.command(), .directory = data.directory()});
+  if (!complaint.empty()) throw ConfigError(fmt::format("{}: {}", place, complaint));
+}
+
+}  // namespace
+
+Selection select(const Context& context, const SelectionArguments& arguments,
+                 const std::string& wanted) {
+  const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
+  const std::string text = plain_text(read_file(file.path));
+  const std::string place =
+      file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
+  Selection selection{.scenario = parse_scenario(text, file.name, place, context.protocols)};
+  selection.file = file.path.string();
+  const std::string& where = file.found_from_everywhere ? file.name : file.path.string();
+  selection.program = shell_word(context.command());
+  selection.where = shell_word(where);
+  if (arguments.mutant) {
+    set_mutant(selection.scenario, *arguments.mutant);
+    selection.options = " --mutant " + shell_word(*arguments.mutant);
+  }
+  locate_command(arguments, place, selection);
+  set_fields(selection.scenario, arguments.settings);
+  for (const std::string& setting : arguments.settings) {
+    if (!selection.changes.empty()) selection.changes += ' ';
+    selection.changes += "--set " + shell_word(setting);
+  }
+  if (!selection.changes.empty()) selection.options += ' ' + selection.changes;
+  selection.arguments = selection.where + selection.options;
+  require_runnable(selection.scenario.data,
+                   arguments.command ? "--command" : place_of_field(text, place, "command"));
+  warn_of_doubts(selection.scenario, arguments, text, place, context);
+  return selection;
+}
+
+std::string Selection::reproduce(uint64_t seed) const {
+  return fmt::format("{} run {} --seed {}", program, arguments, seed_text(seed));
+}
+
+std::string Selection::reproduce_twice(uint64_t seed) const {
+  return fmt::format("{} run {} --seed {} --twice", program, arguments, seed_text(seed));
+}
+
+std::string seed_text(uint64_t seed) { return fmt::format("{}", seed); }
+
+std::string shell_word(std::string_view word) {
+  bool plain = !word.empty();
+  for (const char c : word) {
+    plain &= std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+             std::string_view("/._-+=:,@%").find(c) != std::string_view::npos;
+  }
+  if (plain) return std::string(word);
+  std::string quoted = "'";
+  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+}  // namespace seedbed

@@ -1,0 +1,102 @@
+#include "tools/cli/common/text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include "sim/explore/campaign/expectation.h"
+#include "sim/explore/reproducer/roles.h"
+#include "sim/report/report.h"
+#include "sim/report/sections.h"
+#include "sim/report/text.h"
+#include "sim/report/waits.h"
+#include "sim/run/simulation.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/selection.h"
+
+namespace seedbed {
+
+ReportInput report_input(const Scenario& scenario, const RunResult& result,
+                         const ReportFacts& facts, const Context& context) {
+  const Setup planned = make_setup(scenario);
+  const Setup present = make_setup(scenario, facts.script);
+  std::vector<NextStep> next = facts.next;
+  // The usual steps run the seed again, which gives another run than the script.
+  if (next.empty() && facts.script != nullptr && !facts.trace_path.empty()) {
+    next.push_back(
+        {fmt::format("{} show {}", context.called, facts.trace_path), "read its events"});
+  }
+  return {
+      .result = result,
+      .protocol = *scenario.protocol,
+      .node_names = node_names(scenario),
+      .parts = roles_in_run(scenario, facts.script),
+      .servers = planned.servers.size(),
+      .events = facts.events,
+      .reproduce = facts.reproduce,
+      .revision = context.program.revision,
+      .trace_path = facts.trace_path,
+      .program = context.called,
+      .arguments = facts.arguments,
+      .wall = facts.wall,
+      .next = std::move(next),
+      .schedule = facts.script == nullptr ? std::vector<std::string>() : schedule_of(*facts.script),
+      .passes_without = facts.passes_without,
+      .kept_bug = kept_bug(scenario, context),
+      .record_path = facts.record_path,
+      .small = facts.small,
+      .services = planned.services.size(),
+      .reproducible = facts.reproducible,
+      .absent_servers = planned.servers.size() - present.servers.size(),
+      .absent_clients = planned.clients.size() - present.clients.size()};
+}
+
+void add_waits(Json& json, const ReportInput& input) {
+  if (!lacks_progress(input.result)) return;
+  Json servers = Json::array();
+  for (const ServerWaits& server : waits_of_servers(input)) {
+    servers.push_back({{"server", node_name(input, server.node)},
+                       {"state", server.state},
+                       {"waits", server.waits}});
+  }
+  json["waits"] = std::move(servers);
+}
+
+std::string result_text(const Scenario& scenario, const RunResult& result, const ReportFacts& facts,
+                        const Context& context) {
+  return render(report_input(scenario, result, facts, context),
+                {.colour = context.terminal.colour}) +
+         expectation_text(scenario, result);
+}
+
+std::string expectation_text(const Scenario& scenario, const RunResult& result) {
+  std::string text;
+  const Judgement judgement = judge(scenario, result);
+  if (!judgement.expected_verdict && expected_verdict(scenario) != to_string(Verdict::kPass)) {
+    text += fmt::format("  expected    {}\n", expected_verdict(scenario));
+  }
+  if (!judgement.unreached.empty()) {
+    text += fmt::format("  missing     required, but not reached: {}\n",
+                        enumerate(judgement.unreached));
+  }
+  return text;
+}
+
+std::vector<std::string> drawn_in(const Scenario& resolved) {
+  return {resolved.data.drawn().begin(), resolved.data.drawn().end()};
+}
+
+std::string verdict_text(std::string_view verdict, const Terminal& terminal) {
+  std::string word(verdict);
+  std::transform(word.begin(), word.end(), word.begin(),
+                 [](unsigned char c) { return std::toupper(c); });
+  const bool good = verdict == "pass" || verdict == "measured";
+  const Colour colour = good                        ? Colour::kGreen
+                        : verdict == "inconclusive" ? Colour::kYellow
+                                                    : Colour::kRed;
+  return terminal.paint(colour, word);
+}
+
+}  // namespace seedbed

@@ -1,0 +1,18 @@
+// hunt --record and --shrink: a reproducer for each kind of finding.
+#pragma once
+
+#include "tools/cli/common/context.h"
+#include "tools/cli/hunt/arguments.h"
+#include "tools/cli/hunt/report.h"
+
+namespace seedbed {
+
+// Whether it ended in a verdict: a crash, a hang or nondeterminism has no script.
+bool can_be_recorded(const CampaignFinding& finding);
+
+// Records the first seed of each group of findings in the folder, and shrinks it if asked to. Says
+// on stderr what it wrote. What died or hung has nothing to record: the line that runs it again is
+// in the hunt's own report. Throws ConfigError if the folder cannot be made.
+void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Context& context);
+
+}  // namespace seedbed

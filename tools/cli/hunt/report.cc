@@ -1,0 +1,442 @@
+#include "tools/cli/hunt/report.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "sim/explore/campaign/groups.h"
+#include "sim/report/sections.h"
+#include "sim/report/text.h"
+#include "sim/run/defaults.h"
+#include "tools/cli/common/progress.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/text.h"
+#include "tools/cli/hunt/checks.h"
+#include "tools/cli/hunt/record.h"
+
+namespace seedbed {
+namespace {
+
+constexpr size_t kLostShown = 5;
+
+// Seeds that a hunt which died was running, and that nobody has run since.
+std::vector<uint64_t> unfinished(const Hunt& hunt, size_t scenario) {
+  if (hunt.options.kept.empty()) return {};
+  std::vector<uint64_t> seeds;
+  const uint64_t first = hunt.options.first_seed;
+  const uint64_t last = first + (hunt.options.seeds - 1);
+  const bool all_were_run = hunt.result.runs == hunt.result.planned;
+  for (const uint64_t seed : hunt.options.kept[scenario].unfinished) {
+    if (!all_were_run || seed < first || seed > last) seeds.push_back(seed);
+  }
+  return seeds;
+}
+
+std::string lost_sentence(const Hunt& hunt, const LostSeeds& seeds) {
+  const std::string which =
+      seeds.first == seeds.last
+          ? fmt::format("seed {}", seed_text(seeds.first))
+          : fmt::format("seeds {} to {}", seed_text(seeds.first), seed_text(seeds.last));
+  return fmt::format("nothing is known of {} of {}, which should have been run", which,
+                     hunt.selections[seeds.scenario].scenario.name);
+}
+
+Json lost_json(const Hunt& hunt) {
+  Json lost = Json::array();
+  for (const LostSeeds& seeds : hunt.result.lost) {
+    const Selection& selection = hunt.selections[seeds.scenario];
+    lost.push_back({{"scenario", selection.scenario.name},
+                    {"first_seed", seeds.first},
+                    {"last_seed", seeds.last},
+                    {"reproduce", selection.reproduce(seeds.first)}});
+  }
+  return lost;
+}
+
+std::string headline(const Hunt& hunt, const Terminal& terminal) {
+  const CampaignResult& result = hunt.result;
+  const std::string failed = terminal.paint(Colour::kRed, "FAILED");
+  if (!result.failure.empty() || !result.lost.empty()) return failed;
+  if (result.interrupted) return terminal.paint(Colour::kYellow, "INTERRUPTED");
+  if (result.nondeterministic > 0) return terminal.paint(Colour::kRed, "NONDETERMINISM");
+  if (result.unexpected > result.inconclusive) return terminal.paint(Colour::kRed, "FOUND");
+  if (has_failed(result)) return failed;  // nothing was found, and it cannot be kept
+  const bool planted = !hunt.selections.front().scenario.mutant.empty();
+  if (planted && result.unexpected == 0 && result.runs > 0) {
+    return terminal.paint(Colour::kYellow, "NOT CAUGHT");
+  }
+  if (!result.missing.empty()) return terminal.paint(Colour::kYellow, "INCOMPLETE");
+  if (result.unexpected > 0 || result.runs == 0) return verdict_text("inconclusive", terminal);
+  return verdict_text("pass", terminal);
+}
+
+// What happened, with how often: the rarest first. So many lines of it.
+std::string rarest_first(Tally tally, size_t lines) {
+  std::stable_sort(tally.begin(), tally.end(),
+                   [](const auto& a, const auto& b) { return a.second < b.second; });
+  return list_text(tally_entries(tally), lines * (report_width() - 14) - 20 * lines);
+}
+
+// A message may have several lines: where two runs parted, and what led there.
+void add_message(Page& page, const std::string& message) {
+  constexpr int kMostLines = 24;
+  std::istringstream lines(message);
+  int shown = 0;
+  for (std::string line; std::getline(lines, line);) {
+    if (++shown > kMostLines) return page.line("    ...");
+    page.hanging(std::string(4 + std::min(line.find_first_not_of(' '), line.size()), ' '),
+                 std::string_view(line).substr(std::min(line.find_first_not_of(' '), line.size())));
+  }
+}
+
+void add_group(Page& page, const Hunt& hunt, const Group& group) {
+  const CampaignFinding& finding = *group.first;
+  const Selection& selection = hunt.selections[finding.scenario];
+  page.blank();
+  page.hanging(fmt::format("  {}  ", finding.verdict),
+               fmt::format("{}{}  {}{}", selection.scenario.name,
+                           finding.check.empty() ? "" : "  [" + finding.check + "]",
+                           count_text(group.count, "seed"),
+                           group.faults.empty()
+                               ? ""
+                               : fmt::format(", all under {}", fmt::join(group.faults, ", "))));
+  add_message(page, fmt::format("seed {}: {}", seed_text(finding.seed), finding.message));
+  const std::vector<std::string> drawn = drawn_for(selection, finding.seed);
+  if (!drawn.empty()) page.hanging("    drawn: ", fmt::format("{}", fmt::join(drawn, ", ")));
+  if (group.checks.size() > 1) {
+    page.paragraph(4, "noticed by " + list_text(tally_entries(group.checks), report_width() - 16));
+  }
+  page.line("    " + reproduce_line(selection, finding));
+}
+
+// As many as a screen has room for.
+void add_findings(Page& page, const Hunt& hunt) {
+  constexpr size_t kMostLines = 20;
+  const std::vector<Group> groups = groups_of(hunt);
+  size_t shown = 0;
+  for (size_t lines = 0; shown < groups.size(); ++shown) {
+    Page one;
+    add_group(one, hunt, groups[shown]);
+    const std::string text = one.take();
+    lines += static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
+    if (shown > 0 && lines > kMostLines) break;
+    page.append(text);
+  }
+  if (shown == groups.size()) return;
+  page.blank();
+  page.line(fmt::format("  and {} more kinds (--json names them all)", groups.size() - shown));
+}
+
+std::string verdicts_text(const EndingCounts& endings) {
+  std::string text;
+  for (const auto& [name, count] : endings.tally()) {
+    if (count == 0) continue;
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, count_text(count));
+  }
+  return text;
+}
+
+// What was there before, and where it is kept.
+void add_store(Page& page, const Hunt& hunt) {
+  const CampaignResult& result = hunt.result;
+  if (result.runs_before > 0) {
+    const bool endless = hunt.options.seeds >= kEndlessSeeds;
+    page.item("before",
+              fmt::format(
+                  "{}{} were run before", count_text(result.runs_before),
+                  endless ? " seeds" : fmt::format(" of {}", count_text(result.planned, "seed"))));
+  }
+  const ScenarioTotals totals = result.totals();
+  if (totals.runs() != result.runs) {
+    page.item("in all", fmt::format("{} of this revision: {}", count_text(totals.runs(), "run"),
+                                    verdicts_text(totals.endings)));
+  }
+  for (size_t i = 0; i < hunt.selections.size(); ++i) {
+    for (const uint64_t seed : unfinished(hunt, i)) {
+      page.item("unfinished", "a hunt died while it ran this seed:");
+      page.verbatim("", hunt.selections[i].reproduce(seed));
+    }
+  }
+  if (!hunt.store.empty()) page.verbatim("store", hunt.store);
+}
+
+// The run in which clients got least done, if all are of one scenario; of others --json tells.
+void add_served(Page& page, const Hunt& hunt) {
+  const LeastServed& least = hunt.result.least_served.front();
+  if (hunt.selections.size() > 1 || least.ok == UINT64_MAX || least.planned == 0) return;
+  const Scenario scenario = resolve(hunt.selections.front().scenario, least.seed);
+  page.item("served", fmt::format("at least {} % of the operations in each run; {} % are required",
+                                  std::min<uint64_t>(least.ok * 100 / least.planned, 100),
+                                  VALUE_OR_DEFAULT(scenario.data.workload(), minimum_ok_percent)));
+}
+
+Json served_json(const Hunt& hunt) {
+  Json served = Json::array();
+  for (size_t i = 0; i < hunt.result.least_served.size(); ++i) {
+    const LeastServed& least = hunt.result.least_served[i];
+    if (least.ok == UINT64_MAX) continue;
+    const Scenario& scenario = hunt.selections[i].scenario;
+    served.push_back({{"scenario", scenario.name},
+                      {"seed", least.seed},
+                      {"ok", least.ok},
+                      {"planned", least.planned}});
+  }
+  return served;
+}
+
+Json finding_json(const Selection& selection, const CampaignFinding& finding) {
+  return {{"scenario", selection.scenario.name},
+          {"seed", finding.seed},
+          {"mutant", selection.scenario.mutant},
+          {"verdict", finding.verdict},
+          {"check", finding.check},
+          {"message", finding.message},
+          {"reproduce", reproduce_line(selection, finding)},
+          {"faults", faults_of(finding)},
+          {"broken", finding.broken},
+          {"drawn", drawn_for(selection, finding.seed)}};
+}
+
+bool is_caught(const Hunt& hunt) {
+  const auto& findings = hunt.result.findings;
+  return std::any_of(findings.begin(), findings.end(), tells_of_a_bug);
+}
+
+// Whether the planted bug showed; null: none was planted.
+Json caught_json(const Hunt& hunt) {
+  if (hunt.selections.front().scenario.mutant.empty()) return nullptr;
+  return is_caught(hunt);
+}
+
+// Of the seeds that the hunt asked for, as `nondeterministic` is.
+uint64_t runs_twice(const Hunt& hunt) {
+  uint64_t runs = 0;
+  for (const CheckCounts& counts : hunt.result.checks) runs += counts.run_twice();
+  return runs;
+}
+
+Json cumulative_json(const ScenarioTotals& totals) {
+  return {{"runs", totals.runs()},
+          {"verdicts", to_json(totals.endings.tally())},
+          {"core_ns", totals.core_time.count()}};
+}
+
+}  // namespace
+
+Json hunt_json(const Hunt& hunt, std::string_view revision) {
+  const CampaignResult& result = hunt.result;
+  Json scenarios = Json::array();
+  for (const Selection& selection : hunt.selections) scenarios.push_back(selection.scenario.name);
+  Json failures = Json::array();
+  for (const CampaignFinding& finding : result.findings) {
+    failures.push_back(finding_json(hunt.selections[finding.scenario], finding));
+  }
+  Json groups = Json::array();
+  for (const Group& group : groups_of(hunt)) {
+    groups.push_back(finding_json(hunt.selections[group.first->scenario], *group.first));
+    groups.back()["count"] = group.count;
+    groups.back()["checks"] = to_json(group.checks);
+    groups.back()["faults_of_all"] = group.faults;
+  }
+  Json left = Json::array();
+  for (size_t i = 0; i < hunt.selections.size(); ++i) {
+    for (const uint64_t seed : unfinished(hunt, i)) {
+      left.push_back({{"scenario", hunt.selections[i].scenario.name},
+                      {"seed", seed},
+                      {"reproduce", hunt.selections[i].reproduce(seed)}});
+    }
+  }
+  const ScenarioTotals totals = result.totals();
+  return {{"scenarios", std::move(scenarios)},
+          {"revision", revision},
+          {"runs", result.runs},
+          {"planned", result.planned},
+          {"runs_before", result.runs_before},
+          {"interrupted", result.interrupted},
+          {"verdicts", to_json(result.endings.tally())},
+          {"run_twice", runs_twice(hunt)},
+          {"nondeterministic", result.nondeterministic},
+          {"failures", std::move(failures)},
+          {"groups", std::move(groups)},
+          {"missing", result.missing},
+          {"unfinished", std::move(left)},
+          {"lost", lost_json(hunt)},
+          {"failure", why_it_failed(hunt)},
+          {"faults", to_json(totals.faults)},
+          {"probes", to_json(totals.probes)},
+          {"least_served", served_json(hunt)},
+          {"events", totals.events},
+          {"wall_ns", result.elapsed.count()},
+          {"runs_per_core_second", result.runs_per_core_second()},
+          {"cumulative", cumulative_json(totals)},
+          {"store", hunt.store.empty() ? Json(nullptr) : Json(hunt.store)},
+          {"caught", caught_json(hunt)},
+          {"written", hunt.files},
+          {"checks", check_tallies_json(hunt)}};
+}
+
+std::vector<Group> groups_of(const Hunt& hunt) {
+  Kinship kinship;
+  for (const Selection& selection : hunt.selections) {
+    const auto same = [&](const Selection& one) {
+      return one.scenario.protocol == selection.scenario.protocol;
+    };
+    const auto first = std::find_if(hunt.selections.begin(), hunt.selections.end(), same);
+    kinship.code.push_back(static_cast<size_t>(first - hunt.selections.begin()));
+    kinship.one_bug.push_back(!selection.scenario.mutant.empty());
+  }
+  return group_findings(hunt.result.findings, kinship);
+}
+
+std::string why_it_failed(const Hunt& hunt) {
+  const CampaignResult& result = hunt.result;
+  if (!result.failure.empty()) return result.failure;
+  if (!result.store_failure.empty()) return result.store_failure;
+  const std::vector<std::string> lost = lost_sentences(hunt);
+  return lost.empty() ? std::string() : lost.front();
+}
+
+bool has_failed(const CampaignResult& result) {
+  return !result.failure.empty() || !result.store_failure.empty() || !result.lost.empty();
+}
+
+std::vector<std::string> lost_sentences(const Hunt& hunt) {
+  std::vector<std::string> sentences;
+  for (const LostSeeds& seeds : hunt.result.lost) {
+    sentences.push_back(fmt::format("{}: {}", lost_sentence(hunt, seeds),
+                                    hunt.selections[seeds.scenario].reproduce(seeds.first)));
+    if (sentences.size() == kLostShown) break;
+  }
+  return sentences;
+}
+
+std::string reproduce_line(const Selection& selection, const CampaignFinding& finding) {
+  return finding.verdict == "nondeterminism" ? selection.reproduce_twice(finding.seed)
+                                             : selection.reproduce(finding.seed);
+}
+
+std::vector<std::string> drawn_for(const Selection& selection, uint64_t seed) {
+  if (selection.scenario.data.draw().empty()) return drawn_in(selection.scenario);
+  return drawn_in(resolve(selection.scenario, seed));
+}
+
+std::string seeds_text(const Hunt& hunt) {
+  const CampaignOptions& options = hunt.options;
+  if (options.seeds >= kEndlessSeeds) return fmt::format("from {} on", options.first_seed);
+  return fmt::format("{}..{}", options.first_seed, options.first_seed + (options.seeds - 1));
+}
+
+namespace {
+
+void add_coverage(Page& page, const Hunt& hunt) {
+  const ScenarioTotals totals = hunt.result.totals();
+  const std::string faults = rarest_first(totals.faults, 3);
+  page.item("faults", faults.empty() ? "none fired" : faults);
+  if (totals.probes.empty()) return;
+  const auto reached = std::count_if(totals.probes.begin(), totals.probes.end(),
+                                     [](const auto& probe) { return probe.second > 0; });
+  page.item("probes",
+            fmt::format("{} reached; the rarest: {}", reached, rarest_first(totals.probes, 3)));
+}
+
+// The same hunt over four times as many seeds.
+std::string longer(const Hunt& hunt, const Context& context) {
+  std::string scenarios;
+  for (const Selection& selection : hunt.selections) {
+    scenarios += (scenarios.empty() ? "" : " ") + selection.where;
+  }
+  const CampaignOptions& options = hunt.options;
+  const uint64_t last = options.first_seed + 4 * options.seeds - 1;
+  const std::string seeds =
+      options.first_seed == 1 ? seed_text(last) : fmt::format("{}..{}", options.first_seed, last);
+  return fmt::format("{} hunt {}{} --seeds {}", context.called, scenarios,
+                     hunt.selections.front().options, seeds);
+}
+
+std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
+  const CampaignResult& result = hunt.result;
+  std::vector<NextStep> steps;
+  if (result.interrupted || has_failed(result)) return steps;
+  const auto found = std::find_if(result.findings.begin(), result.findings.end(), tells_of_a_bug);
+  if (found != result.findings.end() && can_be_recorded(*found)) {
+    const Selection& selection = hunt.selections[found->scenario];
+    if (selection.scenario.data.real_time()) return steps;
+    steps.push_back({fmt::format("{} run {} --seed {} --record run.repro", context.called,
+                                 selection.arguments, seed_text(found->seed)),
+                     "write down what went wrong in a run"});
+    steps.push_back({fmt::format("{} shrink run.repro --out small.repro", context.called),
+                     "leave out all that it does not need"});
+    return steps;
+  }
+  const Scenario& scenario = hunt.selections.front().scenario;
+  if (!scenario.mutant.empty() && is_kept(scenario.mutant, context)) {
+    steps.push_back({fmt::format("{} replay {}", context.called, scenario.mutant),
+                     "see a kept run in which the planted bug shows"});
+  }
+  if (!result.missing.empty() && hunt.options.seeds < kEndlessSeeds / 4) {
+    steps.push_back({longer(hunt, context), "more seeds reach more"});
+  }
+  return steps;
+}
+
+// Whether the same command goes on where this one was interrupted.
+std::string how_to_go_on(const Hunt& hunt) {
+  if (!hunt.selections.front().scenario.data.command().empty()) {
+    return "the same command begins anew, since the program may have changed; --seeds A..B takes "
+           "others";
+  }
+  if (hunt.store.empty()) {
+    return "the same command begins anew, since results were not kept; with --store FILE it would "
+           "go on";
+  }
+  if (hunt.options.seeds >= kEndlessSeeds) return "the same command goes on with other seeds";
+  return "the same command goes on where this one was interrupted";
+}
+
+}  // namespace
+
+std::string hunt_text(const Hunt& hunt, const Context& context) {
+  const CampaignResult& result = hunt.result;
+  std::string names;
+  for (const Selection& selection : hunt.selections) {
+    names += (names.empty() ? "" : " ") + selection.scenario.name;
+  }
+  const std::string& mutant = hunt.selections.front().scenario.mutant;
+  Page page;
+  const std::string word = headline(hunt, Terminal());
+  page.hanging(word + "  ",
+               fmt::format("{}{}  {}, seeds {}", names, mutant.empty() ? "" : "  mutant " + mutant,
+                           count_text(result.runs, "run"), seeds_text(hunt)));
+  qualifications(page, *hunt.selections.front().scenario.protocol, result.totals().probes);
+  add_findings(page, hunt);
+  page.blank();
+  for (size_t i = 0; i < std::min(result.lost.size(), kLostShown); ++i) {
+    page.item("lost", lost_sentence(hunt, result.lost[i]));
+    page.verbatim("", hunt.selections[result.lost[i].scenario].reproduce(result.lost[i].first));
+  }
+  for (const std::string& sentence : result.missing) page.item("missing", sentence);
+  page.item("verdicts", result.runs == 0 ? "none" : verdicts_text(result.endings));
+  add_served(page, hunt);
+  add_store(page, hunt);
+  add_check_tallies(page, hunt);
+  add_coverage(page, hunt);
+  page.item("run twice", fmt::format("{}, {} of them differed", count_text(runs_twice(hunt)),
+                                     count_text(result.nondeterministic)));
+  page.item(
+      "speed",
+      fmt::format("{} events, {:.0f} runs per core-second, {}", count_text(result.totals().events),
+                  result.runs_per_core_second(),
+                  duration_text(std::chrono::duration_cast<std::chrono::seconds>(result.elapsed))));
+  for (const std::string& file : hunt.files) page.verbatim("written", file);
+  if (result.interrupted) page.item("to go on", how_to_go_on(hunt));
+  const std::vector<NextStep> steps = steps_after(hunt, context);
+  if (!steps.empty()) {
+    page.blank();
+    next_steps(page, steps);
+  }
+  return headline(hunt, context.terminal) + page.take().substr(word.size());
+}
+
+}  // namespace seedbed

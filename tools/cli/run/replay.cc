@@ -1,0 +1,282 @@
+// seedbed replay: a recorded run, run again and compared event by event; or a reproducer, which
+// says in text what is to go wrong.
+//
+// It is run twice: once as it was recorded, and once in memory that is laid out and filled
+// differently, after the first has left behind whatever it leaves. Code that depends on addresses,
+// on memory that it has not written, or on an earlier run shows one of these times.
+#include <fmt/format.h>
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "sim/explore/campaign/expectation.h"
+#include "sim/explore/record.h"
+#include "sim/report/event_log.h"
+#include "sim/report/sections.h"
+#include "sim/run/recheck.h"
+#include "sim/trace/diff.h"
+#include "tools/cli/common/context.h"
+#include "tools/cli/common/crash.h"
+#include "tools/cli/common/from_outside.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/common/text.h"
+#include "tools/cli/common/trace_file.h"
+
+namespace seedbed {
+namespace {
+
+struct ReplayArguments {
+  std::string trace;  // or a reproducer
+  std::optional<std::string> new_trace;
+  bool json = false;
+};
+
+struct Replayed {
+  RunResult result;
+  std::string trace;  // of that run
+  std::optional<Divergence> divergence;
+};
+
+void require_whole(TraceReader& reader) {
+  TraceEvent event;
+  while (reader.next(&event)) {
+  }
+  if (!reader.complete()) {
+    throw ConfigError(fmt::format("{}; record it again with seed {}", reader.ending(),
+                                  seed_text(reader.header().seed())));
+  }
+}
+
+const run::Script* script_of(const RecordedRun& recorded) {
+  return recorded.script ? &*recorded.script : nullptr;
+}
+
+// Runs with these options, and writes the trace that --trace asks for, if any.
+RunResult run_and_trace(const Scenario& scenario, uint64_t seed, RunOptions options,
+                        OutputFile* trace, const Context& context) {
+  Runner runner;
+  if (trace == nullptr) return runner.run(scenario, seed, options);
+  return record_run(
+      runner, scenario, seed, provenance(context),
+      [trace](std::string_view bytes) { trace->write(bytes); }, std::move(options));
+}
+
+Replayed run_again(const RecordedRun& recorded, const TraceFile& original) {
+  constexpr uint64_t kOtherMemory = 0x9e3779b9;
+  Replayed replayed;
+  Runner runner;
+  for (const uint64_t salt : {uint64_t{0}, kOtherMemory}) {
+    std::string& trace = replayed.trace;
+    trace.clear();
+    replayed.result =
+        record_run(runner, recorded.scenario, recorded.seed, {.revision = recorded.revision},
+                   [&](std::string_view bytes) { trace += bytes; },
+                   {.script = script_of(recorded), .salt = salt});
+    replayed.divergence =
+        diff_traces(original, {trace, salt == 0 ? "the replay" : "the replay in other memory"});
+    if (replayed.divergence) break;
+  }
+  return replayed;
+}
+
+std::string_view explanation(const Replayed& replayed, SameCode same) {
+  if (!replayed.divergence) return "the same, event by event";
+  switch (same) {
+    case SameCode::kYes:
+      return "NOT the same, although the code is: something in it is nondeterministic";
+    case SameCode::kNo: return "not the same; the trace comes from another revision";
+    case SameCode::kUnknown: break;
+  }
+  return "not the same; the trace comes from another build of uncommitted code";
+}
+
+std::string stale_text(const RunResult& result) {
+  std::string text;
+  for (const std::string& line : result.stale) {
+    text += fmt::format("  stale       matches nothing here: {}\n", plain(line));
+  }
+  return text;
+}
+
+void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
+           const ReplayArguments& arguments, const Context& context) {
+  const std::string& revision = context.program.revision;
+  EventLog log(*recorded.scenario.protocol);
+  TraceReader reader(replayed.trace, "the replay");
+  const bool passed = replayed.result.verdict == Verdict::kPass;
+  if (!passed) replay(reader, {&log});
+  // The given trace shows this run only if the two are the same.
+  const std::string trace = replayed.divergence ? "" : shell_word(arguments.trace);
+  const ReportFacts facts{
+      .events = log.events(),
+      .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : trace,
+      .script = script_of(recorded)};
+  if (arguments.json) {
+    Json json = result_json(replayed.result, revision);
+    json["recorded_revision"] = recorded.revision;
+    json.update(divergence_json(replayed.divergence));
+    json["explanation"] = explanation(replayed, same);
+    json["stale"] = replayed.result.stale;
+    if (arguments.new_trace) json["trace"] = *arguments.new_trace;
+    add_waits(json, report_input(recorded.scenario, replayed.result, facts, context));
+    fmt::print("{}", dump(json));
+    return;
+  }
+  if (passed) {
+    Page page;
+    page.line(fmt::format("{}  {}", verdict_text("pass", context.terminal),
+                          plain(run_name(replayed.result))));
+    drawn_configuration(page, replayed.result.drawn);
+    if (arguments.new_trace) page.verbatim("trace", facts.trace_path);
+    fmt::print("{}{}", page.take(), expectation_text(recorded.scenario, replayed.result));
+  } else {
+    fmt::print("{}", result_text(recorded.scenario, replayed.result, facts, context));
+  }
+  fmt::print("{}", stale_text(replayed.result));
+  fmt::print("  replay      {}\n", explanation(replayed, same));
+  if (recorded.revision != revision) {
+    fmt::print("  revision    {} here, {} in the trace\n", revision, recorded.revision);
+  }
+  if (replayed.divergence) fmt::print("\n{}", replayed.divergence->text());
+}
+
+// What the run of a reproducer says about the reproducer itself.
+std::string remarks(const Reproducer& reproducer, const RunResult& result, const Context& context) {
+  std::string text = stale_text(result);
+  if (to_string(result.verdict) != reproducer.verdict) {
+    text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
+  }
+  if (result.trace_hash == reproducer.trace_hash) {
+    text += "  replay      the same run, event by event\n";
+  } else if (reproducer.revision == context.program.revision) {
+    text += "  replay      another run than was recorded: the file has been changed since\n";
+  } else {
+    text += fmt::format("  replay      another run than was recorded, with revision {}\n",
+                        reproducer.revision);
+  }
+  return text;
+}
+
+// Only a shrunk script says what is to be left out.
+bool was_shrunk(const run::Script& script) {
+  return script.quiet_size() + script.absent_size() + script.kept_size() > 0;
+}
+
+std::vector<NextStep> next_steps_after(const Reproducer& reproducer, const std::string& file,
+                                       const Context& context) {
+  std::vector<NextStep> next;
+  if (!was_shrunk(reproducer.script)) {
+    next.push_back({fmt::format("{} shrink {} --out small.repro", context.called, file),
+                    "leave out all that it does not need"});
+  }
+  next.push_back({fmt::format("{} show {}", context.called, file), "read its events"});
+  const std::string& mutant = reproducer.scenario.mutant;
+  if (!mutant.empty()) {
+    next.push_back({fmt::format("{} list mutants {}", context.called, mutant),
+                    "what was planted, and which check must notice it"});
+  }
+  return next;
+}
+
+int replay_script(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
+                  const Context& context) {
+  const Reproducer reproducer = parse_reproducer(content, arguments.trace, context.protocols);
+  const std::string file = shell_word(std::filesystem::absolute(arguments.trace).string());
+  const std::string again = fmt::format("{} replay {}", shell_word(context.command()), file);
+  EventLog log(*reproducer.scenario.protocol);
+  FromOutside watcher(log);
+  RunResult result;
+  {
+    const CrashReport report =
+        report_crash(reproducer.scenario, reproducer.seed, again, context, arguments.json);
+    result = run_and_trace(reproducer.scenario, reproducer.seed,
+                           {.watchers = {&watcher}, .script = &reproducer.script}, trace, context);
+  }
+  const ReportFacts facts{.events = log.events(),
+                          .reproduce = again,
+                          .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : "",
+                          .passes_without = reproducer.passes_without,
+                          .next = next_steps_after(reproducer, file, context),
+                          .script = &reproducer.script};
+  if (arguments.json) {
+    Json json = result_json(result, context.program.revision);
+    json["faults"] = to_json(result.faults);
+    json["recorded"] = {{"verdict", reproducer.verdict},
+                        {"check", reproducer.check},
+                        {"trace_hash", hash_text(reproducer.trace_hash)},
+                        {"revision", reproducer.revision}};
+    json["stale"] = result.stale;
+    if (arguments.new_trace) json["trace"] = *arguments.new_trace;
+    add_waits(json, report_input(reproducer.scenario, result, facts, context));
+    fmt::print("{}", dump(json));
+  } else {
+    fmt::print("{}{}", result_text(reproducer.scenario, result, facts, context),
+               remarks(reproducer, result, context));
+  }
+  if (!result.stale.empty()) return kExitNothing;
+  return exit_code(judge(reproducer.scenario, result));
+}
+
+int replay_trace(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
+                 const Context& context) {
+  TraceReader reader(content, arguments.trace);
+  const RecordedRun recorded = recorded_run(reader, context.protocols);
+  require_whole(reader);
+  const SameCode same = same_code(reader.header(), context);
+  Replayed replayed;
+  {
+    const CrashReport report =
+        report_crash(recorded.scenario, recorded.seed,
+                     fmt::format("{} replay {}", shell_word(context.command()),
+                                 shell_word(std::filesystem::absolute(arguments.trace).string())),
+                     context, arguments.json);
+    replayed = run_again(recorded, {content, arguments.trace});
+    if (trace != nullptr) {
+      run_and_trace(recorded.scenario, recorded.seed, {.script = script_of(recorded)}, trace,
+                    context);
+    }
+  }
+  print(replayed, same, recorded, arguments, context);
+  if (replayed.divergence && same == SameCode::kYes) return kExitNondeterminism;
+  if (!replayed.result.stale.empty()) return kExitNothing;
+  return exit_code(judge(recorded.scenario, replayed.result));
+}
+
+int replay_file(ReplayArguments arguments, const Context& context) {
+  arguments.trace = find_reproducer(arguments.trace, context);
+  const std::string content = read_file(arguments.trace);
+  std::unique_ptr<OutputFile> trace;
+  if (arguments.new_trace) trace = std::make_unique<OutputFile>(*arguments.new_trace);
+  const int code = looks_like_reproducer(content)
+                       ? replay_script(arguments, content, trace.get(), context)
+                       : replay_trace(arguments, content, trace.get(), context);
+  if (trace != nullptr) trace->commit();
+  return code;
+}
+
+}  // namespace
+
+void add_replay(CLI::App& app, const Context& context, Command* chosen) {
+  auto arguments = std::make_shared<ReplayArguments>();
+  CLI::App& verb = add_verb(app, "replay", "Run a recorded run again and compare event by event",
+                            "  seedbed run raft/partitions --seed 42 --trace partitions.trace\n"
+                            "  seedbed replay partitions.trace\n"
+                            "  seedbed replay partitions.trace --json\n"
+                            "  seedbed replay raft.b01-commit-old-term --trace b01.trace");
+  verb.add_option("FILE", arguments->trace,
+                  "Written by run --trace, run --record or shrink; or the name\nof a kept "
+                  "reproducer, which is that of its mutant")
+      ->required();
+  verb.add_option("--trace", arguments->new_trace,
+                  "Record every event of the replay there, for check,\nanalyze and export")
+      ->type_name("FILE");
+  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.callback(
+      [=, &context] { *chosen = [=, &context] { return replay_file(*arguments, context); }; });
+}
+
+}  // namespace seedbed

@@ -1,0 +1,208 @@
+// seedbed run: one run, by seed.
+#include <fmt/format.h>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "sim/explore/campaign/expectation.h"
+#include "sim/explore/record.h"
+#include "sim/explore/twice.h"
+#include "sim/report/event_log.h"
+#include "sim/report/waits.h"
+#include "tools/cli/common/arguments.h"
+#include "tools/cli/common/context.h"
+#include "tools/cli/common/crash.h"
+#include "tools/cli/common/from_outside.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/common/text.h"
+#include "tools/cli/common/trace_file.h"
+#include "tools/cli/run/small_run.h"
+
+namespace seedbed {
+namespace {
+
+struct RunArguments {
+  std::string scenario;
+  std::optional<std::string> seed;
+  std::optional<std::string> trace;
+  std::optional<std::string> record;
+  bool twice = false;
+  bool json = false;
+  SelectionArguments selection;
+};
+
+struct Executed {
+  Scenario scenario;  // resolved
+  RunResult result;
+  std::string difference;  // when it was run again; empty: none, or it was not
+  bool repeated = false;
+  std::chrono::nanoseconds wall{};  // of the first run
+};
+
+// A run with no more is over in an instant, and so is another: if all is well it is made in any
+// case, since a run that is not repeatable shows nothing.
+constexpr uint64_t kFewEvents = 50'000;
+
+// No guard keeps a program from its clock, so only a second run shows that it can be reproduced.
+bool is_worth_repeating(const Scenario& scenario, const RunResult& result) {
+  if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return false;
+  if (!scenario.data.command().empty()) return true;
+  return judge(scenario, result).as_expected() && result.events <= kFewEvents;
+}
+
+Executed execute(const RunArguments& arguments, const Selection& selection, uint64_t seed,
+                 const Context& context, EventLog& log, OutputFile* trace) {
+  CrashReport report =
+      report_crash(selection.scenario, seed, selection.reproduce(seed), context, arguments.json);
+  Runner runner;
+  FromOutside watcher(log);
+  RunOptions options;
+  if (!arguments.json) options.watchers.push_back(&watcher);
+  Executed executed{.scenario = resolve(selection.scenario, seed)};
+  const auto begin = std::chrono::steady_clock::now();
+  if (trace == nullptr) {
+    executed.result = runner.run(selection.scenario, seed, options);
+  } else {
+    executed.result = record_run(
+        runner, selection.scenario, seed, provenance(context),
+        [trace](std::string_view bytes) { trace->write(bytes); }, std::move(options));
+  }
+  executed.wall = std::chrono::steady_clock::now() - begin;
+  executed.repeated = arguments.twice || is_worth_repeating(executed.scenario, executed.result);
+  // JSON needs the events only to say what the servers wait for.
+  if (arguments.json && lacks_progress(executed.result) && !executed.scenario.data.real_time()) {
+    report.mute();
+    runner.run(selection.scenario, seed, {.watchers = {&watcher}});
+  }
+  if (executed.repeated) {
+    report.mute();
+    executed.difference = difference_when_run_again(runner, selection.scenario, executed.result);
+  }
+  return executed;
+}
+
+bool tells_of_second_run(const RunArguments& arguments, const Scenario& scenario,
+                         const Executed& executed) {
+  const bool of_program = executed.repeated && !scenario.data.command().empty();
+  return arguments.twice || of_program || !executed.difference.empty();
+}
+
+// The causes of a difference are its second and further lines; they are of one width with it.
+void print_difference(const std::string& difference) {
+  if (difference.empty()) {
+    fmt::print("run twice: the same\n\n");
+  } else {
+    fmt::print("NONDETERMINISM: {}{}\n", difference, difference.ends_with('\n') ? "" : "\n");
+  }
+}
+
+std::string json_text(const RunArguments& arguments, const Selection& selection,
+                      const Executed& executed, const EventLog& log, const Context& context) {
+  const RunResult& result = executed.result;
+  Json json = result_json(result, context.program.revision);
+  json["faults"] = to_json(result.faults);
+  json["unreached"] = judge(executed.scenario, result).unreached;
+  add_waits(json, report_input(executed.scenario, result, {.events = log.events()}, context));
+  json["wall_ns"] = executed.wall.count();
+  if (tells_of_second_run(arguments, selection.scenario, executed)) {
+    json["nondeterminism"] = executed.difference;
+  }
+  json["reproduce"] = selection.reproduce(result.seed);
+  if (arguments.trace) json["trace"] = *arguments.trace;
+  if (arguments.record) json["recorded"] = *arguments.record;
+  return dump(json);
+}
+
+// The run again, with every choice written down.
+Reproducer make_reproducer(const Selection& selection, uint64_t seed, const RunResult& result,
+                           const Context& context) {
+  Runner runner;
+  RunResult recorded;
+  Reproducer reproducer =
+      record(runner, selection.scenario, seed, context.program.revision, &recorded);
+  if (recorded.trace_hash != result.trace_hash) {
+    throw OutputError("the run was not the same when it was recorded: it is nondeterministic");
+  }
+  return reproducer;
+}
+
+// The run again, for somebody who reads it where it was called.
+std::string as_called(const Context& context, const Selection& selection, uint64_t seed) {
+  if (context.called.empty()) return selection.reproduce(seed);
+  return fmt::format("{} run {} --seed {}", context.called, selection.arguments, seed_text(seed));
+}
+
+int run_once(const RunArguments& arguments, const Context& context) {
+  const Selection selection = select(context, arguments.selection, arguments.scenario);
+  const uint64_t seed = arguments.seed ? parse_seed(*arguments.seed) : fresh_seed();
+  if (arguments.record && selection.scenario.data.real_time()) {
+    throw ConfigError(
+        "--record: a run in real time cannot be reproduced; --trace keeps its events");
+  }
+  const InterruptReport interrupt(fmt::format("{}: interrupted; the same run again: {}\n",
+                                              context.program.name, selection.reproduce(seed)));
+  std::unique_ptr<OutputFile> trace;
+  if (arguments.trace) trace = std::make_unique<OutputFile>(*arguments.trace);
+  EventLog log(*selection.scenario.protocol);
+  const Executed executed = execute(arguments, selection, seed, context, log, trace.get());
+  const RunResult& result = executed.result;
+  auto small = arguments.json ? nullptr : explain(selection.scenario, result, context);
+  if (small != nullptr && !small->is_small()) small.reset();
+  const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
+  const bool says_so = tells_of_second_run(arguments, selection.scenario, executed);
+  if (says_so && !arguments.json) print_difference(executed.difference);
+  fmt::print(
+      "{}", arguments.json
+                ? json_text(arguments, selection, executed, log, context)
+                : result_text(executed.scenario, result,
+                              {.events = log.events(),
+                               .reproduce = as_called(context, selection, seed),
+                               .trace_path = arguments.trace ? shell_word(*arguments.trace) : "",
+                               .arguments = selection.arguments,
+                               .wall = executed.wall,
+                               .record_path = arguments.record ? shell_word(*arguments.record) : "",
+                               .small = small ? &small->input() : nullptr,
+                               .reproducible = reproducible},
+                              context));
+  if (trace != nullptr) trace->commit();
+  if (arguments.record) {
+    write_reproducer(*arguments.record, make_reproducer(selection, seed, result, context));
+  }
+  if (!executed.difference.empty()) return kExitNondeterminism;
+  return exit_code(judge(executed.scenario, result));
+}
+
+}  // namespace
+
+void add_run(CLI::App& app, const Context& context, Command* chosen) {
+  auto arguments = std::make_shared<RunArguments>();
+  CLI::App& verb = add_verb(app, "run", "Run a scenario once and say what happened",
+                            "  seedbed run raft/partitions\n"
+                            "  seedbed run raft/partitions --seed 42 --trace failure.trace\n"
+                            "  seedbed run raft/partitions --seed 42 --twice\n"
+                            "  seedbed run maelstrom/echo --command ./echo.py\n"
+                            "  seedbed run raft/partitions --set faults.end_ms=5000 --json");
+  verb.add_option("SCENARIO", arguments->scenario, "A path, or a name of `seedbed list scenarios`")
+      ->required();
+  verb.add_option("--seed", arguments->seed, "Decimal or 0x...; without it a fresh one")
+      ->type_name("N");
+  arguments->selection.add_to(verb);
+  verb.add_option("--trace", arguments->trace,
+                  "Record every event there, for replay, check and diff")
+      ->type_name("FILE");
+  verb.add_option("--record", arguments->record,
+                  "Spell out there what went wrong, for replay and shrink")
+      ->type_name("FILE");
+  verb.add_flag("--twice", arguments->twice,
+                "Run it again in other memory, and show where the two part if they do");
+  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.callback(
+      [=, &context] { *chosen = [=, &context] { return run_once(*arguments, context); }; });
+}
+
+}  // namespace seedbed

@@ -1,0 +1,86 @@
+#include "tools/cli/run/small_run.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "sim/explore/reproducer/shrink.h"
+#include "sim/explore/reproducer/small_run.h"
+#include "sim/report/text.h"
+#include "sim/run/simulation.h"
+#include "tools/cli/common/from_outside.h"
+#include "tools/cli/common/text.h"
+
+namespace seedbed {
+namespace {
+
+std::string size_text(const Reproducer& reproducer) {
+  const Size size = size_of(reproducer);
+  return fmt::format("{}, {}, {}", count_text(size.servers, "server"),
+                     count_text(size.clients, "client"), count_text(size.operations, "operation"));
+}
+
+std::string absent_text(const Reproducer& reproducer) {
+  const std::vector<std::string> names = node_names(reproducer.scenario);
+  const std::vector<std::string> parts = node_parts(reproducer.scenario);
+  const auto& absent = reproducer.script.absent();
+  std::string text;
+  for (size_t id = 0; id < parts.size(); ++id) {
+    if (parts[id].empty() || std::count(absent.begin(), absent.end(), names[id]) == 0) continue;
+    text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", names[id], parts[id]);
+  }
+  return text;
+}
+
+// It breaks the promise of that check, and perhaps others.
+void tell_of(std::string_view check, RunResult* result) {
+  for (const CheckResult& one : result->checks) {
+    const bool broken =
+        one.status == CheckStatus::kViolation || one.status == CheckStatus::kLiveness;
+    if (!broken || one.name != check) continue;
+    result->reason_check = one.name;
+    result->reason = one.message;
+  }
+}
+
+}  // namespace
+
+SmallRun::SmallRun(Reproducer reproducer, const Context& context)
+    : reproducer_(std::move(reproducer)), log_(*reproducer_.scenario.protocol) {
+  FromOutside watcher(log_);
+  Runner runner;
+  result_ = replay(runner, reproducer_, {.watchers = {&watcher}});
+  tell_of(reproducer_.check, &result_);
+  input_ = std::make_unique<ReportInput>(report_input(reproducer_.scenario, result_,
+                                                      {.events = log_.events(),
+                                                       .passes_without = reproducer_.passes_without,
+                                                       .script = &reproducer_.script},
+                                                      context));
+  input_->size = size_text(reproducer_);
+  input_->absent = absent_text(reproducer_);
+}
+
+bool SmallRun::is_small() const {
+  constexpr size_t kMaxOperations = 20;
+  constexpr size_t kMaxFaults = 12;  // as many as a report lists
+  const Size size = size_of(reproducer_);
+  return size.operations <= kMaxOperations && size.faults <= kMaxFaults;
+}
+
+std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& result,
+                                  const Context& context) {
+  const bool broken = result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
+  if (!broken || result.reason_check.empty()) return nullptr;
+  // A program that hung or died has stopped its run, and its last step is all there is to show.
+  if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return nullptr;
+  std::optional<Reproducer> reproducer = find_small_run(scenario, result.seed, result);
+  if (!reproducer) return nullptr;
+  auto small = std::make_unique<SmallRun>(std::move(*reproducer), context);
+  const RunResult& found = small->input().result;
+  if (found.verdict != result.verdict) return nullptr;
+  return small;
+}
+
+}  // namespace seedbed

@@ -1,0 +1,147 @@
+// seedbed analyze: how the state of a run is spread and grows, and how it is accessed.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "sim/report/access_profile.h"
+#include "sim/report/state_profile.h"
+#include "sim/report/text.h"
+#include "sim/trace/describe.h"
+#include "sim/trace/reader.h"
+#include "tools/cli/common/context.h"
+#include "tools/cli/common/history_file.h"
+#include "tools/cli/common/json.h"
+
+namespace seedbed {
+namespace {
+
+struct AnalyzeArguments {
+  std::string what;
+  std::string file;
+  std::optional<std::string> format;
+  bool json = false;
+};
+
+Json state_tables(const std::string& path) {
+  const HistoryFile file(path);
+  if (!file.is_trace())
+    throw ConfigError(
+        path + ": only a trace (run --trace) shows disks; a history can be analyzed for access");
+  TraceReader reader(file.bytes(), path);
+  StateProfile profile;
+  replay(reader, {&profile});
+  if (!reader.complete()) throw ConfigError(reader.ending());
+  const Describer names({reader.header().nodes().begin(), reader.header().nodes().end()});
+  Json rows = Json::array();
+  for (const NodeProfile& node : profile.nodes()) {
+    const auto& bytes = node.bytes_after_quarter;
+    rows.push_back({{"node", names.name_of(node.node)},
+                    {"at_25", bytes[0]},
+                    {"at_50", bytes[1]},
+                    {"at_75", bytes[2]},
+                    {"at_end", bytes[3]},
+                    {"peak", node.peak_bytes},
+                    {"written", node.written_bytes},
+                    {"files", node.files},
+                    {"messages", node.messages_sent}});
+  }
+  return {{"nodes", rows}};
+}
+
+Json access_tables(const History& history) {
+  const AccessProfile profile = profile_access(history);
+  const auto microseconds = [timed = history.has_times()](Duration time) {
+    return timed ? Json(time / 1us) : Json();
+  };
+  Json tables{{"functions", Json::array()}, {"keys", Json::array()}};
+  for (const FunctionProfile& one : profile.functions) {
+    tables["functions"].push_back({{"function", one.function},
+                                   {"calls", one.calls},
+                                   {"ok", one.ok},
+                                   {"median_us", microseconds(one.median)},
+                                   {"longest_us", microseconds(one.longest)}});
+  }
+  for (const KeyProfile& one : profile.keys) {
+    tables["keys"].push_back(
+        {{"key", one.key},
+         {"uses", one.reads + one.writes},
+         {"reads", one.reads},
+         {"writes", one.writes},
+         {"clients", one.clients},
+         {"conflicts", history.order() == Order::kRealTime ? Json(one.conflicts) : Json()}});
+  }
+  return tables;
+}
+
+std::string figure_text(const Json& value) {
+  if (value.is_number_unsigned() || (value.is_number() && value >= 0))
+    return count_text(value.get<uint64_t>());
+  return value.is_string() && value != "" ? cut(plain(value.get<std::string>()), 24) : "-";
+}
+
+// Names to the left, figures to the right.
+void add_figures(Page& page, const Json& rows, size_t most) {
+  if (rows.empty()) return;
+  std::vector<std::string> lines(1 + std::min(rows.size(), most));
+  for (const auto& [column, first] : rows.front().items()) {
+    std::vector<std::string> cells{column};
+    for (size_t i = 1; i < lines.size(); ++i) cells.push_back(figure_text(rows[i - 1][column]));
+    size_t width = 0;
+    for (const std::string& cell : cells) width = std::max(width, cell.size());
+    for (size_t i = 0; i < lines.size(); ++i) {
+      lines[i] += first.is_string() ? fmt::format("  {:<{}}", cells[i], width)
+                                    : fmt::format("  {:>{}}", cells[i], width);
+    }
+  }
+  page.blank();
+  for (const std::string& line : lines) page.line(line);
+  if (rows.size() > most)
+    page.line(fmt::format("  and {} more: --json has all", count_text(rows.size() - most)));
+}
+
+int analyze(const AnalyzeArguments& arguments, const Context& context) {
+  constexpr size_t kMostKeys = 12;
+  Json tables;
+  Page page;
+  if (arguments.what == "state") {
+    tables = state_tables(arguments.file);
+    page.paragraph(0,
+                   "Bytes on each disk after 25, 50 and 75 % of the run, at its end and at most; "
+                   "bytes written in all; files at the end; messages sent.");
+  } else {
+    const std::optional<History> history =
+        load_history(arguments.file, arguments.format, context.program.name);
+    if (!history) return kExitUsage;
+    tables = access_tables(*history);
+    page.paragraph(
+        0, fmt::format("{}. Latencies are of those that ended ok. A conflict is an operation that "
+                       "overlaps an earlier one on its key, where one of the two writes.",
+                       count_text(history->size(), "operation")));
+  }
+  for (const auto& [name, rows] : tables.items())
+    add_figures(page, rows, name == "keys" ? kMostKeys : rows.size());
+  fmt::print("{}", arguments.json ? dump(tables) : page.take());
+  return tables.front().empty() ? kExitNothing : kExitExpected;
+}
+
+}  // namespace
+
+void add_analyze(CLI::App& app, const Context& context, Command* chosen) {
+  auto arguments = std::make_shared<AnalyzeArguments>();
+  CLI::App& verb = add_verb(app, "analyze", "Say where state lies and grows, or how it is accessed",
+                            "  seedbed analyze state run.seedtrace\n"
+                            "  seedbed analyze access history.edn --json");
+  verb.add_option("WHAT", arguments->what, "state, or access")
+      ->required()
+      ->check(CLI::IsMember({"state", "access"}).description(""));
+  verb.add_option("FILE", arguments->file, "A trace; for access also a history of another tool")
+      ->required();
+  verb.add_option("--format", arguments->format, "Of the history [told from its content]")
+      ->type_name("NAME");
+  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.callback(
+      [=, &context] { *chosen = [=, &context] { return analyze(*arguments, context); }; });
+}
+
+}  // namespace seedbed
