@@ -46,6 +46,7 @@ uint64_t first_message_id(Incarnation incarnation);
 // Deeper values would overflow the stack of a fiber.
 inline constexpr int kDeepestJson = 64;
 // Parses `text`. Returns null unless it is a JSON object nested at most kDeepestJson levels.
+// An integer beyond 64 bits becomes a binary value, which to_line() and excerpt() print as it was.
 Json parse_object(std::string_view text);
 // Serializes `value` on one line, with sorted keys. Invalid UTF-8 becomes U+FFFD.
 std::string to_line(const Json& value);

@@ -47,7 +47,7 @@ Json Session::try_call(const std::string& type, Json fields) {
   const std::vector<std::string>& servers = endpoint_.node_ids();
   fields["type"] = type;
   Json reply = endpoint_.call(servers[server_ % servers.size()], fields, options_.timeout);
-  if (options_.replies.what_is_due(fields, reply))
+  if (!is_error(reply, ErrorCode::kNotSupported) && options_.replies.what_is_due(fields, reply))
     throw AttemptEnded{Response::info("no valid reply")};
   return reply;
 }

@@ -14,6 +14,7 @@ bool fits(const Json& value, const Json& shape) {
   if (shape.is_null()) return true;
   if (shape.is_number())
     return value.is_number_integer() && std::abs(value.get<double>()) < kLargestInteger;
+  if (value.is_null() && shape.is_array() && shape.size() == 1) return true;
   if (value.type() != shape.type()) return false;
   if (!shape.is_structured()) return true;
   if (shape.size() > 1)
@@ -42,6 +43,12 @@ bool answers_steps(const Json& asked, const Json& answered) {
                     });
 }
 
+bool reads_are_lists(const Json& steps) {
+  return std::all_of(steps.begin(), steps.end(), [](const Json& step) {
+    return step[0] != "r" || step[2].is_null() || step[2].is_array();
+  });
+}
+
 }  // namespace
 
 Replies::Replies(std::initializer_list<std::pair<const char*, const char*>> shapes) {
@@ -67,6 +74,8 @@ std::optional<std::string> Replies::what_is_due(const Json& request, const Json&
   if (type == "txn" && !answers_steps(request["txn"], reply["txn"])) {
     return "the requested steps, with the result of each read: " + excerpt(request["txn"]);
   }
+  if (type == "txn" && reads_lists_ && !reads_are_lists(reply["txn"]))
+    return "a list or null as the result of each read";
   return std::nullopt;
 }
 

@@ -31,6 +31,28 @@ for m in map(json.loads, sys.stdin):
   )" + line + "\n");
   }
 
+  // `code` defines a function for each type of request. It gets the body, and returns the fields of
+  // the reply, or None for no reply. `m` is the current message.
+  void plain(const std::string& code) const {
+    shell.write("node.py", R"(#!/usr/bin/env python3
+import json, sys
+kv, log = {}, []
+def send(dest, **body): print(json.dumps({"src": me, "dest": dest, "body": body}), flush=True)
+def error(code): return {"type": "error", "code": code}
+def init(b): return {}
+def topology(b): return {}
+def echo(b): return {"echo": b["echo"]}
+)" + code + R"(
+for m in map(json.loads, sys.stdin):
+  b = m["body"]
+  if b["type"] == "init": me, nodes = b["node_id"], b["node_ids"]
+  reply = globals()["on_send" if b["type"] == "send" else b["type"]](b)
+  if reply is not None:
+    send(m["src"], **{"type": b["type"] + "_ok", "in_reply_to": b["msg_id"], **reply})
+)");
+    shell.run("chmod +x node.py");
+  }
+
   void scenario(const std::string& workload,
                 const std::string& more = "servers: 1 faults { end_ms: 1000 }") const {
     shell.write("s.textproto", "command: 'python3 node.py' workload { kind: '" + workload +

@@ -33,6 +33,29 @@ TEST(Parsing, DepthIsLimitedButNotInTexts) {
   EXPECT_FALSE(parse_object(R"({"a":"\")" + std::string(100, '[') + "\"}").is_null());
 }
 
+TEST(Parsing, IntegersBeyond64BitsAreKeptExactly) {
+  const std::string line = R"({"a":[18446744073709551617,-18446744073709551617,1.5,"é"],)"
+                           R"("b":{"bytes":[1],"c":18446744073709551618,"d":{}},"e":null})";
+  const Json parsed = parse_object(line);
+  EXPECT_EQ(to_line(parsed), line);
+  EXPECT_NE(parsed["a"][0], parsed["b"]["c"]);
+}
+
+TEST(Parsing, DamagedLinesWithWideIntegersAreValidExactlyIfTheyAreJson) {
+  const std::string sample = R"({"a":[18446744073709551617,{"b":[[],true]}],"c":1e2,"a":"\n"})";
+  for (uint64_t seed = 0; seed < 5000; ++seed) {
+    std::string line = sample;
+    line[mix(seed, 1) % line.size()] = static_cast<char>(32 + mix(seed, 2) % 95);
+    line.erase(mix(seed, 3) % line.size(), seed % 2);
+    const Json rounded = Json::parse(line, nullptr, false);
+    const Json exact = parse_object(line);
+    ASSERT_EQ(exact.is_object(), rounded.is_object()) << line;
+    if (exact.is_object()) {
+      EXPECT_EQ(Json::parse(to_line(exact)), rounded) << line;
+    }
+  }
+}
+
 TEST(Parsing, QuotedWordsOfACommandComeBackAsTheyWere) {
   constexpr std::string_view kLetters = "a \t\"$\\;";
   for (uint64_t seed = 0; seed < 1000; ++seed) {

@@ -25,10 +25,22 @@ TEST_F(Services, LwwKvIsStaleEvenForOneNode) {
   EXPECT_TRUE(has(linearizable_over("lww-kv", "1"), "violation"));
 }
 
-TEST_F(Services, TimeStampsAreUniqueAndMalformedRequestsRefused) {
+TEST_F(Services, LwwKvNeverMergesItsReplicas) {
+  cooperative(R"(async def start():
+  await node.rpc("lww-kv", {"type": "write", "key": 1, "value": 2})
+  reads = [await node.rpc("lww-kv", {"type": "read", "key": 1}) for _ in range(60)]
+  assert {reply.get("code") for reply in reads[30:]} == {None, 20}
+node.on("echo")(lambda request: {"echo": request["echo"]})
+node.spawn(start()))");
+  scenario("echo");
+  EXPECT_EQ(said_by("ProgramRuns"), "pass: ");
+}
+
+TEST_F(Services, TimeStampsAreUniqueAndMissingFieldsAreNull) {
   cooperative(R"(@node.on("generate")
 async def generate(request):
-  assert (await node.rpc("lin-kv", {"type": "write"}))["code"] == 12
+  await node.rpc("lin-kv", {"type": "write", "key": 1})
+  assert (await node.rpc("lin-kv", {"type": "read", "key": 1}))["value"] is None
   return {"id": (await node.rpc("lin-tso", {"type": "ts"}))["ts"]})");
   scenario("unique-ids", "");
   EXPECT_EQ(run().code, 0);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "sim/check/payload.h"
 #include "sim/core/limits.h"
@@ -64,8 +65,37 @@ void Observed::follow(const TraceEvent& event) {
       durable_writes_.push_back(fact(event, "writes to disk"));
       horizons_of_writes_.push_back(horizons_[number(event.node)]);
       break;
-    default: completed_ = event.value == static_cast<uint64_t>(RunEnd::kCompleted);
+    default:
+      completed_ = event.value == static_cast<uint64_t>(RunEnd::kCompleted);
+      explain_unserved_types();
   }
+}
+
+// Clients ignore stray messages, and take error 10 for a refusal. Either becomes a misdeed only if
+// it explains why no request of some type was served.
+void Observed::explain_unserved_types() {
+  for (const Call* call : never_served()) {
+    if (const auto refusal = first_not_supported_.find(call->type);
+        refusal != first_not_supported_.end()) {
+      misdeeds_.push_back(refusal->second);
+    } else if (first_stray_ && call->reply.is_null()) {
+      misdeeds_.push_back(*first_stray_);
+    }
+  }
+}
+
+std::vector<const Call*> Observed::never_served() const {
+  std::set<std::string_view> types;
+  for (const Call* call : arrived_) {
+    if (call->ok() || is_error(call->reply, ErrorCode::kNoSuchKey) ||
+        is_error(call->reply, ErrorCode::kPreconditionFailed))
+      types.insert(call->type);
+  }
+  std::vector<const Call*> first_calls;
+  for (const Call* call : arrived_) {
+    if (types.insert(call->type).second) first_calls.push_back(call);
+  }
+  return first_calls;
 }
 
 void Observed::sent(const TraceEvent& event, const wire::Message& message) {
@@ -94,20 +124,24 @@ void Observed::asked(const TraceEvent& event, Json request) {
 void Observed::answered(const TraceEvent& event, Json reply) {
   const auto found = by_id_.find({event.peer, field(reply, "in_reply_to")});
   if (found == by_id_.end()) {
-    misdeeds_.push_back(
-        {wire::Breakdown::MISSPOKE,
-         fact(event, fmt::format("sent {} a message that answers none of its requests: {}",
-                                 directory_.name(event.peer), excerpt(reply))),
-         "a reply whose in_reply_to is the msg_id of the request"});
+    if (first_stray_) return;
+    first_stray_ = {
+        wire::Breakdown::MISSPOKE,
+        fact(event, fmt::format("sent {} a message that answers none of its requests: {}",
+                                directory_.name(event.peer), excerpt(reply))),
+        "a reply whose in_reply_to is the msg_id of the request"};
     return;
   }
   Call& call = *found->second;
   if (std::optional<std::string> due = replies_->what_is_due(call.request, reply)) {
-    reply.erase("in_reply_to");
-    misdeeds_.push_back({wire::Breakdown::MISSPOKE,
-                         fact(event, fmt::format("answered {} with {}", call.type, excerpt(reply))),
-                         *std::move(due)});
-    return;
+    if (!call.reply.is_null()) return;  // the client has its answer, and ignores further messages
+    Json shown = reply;
+    shown.erase("in_reply_to");
+    Misdeed misdeed{wire::Breakdown::MISSPOKE,
+                    fact(event, fmt::format("answered {} with {}", call.type, excerpt(shown))),
+                    *std::move(due)};
+    if (!is_error(reply, ErrorCode::kNotSupported)) return misdeeds_.push_back(std::move(misdeed));
+    first_not_supported_.try_emplace(call.type, std::move(misdeed));
   }
   // A duplicated request has two replies. A refusal of one copy says nothing about the other.
   if (call.ok() || (!call.reply.is_null() && is_refusal(reply))) return;

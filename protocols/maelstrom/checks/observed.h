@@ -83,6 +83,9 @@ class Observed {
   // Like calls(), but only the acknowledged ones.
   std::vector<const Call*> acknowledged(std::string_view type) const;
   std::vector<const Call*> final_reads() const;
+  // The first call of each type of request that never got a result: an acknowledgement, or the
+  // error that a key is absent or holds another value.
+  std::vector<const Call*> never_served() const;
   const std::vector<Effect>& effects() const { return effects_; }
   const std::vector<Misdeed>& misdeeds() const { return misdeeds_; }
   const std::vector<Outage>& outages() const { return outages_; }
@@ -107,6 +110,7 @@ class Observed {
   void received(const TraceEvent& event);
   void probed(const TraceEvent& event);
   void resumed(const TraceEvent& event);
+  void explain_unserved_types();
 
   Directory directory_;
   const Replies* replies_ = nullptr;
@@ -127,6 +131,8 @@ class Observed {
   Time now_{};
   bool completed_ = false;
   EventIndex last_ = kNoEvent;
+  std::optional<Misdeed> first_stray_;
+  std::map<std::string, Misdeed> first_not_supported_;  // by the type of the request
 };
 
 }  // namespace seedbed::maelstrom

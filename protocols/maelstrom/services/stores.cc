@@ -3,28 +3,41 @@
 #include <algorithm>
 #include <array>
 #include <deque>
+#include <functional>
 
 #include "protocols/maelstrom/services/effects.h"
+#include "protocols/maelstrom/services/standard.h"
+#include "sim/core/check.h"
 
 namespace seedbed::maelstrom {
 namespace {
 
 constexpr Site kStaleState("maelstrom.stale_state", ChoiceClass::kAmbient);
 constexpr Site kReplica("maelstrom.replica", ChoiceClass::kAmbient);
-constexpr Site kReplicasMeet("maelstrom.replicas_meet", ChoiceClass::kAmbient);
 constexpr Site kDatabaseDelay("maelstrom.database_delay", ChoiceClass::kAmbient);
 
 using Values = std::map<Json, std::optional<Json>>;
 
 void serve_keys(Endpoint& service, const Endpoint::Handler& handler) {
-  for (const char* type : {"read", "write", "cas"}) service.on(type, handler);
+  // By reference, because the three types share the handler's state.
+  for (const char* type : {"read", "write", "cas"}) service.on(type, std::cref(handler));
   service.run_as_service();
 }
+
+class LinearizableStore {
+ public:
+  Json handle(Env& /*env*/, const Request& request) {
+    return apply_to_key(request.body, &values_[field(request.body, "key")]);
+  }
+
+ private:
+  Values values_;
+};
 
 class SequentialStore {
  public:
   Json handle(Env& env, const Request& request) {
-    const Json& key = request.body.at("key");
+    const Json& key = field(request.body, "key");
     uint64_t& seen = seen_[request.src];
     seen = std::max(seen, version_ - undo_.size());
     seen += env.random(kStaleState, version_ - seen + 1);
@@ -54,75 +67,71 @@ class SequentialStore {
   std::map<std::string, uint64_t> seen_;
 };
 
+// Maelstrom's documentation says that the replicas merge. Its code discards the result of each
+// merge, and ignores create_if_not_exists.
 class LastWriterStore {
  public:
   Json handle(Env& env, const Request& request) {
-    if (env.random(kReplicasMeet, 2) == 0) merge();
-    const uint64_t replica = env.random(kReplica, 2);
-    const Json& key = request.body.at("key");
-    Cell& cell = cells_[key][replica];
-    Json reply = apply_to_key(request.body, &cell.value);
-    if (type_of(request.body) == "read" || is_error(reply)) return reply;
-    cell.stamp = ++clocks_[replica];
-    unmerged_.push_back(key);
-    return reply;
+    Json body = request.body;
+    body.erase("create_if_not_exists");
+    return apply_to_key(body, &replicas_[env.random(kReplica, 2)][field(body, "key")]);
   }
 
  private:
-  struct Cell {
-    std::optional<Json> value;
-    uint64_t stamp = 0;
-  };
-
-  void merge() {
-    for (const Json& key : std::exchange(unmerged_, {})) {
-      std::array<Cell, 2>& both = cells_[key];
-      const size_t winner = both[0].stamp < both[1].stamp ? 1 : 0;
-      both[1 - winner] = both[winner];
-    }
-    clocks_[0] = clocks_[1] = std::max(clocks_[0], clocks_[1]);
-  }
-
-  std::map<Json, std::array<Cell, 2>> cells_;
-  std::array<uint64_t, 2> clocks_{};
-  std::vector<Json> unmerged_;
+  std::array<Values, 2> replicas_;
 };
+
+template <class Store>
+Endpoint::Handler handler_of_store(Env& env) {
+  return [&env, store = Store()](const Request& request) mutable {
+    const std::string type = type_of(request.body);
+    return type == "read" || type == "write" || type == "cas" ? store.handle(env, request) : Json();
+  };
+}
 
 }  // namespace
 
+Endpoint::Handler make_standard_service(std::string_view name, Env& env) {
+  if (name == "lin-kv") return handler_of_store<LinearizableStore>(env);
+  if (name == "seq-kv") return handler_of_store<SequentialStore>(env);
+  if (name == "lww-kv") return handler_of_store<LastWriterStore>(env);
+  CHECK(name == "lin-tso");
+  return [next = uint64_t{0}](const Request& request) mutable {
+    return type_of(request.body) == "ts" ? Json{{"ts", next++}} : Json();
+  };
+}
+
+// As in Maelstrom, a missing field is null. The texts of the errors are Maelstrom's too, because
+// programs search them.
 Json apply_to_key(const Json& request, std::optional<Json>* value) {
   const std::string type = type_of(request);
+  const Json& create = field(request, "create_if_not_exists");
   const bool may_create =
-      type == "write" || (type == "cas" && field(request, "create_if_not_exists") == true);
-  if (!*value && !may_create) return error(ErrorCode::kNoSuchKey, "no such key");
+      type == "write" || (type == "cas" && !create.is_null() && create != false);
+  if (!*value && !may_create) return error(ErrorCode::kNoSuchKey, "key does not exist");
   if (type == "read") return {{"value", **value}};
   if (type == "cas" && *value && **value != field(request, "from")) {
-    return error(ErrorCode::kPreconditionFailed, "it holds " + excerpt(**value));
+    return error(ErrorCode::kPreconditionFailed, "current value " + excerpt(**value) + " is not " +
+                                                     excerpt(field(request, "from")));
   }
-  value->emplace(Json(request.at(type == "cas" ? "to" : "value")));
+  value->emplace(Json(field(request, type == "cas" ? "to" : "value")));
   return Json::object();
 }
 
 void serve_lin_kv(Endpoint& service) {
-  Values values;
-  serve_keys(service, [&](const Request& request) {
-    return apply_to_key(request.body, &values[request.body.at("key")]);
-  });
+  serve_keys(service, make_standard_service("lin-kv", service.env()));
 }
 
 void serve_seq_kv(Endpoint& service) {
-  SequentialStore store;
-  serve_keys(service, [&](const Request& request) { return store.handle(service.env(), request); });
+  serve_keys(service, make_standard_service("seq-kv", service.env()));
 }
 
 void serve_lww_kv(Endpoint& service) {
-  LastWriterStore store;
-  serve_keys(service, [&](const Request& request) { return store.handle(service.env(), request); });
+  serve_keys(service, make_standard_service("lww-kv", service.env()));
 }
 
 void serve_lin_tso(Endpoint& service) {
-  uint64_t next = 0;
-  service.on("ts", [&](const Request&) { return Json{{"ts", next++}}; });
+  service.on("ts", make_standard_service("lin-tso", service.env()));
   service.run_as_service();
 }
 

@@ -11,8 +11,7 @@ void serve_lin_kv(Endpoint& service);
 // Sequentially consistent: a request that changes nothing may see any of the last 32 states, but
 // none older than what its sender has seen.
 void serve_seq_kv(Endpoint& service);
-// Last writer wins: two replicas merge at random times, and keep the write with the later Lamport
-// timestamp.
+// Each request goes to one of two replicas. As in Maelstrom, the replicas never merge.
 void serve_lww_kv(Endpoint& service);
 // Answers `ts` with 0, 1, 2 and so on.
 void serve_lin_tso(Endpoint& service);

@@ -4,13 +4,17 @@
 #include <algorithm>
 
 #include "protocols/maelstrom/workloads/kind.h"
+#include "protocols/maelstrom/workloads/possible_sums.h"
 
 namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_increment(Draw& draw) {
   if (draw.reads()) return Operation::read("");
-  return Operation::increment("", draw.amount(static_cast<int64_t>(draw.below(5)) + 1));
+  const auto amount = static_cast<int64_t>(draw.below(5)) + 1;
+  // Maelstrom adds 0 as well.
+  if (draw.unique() % 16 == 0) return {.function = std::string(kIncrement)};
+  return Operation::increment("", draw.amount(amount));
 }
 
 Operation draw_up_or_down(Draw& draw) {
@@ -20,7 +24,8 @@ Operation draw_up_or_down(Draw& draw) {
 }
 
 Response ask_counter(Session& session, const Operation& operation) {
-  if (operation.amount == 0) return Response::number_is(session.call("read")["value"]);
+  if (operation.function != kIncrement && operation.function != kDecrement)
+    return Response::number_is(session.call("read")["value"]);
   session.call(
       "add", {{"delta", operation.function == kDecrement ? -operation.amount : operation.amount}});
   return Response::done();
@@ -38,8 +43,9 @@ struct FinalCount {
   int64_t value = 0;
   int64_t least = 0;
   int64_t most = 0;
+  bool is_possible = false;  // some of the uncertain additions, with all others, give `value`
 
-  bool is_right() const { return least <= value && value <= most; }
+  bool is_right() const { return is_possible; }
   std::string due() const {
     if (least == most) return fmt::format("{}, the sum of all acknowledged additions", least);
     return fmt::format("from {} to {}: additions without an answer may count or not", least, most);
@@ -51,13 +57,15 @@ std::vector<FinalCount> final_counts(const Observed& run, Judge& judge) {
   for (const Call* read : run.final_reads()) {
     judge.evaluated();
     FinalCount count{.read = read, .value = read->reply["value"]};
+    PossibleSums sums;
     for (const Call* add : run.calls("add")) {
       if (!add->may_have_happened()) continue;
       const int64_t delta = add->request["delta"];
-      const bool surely = judge.has_spread(*add, *read);
-      if (surely || delta < 0) count.least += delta;
-      if (surely || delta > 0) count.most += delta;
+      judge.has_spread(*add, *read) ? sums.add(delta) : sums.maybe_add(delta);
     }
+    count.least = sums.least();
+    count.most = sums.most();
+    count.is_possible = sums.contains(count.value);
     counts.push_back(count);
   }
   return counts;
@@ -70,6 +78,11 @@ Judge::Breach miscounted(const Observed& run, const FinalCount& count) {
   std::vector<Fact> facts{count.read->answered};
   for (size_t i = adds.size() - std::min<size_t>(adds.size(), 2); i < adds.size(); ++i)
     facts.push_back(adds[i]->answered);
+  if (count.least <= count.value && count.value <= count.most) {
+    return {fmt::format("in the end {} counts {}, which no choice of the additions gives",
+                        count.read->server, count.value),
+            facts, "the acknowledged additions, and each of the others wholly or not at all"};
+  }
   const bool too_little = count.value < count.least;
   return {
       fmt::format("in the end {} counts {}, which is {} too {}", count.read->server, count.value,
@@ -98,28 +111,29 @@ void no_increment_lost(const Observed& run, Judge& judge) {
 
 void no_increment_twice(const Observed& run, Judge& judge) {
   for (const FinalCount& count : final_counts(run, judge)) {
-    if (count.value > count.most) return judge.find(miscounted(run, count));
+    if (count.value >= count.least && !count.is_possible) return judge.find(miscounted(run, count));
   }
 }
 
 }  // namespace
 
 Kind g_counter_kind() {
-  return {
-      .name = "g-counter",
-      .meaning = "a counter that only grows, and may lag",
-      .replies = {{"add", "{}"}, {"read", R"({"value": 0})"}},
-      .draw = draw_increment,
-      .ask = ask_counter,
-      .checks = {check("ReadsCatchUp",
-                       "in the end every node returns the right count, not only some",
-                       reads_catch_up),
-                 check("NoIncrementLost", "the final count is no less than the additions allow",
-                       no_increment_lost),
-                 check("NoIncrementTwice", "the final count is no more than the additions allow",
-                       no_increment_twice)},
-      .serve = serve_counter,
-      .ends_with_reads = true};
+  return {.name = "g-counter",
+          .meaning = "a counter that only grows, and may lag",
+          .replies = {{"add", "{}"}, {"read", R"({"value": 0})"}},
+          .draw = draw_increment,
+          .ask = ask_counter,
+          .checks = {check("ReadsCatchUp",
+                           "in the end every node returns the right count, not only some",
+                           reads_catch_up),
+                     check("NoIncrementLost", "the final count is no less than the additions allow",
+                           no_increment_lost),
+                     check("NoIncrementTwice",
+                           "the final count is a sum that the additions allow, and no more",
+                           no_increment_twice),
+                     each_type_is_served()},
+          .serve = serve_counter,
+          .ends_with_reads = true};
 }
 
 Kind pn_counter_kind() {

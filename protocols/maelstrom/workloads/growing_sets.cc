@@ -18,14 +18,20 @@ struct SetNames {
   const char* add;
   const char* element;
   const char* elements;
+  bool adds_again;  // clients now and then add an element a second time
 };
-constexpr SetNames kBroadcastWords{"broadcast", "message", "messages"};
-constexpr SetNames kGSetWords{"add", "element", "value"};
+constexpr SetNames kBroadcastWords{"broadcast", "message", "messages", false};
+constexpr SetNames kGSetWords{"add", "element", "value", true};
 
 template <const SetNames& kWords>
 struct GrowingSet {
   static Operation draw(Draw& draw) {
     if (draw.reads()) return Operation::read("");
+    // As in Maelstrom, one element is 0.
+    if (draw.client == 0 && draw.last_argument.empty())
+      return {.function = kWords.add, .argument = "0"};
+    if (kWords.adds_again && !draw.last_argument.empty() && draw.below(8) == 0)
+      return {.function = kWords.add, .argument = draw.last_argument};
     return {.function = kWords.add, .argument = draw.unique_json(draw.unique())};
   }
 
@@ -40,6 +46,28 @@ struct GrowingSet {
     if (type_of(request) == "read") return {{kWords.elements, state.value("all", Json::array())}};
     state["all"].push_back(request[kWords.element]);
     return Json::object();
+  }
+
+  // An element that a read has returned is in the set, even if its addition was not acknowledged.
+  static void keeps_what_was_read(const Observed& run, Judge& judge) {
+    std::map<Json, const Call*> first_read;
+    for (const Call* read : run.acknowledged("read")) {
+      for (const Json& element : read->reply[kWords.elements]) first_read.emplace(element, read);
+    }
+    for (const Call* last : run.final_reads()) {
+      const std::set<Json> found(last->reply[kWords.elements].begin(),
+                                 last->reply[kWords.elements].end());
+      for (const auto& [element, read] : first_read) {
+        if (found.contains(element) || !judge.has_spread(*read, *last)) continue;
+        return judge.find({fmt::format("{} returned {} {}, and {} lacks it {} s later",
+                                       read->server, kWords.element, excerpt(element), last->server,
+                                       (last->answered.time - read->answered.time) / 1s),
+                           {read->answered, last->answered},
+                           "every node has it, once the faults are over",
+                           CheckStatus::kViolation,
+                           {excerpt(element)}});
+      }
+    }
   }
 
   static void reaches_all(const Observed& run, Judge& judge) {
@@ -59,6 +87,7 @@ struct GrowingSet {
                            {excerpt(element)}});
       }
     }
+    keeps_what_was_read(run, judge);
   }
 
   static void nothing_invented(const Observed& run, Judge& judge) {
@@ -111,7 +140,8 @@ struct GrowingSet {
                    check("SpreadsByMessages", "a node knows only what messages have brought to it",
                          spreads_by_messages),
                    check("ReachesAll", "in the end every node has all that was acknowledged",
-                         reaches_all)},
+                         reaches_all),
+                   each_type_is_served()},
         .serve = serve,
         .ends_with_reads = true,
         .unordered = kWords.elements};

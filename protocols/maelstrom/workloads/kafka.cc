@@ -4,7 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
+#include <tuple>
+#include <utility>
 
 #include "protocols/maelstrom/workloads/kind.h"
 
@@ -13,45 +16,53 @@ namespace {
 
 Operation draw_log_operation(Draw& draw) {
   const uint64_t index = draw.below(draw.keys) + 1;
-  std::string key = draw.key(index, std::to_string(index));
+  std::string key = draw.key(index, std::to_string(index - 1));
   if (!draw.reads())
     return {.function = "send", .key = key, .argument = draw.unique_json(draw.unique())};
-  return {.function = draw.below(4) == 0 ? "resume" : "poll", .key = key};
+  constexpr const char* kReads[] = {"resume", "poll", "poll", "poll_all"};
+  return {.function = kReads[draw.below(4)], .key = key};
 }
 
-// Polls the log `key` from offset `*next`, and advances `*next` past the messages returned. Returns
-// false if there were no new ones.
-bool poll_log(Session& session, const std::string& key, int64_t* next) {
-  const Json reply = session.call("poll", {{"offsets", {{key, *next}}}});
-  const Json& records = field(reply["msgs"], key);
-  if (records.empty() || records.back()[0] < *next) return false;
-  *next = records.back()[0].get<int64_t>() + 1;
-  return true;
+// Polls the logs from the offsets in `*next`, and advances those past the messages returned.
+// Returns the last offset of each log that had new messages.
+Json poll_logs(Session& session, Json* next) {
+  const Json reply = session.call("poll", {{"offsets", *next}});
+  Json last = Json::object();
+  for (const auto& [key, offset] : next->items()) {
+    const Json& records = field(reply["msgs"], key);
+    if (records.empty() || records.back()[0] < offset) continue;
+    last[key] = records.back()[0];
+    offset = records.back()[0].get<int64_t>() + 1;
+  }
+  return last;
 }
 
 // The client remembers its next offset for each key that it has used.
 Response ask_log(Session& session, const Operation& operation) {
+  Json& positions = session.memory();
   if (operation.function == kFinalRead) {
-    for (const auto& log : session.memory().items()) {
-      for (int64_t next = 0; poll_log(session, log.key(), &next);) {
+    for (const auto& log : positions.items()) {
+      for (Json next{{log.key(), 0}}; !poll_logs(session, &next).empty();) {
       }
     }
     return Response::done();
   }
   const std::string& key = operation.key;
-  int64_t next = session.memory().emplace(key, 0).first.value();
+  positions.emplace(key, 0);
   if (operation.function == "send") {
     return Response::number_is(
         session.call("send", {{"key", key}, {"msg", Json::parse(operation.argument)}})["offset"]);
   }
   if (operation.function == "resume") {
-    next = session.call("list_committed_offsets", {{"keys", Json::array({key})}})["offsets"].value(
-        key, int64_t{0});
-  } else if (poll_log(session, key, &next)) {
-    session.call("commit_offsets", {{"offsets", {{key, next - 1}}}});
+    const Json reply = session.call("list_committed_offsets", {{"keys", Json::array({key})}});
+    positions[key] = std::max<int64_t>(reply["offsets"].value(key, int64_t{0}), 0);
+  } else {
+    Json next = operation.function == "poll_all" ? positions : Json{{key, positions[key]}};
+    if (const Json last = poll_logs(session, &next); !last.empty())
+      session.call("commit_offsets", {{"offsets", last}});
+    positions.update(next);
   }
-  session.memory()[key] = next;
-  return Response::number_is(next);
+  return Response::number_is(positions[key]);
 }
 
 Json serve_log(const Json& request, Json& state) {
@@ -131,53 +142,89 @@ void no_record_invented(const Observed& run, Judge& judge) {
   }
 }
 
+// The calls that first showed each offset of one log.
+using KnownOffsets = std::map<int64_t, const Call*>;
+
+std::optional<Judge::Breach> flaw_of_poll(const Call& poll, const std::string& key,
+                                          const KnownOffsets& log, const Judge& judge) {
+  auto due = log.lower_bound(poll.request["offsets"][key]);
+  const Json& pairs = field(poll.reply["msgs"], key);
+  bool skips =
+      pairs.empty() && poll.is_final && due != log.end() && judge.has_spread(*due->second, poll);
+  for (const Json& pair : pairs) {
+    if (due == log.end() || pair[0] < due->first) {
+      return Judge::Breach{fmt::format("{} returned offset {} of log {} out of order", poll.server,
+                                       excerpt(pair[0]), key),
+                           {poll.answered},
+                           "rising offsets, from the one that was asked for"};
+    }
+    skips = pair[0] != due->first;
+    if (skips) break;
+    ++due;
+  }
+  if (!skips) return std::nullopt;
+  return Judge::Breach{
+      fmt::format("{} left offset {} of log {} out of a poll", poll.server, due->first, key),
+      {poll.answered, due->second->answered},
+      "every message, in the order of the offsets"};
+}
+
 void polls_skip_nothing(const Observed& run, Judge& judge) {
-  std::map<std::string, std::map<int64_t, const Call*>> logs;
+  std::map<std::string, KnownOffsets> logs;
   for (const LogRecord& record : log_records(run))
     logs[record.key].emplace(record.offset, record.said_in);
   for (const Call* poll : run.acknowledged("poll")) {
     judge.evaluated();
-    const std::string key = poll->request["offsets"].begin().key();
-    const auto& log = logs[key];
-    auto due = log.lower_bound(poll->request["offsets"][key]);
-    const Json& pairs = field(poll->reply["msgs"], key);
-    bool skips = pairs.empty() && poll->is_final && due != log.end() &&
-                 judge.has_spread(*due->second, *poll);
-    for (const Json& pair : pairs) {
-      if (due == log.end() || pair[0] < due->first) {
-        return judge.find({fmt::format("{} returned offset {} of log {} out of order", poll->server,
-                                       excerpt(pair[0]), key),
-                           {poll->answered},
-                           "rising offsets, from the one that was asked for"});
-      }
-      skips = pair[0] != due->first;
-      if (skips) break;
-      ++due;
+    for (const auto& asked : poll->request["offsets"].items()) {
+      if (auto breach = flaw_of_poll(*poll, asked.key(), logs[asked.key()], judge))
+        return judge.find(*std::move(breach));
     }
-    if (!skips) continue;
-    return judge.find(
-        {fmt::format("{} left offset {} of log {} out of a poll", poll->server, due->first, key),
-         {poll->answered, due->second->answered},
-         "every message, in the order of the offsets"});
+  }
+  for (const auto& [key, log] : logs) {
+    if (log.empty() || log.begin()->first >= 0) continue;
+    const auto& [offset, call] = *log.begin();
+    return judge.find({fmt::format("{} put a message at offset {} of log {}, where no poll begins",
+                                   call->server, offset, key),
+                       {call->answered},
+                       "offsets from 0"});
   }
 }
 
+// A client of Maelstrom stays with one server, so only sends to the same server are compared.
+void sends_rise(const Observed& run, Judge& judge) {
+  std::map<std::tuple<NodeId, std::string, Json>, const Call*> latest;
+  judge.evaluated(run.calls().size());
+  for (const Call* send : run.acknowledged("send")) {
+    if (!send->heard) continue;
+    const Json& key = send->request["key"];
+    const Call* before = std::exchange(latest[{send->client, send->server, key}], send);
+    if (before == nullptr || before->reply["offset"] <= send->reply["offset"]) continue;
+    return judge.find(
+        {fmt::format("{} gave {} offset {} of log {}, and for its next message {}", send->server,
+                     run.directory().name(send->client), excerpt(before->reply["offset"]),
+                     key.get<std::string>(), excerpt(send->reply["offset"])),
+         {send->answered, before->answered},
+         "a higher offset for the later message"});
+  }
+}
+
+// A consumer may resume at any offset up to the one after the last that was committed.
 void commits_are_real(const Observed& run, Judge& judge) {
-  std::set<std::pair<std::string, Json>> committed;
+  std::map<std::string, int64_t> resume_limits;
   for (const Call* commit : run.calls("commit_offsets")) {
     judge.evaluated();
     for (const auto& [key, offset] : commit->request["offsets"].items())
-      committed.emplace(key, offset);
+      resume_limits[key] = std::max(resume_limits[key], offset.get<int64_t>() + 1);
   }
   for (const Call* list : run.acknowledged("list_committed_offsets")) {
     judge.evaluated();
     for (const auto& [key, offset] : list->reply["offsets"].items()) {
-      if (offset == 0 || committed.contains({key, offset})) continue;
+      if (offset <= resume_limits[key]) continue;
       return judge.find(
           {fmt::format("{} says that offset {} of log {} is committed, and no client committed it",
                        list->server, excerpt(offset), key),
            {list->answered},
-           "an offset that was committed, 0, or none"});
+           "none, or at most the offset after the last one that was committed"});
     }
   }
 }
@@ -203,8 +250,11 @@ Kind kafka_kind() {
            check("PollsSkipNothing",
                  "polls return a log in order and without holes, and in the end all of it",
                  polls_skip_nothing),
-           check("CommitsAreReal", "an offset is listed as committed only if a client committed it",
-                 commits_are_real)},
+           check("SendsRise", "the later of a client's messages gets the higher offset",
+                 sends_rise),
+           check("CommitsAreReal", "the listed offsets skip nothing that no client has committed",
+                 commits_are_real),
+           each_type_is_served()},
       .serve = serve_log,
       .ends_with_reads = true};
 }

@@ -42,7 +42,9 @@ class DrawnWorkload final : public Workload {
     }
     draw.number = operation;
     draw.bits = choices_.ambient(kOperationDrawn, scope_, operation);
-    return kind_.draw(draw);
+    Operation drawn = kind_.draw(draw);
+    if (!drawn.argument.empty()) first_.last_argument = drawn.argument;
+    return drawn;
   }
 
  private:
@@ -55,7 +57,22 @@ class DrawnWorkload final : public Workload {
   Draw first_;
 };
 
+void types_are_served(const Observed& run, Judge& judge) {
+  judge.evaluated(run.calls().size());
+  for (const Call* call : run.never_served()) {
+    return judge.find(
+        {fmt::format("no {} request succeeded, so nothing shows that one works", call->type),
+         {call->reply.is_null() ? call->arrived : call->answered},
+         call->type + "_ok at least once",
+         CheckStatus::kInconclusive});
+  }
+}
+
 }  // namespace
+
+CheckSpec each_type_is_served() {
+  return check("EachTypeServed", "at least one request of each type succeeds", types_are_served);
+}
 
 std::string Draw::key(uint64_t index, std::string plain) const {
   if (odd == nullptr) return plain;
@@ -84,6 +101,12 @@ int64_t Draw::amount(int64_t plain) const {
 std::string Draw::json_key(uint64_t index) const {
   const std::string digits = std::to_string(index);
   const std::string text = key(index, digits);
+  return text == digits ? digits : to_line(text);
+}
+
+std::string Draw::json_key_from_zero(uint64_t index) const {
+  const std::string digits = std::to_string(index);
+  const std::string text = key(index + 1, digits);
   return text == digits ? digits : to_line(text);
 }
 

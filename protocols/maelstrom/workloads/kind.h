@@ -27,6 +27,7 @@ struct Draw {
   uint64_t read_percent = 0;
   uint64_t bits = 0;
   const workloads::OddData* odd = nullptr;  // null: all data is plain
+  std::string last_argument = {};  // of the client's latest operation that had one; else empty
 
   uint64_t below(uint64_t bound) { return seedbed::below(bits = scramble(bits + 1), bound); }
   bool reads() { return below(100) < read_percent; }
@@ -44,6 +45,8 @@ struct Draw {
   // JSON text for a field of any type: the integer `index` or `plain`, or else an odd string.
   std::string json_key(uint64_t index) const;
   std::string unique_json(uint64_t plain) const;
+  // Like json_key(), but `index` counts from 0, as Maelstrom's keys do.
+  std::string json_key_from_zero(uint64_t index) const;
 };
 
 using Services = std::vector<std::pair<std::string, void (*)(Endpoint& service)>>;
@@ -73,6 +76,9 @@ const Kind& kind_named(std::string_view name);
 // The name by which programs know `server`: "n1" for the first, or "n0" with names_from_n0.
 std::string server_name(const Setup& setup, NodeId server);
 std::unique_ptr<Workload> make_workload(Env& client, const Setup& setup, uint64_t operations);
+
+// The check that a run is inconclusive unless a request of each type was served.
+CheckSpec each_type_is_served();
 
 // Maelstrom's workloads.
 Kind echo_kind();

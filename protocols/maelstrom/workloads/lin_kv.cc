@@ -13,7 +13,7 @@ namespace seedbed::maelstrom {
 namespace {
 
 Operation draw_register(Draw& draw) {
-  std::string key = draw.json_key(draw.below(draw.keys) + 1);
+  std::string key = draw.json_key_from_zero(draw.below(draw.keys));
   if (draw.reads()) return Operation::get(std::move(key));
   // Keys and values are JSON text. The values 0 and 1 let a cas succeed, and unique values show
   // which write a read has seen.
@@ -149,7 +149,8 @@ Kind lin_kv_kind() {
                            majority_syncs,
                            [](const wire::Options& options) { return options.synced_writes(); }),
                      check("ReadsSkipDisk", "reads cost no writes to disk", reads_skip_disk,
-                           [](const wire::Options& options) { return options.reads_skip_disk(); })},
+                           [](const wire::Options& options) { return options.reads_skip_disk(); }),
+                     each_type_is_served()},
           .serve = serve_register};
 }
 

@@ -18,7 +18,7 @@ Operation draw_transaction(Draw& draw) {
   int64_t value = draw.amount(static_cast<int64_t>(draw.unique() * 10));
   for (TransactionStep& step : steps) {
     step.act = draw.reads() ? kReading : kChanging;
-    step.key = draw.json_key(draw.number / kOperationsPerKey + draw.below(draw.keys) + 1);
+    step.key = draw.json_key_from_zero(draw.number / kOperationsPerKey + draw.below(draw.keys));
     if (step.changes()) step.value = std::to_string(++value);
   }
   return Operation::transaction(std::move(steps));
@@ -37,7 +37,8 @@ Response ask_transaction(Session& session, const Operation& operation) {
   for (size_t i = 0; i < steps.size(); ++i) {
     const Json& found = answered[i][2];
     if (found.is_null()) continue;
-    if (steps[i].act == Act::kRead) steps[i].found_value = to_line(found);
+    // No client writes 0. Maelstrom accepts it for a register that was never written.
+    if (steps[i].act == Act::kRead && found != 0) steps[i].found_value = to_line(found);
     if (steps[i].act != Act::kReadList) continue;
     steps[i].found_list.emplace();
     for (const Json& element : found) steps[i].found_list->push_back(to_line(element));
@@ -65,22 +66,23 @@ std::unique_ptr<Checker> isolation_checker(const Setup& setup) {
 
 }  // namespace
 
-Kind txn_list_append_kind() {
-  return {.name = "txn-list-append",
-          .meaning = "transactions that append to lists and read them",
+Kind txn_rw_register_kind() {
+  return {.name = "txn-rw-register",
+          .meaning = "transactions that write registers and read them",
           .replies = {{"txn", R"({"txn": [["", null, null]]})"}},
-          .draw = draw_transaction<Act::kReadList, Act::kAppend>,
+          .draw = draw_transaction<Act::kRead, Act::kWrite>,
           .ask = ask_transaction,
           .checks = {{"Isolated", "transactions keep the isolation level that the scenario names",
                       Evidence::kClients, isolation_checker}},
           .serve = serve_transaction};
 }
 
-Kind txn_rw_register_kind() {
-  Kind kind = txn_list_append_kind();
-  kind.name = "txn-rw-register";
-  kind.meaning = "transactions that write registers and read them";
-  kind.draw = draw_transaction<Act::kRead, Act::kWrite>;
+Kind txn_list_append_kind() {
+  Kind kind = txn_rw_register_kind();
+  kind.name = "txn-list-append";
+  kind.meaning = "transactions that append to lists and read them";
+  kind.replies.expect_lists_from_reads();
+  kind.draw = draw_transaction<Act::kReadList, Act::kAppend>;
   return kind;
 }
 
