@@ -19,5 +19,6 @@ add_dependencies(seedbed_cli seedbed_revision)
 target_link_libraries(seedbed_cli PRIVATE
   $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 if(SEEDBED_PROGRAM OR SEEDBED_TESTS)
+  add_subdirectory(maelstrom)
   add_subdirectory(program)
 endif()

@@ -69,6 +69,14 @@ std::string version_line(const Program& program) {
                      library_version());
 }
 
+bool has_maelstrom_command(const Context& context) {
+  const auto is_maelstrom = [](const auto& protocol) { return protocol.name == "maelstrom"; };
+  const std::vector<ProtocolSummary>& others = context.program.other_protocols;
+  return context.program.name == Program().name &&
+         (std::any_of(context.protocols.begin(), context.protocols.end(), is_maelstrom) ||
+          std::any_of(others.begin(), others.end(), is_maelstrom));
+}
+
 class CommandLine {
  public:
   CommandLine(int argc, char** argv, const Context& context)
@@ -85,6 +93,9 @@ class CommandLine {
           add_show, add_state, add_analyze, add_diff, add_export, add_learn, add_completion}) {
       add(app_, context_, &chosen_);
     }
+    // Only listed here. Seedbed's own main() runs it, because it needs a protocol's code.
+    if (has_maelstrom_command(context))
+      app_.add_subcommand("maelstrom", "Test a program with Maelstrom's own command line");
     app_.add_subcommand("help", "Explain a command: its arguments, options and examples")
         ->add_option("COMMAND", "One of those above");
   }

@@ -6,6 +6,11 @@ seedbed_cold(seedbed_program_main)
 function(seedbed_program name registry)
   add_executable(${name} $<TARGET_OBJECTS:seedbed_program_main>)
   target_link_libraries(${name} PRIVATE seedbed::cli ${registry} seedbed_options)
+  if(name MATCHES "^seedbed(_with_maelstrom)?$")
+    target_link_libraries(${name} PRIVATE seedbed_maelstrom_command)
+  else()
+    target_link_libraries(${name} PRIVATE seedbed_maelstrom_absent)
+  endif()
   # A node that is a shared object finds the library in the program that loads it.
   set_target_properties(${name} PROPERTIES ENABLE_EXPORTS ON)
   add_custom_command(TARGET ${name} POST_BUILD

@@ -1,17 +1,41 @@
 // The command `seedbed`: the command line with the protocols of this repository.
 #include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "protocols/registry.h"
 #include "tools/cli/cli.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/maelstrom/command.h"
 #include "tools/cli/program/place.h"
 #include "tools/cli/program/summaries.h"
 
+namespace {
+
+// Runs Maelstrom's command line, if the first argument or the name of a link asks for it.
+std::optional<int> run_as_maelstrom(const std::string& called, std::vector<std::string> arguments) {
+  if (std::filesystem::path(called).filename() == "maelstrom")
+    return seedbed::run_maelstrom_command(arguments, seedbed::shell_word(called));
+  if (arguments.size() > 1 && arguments[0] == "help" && arguments[1] == "maelstrom")
+    arguments = {"maelstrom", "test", "--help"};
+  if (arguments.empty() || arguments[0] != "maelstrom") return std::nullopt;
+  arguments.erase(arguments.begin());
+  return seedbed::run_maelstrom_command(arguments, seedbed::shell_word(called) + " maelstrom");
+}
+
+}  // namespace
+
 int main(int argc, char** argv) {
-  const std::vector<seedbed::ProtocolSpec> protocols = seedbed::all_protocols();
   // The script tools/seedbed says where it is: lines that reproduce a run then call it, and it
   // builds what is missing.
   const char* root = std::getenv("SEEDBED_ROOT");
   const char* called = root == nullptr ? nullptr : std::getenv("SEEDBED_CALLED");
+  if (const auto code =
+          run_as_maelstrom(called == nullptr ? argv[0] : called, {argv + 1, argv + argc}))
+    return *code;
+  const std::vector<seedbed::ProtocolSpec> protocols = seedbed::all_protocols();
   const std::filesystem::path scenarios = seedbed::scenarios_of_the_clone();
   const std::filesystem::path installed = seedbed::installed_scenarios();
   return seedbed::run_command_line(
