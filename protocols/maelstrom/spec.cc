@@ -138,7 +138,7 @@ std::vector<CheckSpec> checks() {
         setup.views->get<Observed>()->watch(directory_of(setup), kind_named(setup.workload).replies,
                                             number(setup.services.back()));
       }
-      return checker;
+      return excuse_pending_timers(std::move(checker), setup);
     };
   }
   return specs;

@@ -1,7 +1,11 @@
 #include "protocols/maelstrom/spec_host.h"
 
+#include <fmt/format.h>
+
+#include "protocols/maelstrom/host/world_port.h"
 #include "protocols/maelstrom/workloads/built_in.h"
 #include "protocols/maelstrom/workloads/kind.h"
+#include "sim/guest/run_state.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {
@@ -35,6 +39,10 @@ void set_host_defaults(wire::Options& defaults) {
   defaults.set_step_limit_ms(5000);
   defaults.set_memory_limit_mib(1024);
   defaults.set_messages_per_second(20'000);
+  wire::Supervision& supervision = *defaults.mutable_supervision();
+  supervision.set_level(wire::Supervision::AUTO);
+  supervision.set_switch_percent(5);
+  supervision.set_processors(4);
 }
 
 std::vector<OptionSpec> host_option_specs() {
@@ -43,10 +51,28 @@ std::vector<OptionSpec> host_option_specs() {
       {"step_limit_ms", "real time for one step of a node", 1, kLarge},
       {"memory_limit_mib", "resident memory of a node with its child processes", 1, kLarge},
       {"messages_per_second", "messages from one node, in virtual time", 1, kLarge},
+      {"supervision", "how programs run in virtual time: see docs/reference/programs.md"},
   };
 }
 
-std::optional<Objection> objection_to_host(const Setup& /*setup*/) { return std::nullopt; }
+std::optional<Objection> objection_to_host(const Setup& setup) {
+  const wire::Supervision& supervision = setup.options_as<wire::Options>().supervision();
+  const auto objection = [](const std::string& name, const std::string& what) {
+    const std::string path = "options.supervision." + name;
+    return Objection{path, path + what};
+  };
+  if (!wire::Supervision::Level_IsValid(supervision.level()))
+    return objection("level", " is none of AUTO, SUPERVISED, UNMODIFIED");
+  if (supervision.level() == wire::Supervision::LEGACY) return std::nullopt;
+  if (const int percent = supervision.switch_percent(); percent < 0 || percent > 100)
+    return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
+  if (const int processors = supervision.processors(); processors < 1 || processors > 64)
+    return objection("processors", fmt::format(" = {} is outside 1..64", processors));
+  for (const std::string& path : supervision.shared_path()) {
+    if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
+  }
+  return std::nullopt;
+}
 
 std::vector<ProbeSpec> host_probes() {
   return {
@@ -56,13 +82,30 @@ std::vector<ProbeSpec> host_probes() {
        "Level: unmodified. The nodes are watched until they sleep. If they rely on timers of their "
        "own, add --real-time.",
        true},
+      {"maelstrom.supervised",
+       "Level: supervised. The nodes' clocks, threads and random numbers follow the seed.", true},
       {"maelstrom.real_time",
        "Level: real time. This run is NOT REPRODUCIBLE: the seed fixes only its faults and "
        "requests.",
        true},
       {"maelstrom.in_process", "Level: in process. The nodes are C++ over Env.", true},
       {"maelstrom.built_in",
-       "The nodes are the built-in example. Test your own with --command ./node.", true}};
+       "The nodes are the built-in example. Test your own with --command ./node.", true},
+      {"maelstrom.no_supervisor",
+       "The supervisor cannot run here. It needs x86-64 Linux and permission to trace its own "
+       "children: give a container --cap-add SYS_PTRACE --security-opt seccomp=unconfined, set "
+       "kernel.yama.ptrace_scope to 0 or 1, and do not run Seedbed under strace -f. The obstacle:",
+       true},
+      {"maelstrom.random_addresses",
+       "Addresses are random, because personality(2) is refused here, so a program that depends on "
+       "them will not repeat. Give a container --security-opt seccomp=unconfined.",
+       true},
+      {"maelstrom.pending_timer",
+       "A node may have had a timer pending, which virtual time does not fire at this level. A "
+       "check that this could break is inconclusive instead of violated.",
+       true},
+      {kUnsupportedCallProbe, "These system calls are not supported, and returned an error:", true},
+      {kParkedLoopProbe, "These loops wait without a system call, and were parked:", true}};
 }
 
 HostOptions host_options(const Setup& setup, const Directory& directory) {
@@ -76,7 +119,9 @@ HostOptions host_options(const Setup& setup, const Directory& directory) {
           .messages_per_second = static_cast<uint64_t>(options.messages_per_second()),
           .briefing = kind.briefing == nullptr ? Json() : kind.briefing(directory, options),
           .unordered = kind.unordered,
-          .bare_envelope = options.bare_envelope()};
+          .bare_envelope = options.bare_envelope(),
+          .supervision = options.supervision(),
+          .run_state = setup.views->get<guest::RunState>()};
 }
 
 std::unique_ptr<Process> make_server(Env& env, const Setup& setup, const Directory& directory) {

@@ -57,7 +57,8 @@ void Checker::violate(const TraceEvent& at, std::string message, std::vector<Fac
 
 void Checker::excuse_by(std::string weakness, CheckStatus excused, std::string message,
                         std::vector<Fact> facts, EventIndex at, Contrast contrast) {
-  record({.status = CheckStatus::kExpectedWeakness,
+  // Without an id, the excuse is that the run could not show whether the promise is kept.
+  record({.status = weakness.empty() ? CheckStatus::kInconclusive : CheckStatus::kExpectedWeakness,
           .message = std::move(message),
           .facts = std::move(facts),
           .contrast = std::move(contrast),

@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/pending_timers.h"
 #include "sim/child/spawned.h"
 #include "sim/core/guard.h"
 
@@ -105,6 +106,11 @@ std::string Child::take_errors() {
   if (errors_open_) errors_open_ = read_into(process_->errors(), &errors_);
   errors_.erase(0, errors_.size() - std::min(errors_.size(), kErrorsKept));
   return std::exchange(errors_, "");
+}
+
+bool Child::may_have_timer() const {
+  const ChildDoor door;
+  return has_pending_timer(threads_->processes());
 }
 
 bool Child::exchange(std::chrono::nanoseconds most) {

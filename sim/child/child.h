@@ -63,6 +63,10 @@ class Child {
   std::vector<std::string> lines_within(std::chrono::nanoseconds passed);
   // The last 16 KiB that it has written to stderr since the last call.
   std::string take_errors();
+  // What it has printed after its last newline, once all lines have been taken.
+  std::string_view unfinished_line() const { return std::string_view(output_).substr(taken_); }
+  // After lines_until_idle(): false if nothing but input can wake it.
+  bool may_have_timer() const;
 
   // A child that can make itself as good as new is kept for the next who needs the same, in this
   // run or a later one: starting an interpreter costs more than a whole run.

@@ -25,6 +25,8 @@ class Threads {
 
   State look();
   size_t resident_bytes();
+  // The process and its descendants, as of the last look.
+  const std::set<pid_t>& processes() const { return processes_; }
 
  private:
   // It stays open: a look at a JVM reads sixty of them, and opening costs most.

@@ -5,6 +5,7 @@
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
 #include "sim/explore/record.h"
+#include "sim/guest/run_state.h"
 #include "sim/trace/diff.h"
 
 namespace seedbed {
@@ -31,20 +32,22 @@ std::string side_text(const DivergingSide& side) {
 
 std::string difference_when_run_again(Runner& runner, const Scenario& scenario,
                                       const RunResult& before) {
+  const guest::CallLog calls_before = guest::take_last_log();
   const RunResult again = runner.run(scenario, before.seed, in_memory(kOtherMemory));
   if (again.trace_hash == before.trace_hash) return {};
+  const std::string calls = guest::first_difference(calls_before, guest::take_last_log());
   // Where they part shows in traces only, so both once more: neither in memory as it was found,
   // for that now holds what the second run left.
   const std::string first = record(runner, scenario, before.seed, kOtherMemory);
   const std::string second = record(runner, scenario, before.seed, kThirdMemory);
   const auto split = diff_traces({first, "first run"}, {second, "second run"});
   if (!split) {
-    return fmt::format("two runs gave the hashes {:016x} and {:016x}; two more did not differ",
-                       before.trace_hash, again.trace_hash);
+    return fmt::format("two runs gave the hashes {:016x} and {:016x}; two more did not differ{}{}",
+                       before.trace_hash, again.trace_hash, calls.empty() ? "" : "\n", calls);
   }
-  return fmt::format("two runs part at event {}, in: {}; one has {}, the other {}\n{}",
+  return fmt::format("two runs part at event {}, in: {}; one has {}, the other {}\n{}{}",
                      split->position, split->fields, side_text(split->first),
-                     side_text(split->second), split->text());
+                     side_text(split->second), calls, split->text());
 }
 
 bool is_run_twice(uint64_t seed, uint32_t permille) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "sim/fault/catalogue.h"
+#include "sim/run/qualification.h"
 
 namespace seedbed {
 namespace {
@@ -135,12 +136,7 @@ std::string run_name(const RunResult& result) {
 
 void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probes) {
   for (const ProbeSpec& probe : protocol.probes) {
-    const auto is_reached = [&](const auto& one) {
-      return one.first == probe.name && one.second > 0;
-    };
-    if (probe.qualifies_verdict && std::any_of(probes.begin(), probes.end(), is_reached)) {
-      page.paragraph(2, probe.meaning);
-    }
+    if (const auto sentence = qualification(probe, probes)) page.paragraph(2, *sentence);
   }
 }
 

@@ -39,7 +39,8 @@ bool clients_wait(const RunResult& result) {
 bool waiting_is_explained(const RunResult& result) {
   return std::any_of(result.checks.begin(), result.checks.end(), [](const CheckResult& check) {
     const bool excused = check.status == CheckStatus::kExpectedWeakness ||
-                         check.status == CheckStatus::kAssumptionBroken;
+                         check.status == CheckStatus::kAssumptionBroken ||
+                         check.status == CheckStatus::kInconclusive;
     return excused && check.excused == CheckStatus::kLiveness;
   });
 }

@@ -12,7 +12,7 @@ class Programs : public WithNodes {
 TEST_F(Programs, AnUnmodifiedOneWithThreadsRunsTwiceTheSameThoughMessagesAreLost) {
   unmodified("threading.Thread(target=lambda: (sum(range(50000)), echo(m))).start()");
   scenario("echo", "network { loss_permille { min: 50 max: 50 } }");
-  const Ran ran = run();
+  const Ran ran = run("--level unmodified");
   EXPECT_EQ(ran.code, 0);
   for (const char* part :
        {"run twice: the same", "Level: unmodified", "message_loss", "reproduce:"})
@@ -21,20 +21,20 @@ TEST_F(Programs, AnUnmodifiedOneWithThreadsRunsTwiceTheSameThoughMessagesAreLost
 
 TEST_F(Programs, TheFirstOutputThatDiffersIsNamed) {
   unmodified(R"(m["body"]["at"] = os.getpid(); echo(m))");
-  const Ran ran = run();
+  const Ran ran = run("--level unmodified");
   EXPECT_EQ(ran.code, 6);
   EXPECT_TRUE(has(ran.out, "n1 sends"));
   EXPECT_FALSE(has(ran.out, "reproduce:"));
 }
 
-TEST_F(Programs, TimersOfItsOwnNeedRealTimeWhichIsNotReproducible) {
+TEST_F(Programs, WithoutTheSupervisorTimersNeedRealTimeWhichIsNotReproducible) {
   unmodified("threading.Timer(0.01, echo, [m]).start()");
   const Ran ran = run("--real-time --set limits.settle_ms=0");
   EXPECT_EQ(ran.code, 0);
   EXPECT_TRUE(has(ran.out, "NOT REPRODUCIBLE"));
   EXPECT_FALSE(has(ran.out, "reproduce:"));
   unmodified("time.sleep(100)");
-  EXPECT_TRUE(has(said_by("ProgramRuns", "--set options.step_limit_ms=1500"),
+  EXPECT_TRUE(has(said_by("ProgramRuns", "--level unmodified --set options.step_limit_ms=1500"),
                   "inconclusive: n1 never comes to rest"));
 }
 

@@ -16,6 +16,11 @@ const std::vector<Layer>& layers() {
       {"sim/child/",
        {"sim/core/"},
        {"fmt/", "sys/", "dlfcn.h", "fcntl.h", "poll.h", "spawn.h", "unistd.h"}},
+      // The supervisor of unmodified programs: it knows Linux, and neither JSON nor the world.
+      {"sim/guest/",
+       {"sim/core/", "sim/child/"},
+       {"fmt/", "linux/", "sys/", "cpuid.h", "cxxabi.h", "dirent.h", "elf.h", "fcntl.h", "poll.h",
+        "sched.h", "unistd.h"}},
       {"sim/world/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
       {"sim/trace/", {"sim/core/"}, {"fmt/", "google/protobuf/", "zstd.h"}},
       {"sim/fault/", {"sim/core/", "sim/world/"}, {"fmt/", "google/protobuf/"}},
@@ -33,7 +38,7 @@ const std::vector<Layer>& layers() {
        {"fmt/", "google/protobuf/"}},
       {"sim/explore/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
-        "sim/workload/", "sim/run/"},
+        "sim/workload/", "sim/run/", "sim/guest/run_state.h"},
        {"fmt/", "google/protobuf/", "sqlite3.h", "sys/", "unistd.h", "signal.h"}},
       {"sim/report/",
        {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/", "sim/world/",
@@ -43,7 +48,8 @@ const std::vector<Layer>& layers() {
       {"protocols/registry.", {"sim/", "protocols/"}, {"fmt/"}},
       // Its nodes are the user's. All of it is test bed: hosts, workloads and their checks.
       {"protocols/maelstrom/",
-       {"sim/child/", "sim/check/", "sim/history/", "sim/run/", "sim/workload/odd_data.h"},
+       {"sim/child/", "sim/guest/", "sim/check/", "sim/history/", "sim/run/",
+        "sim/workload/odd_data.h"},
        {"fmt/", "nlohmann/"}},
       // What users copy into programs of their own.
       {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/"}},

@@ -12,7 +12,7 @@ add_custom_target(seedbed_revision
 
 seedbed_library(cli DEPENDS
   seedbed::core seedbed::trace seedbed::formats seedbed::check seedbed::run seedbed::explore
-  seedbed::report seedbed::child COLD)
+  seedbed::report seedbed::child seedbed::guest COLD)
 target_sources(seedbed_cli PRIVATE ${revision})
 add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "protocols/maelstrom/checks/judge.h"
 #include "sim/check/replicas/progress.h"
+#include "sim/core/limits.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {
 namespace {
@@ -90,7 +93,63 @@ void messages_are_bounded(const Observed& run, Judge& judge) {
                           judge.planned_operations())});
 }
 
+class TimerExcuse final : public Checker {
+ public:
+  explicit TimerExcuse(std::unique_ptr<Checker> inner)
+      : Checker(inner->name()), inner_(std::move(inner)), inner_interests_(inner_->interests()) {}
+
+  EventKinds interests() const override {
+    return inner_interests_.with(EventKind::kReached).with(EventKind::kEnd);
+  }
+  bool needs(Topic topic) const override { return inner_->needs(topic); }
+  void share(const std::shared_ptr<RunHistory>& history) override { inner_->share(history); }
+
+  void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kReached) has_timer_ |= event.name == "maelstrom.pending_timer";
+    if (event.kind == EventKind::kEnd) end_ = static_cast<RunEnd>(event.value);
+    if (inner_interests_.contains(event.kind)) inner_->on_event(event);
+    if (inner_->violated() && !has_timer_) announce_violation();
+  }
+
+  void finish() override {
+    inner_->finish();
+    CheckResult found = inner_->result();
+    evaluated(found.evaluated);
+    const bool is_broken =
+        found.status == CheckStatus::kViolation || found.status == CheckStatus::kLiveness;
+    const bool clients_wait = end_ == RunEnd::kTimeLimit || end_ == RunEnd::kIdle;
+    if (has_timer_ && (is_broken || clients_wait)) {
+      excuse_by("", CheckStatus::kLiveness,
+                fmt::format("{}; a pending timer could explain that, so run the program under the "
+                            "supervisor, or with --real-time",
+                            is_broken ? found.message : "the clients did not finish"),
+                std::move(found.facts), found.event, std::move(found.contrast));
+    } else if (!found.weakness.empty()) {
+      excuse_by(found.weakness, found.excused, found.message, std::move(found.facts), found.event,
+                std::move(found.contrast));
+    } else {
+      conclude(found.status, found.message, std::move(found.facts), found.event,
+               std::move(found.contrast));
+    }
+  }
+
+ private:
+  std::unique_ptr<Checker> inner_;
+  EventKinds inner_interests_;
+  bool has_timer_ = false;
+  RunEnd end_ = RunEnd::kRunning;
+};
+
 }  // namespace
+
+std::unique_ptr<Checker> excuse_pending_timers(std::unique_ptr<Checker> checker,
+                                               const Setup& setup) {
+  if (checker == nullptr || setup.scenario->command().empty()) return checker;
+  for (const char* name : {"ProgramRuns", "SpeaksProtocol", "EchoesBack", "UniqueIds"}) {
+    if (checker->name() == name) return checker;
+  }
+  return std::make_unique<TimerExcuse>(std::move(checker));
+}
 
 std::vector<CheckSpec> checks_of_conduct() {
   return {check("ProgramRuns", "a program does not die, hang or flood", program_runs),

@@ -1,6 +1,7 @@
 // The checks that apply to every workload.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "sim/run/protocol.h"
@@ -12,5 +13,10 @@ namespace seedbed::maelstrom {
 std::vector<CheckSpec> checks_of_conduct();
 // Checks of availability, progress and the number of messages.
 std::vector<CheckSpec> checks_of_service();
+
+// Makes `checker` inconclusive instead of violated if a program had a timer that virtual time did
+// not fire. Returns `checker` itself where no timer can explain its findings.
+std::unique_ptr<Checker> excuse_pending_timers(std::unique_ptr<Checker> checker,
+                                               const Setup& setup);
 
 }  // namespace seedbed::maelstrom

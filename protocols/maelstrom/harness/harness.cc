@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "protocols/maelstrom/harness/results.h"
@@ -12,6 +12,7 @@
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/payload.h"
 #include "sim/core/stack_pool.h"
+#include "sim/run/qualification.h"
 #include "sim/run/simulation.h"
 #include "sim/world/world.h"
 
@@ -32,7 +33,7 @@ class HostWatcher final : public EventSink {
   }
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kReached) {
-      reached_.emplace(event.name);
+      ++reached_[std::string(event.name)];
     } else if (const auto* found = payload_as<wire::Breakdown>(event); found && !breakdown_) {
       breakdown_ = *found;
       breakdown_->set_what(directory_.name(event.node) + " " + found->what());
@@ -44,8 +45,8 @@ class HostWatcher final : public EventSink {
   std::vector<std::string> level() const {
     std::vector<std::string> sentences;
     for (const ProbeSpec& probe : host_probes()) {
-      if (probe.qualifies_verdict && reached_.contains(probe.name))
-        sentences.push_back(probe.meaning);
+      if (auto sentence = qualification(probe, {reached_.begin(), reached_.end()}))
+        sentences.push_back(*std::move(sentence));
     }
     return sentences;
   }
@@ -53,7 +54,7 @@ class HostWatcher final : public EventSink {
  private:
   const Directory& directory_;
   std::optional<wire::Breakdown> breakdown_;
-  std::set<std::string> reached_;
+  std::map<std::string, uint64_t> reached_;
 };
 
 HostOptions options_of_host(const Setup& setup, const Directory& directory, size_t index,

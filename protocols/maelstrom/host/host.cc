@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "protocols/maelstrom/host/supervised.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
 
@@ -15,6 +16,7 @@ constexpr Site kProgramSeed("maelstrom.seed", ChoiceClass::kAmbient);
 constexpr uint64_t kBriefingId = 2;  // its msg_id; that of `init` is 1
 constexpr Duration kRealTimeTick = 1ms;
 constexpr Duration kTimeToInitialise = 10s;
+constexpr size_t kStderrKept = 16 << 10;
 constexpr size_t kBytesPerSecond = size_t{64} << 20;
 
 std::vector<std::string> lines_in(const std::string& text) {
@@ -70,6 +72,8 @@ Host::Host(Env& env, Directory directory, HostOptions options)
       disk_(env, [this](Json reply) { receive("disk", std::move(reply)); }),
       next_serial_(first_message_id(env.incarnation())) {}
 
+Host::~Host() = default;
+
 void Host::start() {
   env_.on<wire::Message>([this](NodeId from, const wire::Message& message) {
     Json body = parse_object(message.body());
@@ -78,7 +82,7 @@ void Host::start() {
     receive(message.client().empty() ? directory_.name(from) : message.client(), std::move(body));
   });
   try {
-    program_.emplace(options_.command, options_.limits, options_.real_time);
+    start_program();
   } catch (const ChildFailure& failure) {
     return break_down(env_, wire::Breakdown::FAILED, failure.what(), "");
   }
@@ -93,27 +97,80 @@ void Host::start() {
   // A router numbers its own messages after those of `init`.
   deliver(options_.operator_name, std::move(init),
           options_.router ? std::optional<uint64_t>(number(env_.self()) - 1) : std::nullopt);
-  if (!program_) return;
-  if (program_->level() == Level::kCooperative) env_.reached("maelstrom.cooperative");
-  if (program_->level() == Level::kUnmodified) env_.reached("maelstrom.unmodified");
-  if (program_->level() == Level::kRealTime) env_.reached("maelstrom.real_time");
+  if (!is_running()) return;
+  report_level();
   if (!options_.router) env_.spawn("patience", [this] { await_setup(); });
   while (options_.real_time) {
     env_.sleep(kRealTimeTick);
     take_step("in real time", [&] { return program_->pass(kRealTimeTick); });
   }
+  while (level() == Level::kSupervised)
+    take_step(occasion_, [&] { return supervised_->advance(); });
+}
+
+void Host::start_program() {
+  if (SupervisedProgram::is_wanted(options_) && guest::support().obstacle.empty()) {
+    supervised_ = std::make_unique<SupervisedProgram>(env_, name_, options_);
+  } else {
+    program_.emplace(options_.command, options_.limits, options_.real_time);
+  }
+}
+
+std::optional<Level> Host::level() const {
+  if (supervised_ != nullptr) return supervised_->level();
+  return program_ ? program_->level() : std::nullopt;
+}
+
+void Host::report_level() {
+  if (level() == Level::kCooperative) env_.reached("maelstrom.cooperative");
+  if (level() == Level::kUnmodified) env_.reached("maelstrom.unmodified");
+  if (level() == Level::kRealTime) env_.reached("maelstrom.real_time");
+  if (level() == Level::kSupervised) {
+    env_.reached("maelstrom.supervised");
+    if (!guest::support().fixes_addresses) env_.reached("maelstrom.random_addresses");
+  }
+  const bool needs_supervisor = level() == Level::kUnmodified ||
+                                options_.supervision.level() == wire::Supervision::SUPERVISED;
+  if (program_ && needs_supervisor && SupervisedProgram::is_wanted(options_))
+    reach_with_detail(env_, "maelstrom.no_supervisor", guest::support().obstacle);
+}
+
+// The timers of a watched program do not follow virtual time, so the checks must know of them.
+void Host::look_for_timers() {
+  if (may_have_timer_ || level() != Level::kUnmodified ||
+      options_.supervision.level() == wire::Supervision::LEGACY || !program_->may_have_timer())
+    return;
+  may_have_timer_ = true;
+  env_.reached("maelstrom.pending_timer");
+}
+
+std::vector<Output> Host::step(const Json& message, NodeId sender) {
+  if (supervised_ == nullptr) return program_->step(message);
+  if (steps_ > 1) return supervised_->step(message, sender);
+  if (auto outputs = supervised_->greet(message)) return *std::move(outputs);
+  supervised_.reset();
+  program_.emplace(options_.command, options_.limits, options_.real_time);
+  return program_->step(message);
+}
+
+std::string Host::take_stderr() {
+  if (supervised_ != nullptr) return supervised_->take_stderr();
+  return program_ ? program_->take_stderr() : "";
 }
 
 // Ends the run unless the program answers `init`, and then the briefing, in time.
 void Host::await_setup() {
-  if (!initialised_) env_.sleep(kTimeToInitialise);
-  if (!initialised_)
-    return break_down(env_, wire::Breakdown::MISSPOKE, "never answered init", "init_ok");
+  const auto fail = [&](const std::string& type) {
+    break_down(env_, may_have_timer_ ? wire::Breakdown::HAS_TIMERS : wire::Breakdown::MISSPOKE,
+               "never answered " + type, (type + "_ok").c_str());
+  };
+  // A supervised program answers a little later, and after a pause it first needs its turn.
+  const int sleeps = level() == Level::kSupervised ? 100 : 1;
+  for (int i = 0; i < sleeps && !initialised_; ++i) env_.sleep(kTimeToInitialise / sleeps);
+  if (!initialised_) return fail("init");
   // Several sleeps, so that one pause of the node cannot use up all the time.
   for (int i = 0; i < 10 && briefing_is_open_; ++i) env_.sleep(kTimeToInitialise / 10);
-  if (!briefing_is_open_) return;
-  const std::string type = type_of(options_.briefing);
-  break_down(env_, wire::Breakdown::MISSPOKE, "never answered " + type, (type + "_ok").c_str());
+  if (briefing_is_open_) fail(type_of(options_.briefing));
 }
 
 void Host::receive(const std::string& src, Json body) {
@@ -128,6 +185,8 @@ void Host::receive(const std::string& src, Json body) {
 
 void Host::deliver(const std::string& src, Json body, std::optional<uint64_t> id) {
   const std::string occasion = fmt::format("on {} from {}", type_of(body), src);
+  occasion_ = occasion;
+  recent_stderr_.clear();
   Json message;
   message["id"] = ++steps_;
   message["src"] = src;
@@ -140,29 +199,34 @@ void Host::deliver(const std::string& src, Json body, std::optional<uint64_t> id
     message["wall_ms"] = env_.wall_now().time_since_epoch() / 1ms;
   }
   message["body"] = std::move(body);
-  take_step(occasion, [&] { return program_->step(message); });
+  take_step(occasion, [&] { return step(message, directory_.find(src).value_or(kWorld)); });
 }
 
 void Host::take_step(const std::string& occasion,
                      const std::function<std::vector<Output>()>& step) {
-  if (!program_) return;
+  if (!is_running()) return;
   try {
     std::vector<Output> outputs = step();
     forward_stderr();
+    look_for_timers();
     for (Output& output : outputs) route(std::move(output));
     if (initialised_ && !serves_) begin_to_serve();
     return;
   } catch (const BadOutput& bad) {
+    show(take_stderr());
     break_down(env_, wire::Breakdown::MISSPOKE, bad.what(), bad.due());
   } catch (const ChildNeverIdle& never_idle) {
     break_down(env_, wire::Breakdown::HAS_TIMERS, never_idle.what(), "");
   } catch (const ChildFailure& failure) {
-    const std::string errors = program_->take_stderr();
+    const std::string errors = take_stderr();
     show(errors);
-    break_down(env_, wire::Breakdown::FAILED,
-               fmt::format("{} {}{}", failure.what(), occasion, stderr_summary(errors)), "");
+    break_down(
+        env_, wire::Breakdown::FAILED,
+        fmt::format("{} {}{}", failure.what(), occasion, stderr_summary(recent_stderr_ + errors)),
+        "");
   }
   program_.reset();
+  supervised_.reset();
 }
 
 void Host::begin_to_serve() {
@@ -170,7 +234,7 @@ void Host::begin_to_serve() {
   if (!options_.briefing.is_null()) {
     options_.briefing["msg_id"] = kBriefingId;
     // Our libraries let a node leave the briefing without a handler.
-    briefing_is_open_ = program_->level() != Level::kCooperative;
+    briefing_is_open_ = level() != Level::kCooperative;
     deliver(options_.operator_name, options_.briefing);
   }
   for (auto& [src, body] : std::exchange(held_back_, {})) deliver(src, std::move(body));
@@ -267,11 +331,15 @@ void Host::account_for(const std::string& body) {
 }
 
 void Host::forward_stderr() {
-  const std::string errors = program_->take_stderr();
+  const std::string errors = take_stderr();
   show(errors);
+  if (level() == Level::kSupervised) {
+    recent_stderr_ += errors;
+    recent_stderr_.erase(0, recent_stderr_.size() - std::min(recent_stderr_.size(), kStderrKept));
+  }
   // Only a cooperative program's stderr enters the trace, and not that of its first step: other
   // programs log wall-clock times, and runtimes print banners at startup.
-  if (program_->level() != Level::kCooperative || steps_ == 1) return;
+  if (level() != Level::kCooperative || steps_ == 1) return;
   for (const std::string& line : lines_in(errors)) env_.log(line);
 }
 

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,7 +22,13 @@
 #include "protocols/maelstrom/maelstrom.pb.h"
 #include "sim/world/process.h"
 
+namespace seedbed::guest {
+class RunState;
+}
+
 namespace seedbed::maelstrom {
+
+class SupervisedProgram;
 
 struct HostOptions {
   ChildCommand command;
@@ -44,14 +51,25 @@ struct HostOptions {
   // The sender of `init` and of the briefing. Programs take a name that starts with "c" for a
   // client.
   std::string operator_name = "c0";
+  wire::Supervision supervision = {};
+  // Shared by the hosts of one run. Without it, no program is supervised.
+  std::shared_ptr<guest::RunState> run_state = nullptr;
 };
 
 class Host final : public Process {
  public:
   Host(Env& env, Directory directory, HostOptions options);
+  ~Host() override;
   void start() override;
 
  private:
+  void start_program();
+  void report_level();
+  void look_for_timers();
+  bool is_running() const { return program_ || supervised_ != nullptr; }
+  std::optional<Level> level() const;
+  std::string take_stderr();
+  std::vector<Output> step(const Json& message, NodeId sender);
   void receive(const std::string& src, Json body);
   void deliver(const std::string& src, Json body, std::optional<uint64_t> id = std::nullopt);
   void take_step(const std::string& occasion, const std::function<std::vector<Output>()>& step);
@@ -69,7 +87,12 @@ class Host final : public Process {
   Directory directory_;
   HostOptions options_;
   std::string name_;
-  std::optional<Program> program_;  // empty after a breakdown
+  // At most one of these is set, and none after a breakdown.
+  std::optional<Program> program_;
+  std::unique_ptr<SupervisedProgram> supervised_;
+  std::string occasion_;         // the last input, for the report of a failure
+  std::string recent_stderr_;    // of a supervised program, since that input
+  bool may_have_timer_ = false;  // a watched program was seen to wait for a time
   Alarms alarms_;
   DiskService disk_;
   bool initialised_ = false;  // the program has sent init_ok

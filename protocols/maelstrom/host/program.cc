@@ -6,11 +6,40 @@
 namespace seedbed::maelstrom {
 namespace {
 
+// The length of the JSON object at the start of `text`; 0 if its braces are not closed.
+size_t length_of_first_object(std::string_view text) {
+  int depth = 0;
+  bool in_string = false;
+  for (size_t at = 0; at < text.size(); ++at) {
+    if (in_string && text[at] == '\\') {
+      ++at;
+    } else if (text[at] == '"') {
+      in_string = !in_string;
+    } else if (!in_string && text[at] == '{') {
+      ++depth;
+    } else if (!in_string && text[at] == '}' && --depth == 0) {
+      return at + 1;
+    }
+  }
+  return 0;
+}
+
+}  // namespace
+
+bool is_hello(const Output& output) {
+  return output.dest == "sim" && type_of(output.body) == "hello";
+}
+
 bool is_done(const Output& output) {
   return output.dest == "sim" && type_of(output.body) == "done";
 }
 
-}  // namespace
+void require_newline(std::string_view rest) {
+  const Json message = parse_object(rest.substr(0, length_of_first_object(rest)));
+  if (!field(message, "body").is_object()) return;
+  throw BadOutput("printed a message without a newline: " + excerpt(message),
+                  "a newline after each message, and then a flush of stdout");
+}
 
 Duration parse_duration(const Json& milliseconds) {
   constexpr double kDay = 86'400'000;
@@ -25,6 +54,7 @@ Duration parse_duration(const Json& milliseconds) {
 Output parse_output(const std::string& line) {
   Json message = parse_object(line);
   if (message.is_null()) {
+    require_newline(line);
     throw BadOutput(
         "printed a line that is no message: " + excerpt(line),
         "one JSON object on each line of stdout, at most 64 levels deep; write all else to stderr");
@@ -69,6 +99,8 @@ std::vector<Output> Program::step(const Json& message) {
   if (level_ == Level::kUnmodified) {
     for (const std::string& line : child_->lines_until_idle())
       outputs.push_back(parse_output(line));
+    if (!child_->unfinished_line().empty() && !may_have_timer())
+      require_newline(child_->unfinished_line());
     if (std::exchange(echoed_offer_, false) && std::erase_if(outputs, is_done) > 0)
       level_ = Level::kCooperative;
   }
@@ -88,20 +120,29 @@ std::vector<Output> Program::pass(Duration time) {
   return outputs;
 }
 
+std::string Program::next_line() {
+  try {
+    return child_->next_line();
+  } catch (const ChildFailure&) {
+    require_newline(child_->unfinished_line());
+    throw;
+  }
+}
+
 void Program::read_greeting(std::vector<Output>* outputs) {
-  Output first = parse_output(child_->next_line());
+  Output first = parse_output(next_line());
   const Json& offer = field(first.body, "sim");
   // A program that copies the body of `init` into its reply cooperates only if it also says `done`.
   echoed_offer_ = offer.is_object() && offer.contains("first_msg_id");
   level_ = offer.is_object() && !echoed_offer_ ? Level::kCooperative : Level::kUnmodified;
   if (real_time_) level_ = Level::kRealTime;
   can_restart_ = level_ == Level::kCooperative && field(offer, "restart") == true;
-  if (first.dest != "sim" || type_of(first.body) != "hello") outputs->push_back(std::move(first));
+  if (!is_hello(first)) outputs->push_back(std::move(first));
 }
 
 void Program::read_until_done(std::vector<Output>* outputs) {
   for (;;) {
-    Output output = parse_output(child_->next_line());
+    Output output = parse_output(next_line());
     if (is_done(output)) return;
     outputs->push_back(std::move(output));
   }

@@ -4,12 +4,15 @@
 //   cooperative   its first message has a field `sim`, and it ends each step with `done`
 //   unmodified    all its threads sleep (sim/child/threads.h)
 //   real time     it is not detected: virtual time keeps pace with real time
+//
+// The level `supervised` is that of SupervisedProgram.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocols/maelstrom/body.h"
@@ -18,7 +21,7 @@
 
 namespace seedbed::maelstrom {
 
-enum class Level { kCooperative, kUnmodified, kRealTime };
+enum class Level { kCooperative, kUnmodified, kRealTime, kSupervised };
 
 // A message that a program has printed.
 struct Output {
@@ -42,6 +45,11 @@ class BadOutput : public std::runtime_error {
 
 // Parses one line of a program's stdout. Throws BadOutput if it is not a message.
 Output parse_output(const std::string& line);
+// True for the messages by which a cooperative program begins, and ends a step.
+bool is_hello(const Output& output);
+bool is_done(const Output& output);
+// Throws BadOutput if `rest`, the end of stdout, begins with a whole message without a newline.
+void require_newline(std::string_view rest);
 // Throws BadOutput unless `milliseconds` is a number from zero to one day.
 Duration parse_duration(const Json& milliseconds);
 
@@ -60,9 +68,12 @@ class Program {
   // Known after the first step.
   std::optional<Level> level() const { return level_; }
   std::string take_stderr() { return child_->take_errors(); }
+  // For Level::kUnmodified, between steps: false if no timer of the program can be pending.
+  bool may_have_timer() const { return child_->may_have_timer(); }
 
  private:
   void read_greeting(std::vector<Output>* outputs);
+  std::string next_line();
   void read_until_done(std::vector<Output>* outputs);
 
   std::unique_ptr<Child> child_;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <memory>
 #include <set>
 
 #include "sim/core/check.h"
@@ -105,6 +106,16 @@ uint64_t hash_from(std::string_view text, std::string_view place) {
   return hash;
 }
 
+// A reproducer from before the supervisor does not mention it, and must not get today's default.
+void keep_recorded_level(Scenario& scenario) {
+  if (!scenario.protocol->runs_commands) return;
+  const auto* field = scenario.options->GetDescriptor()->FindFieldByName("supervision");
+  const std::unique_ptr<Message> written(scenario.options->New());
+  scenario.data.options().UnpackTo(written.get());
+  if (field != nullptr && !written->GetReflection()->HasField(*written, field))
+    scenario.options->GetReflection()->ClearField(scenario.options.get(), field);
+}
+
 }  // namespace
 
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
@@ -185,6 +196,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .check = read.check(),
       .message = read.message(),
       .passes_without = read.passes_without()};
+  keep_recorded_level(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   try {
     validate(reproducer.script, NodeNames(reproducer.scenario));

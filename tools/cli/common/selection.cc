@@ -21,7 +21,9 @@ void SelectionArguments::add_to(CLI::App& verb) {
       ->allow_extra_args(false);
   verb.add_option("--command", command, "Each server is this program, in any language")
       ->type_name("PROGRAM");
-  verb.add_flag("--real-time", real_time, "For a program with timers of its own; not reproducible");
+  verb.add_option("--level", level, "How to run the program: auto, supervised or unmodified")
+      ->type_name("LEVEL");
+  verb.add_flag("--real-time", real_time, "Run the program in real time; not reproducible");
   verb.add_option("--scenarios", directory, "Look up scenarios there, and nowhere else")
       ->type_name("DIR");
 }
@@ -60,6 +62,20 @@ void locate_command(const SelectionArguments& arguments, const std::filesystem::
   }
 }
 
+void choose_level(const SelectionArguments& arguments, Selection& selection) {
+  if (!arguments.level) return;
+  std::string level = *arguments.level;
+  if (level != "auto" && level != "supervised" && level != "unmodified")
+    throw ConfigError(fmt::format("--level {}: expected auto, supervised or unmodified", level));
+  if (selection.scenario.data.command().empty())
+    throw ConfigError("--level is for programs: name one with --command");
+  if (selection.scenario.data.real_time())
+    throw ConfigError("--level and --real-time do not go together: real time is a level");
+  selection.options += " --level " + level;
+  for (char& c : level) c = static_cast<char>(std::toupper(c));
+  set_field(selection.scenario, "options.supervision.level=" + level);
+}
+
 void require_runnable(const run::Scenario& data, std::string_view place) {
   if (data.command().empty()) {
     if (data.real_time()) throw ConfigError("real time is for programs: name one with --command");
@@ -88,6 +104,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
     selection.options = " --mutant " + shell_word(*arguments.mutant);
   }
   locate_command(arguments, place, selection);
+  choose_level(arguments, selection);
   set_fields(selection.scenario, arguments.settings);
   for (const std::string& setting : arguments.settings) {
     if (!selection.changes.empty()) selection.changes += ' ';

@@ -19,6 +19,7 @@ struct SelectionArguments {
   std::optional<std::string> directory;  // --scenarios
   std::optional<std::string> command;
   bool real_time = false;
+  std::optional<std::string> level;
 
   void add_to(CLI::App& verb);
 };

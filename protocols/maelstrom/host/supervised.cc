@@ -1,0 +1,209 @@
+#include "protocols/maelstrom/host/supervised.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/guest/cache.h"
+#include "sim/guest/file_tree.h"
+#include "sim/guest/run_state.h"
+
+namespace seedbed::maelstrom {
+namespace {
+
+using guest::Guest;
+
+constexpr Site kProcessId("program.process_id", ChoiceClass::kAmbient);
+constexpr Site kStartDelay("program.start_delay", ChoiceClass::kAmbient);
+// Processes never start at the same instant, and many seed their random numbers from the clock.
+constexpr Duration kMaxStartDelay = 50ms;
+// As on one real machine, the programs of two nodes never have the same process id.
+constexpr uint64_t kProcessIdsPerNode = 25'000;
+// A program that prints nothing within these bounds does not cooperate.
+constexpr Duration kMaxTimeToGreet = 1s;
+constexpr uint64_t kMaxCallsToGreet = 200'000;
+// A program may write a message and its newline separately, but not this far apart.
+constexpr Duration kMaxNewlineDelay = 500ms;
+
+// For a program between two nodes.
+class NullPort final : public guest::Port {
+ public:
+  Duration monotonic_time() override { return {}; }
+  Duration wall_time() override { return {}; }
+  uint64_t random_bits() override { return 0; }
+  size_t choose_thread(size_t /*runnable*/) override { return 0; }
+  void report(guest::Limitation /*limitation*/, std::string_view /*detail*/) override {}
+};
+
+bool says_done(std::string_view lines) {
+  for (size_t end = 0; (end = lines.find('\n')) != std::string_view::npos;
+       lines.remove_prefix(end + 1)) {
+    const Json message = parse_object(lines.substr(0, end));
+    if (field(message, "dest") == "sim" && type_of(field(message, "body")) == "done") return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool SupervisedProgram::is_wanted(const HostOptions& options) {
+  if (options.real_time || options.run_state == nullptr) return false;
+  const wire::Supervision::Level level = options.supervision.level();
+  return level == wire::Supervision::SUPERVISED ||
+         (level == wire::Supervision::AUTO &&
+          (options.bare_envelope || !guest::is_known_as_exempt(options.command)));
+}
+
+SupervisedProgram::SupervisedProgram(Env& env, const std::string& name, const HostOptions& options)
+    : env_(env), name_(name), options_(options), port_(env, name), input_arrived_(env.scheduler()) {
+  const wire::Supervision& settings = options.supervision;
+  guest::RunState& run = *options.run_state;
+  if (settings.crash_discards_files()) run.discard_files(name);
+  const uint64_t process_id =
+      number(env.self()) * kProcessIdsPerNode + env.random(kProcessId, kProcessIdsPerNode / 2);
+  const Duration delay(env.random(kStartDelay, kMaxStartDelay.count()));
+  const std::vector<std::string> shared(settings.shared_path().begin(),
+                                        settings.shared_path().end());
+  guest_ = guest::start_or_reuse({.command = options.command,
+                                  .limits = options.limits,
+                                  .name = name,
+                                  .first_process_id = static_cast<int>(process_id),
+                                  .processors = settings.processors(),
+                                  .start_delay = delay,
+                                  .files = run.files_of(name, options.command, shared),
+                                  .log = run.log()},
+                                 port_);
+}
+
+SupervisedProgram::~SupervisedProgram() {
+  // A file that the program has written may still be open in the process that forks its lives.
+  if (!can_restart_ || in_step_ || !guest_->options().files->is_pristine()) return;
+  try {
+    offer_for_reuse();
+  } catch (const std::runtime_error&) {
+    // The process cannot be reused, so the destructor of guest_ kills it.
+  }
+}
+
+void SupervisedProgram::offer_for_reuse() {
+  NullPort nowhere;
+  guest::GuestOptions options = guest_->options();
+  options.files = std::make_shared<guest::FileTree>();
+  options.log = nullptr;
+  guest_->move_to(std::move(options), nowhere);
+  guest_->write_input(to_line({{"src", "sim"}, {"body", {{"type", "restart"}}}}) + "\n");
+  run_until_done(nowhere);
+  if (guest_->options().files->is_pristine()) guest::keep_for_reuse(std::move(guest_));
+}
+
+std::optional<std::vector<Output>> SupervisedProgram::greet(const Json& init) {
+  guest_->write_input(to_line(init) + "\n");
+  run_to_first_line();
+  if (!read_greeting()) {
+    port_.enable_switches(Ratio(options_.supervision.switch_percent(), 100));
+    return std::vector<Output>();
+  }
+  port_.drop_events();
+  options_.run_state->log()->abandon();
+  if (options_.supervision.level() != wire::Supervision::SUPERVISED) {
+    guest::note_as_exempt(options_.command);
+    options_.run_state->discard_files(name_);
+    can_restart_ = false;
+    return std::nullopt;
+  }
+  level_ = Level::kCooperative;
+  guest_->reseed(port_);  // a reused program has drawn less so far than a new one
+  std::vector<Output> outputs = run_until_done(port_);
+  port_.emit_events();
+  if (!outputs.empty() && is_hello(outputs.front())) outputs.erase(outputs.begin());
+  return outputs;
+}
+
+void SupervisedProgram::run_to_first_line() {
+  const Duration deadline = guest_->now() + kMaxTimeToGreet;
+  const uint64_t last_call = guest_->calls() + kMaxCallsToGreet;
+  for (;;) {
+    wake_up_ = guest_->run(port_, Guest::Until::kLine);
+    if (guest_->peek_line() || !wake_up_ || *wake_up_ > deadline || guest_->calls() > last_call)
+      return;
+    guest_->skip_to(*wake_up_);
+  }
+}
+
+bool SupervisedProgram::read_greeting() {
+  const Json first = parse_object(guest_->peek_line().value_or(""));
+  const Json& offer = field(field(first, "body"), "sim");
+  if (!offer.is_object() || options_.bare_envelope) return false;
+  can_restart_ = field(offer, "restart") == true;
+  if (!offer.contains("first_msg_id")) return true;
+  // A program that copies the body of `init` into its reply cooperates only if it also says `done`.
+  wake_up_ = guest_->run(port_);
+  return says_done(guest_->unread_output());
+}
+
+std::vector<Output> SupervisedProgram::step(const Json& message, NodeId sender) {
+  guest_->write_input(to_line(message) + "\n");
+  if (level_ == Level::kCooperative) {
+    std::vector<Output> outputs = run_until_done(port_);
+    port_.emit_events();
+    return outputs;
+  }
+  port_.label_switches(sender);
+  has_input_ = true;
+  input_arrived_.notify_all();
+  return {};
+}
+
+std::vector<Output> SupervisedProgram::run_until_done(guest::Port& port) {
+  in_step_ = true;
+  std::vector<Output> outputs;
+  for (std::optional<Duration> deadline;;) {
+    const std::optional<Duration> wake_up = guest_->run(port);
+    while (const std::optional<std::string> line = guest_->take_line()) {
+      Output output = parse_output(*line);
+      if (is_done(output)) {
+        in_step_ = false;
+        return outputs;
+      }
+      outputs.push_back(std::move(output));
+    }
+    if (!deadline) deadline = guest_->now() + options_.limits.step;
+    if (!wake_up || *wake_up > *deadline) {
+      require_newline(guest_->unread_output());
+      throw ChildFailure(
+          "hung without saying `done` (it waits for something, or has not flushed its line)");
+    }
+    guest_->skip_to(*wake_up);
+  }
+}
+
+std::vector<Output> SupervisedProgram::advance() {
+  const auto until = [&](Duration time) { return time - port_.monotonic_time(); };
+  if (!std::exchange(has_run_ahead_, false)) {
+    while (!has_input_ && (!wake_up_ || until(*wake_up_) > Duration::zero()))
+      input_arrived_.wait_for(wake_up_ ? until(*wake_up_) : kForever);
+    has_input_ = false;
+    wake_up_ = guest_->run(port_);
+  }
+  port_.emit_events();
+  // No message may leave before the time that the program has read.
+  while (until(guest_->now()) > Duration::zero()) input_arrived_.wait_for(until(guest_->now()));
+  std::vector<Output> outputs;
+  while (const std::optional<std::string> line = guest_->take_line())
+    outputs.push_back(parse_output(*line));
+  if (!outputs.empty()) unterminated_since_.reset();
+  check_for_missing_newline();
+  return outputs;
+}
+
+void SupervisedProgram::check_for_missing_newline() {
+  if (guest_->unread_output().empty()) return;
+  const Duration now = guest_->now();
+  if (!unterminated_since_) unterminated_since_ = now;
+  const Duration deadline = *unterminated_since_ + kMaxNewlineDelay;
+  if (now >= deadline) return require_newline(guest_->unread_output());
+  wake_up_ = std::min(wake_up_.value_or(deadline), deadline);
+}
+
+}  // namespace seedbed::maelstrom

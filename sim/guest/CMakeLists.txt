@@ -1,0 +1,1 @@
+seedbed_library(guest DEPENDS seedbed::core seedbed::child COLD)

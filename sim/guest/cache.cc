@@ -1,0 +1,55 @@
+#include "sim/guest/cache.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "sim/core/guard.h"
+#include "sim/guest/trace/affinity.h"
+
+namespace seedbed::guest {
+namespace {
+
+constexpr size_t kMaxKeptGuests = 32;
+
+std::vector<std::unique_ptr<Guest>>& kept_guests() {
+  static std::vector<std::unique_ptr<Guest>> guests;
+  return guests;
+}
+
+std::vector<ChildCommand>& exempt_commands() {
+  static std::vector<ChildCommand> commands;
+  return commands;
+}
+
+}  // namespace
+
+void keep_for_reuse(std::unique_ptr<Guest> guest) {
+  const ChildDoor door;
+  auto& kept = kept_guests();
+  if (kept.size() == kMaxKeptGuests) kept.erase(kept.begin());
+  kept.push_back(std::move(guest));
+  unpin_supervisor();
+}
+
+std::unique_ptr<Guest> start_or_reuse(GuestOptions options, Port& port) {
+  auto& kept = kept_guests();
+  std::erase_if(kept, [](const auto& guest) { return !guest->is_ours(); });
+  const auto same = std::find_if(kept.begin(), kept.end(), [&](const auto& guest) {
+    return guest->options().command == options.command && guest->options().limits == options.limits;
+  });
+  if (same == kept.end()) return std::make_unique<Guest>(std::move(options), port);
+  std::unique_ptr<Guest> guest = std::move(*same);
+  kept.erase(same);
+  guest->move_to(std::move(options), port);
+  return guest;
+}
+
+void note_as_exempt(const ChildCommand& command) { exempt_commands().push_back(command); }
+
+bool is_known_as_exempt(const ChildCommand& command) {
+  const auto& commands = exempt_commands();
+  return std::find(commands.begin(), commands.end(), command) != commands.end();
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,14 @@
+// Futexes, for the other calls that wake their waiters.
+#pragma once
+
+#include <cstdint>
+
+#include "sim/guest/kernel.h"
+
+namespace seedbed::guest {
+
+// Wakes at most `count` threads that wait at the address of `key` with any of its bits, the longest
+// waiting first. `process` gives the address its meaning. Returns how many were woken.
+int64_t wake_futex(Kernel& kernel, const Process& process, const FutexWait& key, int64_t count);
+
+}  // namespace seedbed::guest

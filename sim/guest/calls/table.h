@@ -1,0 +1,40 @@
+// The table of system calls. Each family has a file in this folder, and lists its handlers by the
+// kernel's names, so that none depends on the processor. Calls that never reach the supervisor are
+// in trace/filter.cc.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "sim/guest/calls/call.h"
+
+namespace seedbed::guest {
+
+struct Handler {
+  std::string_view name;
+  Outcome (*handle)(const Call& call);
+};
+using Family = std::vector<Handler>;
+
+Family clock_calls();
+Family descriptor_calls();
+Family directory_calls();
+Family entropy_calls();
+Family epoll_calls();
+Family file_calls();
+Family futex_calls();
+Family io_calls();
+Family machine_calls();
+Family metadata_calls();
+Family pipe_calls();
+Family poll_calls();
+Family process_calls();
+Family signal_calls();
+Family socket_calls();
+Family timer_calls();
+
+// Handles the call at which `thread` is stopped. Afterwards it is ready, waiting or finished. A
+// call without a handler fails with ENOSYS, and is reported to the Port.
+void handle_call(Kernel& kernel, Thread& thread);
+
+}  // namespace seedbed::guest

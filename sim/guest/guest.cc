@@ -1,0 +1,139 @@
+#include "sim/guest/guest.h"
+
+#include <fmt/format.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <system_error>
+#include <utility>
+
+#include "sim/core/guard.h"
+#include "sim/guest/image.h"
+#include "sim/guest/kernel.h"
+#include "sim/guest/scheduler.h"
+#include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/launch.h"
+
+namespace seedbed::guest {
+namespace {
+
+void join_world(Kernel& kernel, Port& port) {
+  kernel.port = &port;
+  kernel.entropy = port.random_bits();
+  kernel.vdso.clock().monotonic = {};
+  kernel.synchronize_clock();
+  kernel.advance_clock(kernel.options.start_delay);
+  kernel.started = kernel.now();
+  if (kernel.options.log != nullptr)
+    kernel.logged_name = kernel.options.log->intern(kernel.options.name);
+}
+
+std::string describe_end(const std::optional<int>& status) {
+  if (!status) return "closed its stdout";
+  if (WIFEXITED(*status)) return fmt::format("exited with status {}", WEXITSTATUS(*status));
+  const int number = WTERMSIG(*status);
+  return fmt::format("was killed by signal {} ({})", number, strsignal(number));
+}
+
+// Takes a process as far as its execve, and tries what the supervisor does with it there.
+std::string find_obstacle() {
+  if (!arch::is_ported()) return "the supervisor is not ported to this processor";
+  try {
+    const Vdso vdso;
+    const Tracee tracee =
+        launch({.executable = "probe", .directory = "/", .vdso = vdso.descriptor()});
+    const bool reads = !tracee.read_available(tracee.registers().stack_pointer(), 1).empty();
+    kill(tracee.id(), SIGKILL);
+    Tracee::reap(tracee.id());
+    return reads ? "" : "process_vm_readv: Operation not permitted";
+  } catch (const std::system_error& error) {
+    return error.what();
+  }
+}
+
+}  // namespace
+
+Guest::Guest(GuestOptions options, Port& port) {
+  const ChildDoor door;
+  try {
+    auto kernel = std::make_unique<Kernel>(std::move(options));
+    kernel->next_id = kernel->options.first_process_id;
+    join_world(*kernel, port);
+    start_program(*kernel);
+    kernel_ = std::move(kernel);
+  } catch (const std::system_error& error) {
+    throw ChildFailure(fmt::format("could not be started: {}", error.what()));
+  }
+}
+
+Guest::~Guest() {
+  const ChildDoor door;
+  kernel_.reset();
+  unpin_supervisor();
+}
+
+void Guest::write_input(std::string_view bytes) {
+  // A program that does not read its input gets no more time for that.
+  if (kernel_->input->unread().empty()) begin_burst(*kernel_);
+  kernel_->input->append(bytes);
+}
+
+std::optional<Duration> Guest::run(Port& port, Until until) {
+  const ChildDoor door;
+  kernel_->port = &port;
+  kernel_->stops_at_line = until == Until::kLine;
+  std::optional<Duration> wait;
+  try {
+    wait = run_slice(*kernel_);
+  } catch (const CallError&) {
+    throw ChildFailure("was killed from outside");
+  } catch (const std::system_error& error) {
+    throw ChildFailure(fmt::format("could not be supervised ({})", error.what()));
+  }
+  if (wait != Duration::zero() && kernel_->output->writer_closed)
+    throw ChildFailure(describe_end(kernel_->exit_status));
+  if (!wait) return std::nullopt;
+  return now() + *wait;
+}
+
+Duration Guest::now() const { return kernel_->now() - kUptimeAtStart; }
+void Guest::skip_to(Duration time) { kernel_->advance_clock(std::max(time, now()) - now()); }
+uint64_t Guest::calls() const { return kernel_->calls; }
+
+std::optional<std::string_view> Guest::peek_line() const { return kernel_->output->first_line(); }
+
+std::optional<std::string> Guest::take_line() {
+  const std::optional<std::string_view> line = peek_line();
+  if (!line) return std::nullopt;
+  std::string text(*line);
+  kernel_->output->take(line->data() + line->size() + 1 - unread_output().data());
+  return text;
+}
+
+std::string_view Guest::unread_output() const { return kernel_->output->unread(); }
+std::string Guest::take_errors() { return kernel_->errors->take(Channel::kUnlimited); }
+void Guest::reseed(Port& port) { kernel_->entropy = port.random_bits(); }
+
+void Guest::move_to(GuestOptions options, Port& port) {
+  const ChildDoor door;
+  for (const auto& thread : kernel_->threads) thread->logged.reset();
+  kernel_->options = std::move(options);
+  join_world(*kernel_, port);
+}
+
+const GuestOptions& Guest::options() const { return kernel_->options; }
+
+bool Guest::is_ours() const {
+  const ChildDoor door;
+  return getpid() == kernel_->supervisor;
+}
+
+const Support& support() {
+  const ChildDoor door;
+  static const Support found{.obstacle = find_obstacle(), .fixes_addresses = can_fix_addresses()};
+  return found;
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,93 @@
+// Guest: an unmodified Linux program under the supervisor, with all the processes that it starts.
+// Its time, entropy and thread switches come from a Port, so that it repeats with them.
+//
+//   Guest guest({.command = {.line = "./node"}, .files = std::make_shared<FileTree>()}, port);
+//   guest.write_input("a line\n");
+//   std::optional<Duration> wake_up = guest.run(port);
+//   guest.take_line();
+//
+// The program's clock is never behind the Port's, and runs ahead of it while the program computes.
+// The caller lets virtual time catch up before it acts on the output. Each function goes through
+// the guard's ChildDoor. The supervisor is no sandbox. See docs/reference/programs.md.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "sim/child/child.h"
+#include "sim/core/time.h"
+#include "sim/guest/port.h"
+
+namespace seedbed::guest {
+
+class CallLog;
+class FileTree;
+struct Kernel;
+
+struct GuestOptions {
+  ChildCommand command;
+  ChildLimits limits;
+  std::string name = "localhost";  // of the machine
+  int first_process_id = 100;
+  int processors = 4;               // that the program is told of
+  Duration start_delay{};           // by which the program's clock is ahead at its start
+  std::shared_ptr<FileTree> files;  // must be set
+  std::shared_ptr<CallLog> log;     // may be null
+};
+
+// The constructor and run() throw ChildFailure if the program dies or exceeds a limit.
+class Guest {
+ public:
+  Guest(GuestOptions options, Port& port);
+  // Kills the program.
+  ~Guest();
+  Guest(const Guest&) = delete;
+  Guest& operator=(const Guest&) = delete;
+
+  void write_input(std::string_view bytes);
+  enum class Until {
+    kIdle,
+    kLine,  // also stop as soon as stdout has a line
+  };
+  // Runs the program until all its threads wait, or for a slice of virtual time. Returns the time
+  // of the Port's clock at which to call it again; nothing if only input can wake the program.
+  std::optional<Duration> run(Port& port, Until until = Until::kIdle);
+  // The program's monotonic clock, on the scale of the Port's.
+  Duration now() const;
+  // Moves the program's clock forward to `time`, without waiting for the Port's.
+  void skip_to(Duration time);
+  uint64_t calls() const;
+
+  // The next line of stdout that is not blank. take_line() also removes it.
+  std::optional<std::string_view> peek_line() const;
+  std::optional<std::string> take_line();
+  // What take_line() has not returned.
+  std::string_view unread_output() const;
+  // Removes all that the program has written to stderr.
+  std::string take_errors();
+
+  // Derives the program's future entropy from the Port anew.
+  void reseed(Port& port);
+  // Gives a program that waits for input a new place: another node, or another run. The command and
+  // the limits of `options` must be the same.
+  void move_to(GuestOptions options, Port& port);
+  const GuestOptions& options() const;
+  // False in a fork of the process that started the program.
+  bool is_ours() const;
+
+ private:
+  std::unique_ptr<Kernel> kernel_;
+};
+
+// Whether this machine lets Seedbed supervise programs. It is found out once.
+struct Support {
+  std::string
+      obstacle;  // what is refused, such as "ptrace: Operation not permitted"; empty: nothing
+  bool fixes_addresses = false;  // false: address randomization cannot be switched off
+};
+const Support& support();
+
+}  // namespace seedbed::guest

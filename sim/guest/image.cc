@@ -1,0 +1,161 @@
+#include "sim/guest/image.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "sim/guest/environment.h"
+#include "sim/guest/signals.h"
+#include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/launch.h"
+
+namespace seedbed::guest {
+namespace {
+
+constexpr uint64_t kMaxShiftPages = 1 << 14;
+
+uint64_t word_at(const Tracee& tracee, Address address) {
+  uint64_t word = 0;
+  tracee.read(address, &word, sizeof(word));
+  return word;
+}
+
+// The initial stack has the number of arguments, the arguments, the environment, and the vector.
+Address find_auxiliary_vector(const Tracee& tracee) {
+  const Address stack = tracee.registers().stack_pointer();
+  Address address = stack + (word_at(tracee, stack) + 2) * sizeof(Address);
+  while (word_at(tracee, address) != 0) address += sizeof(Address);
+  return address + sizeof(Address);
+}
+
+// Replaces the kernel's random bytes, its vDSO and the ids of the user.
+void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread) {
+  const Address start = find_auxiliary_vector(thread.tracee);
+  std::string& vector = thread.process.auxiliary_vector;
+  vector.clear();
+  Elf64_auxv_t entry{};
+  do {
+    thread.tracee.read(start + vector.size(), &entry, sizeof(entry));
+    switch (entry.a_type) {
+      case AT_RANDOM: thread.tracee.write(entry.a_un.a_val, kernel.random_bytes(16)); break;
+      case AT_SYSINFO_EHDR: entry.a_un.a_val = kVdsoAddress; break;
+      case AT_UID:
+      case AT_EUID:
+      case AT_GID:
+      case AT_EGID: entry.a_un.a_val = kUserId; break;
+      default: break;
+    }
+    vector.append(reinterpret_cast<const char*>(&entry), sizeof(entry));
+  } while (entry.a_type != AT_NULL);
+  thread.tracee.write(start, vector);
+}
+
+// Maps the vDSO, and moves the heap and later mappings by distances that the seed chooses.
+void arrange_memory(Kernel& kernel, Tracee& tracee) {
+  const int64_t vdso =
+      tracee.execute_at_entry_point({SYS_mmap,
+                                     {kVdsoAddress, kVdsoBytes, PROT_READ | PROT_WRITE | PROT_EXEC,
+                                      MAP_SHARED | MAP_FIXED, kVdsoDescriptor, 0}});
+  if (vdso < 0) {
+    throw ChildFailure(
+        fmt::format("could not map its clock: {}", std::strerror(static_cast<int>(-vdso))));
+  }
+  const auto shift = [&] { return (1 + kernel.random_bits() % kMaxShiftPages) * kPageBytes; };
+  tracee.execute_at_entry_point(
+      {SYS_mmap, {0, shift(), PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, ~uint64_t{0}, 0}});
+  const int64_t heap = tracee.execute_at_entry_point({SYS_brk, {0}});
+  tracee.execute_at_entry_point({SYS_brk, {heap + shift()}});
+}
+
+void reset_after_exec(Kernel& kernel, Thread& thread, const Location& file) {
+  Process& process = thread.process;
+  for (Thread* other : kernel.threads_of(process)) {
+    if (other != &thread) other->state = Thread::State::kFinished;
+  }
+  kernel.needs_sweep = true;
+  std::erase_if(process.descriptors, [](const auto& one) { return one.second.closes_on_exec; });
+  for (SignalAction& action : process.actions) {
+    if (!is_ignored_explicitly(action)) action = {};
+  }
+  process.timers.clear();
+  process.address_space = thread.id = process.id;
+  thread.clear_on_exit = 0;
+  thread.name = std::filesystem::path(file.path).filename().string().substr(0, 15);
+  // For a script, the executable is its interpreter.
+  std::error_code ignored;
+  process.executable =
+      std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process.host_id), ignored);
+  if (process.executable == file.host_path()) process.executable = file.path;
+  if (kernel.options.log == nullptr) return;
+  for (const std::string& path : {file.path, process.executable})
+    kernel.options.log->note_input(path);
+}
+
+Process& add_first_process(Kernel& kernel, pid_t host_id, const std::string& directory) {
+  const int id = kernel.first_process = kernel.next_id++;
+  const auto stream = [](Stream::Channels channels) {
+    return Descriptor{std::make_shared<Stream>(std::move(channels))};
+  };
+  return *kernel.processes.emplace_back(std::make_unique<Process>(
+      Process{.id = id,
+              .host_id = host_id,
+              .group = id,
+              .session = id,
+              .descriptors = {{STDIN_FILENO, stream({.in = kernel.input})},
+                              {STDOUT_FILENO, stream({.out = kernel.output})},
+                              {STDERR_FILENO, stream({.out = kernel.errors})}},
+              .directory = directory}));
+}
+
+}  // namespace
+
+int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Location& file) {
+  std::vector<pid_t> siblings;
+  for (const Thread* other : kernel.threads_of(thread.process)) {
+    if (other != &thread) siblings.push_back(other->tracee.id());
+  }
+  const int64_t result = thread.tracee.execute_execve(call, thread.process.host_id, siblings);
+  if (result < 0) return result;
+  reset_after_exec(kernel, thread, file);
+  if (!thread.tracee.registers().is_64_bit())
+    throw ChildFailure("is a 32-bit program, which needs --level unmodified,");
+  rewrite_auxiliary_vector(kernel, thread);
+  arrange_memory(kernel, thread.tracee);
+  thread.tracee.execute_at_entry_point(arch::call_that_traps_cpuid());
+  thread.state = Thread::State::kReady;
+  return 0;
+}
+
+void start_program(Kernel& kernel) {
+  const ChildCommand& command = kernel.options.command;
+  Launch how{.arguments = words_of(command), .vdso = kernel.vdso.descriptor()};
+  try {
+    if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
+    how.directory = start_directory(command);
+    how.executable = find_executable(how.arguments.front(), how.directory);
+    how.environment = program_environment(how.directory, kernel.random_bits());
+    pin_supervisor();
+    const Tracee tracee = launch(how);
+    Process& process = add_first_process(kernel, tracee.id(), how.directory);
+    Thread& thread = kernel.add_thread(process, process.id, tracee.id());
+    thread.tracee = tracee;
+    const Location file{
+        .path = (std::filesystem::path(how.directory) / how.executable).lexically_normal()};
+    const int64_t result = load_image(kernel, thread, tracee.registers().call(), file);
+    if (result < 0) throw std::system_error(static_cast<int>(-result), std::generic_category());
+  } catch (const std::system_error& error) {
+    const std::string complaint = complaint_about(command);
+    throw ChildFailure("could not be started: " + (complaint.empty() ? error.what() : complaint));
+  }
+}
+
+}  // namespace seedbed::guest

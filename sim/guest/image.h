@@ -1,0 +1,18 @@
+// Starts programs and loads their executables, so that they begin the same in every run.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/guest/kernel.h"
+
+namespace seedbed::guest {
+
+// Starts the command of `kernel` as its first process. Throws ChildFailure.
+void start_program(Kernel& kernel);
+
+// Makes `thread` execute `call`, an execve of `file`. Returns a negative errno, or 0 if the thread
+// is ready to run the first instruction of the new executable.
+int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Location& file);
+
+}  // namespace seedbed::guest

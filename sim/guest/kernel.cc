@@ -1,0 +1,149 @@
+#include "sim/guest/kernel.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+#include "sim/core/hash.h"
+#include "sim/guest/signals.h"
+
+namespace seedbed::guest {
+namespace {
+
+// The kernel reports the end of a leader only after those of the other threads.
+void kill_on_host(const Process& process, const std::vector<Thread*>& threads) {
+  kill(process.host_id, SIGKILL);
+  for (const Thread* thread : threads) {
+    if (thread->tracee.id() != process.host_id) Tracee::reap(thread->tracee.id());
+  }
+  Tracee::reap(process.host_id);
+}
+
+void notify_parent(Kernel& kernel, Process& child) {
+  Process* const parent = kernel.find_process(child.parent);
+  if (parent == nullptr) return;
+  const SignalAction& action = parent->actions[SIGCHLD];
+  if (is_ignored_explicitly(action) || (action.flags & SA_NOCLDWAIT) != 0) child.parent = 1;
+  send_signal(kernel, *parent, signal_of_end(child));
+}
+
+}  // namespace
+
+Kernel::Kernel(GuestOptions guest_options)
+    : options(std::move(guest_options)), supervisor(getpid()) {}
+
+Kernel::~Kernel() {
+  if (getpid() != supervisor) return;
+  for (const auto& process : processes) {
+    if (!process->status) kill_on_host(*process, threads_of(*process));
+  }
+}
+
+Duration Kernel::now(ClockKind clock) const {
+  const ClockPage& page = vdso.clock();
+  return page.monotonic + (clock == ClockKind::kWall ? page.wall_offset : Duration::zero());
+}
+
+Duration Kernel::read_clock(ClockKind clock) {
+  advance_clock(kClockReadCost);
+  return now(clock);
+}
+
+void Kernel::synchronize_clock() {
+  ClockPage& page = vdso.clock();
+  const Duration monotonic = kUptimeAtStart + port->monotonic_time();
+  page.monotonic = std::max(page.monotonic, monotonic);
+  page.wall_offset = kWallTimeAtStart + port->wall_time() - monotonic;
+}
+
+std::shared_ptr<Timer> Kernel::add_timer(std::function<void(uint64_t expirations)> expire) {
+  std::erase_if(timers, [](const auto& timer) { return timer.expired(); });
+  auto timer = std::make_shared<Timer>(Timer{.expire = std::move(expire)});
+  timers.push_back(timer);
+  return timer;
+}
+
+// SplitMix64.
+uint64_t Kernel::random_bits() { return scramble(entropy += 0x9e3779b97f4a7c15); }
+
+std::string Kernel::random_bytes(size_t size) {
+  std::string bytes(size, '\0');
+  for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
+    const uint64_t bits = random_bits();
+    std::memcpy(&bytes[at], &bits, std::min(sizeof(bits), size - at));
+  }
+  return bytes;
+}
+
+Process* Kernel::find_process(int id) const {
+  for (const auto& process : processes) {
+    if (process->id == id) return process.get();
+  }
+  return nullptr;
+}
+
+Thread* Kernel::find_thread(int id) const {
+  for (const auto& thread : threads) {
+    if (thread->id == id && thread->state != Thread::State::kFinished) return thread.get();
+  }
+  return nullptr;
+}
+
+std::vector<Thread*> Kernel::threads_of(const Process& process) const {
+  std::vector<Thread*> found;
+  for (const auto& thread : threads) {
+    if (&thread->process == &process && thread->state != Thread::State::kFinished)
+      found.push_back(thread.get());
+  }
+  return found;
+}
+
+Thread& Kernel::add_thread(Process& process, int id, pid_t host_id) {
+  Thread& thread = *threads.emplace_back(std::make_unique<Thread>(process, id, host_id));
+  thread.ticket = ++next_ticket;
+  return thread;
+}
+
+void Kernel::finish_call(Thread& thread, int64_t result) {
+  log_call(thread, result);
+  if (thread.state == Thread::State::kFinished) return;
+  if (thread.state == Thread::State::kWaiting) thread.ticket = ++next_ticket;
+  thread.state = Thread::State::kReady;
+  thread.futex.reset();
+  thread.wait = {};
+  thread.tracee.finish_call(result);
+}
+
+void Kernel::log_call(Thread& thread, int64_t result) {
+  if (!thread.logged) return;
+  thread.logged->received = mix(thread.logged->received, static_cast<uint64_t>(result));
+  options.log->add(*std::exchange(thread.logged, std::nullopt));
+}
+
+void Kernel::end_process(Process& process, int status) {
+  if (process.status) return;
+  const std::vector<Thread*> own_threads = threads_of(process);
+  kill_on_host(process, own_threads);
+  for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
+  process.status = status;
+  process.descriptors.clear();
+  process.alarm.reset();
+  process.timers.clear();
+  needs_sweep = true;
+  if (process.id == first_process) exit_status = status;
+  for (const auto& child : processes) {
+    if (child->parent == process.id) child->parent = 1;
+  }
+  notify_parent(*this, process);
+}
+
+void Kernel::sweep() {
+  if (!std::exchange(needs_sweep, false)) return;
+  if (current != nullptr && current->state == Thread::State::kFinished) current = nullptr;
+  std::erase_if(threads, [](const auto& one) { return one->state == Thread::State::kFinished; });
+  std::erase_if(processes, [](const auto& one) { return one->status && one->parent == 1; });
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,215 @@
+// Kernel: the state that Linux would keep for one supervised program: its clock, processes, threads
+// and timers. The files in calls/ change it, and scheduler.h runs it. Private to sim/guest.
+#pragma once
+
+#include <sys/types.h>
+
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/core/time.h"
+#include "sim/guest/call_log.h"
+#include "sim/guest/description.h"
+#include "sim/guest/file_tree.h"
+#include "sim/guest/guest.h"
+#include "sim/guest/port.h"
+#include "sim/guest/stream.h"
+#include "sim/guest/trace/tracee.h"
+#include "sim/guest/trace/vdso.h"
+
+namespace seedbed::guest {
+
+// What a program sees at the start of the world: a machine that has been up for a while, on
+// 1 January 2024.
+inline constexpr Duration kUptimeAtStart = std::chrono::seconds(1'000'000);
+inline constexpr Duration kWallTimeAtStart = std::chrono::seconds(1'704'067'200);
+// The user and group of every program. Most systems call it nobody.
+inline constexpr uint32_t kUserId = 65534;
+// Below the size from which a JVM takes a collector with many threads.
+inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
+
+// The result of a system call, which is a negative errno on failure. Nothing if the call has none
+// yet.
+using Outcome = std::optional<int64_t>;
+
+enum class ClockKind { kMonotonic, kWall };
+
+struct Deadline {
+  Duration time{};
+  ClockKind clock = ClockKind::kMonotonic;
+};
+
+struct Timer {
+  std::optional<Deadline> next;             // nothing: disarmed
+  Duration interval{};                      // zero: it expires once
+  ClockKind clock = ClockKind::kMonotonic;  // of absolute settings
+  std::function<void(uint64_t expirations)> expire;
+};
+
+// A system call that cannot finish yet.
+struct Wait {
+  enum class OnSignal {
+    kFail,     // with EINTR
+    kRestart,  // after the handler, if that has SA_RESTART
+    kGoOn,     // the signal waits for the call
+  };
+
+  // Tries to finish the call, whenever anything may have changed. May be empty.
+  std::function<Outcome()> attempt = nullptr;
+  std::optional<Deadline> deadline = std::nullopt;
+  int64_t on_timeout = 0;
+  OnSignal on_signal = OnSignal::kFail;
+  // Called when a signal ends the wait. It may return a result to use instead of EINTR.
+  std::function<Outcome()> interrupted = nullptr;
+  Address mask = 0;  // of the signals that are blocked during the wait; 0: those of the thread
+};
+
+struct FutexWait {
+  Address address = 0;
+  uint32_t bits = 0;
+  bool is_private = false;
+};
+
+struct SignalAction {
+  Address handler = 0;  // or SIG_DFL, SIG_IGN
+  uint64_t flags = 0;
+};
+
+struct Process {
+  int id = 0;  // as the program sees it
+  pid_t host_id = 0;
+  int parent = 1;
+  int group = 0;
+  int session = 0;
+  int address_space = 0;      // the id of the process whose memory this one uses
+  std::optional<int> status;  // as wait(2) reports it; set when the process has ended
+  Descriptors descriptors;
+  std::string directory;
+  std::string executable;
+  std::string auxiliary_vector;
+  mode_t umask = 022;
+  std::array<SignalAction, NSIG> actions{};
+  std::vector<siginfo_t> signals;  // pending, for any thread
+  std::shared_ptr<Timer> alarm;
+  std::map<int, std::shared_ptr<Timer>> timers;  // of timer_create(2)
+};
+
+struct Thread {
+  enum class State {
+    kAtCall,    // stopped at a call that has not been looked at
+    kReady,     // can execute its next instruction
+    kWaiting,   // in `wait`
+    kParked,    // in a loop that only another thread can end
+    kFinished,  // about to be removed
+  };
+
+  Thread(Process& owner, int own_id, pid_t host_id) : process(owner), id(own_id), tracee(host_id) {}
+
+  Process& process;
+  int id;  // as the program sees it
+  Tracee tracee;
+  State state = State::kReady;
+  uint64_t ticket = 0;  // orders the runnable threads, and those that wait for a futex
+  std::string name;
+  Wait wait;
+  std::optional<FutexWait> futex;
+  Address clear_on_exit = 0;  // set_tid_address(2)
+
+  std::vector<siginfo_t> signals;           // pending
+  std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
+  mutable std::optional<uint64_t> blocked;  // the signal mask, if read since the thread last ran
+
+  uint32_t fruitless_polls = 0;  // in a row
+  size_t spin_period = 0;        // in instructions; not 0 if it has not run since it was parked
+  uint64_t parked_state = 0;     // a hash of its registers
+  uint64_t parked_progress = 0;  // Kernel::progress at that time
+  std::optional<CallLog::Entry> logged;  // the current call
+};
+
+struct Kernel {
+  explicit Kernel(GuestOptions guest_options);
+  // Kills all processes.
+  ~Kernel();
+  Kernel(const Kernel&) = delete;
+  Kernel& operator=(const Kernel&) = delete;
+
+  // --- Time, as the program sees it ---
+
+  Duration now(ClockKind clock = ClockKind::kMonotonic) const;
+  // Advances the clock by the cost of a reading, and returns it.
+  Duration read_clock(ClockKind clock);
+  void advance_clock(Duration by) { vdso.clock().monotonic += by; }
+  // Catches up with the node's clocks. The program's monotonic clock never goes back.
+  void synchronize_clock();
+  Duration time_until(const Deadline& deadline) const {
+    return deadline.time - now(deadline.clock);
+  }
+  Deadline after(Duration duration) const { return {now() + duration}; }
+  std::shared_ptr<Timer> add_timer(std::function<void(uint64_t expirations)> expire);
+
+  // --- Entropy ---
+
+  uint64_t random_bits();
+  std::string random_bytes(size_t size);
+
+  // --- Processes and threads ---
+
+  Process* find_process(int id) const;
+  Thread* find_thread(int id) const;
+  std::vector<Thread*> threads_of(const Process& process) const;
+  Thread& add_thread(Process& process, int id, pid_t host_id);
+  // Ends the current call of `thread` with `result`.
+  void finish_call(Thread& thread, int64_t result);
+  // Adds the current call of `thread` to the log.
+  void log_call(Thread& thread, int64_t result);
+  // Kills the threads of `process`, and tells its parent. `status` is as wait(2) reports it.
+  void end_process(Process& process, int status);
+  // Frees finished threads, and ended processes that no parent will wait for.
+  void sweep();
+
+  GuestOptions options;
+  Port* port = nullptr;  // valid while the program runs
+  Vdso vdso;
+  uint64_t entropy = 0;
+  Duration started{};
+
+  std::shared_ptr<Channel> input = std::make_shared<Channel>(Channel::kUnlimited);
+  std::shared_ptr<Channel> output = std::make_shared<Channel>(Channel::kUnlimited);
+  std::shared_ptr<Channel> errors = std::make_shared<Channel>(Channel::kUnlimited);
+
+  std::vector<std::unique_ptr<Process>> processes;
+  std::vector<std::unique_ptr<Thread>> threads;  // in the order of their creation
+  std::vector<std::weak_ptr<Timer>> timers;
+  int next_id = 0;
+  int first_process = 0;
+  std::optional<int> exit_status;  // of the first process
+  bool needs_sweep = false;
+
+  Thread* current = nullptr;   // the thread that ran last
+  bool stops_at_line = false;  // Guest::Until::kLine
+  uint64_t next_ticket = 0;
+  uint64_t calls = 0;
+  uint64_t progress = 0;  // counts the steps that may have changed memory
+  size_t longest_spin_period = 0;
+  std::set<Address> reported_loops;
+
+  // Since the program was last idle, or got input:
+  uint64_t burst_steps = 0;
+  std::chrono::nanoseconds burst_real_time{};
+  uint64_t printed_before_burst = 0;
+  std::chrono::steady_clock::time_point next_memory_check;
+
+  pid_t supervisor;  // a fork of this process must leave the program alone
+  CallLog::TextId logged_name = 0;
+};
+
+}  // namespace seedbed::guest

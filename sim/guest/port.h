@@ -1,0 +1,34 @@
+// Port: all that a supervised program learns from the simulated world, apart from its input.
+// No function may block a fiber, because the guard's door is open while the supervisor calls it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+#include "sim/core/time.h"
+
+namespace seedbed::guest {
+
+// A limit of the supervisor that a program has run into.
+enum class Limitation {
+  kUnsupportedCall,  // the detail names the system call
+  kParkedLoop,       // the detail names the place of the loop
+};
+
+class Port {
+ public:
+  virtual ~Port() = default;
+
+  // The node's monotonic clock and its time of day, both counted from the start of the world.
+  virtual Duration monotonic_time() = 0;
+  virtual Duration wall_time() = 0;
+  // 64 random bits. The supervisor derives entropy and addresses from them.
+  virtual uint64_t random_bits() = 0;
+  // Chooses which of `runnable` threads (at least two) runs next. Thread 0 is the one that ran
+  // last, or else the one that has been runnable longest.
+  virtual size_t choose_thread(size_t runnable) = 0;
+  virtual void report(Limitation limitation, std::string_view detail) = 0;
+};
+
+}  // namespace seedbed::guest

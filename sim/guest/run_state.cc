@@ -1,0 +1,66 @@
+#include "sim/guest/run_state.h"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "sim/child/child.h"
+#include "sim/core/guard.h"
+#include "sim/guest/environment.h"
+#include "sim/guest/file_tree.h"
+
+namespace seedbed::guest {
+namespace {
+
+// Runs only write to these, so no run depends on them.
+struct Observers {
+  CallLog last_log;
+  KeepFiles* keep_files = nullptr;
+};
+
+Observers& observers() {
+  static Observers state;
+  return state;
+}
+
+}  // namespace
+
+RunState::~RunState() {
+  const ChildDoor door;
+  observers().last_log = std::exchange(*log_, {});
+  KeepFiles* const keep = observers().keep_files;
+  if (keep == nullptr) return;
+  try {
+    for (const auto& [node, files] : files_) files->copy_to(keep->folder_ + "/" + node, directory_);
+  } catch (const std::filesystem::filesystem_error& error) {
+    keep->error_ = error.what();
+  }
+}
+
+std::shared_ptr<FileTree> RunState::files_of(const std::string& node, const ChildCommand& command,
+                                             const std::vector<std::string>& shared) {
+  if (const auto found = files_.find(node); found != files_.end()) return found->second;
+  const ChildDoor door;
+  std::vector<std::string> absolute;
+  try {
+    directory_ = start_directory(command);
+    for (const std::string& path : shared) {
+      std::string& full =
+          absolute.emplace_back(weakly_canonical(std::filesystem::path(directory_) / path));
+      if (full.size() > 1 && full.ends_with('/')) full.pop_back();
+    }
+  } catch (const std::system_error& error) {
+    throw ChildFailure(std::string("could not be started: ") + error.what());
+  }
+  return files_[node] = std::make_shared<FileTree>(std::move(absolute));
+}
+
+CallLog take_last_log() { return std::exchange(observers().last_log, {}); }
+
+KeepFiles::KeepFiles(std::string folder) : folder_(std::move(folder)) {
+  observers().keep_files = this;
+}
+
+KeepFiles::~KeepFiles() { observers().keep_files = nullptr; }
+
+}  // namespace seedbed::guest

@@ -1,0 +1,60 @@
+// RunState: what the supervised programs of one run have in common, and what outlives their
+// crashes: the files of each node, and the log of system calls.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/child/command.h"
+#include "sim/guest/call_log.h"
+
+namespace seedbed::guest {
+
+class FileTree;
+
+class RunState {
+ public:
+  RunState() = default;
+  // Hands the log to take_last_log(), and the files to a KeepFiles.
+  ~RunState();
+  RunState(const RunState&) = delete;
+  RunState& operator=(const RunState&) = delete;
+
+  // The files of `node`, which runs `command`. The `shared` paths are relative to the command's
+  // directory. Throws ChildFailure if that does not exist.
+  std::shared_ptr<FileTree> files_of(const std::string& node, const ChildCommand& command,
+                                     const std::vector<std::string>& shared);
+  // The node's next program starts without private files.
+  void discard_files(const std::string& node) { files_.erase(node); }
+  const std::shared_ptr<CallLog>& log() const { return log_; }
+
+ private:
+  std::map<std::string, std::shared_ptr<FileTree>> files_;
+  std::string directory_;  // in which the programs start
+  std::shared_ptr<CallLog> log_ = std::make_shared<CallLog>();
+};
+
+// The log of the run that ended last in this process, once. Empty if it supervised no program.
+CallLog take_last_log();
+
+// While one exists, each run that ends copies the private files of each node into `folder`/NODE.
+class KeepFiles {
+ public:
+  explicit KeepFiles(std::string folder);
+  ~KeepFiles();
+  KeepFiles(const KeepFiles&) = delete;
+  KeepFiles& operator=(const KeepFiles&) = delete;
+
+  // Why a copy has failed; empty if none has.
+  const std::string& error() const { return error_; }
+
+ private:
+  friend class RunState;
+
+  std::string folder_;
+  std::string error_;
+};
+
+}  // namespace seedbed::guest

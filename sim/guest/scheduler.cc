@@ -1,0 +1,188 @@
+// Invariants:
+// 1. Every thread is stopped, except the one in run_until_call().
+// 2. No decision depends on real time, except that a limit ends the program.
+#include "sim/guest/scheduler.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "sim/guest/calls/table.h"
+#include "sim/guest/execution.h"
+#include "sim/guest/resource_limits.h"
+#include "sim/guest/signals.h"
+#include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/ticker.h"
+
+namespace seedbed::guest {
+namespace {
+
+using State = Thread::State;
+
+// Steps cost virtual time only in bulk. So the times of a run do not depend on a few calls more or
+// less, which the user's environment can cause; and still no thread can stop the clock.
+constexpr uint64_t kStepsPerSlice = 1000;
+constexpr Duration kSliceCost = std::chrono::milliseconds(1);
+constexpr uint64_t kFreeCallsAtStartup = 50'000;
+// As in Linux, a wait may last this much longer than asked.
+constexpr Duration kTimerSlack = std::chrono::microseconds(50);
+// Nobody announces a jump of the time of day, so a wait for it is reconsidered this often.
+constexpr Duration kWallClockRecheck = std::chrono::milliseconds(50);
+
+bool is_due(const Kernel& kernel, const std::optional<Deadline>& deadline) {
+  return deadline && kernel.time_until(*deadline) <= Duration::zero();
+}
+
+void expire_timers(Kernel& kernel) {
+  for (size_t i = 0; i < kernel.timers.size(); ++i) {
+    const std::shared_ptr<Timer> timer = kernel.timers[i].lock();
+    if (timer == nullptr || !is_due(kernel, timer->next)) continue;
+    int64_t expirations = 1;
+    if (timer->interval == Duration::zero()) {
+      timer->next.reset();
+    } else {
+      expirations += -kernel.time_until(*timer->next) / timer->interval;
+      timer->next->time += expirations * timer->interval;
+    }
+    timer->expire(expirations);
+  }
+}
+
+Outcome attempt_to_finish(Thread& thread) {
+  try {
+    return thread.wait.attempt ? thread.wait.attempt() : std::nullopt;
+  } catch (const CallError& error) {
+    return -error.number;
+  }
+}
+
+// Ends the waits that can end.
+void wake_threads(Kernel& kernel) {
+  for (const auto& thread : kernel.threads) {
+    if (thread->state == State::kWaiting) {
+      if (const Outcome result = attempt_to_finish(*thread)) {
+        kernel.finish_call(*thread, *result);
+      } else if (is_due(kernel, thread->wait.deadline)) {
+        kernel.finish_call(*thread, thread->wait.on_timeout);
+      }
+    }
+    deliver_signal(kernel, *thread);
+  }
+}
+
+// Lets parked threads look at memory again, if another thread has run since they did.
+void unpark_threads(Kernel& kernel) {
+  for (const auto& thread : kernel.threads) {
+    if (thread->state != State::kParked || thread->parked_progress == kernel.progress) continue;
+    thread->state = State::kReady;
+    thread->ticket = ++kernel.next_ticket;
+  }
+}
+
+std::vector<Thread*> runnable_threads(Kernel& kernel) {
+  wake_threads(kernel);
+  kernel.sweep();
+  std::vector<Thread*> runnable;
+  for (const auto& thread : kernel.threads) {
+    if (thread->state == State::kAtCall || thread->state == State::kReady)
+      runnable.push_back(thread.get());
+  }
+  return runnable;
+}
+
+Thread* choose_thread(Kernel& kernel) {
+  expire_timers(kernel);
+  std::vector<Thread*> runnable = runnable_threads(kernel);
+  if (runnable.empty()) {
+    // A second pass also finds a reader whom a waiting writer has served in the first.
+    unpark_threads(kernel);
+    runnable = runnable_threads(kernel);
+  }
+  if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.front();
+  std::sort(runnable.begin(), runnable.end(), [&](const Thread* a, const Thread* b) {
+    return std::pair(a != kernel.current, a->ticket) < std::pair(b != kernel.current, b->ticket);
+  });
+  return runnable.at(kernel.port->choose_thread(runnable.size()));
+}
+
+bool must_stop(const Kernel& kernel) { return kernel.stops_at_line && kernel.output->first_line(); }
+
+void take_step(Kernel& kernel, Thread& thread) {
+  if (kernel.current != nullptr && kernel.current != &thread && !kernel.current->futex)
+    kernel.current->ticket = ++kernel.next_ticket;
+  kernel.current = &thread;
+  const bool was_parked = thread.spin_period > 0;
+  if (thread.state == State::kAtCall) handle_call(kernel, thread);
+  if (thread.state == State::kReady && !must_stop(kernel)) run_until_call(kernel, thread);
+  if (thread.state != State::kParked) {
+    ++kernel.progress;
+    return;
+  }
+  const uint64_t state = thread.tracee.registers().hash();
+  if (std::exchange(thread.parked_state, state) != state || !was_parked) ++kernel.progress;
+  thread.parked_progress = kernel.progress;
+}
+
+std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
+  std::optional<Duration> nearest;
+  const auto consider = [&](const std::optional<Deadline>& deadline) {
+    if (!deadline) return;
+    Duration left = kernel.time_until(*deadline);
+    if (deadline->clock == ClockKind::kWall) left = std::min(left, kWallClockRecheck);
+    nearest = std::min(nearest.value_or(Duration::max()), left + kTimerSlack);
+  };
+  for (const auto& thread : kernel.threads) {
+    if (thread->state == State::kWaiting) consider(thread->wait.deadline);
+  }
+  for (const auto& weak : kernel.timers) {
+    if (const auto timer = weak.lock()) consider(timer->next);
+  }
+  return nearest;
+}
+
+// Charges a busy program for its slice, and gives its other threads a turn.
+void end_busy_slice(Kernel& kernel) {
+  if (kernel.output->bytes_written() > 0 || kernel.calls > kFreeCallsAtStartup)
+    kernel.advance_clock(kSliceCost);
+  unpark_threads(kernel);
+  Thread* const last = std::exchange(kernel.current, nullptr);
+  if (last == nullptr || last->state == State::kFinished) return;
+  if (!last->futex) last->ticket = ++kernel.next_ticket;
+  if (kernel.burst_real_time > real_time_limit(kernel))
+    fail_as_hung(kernel, *last, "a loop that never waits");
+}
+
+}  // namespace
+
+void begin_burst(Kernel& kernel) {
+  kernel.burst_steps = 0;
+  kernel.burst_real_time = {};
+  kernel.printed_before_burst = kernel.output->bytes_written() + kernel.errors->bytes_written();
+}
+
+std::optional<Duration> run_slice(Kernel& kernel) {
+  kernel.synchronize_clock();
+  std::optional<Ticker> ticker;
+  std::chrono::microseconds period{};
+  const auto begin = std::chrono::steady_clock::now();
+  while (Thread* const thread = choose_thread(kernel)) {
+    if (period != tick_period(kernel)) {
+      pin_supervisor();
+      ticker.emplace(period = tick_period(kernel));
+    }
+    take_step(kernel, *thread);
+    check_output(kernel);
+    check_memory(kernel);
+    if (must_stop(kernel)) return Duration::zero();
+    const bool is_overdue = std::chrono::steady_clock::now() - begin > real_time_limit(kernel);
+    if (++kernel.burst_steps % kStepsPerSlice == 0 || is_overdue) {
+      kernel.burst_real_time += std::chrono::steady_clock::now() - begin;
+      end_busy_slice(kernel);
+      return Duration::zero();
+    }
+  }
+  begin_burst(kernel);
+  return time_to_next_deadline(kernel);
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,137 @@
+#include "sim/guest/signals.h"
+
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+namespace seedbed::guest {
+namespace {
+
+constexpr int kFirstRealTimeSignal = 32;
+constexpr size_t kMaxPendingSignals = 1024;
+// No process can be stopped, so the signals of job control are among these.
+constexpr uint64_t kIgnoredByDefault =
+    signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) | signal_bit(SIGCONT) |
+    signal_bit(SIGSTOP) | signal_bit(SIGTSTP) | signal_bit(SIGTTIN) | signal_bit(SIGTTOU);
+
+bool is_fatal(const Process& process, int number) {
+  return process.actions[number].handler == 0 && (kIgnoredByDefault & signal_bit(number)) == 0;
+}
+
+uint64_t signals_blocked_now(const Thread& thread) {
+  if (thread.state != Thread::State::kWaiting || thread.wait.mask == 0)
+    return blocked_signals(thread);
+  uint64_t mask = 0;
+  thread.tracee.read(thread.wait.mask, &mask, sizeof(mask));
+  return mask;
+}
+
+// Ends the wait of `thread`, so that it runs the handler of a signal that has been raised.
+void interrupt_wait(Kernel& kernel, Thread& thread, const SignalAction& action) {
+  const Wait wait = thread.wait;
+  const SystemCall call = thread.tracee.registers().call();
+  const Outcome partial = wait.interrupted ? wait.interrupted() : std::nullopt;
+  if (wait.mask != 0) {
+    thread.tracee.interrupt_call_with_mask(wait.mask);
+    const Registers interrupted = thread.tracee.registers();
+    kernel.finish_call(thread, -EINTR);
+    thread.tracee.change_registers() = interrupted;
+    return;
+  }
+  kernel.finish_call(thread, partial.value_or(-EINTR));
+  if (!partial && wait.on_signal == Wait::OnSignal::kRestart && (action.flags & SA_RESTART) != 0)
+    thread.tracee.change_registers().repeat_call(call);
+}
+
+void run_handler(Kernel& kernel, Thread& thread, const siginfo_t& info) {
+  SignalAction& action = thread.process.actions[info.si_signo];
+  thread.raised = info;
+  syscall(SYS_tgkill, thread.process.host_id, thread.tracee.id(), info.si_signo);
+  if (thread.state == Thread::State::kWaiting) interrupt_wait(kernel, thread, action);
+  if (thread.state == Thread::State::kAtCall)
+    thread.tracee.change_registers().repeat_call(thread.tracee.registers().call());
+  thread.state = Thread::State::kReady;
+  thread.spin_period = 0;
+  if ((action.flags & SA_RESETHAND) != 0) action = {};
+}
+
+}  // namespace
+
+bool is_ignored_explicitly(const SignalAction& action) { return action.handler == 1; }
+bool has_handler(const SignalAction& action) { return action.handler > 1; }
+
+uint64_t blocked_signals(const Thread& thread) {
+  if (!thread.blocked) thread.blocked = thread.tracee.signal_mask();
+  return *thread.blocked;
+}
+
+siginfo_t signal_from(const Process& sender, int number, int code) {
+  siginfo_t info{};
+  info.si_signo = number;
+  info.si_code = code;
+  info.si_pid = sender.id;
+  info.si_uid = kUserId;
+  return info;
+}
+
+siginfo_t signal_of_end(const Process& child) {
+  const int status = *child.status;
+  siginfo_t info = signal_from(child, SIGCHLD, WIFEXITED(status) ? CLD_EXITED : CLD_KILLED);
+  info.si_status = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
+  return info;
+}
+
+void send_signal(Kernel& kernel, Process& process, const siginfo_t& info, Thread* thread) {
+  const int number = info.si_signo;
+  if (process.status) return;
+  if (is_fatal(process, number)) {
+    for (const Thread* taker :
+         thread == nullptr ? kernel.threads_of(process) : std::vector{thread}) {
+      if ((blocked_signals(*taker) & signal_bit(number)) == 0)
+        return kernel.end_process(process, number);
+    }
+  }
+  std::vector<siginfo_t>& pending = thread == nullptr ? process.signals : thread->signals;
+  const bool merges = number < kFirstRealTimeSignal &&
+                      std::any_of(pending.begin(), pending.end(),
+                                  [&](const siginfo_t& one) { return one.si_signo == number; });
+  if (!merges && pending.size() < kMaxPendingSignals) pending.push_back(info);
+}
+
+uint64_t pending_signals(const Thread& thread) {
+  uint64_t pending = 0;
+  for (const siginfo_t& info : thread.signals) pending |= signal_bit(info.si_signo);
+  for (const siginfo_t& info : thread.process.signals) pending |= signal_bit(info.si_signo);
+  return pending;
+}
+
+std::optional<siginfo_t> accept_signal(Thread& thread, uint64_t set) {
+  for (std::vector<siginfo_t>* pending : {&thread.signals, &thread.process.signals}) {
+    const auto found = std::find_if(pending->begin(), pending->end(), [&](const siginfo_t& info) {
+      return (set & signal_bit(info.si_signo)) != 0;
+    });
+    if (found == pending->end()) continue;
+    const siginfo_t info = *found;
+    pending->erase(found);
+    return info;
+  }
+  return std::nullopt;
+}
+
+void deliver_signal(Kernel& kernel, Thread& thread) {
+  if (thread.signals.empty() && thread.process.signals.empty()) return;
+  if (thread.raised || thread.state == Thread::State::kFinished) return;
+  if (thread.state == Thread::State::kWaiting && thread.wait.on_signal == Wait::OnSignal::kGoOn)
+    return;
+  while (const auto info = accept_signal(thread, ~signals_blocked_now(thread))) {
+    if (is_fatal(thread.process, info->si_signo))
+      return kernel.end_process(thread.process, info->si_signo);
+    if (has_handler(thread.process.actions[info->si_signo]))
+      return run_handler(kernel, thread, *info);
+  }
+}
+
+}  // namespace seedbed::guest

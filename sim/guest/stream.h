@@ -1,0 +1,80 @@
+// Streams of bytes within one node: pipes, socket pairs, and a program's standard streams.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "sim/guest/description.h"
+
+namespace seedbed::guest {
+
+// One direction of a stream.
+class Channel {
+ public:
+  static constexpr size_t kPipeCapacity = 64 << 10;
+  static constexpr size_t kUnlimited = ~size_t{0} >> 1;
+
+  explicit Channel(size_t capacity, bool keeps_boundaries = false)
+      : capacity_(capacity), keeps_boundaries_(keeps_boundaries) {}
+
+  std::string_view unread() const { return std::string_view(bytes_).substr(start_); }
+  size_t room() const { return capacity_ - std::min(capacity_, unread().size()); }
+  // The first unread line that is not blank, without its newline.
+  std::optional<std::string_view> first_line() const;
+  // What the next read of at most `max_bytes` returns.
+  std::string_view peek(size_t max_bytes) const;
+  // Removes the bytes of peek(), or else the whole first message.
+  std::string take(size_t max_bytes);
+  void append(std::string_view bytes);
+
+  bool keeps_boundaries() const { return keeps_boundaries_; }
+  uint64_t bytes_written() const { return bytes_written_; }
+
+  bool reader_closed = false;
+  bool writer_closed = false;
+  uint64_t reader_wakeups = 0;
+  uint64_t writer_wakeups = 0;
+
+ private:
+  size_t capacity_;
+  bool keeps_boundaries_;
+  std::string bytes_;
+  size_t start_ = 0;                  // of the unread bytes
+  std::deque<size_t> message_sizes_;  // only if boundaries are kept
+  uint64_t bytes_written_ = 0;
+};
+
+// An end of a pipe has one channel, and an end of a socket pair has two.
+class Stream final : public Description {
+ public:
+  struct Channels {
+    std::shared_ptr<Channel> in;
+    std::shared_ptr<Channel> out;
+  };
+
+  explicit Stream(Channels channels);
+  ~Stream() override;
+
+  int64_t read(Thread& reader, size_t max_bytes, std::string& bytes) override;
+  int64_t write(Thread& writer, std::string_view bytes) override;
+  uint32_t events(const Thread& poller) const override;
+  uint64_t wakeups() const override;
+  mode_t type() const override { return in_ != nullptr && out_ != nullptr ? S_IFSOCK : S_IFIFO; }
+
+  // Null for the write end of a pipe.
+  const Channel* input() const { return in_.get(); }
+  void shut_down_reading();
+  void shut_down_writing();
+
+ private:
+  std::shared_ptr<Channel> in_;
+  std::shared_ptr<Channel> out_;
+};
+
+}  // namespace seedbed::guest

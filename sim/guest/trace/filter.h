@@ -1,0 +1,17 @@
+// The seccomp filter of supervised programs. It hands every system call to the supervisor, except
+// those that cannot make two runs differ and those whose answer is a constant.
+#pragma once
+
+#include <linux/filter.h>
+
+#include <vector>
+
+namespace seedbed::guest {
+
+std::vector<sock_filter> make_filter();
+
+// Applies `filter` to the calling thread and all that it starts. Returns false, and sets errno, on
+// failure. Allocates nothing.
+bool install_filter(const std::vector<sock_filter>& filter);
+
+}  // namespace seedbed::guest

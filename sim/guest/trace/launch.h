@@ -1,0 +1,27 @@
+// Starts the first process of a supervised program.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/guest/trace/tracee.h"
+
+namespace seedbed::guest {
+
+struct Launch {
+  std::string executable;
+  std::vector<std::string> arguments;
+  std::vector<std::string> environment;
+  std::string directory;
+  int vdso = -1;  // becomes kVdsoDescriptor
+};
+
+// Returns a traced process that is stopped at the entry of its execve. The kernel kills the process
+// and its descendants when the calling thread ends. Throws std::system_error, whose text names the
+// system call that failed.
+Tracee launch(const Launch& launch);
+
+// True if this process may switch off address randomization for its children.
+bool can_fix_addresses();
+
+}  // namespace seedbed::guest

@@ -1,0 +1,216 @@
+#include "sim/guest/trace/tracee.h"
+
+#include <fmt/format.h>
+#include <sched.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <utility>
+
+#include "sim/child/child.h"
+#include "sim/guest/trace/affinity.h"
+
+namespace seedbed::guest {
+namespace {
+
+// No call that the supervisor hands to the kernel waits for anything but the disk.
+constexpr std::chrono::seconds kMaxTimeInKernel{20};
+
+// The kernel's internal results ERESTARTSYS to ERESTART_RESTARTBLOCK.
+bool asks_for_restart(int64_t result) { return result <= -512 && result >= -516; }
+
+Stop stop_from(int status) {
+  if (!WIFSTOPPED(status)) return {Stop::kEnded, status};
+  switch (status >> 16) {
+    case PTRACE_EVENT_SECCOMP: return {Stop::kCall};
+    case PTRACE_EVENT_CLONE:
+    case PTRACE_EVENT_FORK: return {Stop::kNewThread};
+    case PTRACE_EVENT_EXEC: return {Stop::kNewImage};
+    case PTRACE_EVENT_STOP: return {Stop::kInterrupted};
+    default: break;
+  }
+  if (WSTOPSIG(status) == (SIGTRAP | 0x80)) return {Stop::kCallBoundary};
+  return {Stop::kSignal, WSTOPSIG(status)};
+}
+
+}  // namespace
+
+void Tracee::proceed(int request, int signal) {
+  if (std::exchange(registers_changed_, false)) registers_.store(id_);
+  at_call_entry_ = false;
+  follow_supervisor(id_, &processor_);
+  syscall(SYS_ptrace, request, id_, 0L, static_cast<long>(signal));
+}
+
+void Tracee::resume(int signal) { proceed(PTRACE_CONT, signal); }
+void Tracee::step_instruction() { proceed(PTRACE_SINGLESTEP, 0); }
+void Tracee::interrupt() const { ptrace(PTRACE_INTERRUPT, id_, nullptr, nullptr); }
+
+Stop Tracee::wait_with(int options) {
+  int status = 0;
+  const pid_t stopped = waitpid(id_, &status, __WALL | options);
+  if (stopped < 0 && errno != EINTR) return {Stop::kEnded, SIGKILL};
+  return stopped <= 0 ? Stop{} : stop_from(status);
+}
+
+Stop Tracee::wait() {
+  const Stop stop = wait_with(0);
+  if (stop.kind != Stop::kStillRunning && stop.kind != Stop::kEnded) registers_.load(id_);
+  at_call_entry_ = stop.kind == Stop::kCall;
+  return stop;
+}
+
+Stop Tracee::wait_for_stop() {
+  const auto begin = std::chrono::steady_clock::now();
+  for (;;) {
+    if (const Stop stop = wait(); stop.kind != Stop::kStillRunning) return stop;
+    if (std::chrono::steady_clock::now() - begin > kMaxTimeInKernel) {
+      throw ChildFailure(fmt::format("hung for {} s of real time in a system call of the host",
+                                     kMaxTimeInKernel.count()));
+    }
+  }
+}
+
+void Tracee::reap(pid_t id) {
+  for (Tracee dying(id); dying.wait_with(0).kind != Stop::kEnded;) {
+  }
+}
+
+bool Tracee::try_reap(pid_t id) { return Tracee(id).wait_with(WNOHANG).kind == Stop::kEnded; }
+
+Registers& Tracee::change_registers() {
+  registers_changed_ = true;
+  return registers_;
+}
+
+int Tracee::begin_call(const SystemCall& call) {
+  const bool replaces = at_call_entry_;
+  if (replaces) {
+    change_registers().replace_call(call);
+  } else {
+    change_registers().repeat_call(call);
+  }
+  proceed(PTRACE_SYSCALL, 0);
+  return replaces ? 1 : 2;
+}
+
+Registers Tracee::run_to_exit(int boundaries) {
+  for (;; proceed(PTRACE_SYSCALL, 0)) {
+    const Stop stop = wait_for_stop();
+    if (stop.kind == Stop::kEnded) throw ChildFailure("was killed from outside");
+    if (stop.kind == Stop::kCallBoundary && --boundaries == 0) return registers_;
+    if (stop.kind == Stop::kNewThread) {
+      unsigned long id = 0;
+      ptrace(PTRACE_GETEVENTMSG, id_, nullptr, &id);
+      created_ = static_cast<pid_t>(id);
+    }
+  }
+}
+
+int64_t Tracee::execute(const SystemCall& call) {
+  const Registers before = registers_;
+  for (;;) {
+    const int64_t result = run_to_exit(begin_call(call)).result();
+    change_registers() = before;
+    // An interrupt() that came too late can still abort the next call.
+    if (!asks_for_restart(result)) return result;
+  }
+}
+
+int64_t Tracee::execute_execve(const SystemCall& call, pid_t leader,
+                               std::span<const pid_t> siblings) {
+  const Registers before = registers_;
+  int boundaries = begin_call(call);
+  // execve waits until the tracer has reaped the other threads, and then takes the leader's id.
+  const bool is_alone = siblings.empty() && id_ == leader;
+  for (;;) {
+    Stop stop = is_alone ? wait_for_stop() : wait_with(WNOHANG);
+    if (id_ != leader && (stop.kind == Stop::kStillRunning || stop.kind == Stop::kEnded))
+      stop = Tracee(leader).wait_with(WNOHANG);
+    if (stop.kind == Stop::kEnded) throw ChildFailure("was killed from outside");
+    if (stop.kind == Stop::kNewImage) break;
+    if (stop.kind == Stop::kStillRunning) {
+      for (const pid_t sibling : siblings) {
+        if (sibling != leader) try_reap(sibling);
+      }
+      sched_yield();
+    } else if (stop.kind != Stop::kCallBoundary || --boundaries > 0) {
+      proceed(PTRACE_SYSCALL, 0);
+    } else {
+      registers_.load(id_);
+      const int64_t result = std::exchange(change_registers(), before).result();
+      if (!asks_for_restart(result)) return result;
+      boundaries = begin_call(call);
+    }
+  }
+  id_ = leader;
+  proceed(PTRACE_SYSCALL, 0);
+  run_to_exit(1);
+  return 0;
+}
+
+int64_t Tracee::execute_at_entry_point(const SystemCall& call) {
+  const Address entry = registers_.instruction_pointer();
+  const std::string_view instruction = arch::call_instruction();
+  const long original = ptrace(PTRACE_PEEKTEXT, id_, entry, nullptr);
+  long patched = original;
+  std::memcpy(&patched, instruction.data(), instruction.size());
+  ptrace(PTRACE_POKETEXT, id_, entry, patched);
+  change_registers().set_instruction_pointer(entry + instruction.size());
+  const int64_t result = execute(call);
+  change_registers().set_instruction_pointer(entry);
+  ptrace(PTRACE_POKETEXT, id_, entry, original);
+  return result;
+}
+
+void Tracee::interrupt_call_with_mask(Address mask) {
+  const Arguments arguments = registers_.call().arguments;
+  run_to_exit(begin_call({SYS_rt_sigsuspend, {mask, sizeof(uint64_t)}}));
+  change_registers().set_arguments(arguments);
+}
+
+uint64_t Tracee::signal_mask() const {
+  uint64_t mask = 0;
+  ptrace(PTRACE_GETSIGMASK, id_, sizeof(mask), &mask);
+  return mask;
+}
+
+siginfo_t Tracee::signal_info() const {
+  siginfo_t info{};
+  ptrace(PTRACE_GETSIGINFO, id_, nullptr, &info);
+  return info;
+}
+
+void Tracee::set_signal_info(const siginfo_t& info) const {
+  ptrace(PTRACE_SETSIGINFO, id_, nullptr, &info);
+}
+
+void Tracee::read(Address address, void* into, size_t size) const {
+  const iovec local{into, size};
+  const iovec remote{reinterpret_cast<void*>(address), size};
+  if (size > 0 && process_vm_readv(id_, &local, 1, &remote, 1, 0) != static_cast<ssize_t>(size))
+    throw CallError{EFAULT};
+}
+
+void Tracee::write(Address address, std::string_view bytes) const {
+  const iovec local{const_cast<char*>(bytes.data()), bytes.size()};
+  const iovec remote{reinterpret_cast<void*>(address), bytes.size()};
+  if (!bytes.empty() && process_vm_writev(id_, &local, 1, &remote, 1, 0) != std::ssize(bytes))
+    throw CallError{EFAULT};
+}
+
+std::string Tracee::read_available(Address address, size_t size) const {
+  std::string bytes(size, '\0');
+  const iovec local{bytes.data(), size};
+  const iovec remote{reinterpret_cast<void*>(address), size};
+  const ssize_t copied = process_vm_readv(id_, &local, 1, &remote, 1, 0);
+  bytes.resize(copied < 0 ? 0 : static_cast<size_t>(copied));
+  return bytes;
+}
+
+}  // namespace seedbed::guest

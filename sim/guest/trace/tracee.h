@@ -1,0 +1,104 @@
+// Tracee: one thread under ptrace, with its registers and its memory. Except between resume() and
+// the next stop, the thread is stopped.
+//
+//   tracee.resume();
+//   if (tracee.wait().kind == Stop::kCall) tracee.finish_call(-ENOSYS);
+#pragma once
+
+#include <sys/types.h>
+
+#include <csignal>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "sim/guest/trace/arch.h"
+
+namespace seedbed::guest {
+
+// Thrown to make the current system call of the program fail with this errno.
+struct CallError {
+  int number = 0;
+};
+
+struct Stop {
+  enum Kind {
+    kStillRunning,  // a tick of the Ticker came first
+    kCall,          // at the entry of a call that the seccomp filter traps
+    kCallBoundary,  // at the entry or exit of a call, while the supervisor executes one
+    kNewThread,
+    kNewImage,     // execve has succeeded
+    kInterrupted,  // by interrupt(); also the first stop of a new thread
+    kSignal,       // `value` is about to be delivered
+    kEnded,        // `value` is the wait status
+  };
+  Kind kind = kStillRunning;
+  int value = 0;
+};
+
+class Tracee {
+ public:
+  explicit Tracee(pid_t id) : id_(id) {}
+  pid_t id() const { return id_; }
+
+  // Continues the thread, and delivers `signal` if it is stopped at one.
+  void resume(int signal = 0);
+  void step_instruction();
+  void interrupt() const;
+  // Blocks in real time until the thread stops, or until the next tick.
+  Stop wait();
+  // Like wait(), but ignores ticks. Throws ChildFailure if the thread stays in the kernel.
+  Stop wait_for_stop();
+  // Collects the exit status of a thread that has been killed.
+  static void reap(pid_t id);
+  // Like reap(), but does not wait. Returns true if the thread is gone.
+  static bool try_reap(pid_t id);
+
+  const Registers& registers() const { return registers_; }
+  // The changes take effect when the thread resumes.
+  Registers& change_registers();
+  void finish_call(int64_t result) { change_registers().finish_call(result); }
+
+  // Makes the thread execute `call`, and returns the result. The thread must be stopped in a system
+  // call, which is skipped. Its registers stay as they are.
+  int64_t execute(const SystemCall& call);
+  // The thread or process that execute() has created last.
+  pid_t created() const { return created_; }
+  // Like execute(), for execve. `siblings` are the other threads of the process, and `leader` is
+  // its id. After a success they are gone, and this thread is the leader, before its first
+  // instruction.
+  int64_t execute_execve(const SystemCall& call, pid_t leader, std::span<const pid_t> siblings);
+  // Like execute(), for a thread that is stopped before its first instruction.
+  int64_t execute_at_entry_point(const SystemCall& call);
+  // Ends the current call with EINTR, after the handlers of pending signals have run with the
+  // signal mask at `mask`. One such signal must be pending in the kernel.
+  void interrupt_call_with_mask(Address mask);
+
+  uint64_t signal_mask() const;
+  siginfo_t signal_info() const;
+  void set_signal_info(const siginfo_t& info) const;
+
+  // These throw CallError with EFAULT if the memory is not accessible.
+  void read(Address address, void* into, size_t size) const;
+  void write(Address address, std::string_view bytes) const;
+  // Returns as many of `size` bytes as are accessible.
+  std::string read_available(Address address, size_t size) const;
+
+ private:
+  void proceed(int request, int signal);
+  Stop wait_with(int options);
+  // Starts `call`, and returns the number of kCallBoundary stops up to its exit.
+  int begin_call(const SystemCall& call);
+  Registers run_to_exit(int boundaries);
+
+  pid_t id_;
+  pid_t created_ = 0;
+  Registers registers_;
+  bool registers_changed_ = false;
+  bool at_call_entry_ = false;
+  int processor_ = -1;  // to which the thread is pinned
+};
+
+}  // namespace seedbed::guest
