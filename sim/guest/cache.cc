@@ -4,9 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/core/guard.h"
-#include "sim/guest/trace/affinity.h"
-
 namespace seedbed::guest {
 namespace {
 
@@ -25,11 +22,10 @@ std::vector<ChildCommand>& exempt_commands() {
 }  // namespace
 
 void keep_for_reuse(std::unique_ptr<Guest> guest) {
-  const ChildDoor door;
   auto& kept = kept_guests();
   if (kept.size() == kMaxKeptGuests) kept.erase(kept.begin());
   kept.push_back(std::move(guest));
-  unpin_supervisor();
+  release_supervisor();
 }
 
 std::unique_ptr<Guest> start_or_reuse(GuestOptions options, Port& port) {

@@ -15,6 +15,7 @@
 #include "sim/guest/scheduler.h"
 #include "sim/guest/trace/affinity.h"
 #include "sim/guest/trace/launch.h"
+#include "sim/guest/trace/matched_traps.h"
 
 namespace seedbed::guest {
 namespace {
@@ -71,7 +72,7 @@ Guest::Guest(GuestOptions options, Port& port) {
 Guest::~Guest() {
   const ChildDoor door;
   kernel_.reset();
-  unpin_supervisor();
+  release_supervisor();
 }
 
 void Guest::write_input(std::string_view bytes) {
@@ -128,6 +129,12 @@ const GuestOptions& Guest::options() const { return kernel_->options; }
 bool Guest::is_ours() const {
   const ChildDoor door;
   return getpid() == kernel_->supervisor;
+}
+
+void release_supervisor() {
+  const ChildDoor door;
+  unpin_supervisor();
+  lift_traps();
 }
 
 const Support& support() {

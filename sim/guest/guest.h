@@ -82,6 +82,11 @@ class Guest {
   std::unique_ptr<Kernel> kernel_;
 };
 
+// Undoes what running a program does to the calling thread for speed: the thread is pinned to one
+// processor, and traps the same instructions. Call it before starting a process without the
+// supervisor. The destructor of Guest calls it too.
+void release_supervisor();
+
 // Whether this machine lets Seedbed supervise programs. It is found out once.
 struct Support {
   std::string

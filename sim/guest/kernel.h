@@ -206,7 +206,7 @@ struct Kernel {
   uint64_t burst_steps = 0;
   std::chrono::nanoseconds burst_real_time{};
   uint64_t printed_before_burst = 0;
-  std::chrono::steady_clock::time_point next_memory_check;
+  std::chrono::nanoseconds next_memory_check{};
 
   pid_t supervisor;  // a fork of this process must leave the program alone
   CallLog::TextId logged_name = 0;

@@ -5,6 +5,7 @@
 
 #include <fstream>
 
+#include "sim/guest/trace/matched_traps.h"
 #include "sim/guest/trace/places.h"
 
 namespace seedbed::guest {
@@ -33,7 +34,7 @@ void check_output(const Kernel& kernel) {
 
 void check_memory(Kernel& kernel) {
   constexpr std::chrono::milliseconds kPeriod{20};
-  const auto now = std::chrono::steady_clock::now();
+  const auto now = coarse_real_time();
   if (now < kernel.next_memory_check) return;
   kernel.next_memory_check = now + kPeriod;
   size_t pages = 0;

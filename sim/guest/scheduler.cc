@@ -12,6 +12,7 @@
 #include "sim/guest/resource_limits.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/matched_traps.h"
 #include "sim/guest/trace/ticker.h"
 
 namespace seedbed::guest {
@@ -26,6 +27,8 @@ constexpr Duration kSliceCost = std::chrono::milliseconds(1);
 constexpr uint64_t kFreeCallsAtStartup = 50'000;
 // As in Linux, a wait may last this much longer than asked.
 constexpr Duration kTimerSlack = std::chrono::microseconds(50);
+// A slice continues across sleeps that end this soon. Go's runtime takes one after each input.
+constexpr Duration kMaxRunAhead = std::chrono::microseconds(160);
 // Nobody announces a jump of the time of day, so a wait for it is reconsidered this often.
 constexpr Duration kWallClockRecheck = std::chrono::milliseconds(50);
 
@@ -152,6 +155,38 @@ void end_busy_slice(Kernel& kernel) {
     fail_as_hung(kernel, *last, "a loop that never waits");
 }
 
+// Chooses a thread, after sleeps that end by `horizon` if all threads wait.
+Thread* choose_thread_until(Kernel& kernel, Duration horizon) {
+  for (;;) {
+    if (Thread* const thread = choose_thread(kernel)) return thread;
+    const std::optional<Duration> sleep = time_to_next_deadline(kernel);
+    if (!sleep || kernel.now() + *sleep > horizon) return nullptr;
+    kernel.advance_clock(*sleep);
+  }
+}
+
+// Takes steps, the first with `thread`. Returns true if all threads wait.
+bool run_threads(Kernel& kernel, Thread* thread) {
+  const Duration horizon = kernel.now() + kMaxRunAhead;
+  const auto begin = coarse_real_time();
+  std::optional<Ticker> ticker;
+  std::chrono::microseconds period{};
+  for (; thread != nullptr; thread = choose_thread_until(kernel, horizon)) {
+    if (period != tick_period(kernel)) ticker.emplace(period = tick_period(kernel));
+    take_step(kernel, *thread);
+    check_output(kernel);
+    check_memory(kernel);
+    if (must_stop(kernel)) return false;
+    const auto real_time = coarse_real_time() - begin;
+    if (++kernel.burst_steps % kStepsPerSlice == 0 || real_time > real_time_limit(kernel)) {
+      kernel.burst_real_time += real_time;
+      end_busy_slice(kernel);
+      return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 void begin_burst(Kernel& kernel) {
@@ -162,24 +197,10 @@ void begin_burst(Kernel& kernel) {
 
 std::optional<Duration> run_slice(Kernel& kernel) {
   kernel.synchronize_clock();
-  std::optional<Ticker> ticker;
-  std::chrono::microseconds period{};
-  const auto begin = std::chrono::steady_clock::now();
-  while (Thread* const thread = choose_thread(kernel)) {
-    if (period != tick_period(kernel)) {
-      pin_supervisor();
-      ticker.emplace(period = tick_period(kernel));
-    }
-    take_step(kernel, *thread);
-    check_output(kernel);
-    check_memory(kernel);
-    if (must_stop(kernel)) return Duration::zero();
-    const bool is_overdue = std::chrono::steady_clock::now() - begin > real_time_limit(kernel);
-    if (++kernel.burst_steps % kStepsPerSlice == 0 || is_overdue) {
-      kernel.burst_real_time += std::chrono::steady_clock::now() - begin;
-      end_busy_slice(kernel);
-      return Duration::zero();
-    }
+  if (Thread* const first = choose_thread(kernel)) {
+    pin_supervisor();
+    match_traps();
+    if (!run_threads(kernel, first)) return Duration::zero();
   }
   begin_burst(kernel);
   return time_to_next_deadline(kernel);

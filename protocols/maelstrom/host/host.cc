@@ -112,6 +112,7 @@ void Host::start_program() {
   if (SupervisedProgram::is_wanted(options_) && guest::support().obstacle.empty()) {
     supervised_ = std::make_unique<SupervisedProgram>(env_, name_, options_);
   } else {
+    guest::release_supervisor();
     program_.emplace(options_.command, options_.limits, options_.real_time);
   }
 }

@@ -5,6 +5,8 @@
 
 #include <chrono>
 
+#include "sim/guest/trace/matched_traps.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -14,7 +16,7 @@ constexpr std::chrono::milliseconds kRebalancePeriod{100};
 struct Pinning {
   int processor = -1;  // -1: not pinned
   cpu_set_t original{};
-  std::chrono::steady_clock::time_point since;
+  std::chrono::nanoseconds since{};
 };
 
 Pinning& pinning() {
@@ -33,7 +35,7 @@ void pin(pid_t thread, int processor) {
 
 void pin_supervisor() {
   Pinning& state = pinning();
-  const auto now = std::chrono::steady_clock::now();
+  const auto now = coarse_real_time();
   if (state.processor >= 0) {
     if (now - state.since < kRebalancePeriod) return;
     unpin_supervisor();

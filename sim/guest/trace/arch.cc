@@ -6,8 +6,10 @@
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/user.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sim/core/check.h"
@@ -116,6 +118,8 @@ enum Word : size_t {
 };
 static_assert(offsetof(user_regs_struct, rsp) == kRsp * sizeof(uint64_t));
 constexpr std::array<Word, 6> kArgumentWords{kRdi, kRsi, kRdx, kR10, kR8, kR9};
+constexpr uint64_t kArchGetCpuid = 0x1011;
+constexpr uint64_t kArchSetCpuid = 0x1012;
 constexpr uint64_t kNoCall = ~uint64_t{0};
 
 // The names of the system calls in the order of their numbers, which have one gap.
@@ -185,11 +189,25 @@ struct CpuidResult {
   uint32_t eax = 0, ebx = 0, ecx = 0, edx = 0;
 };
 
+// Executes cpuid, which may be trapped in the supervisor too, once for each question.
+CpuidResult host_cpuid(uint32_t leaf, uint32_t subleaf) {
+  constexpr size_t kMaxAnswers = 4096;
+  static std::map<std::pair<uint32_t, uint32_t>, CpuidResult> answers;
+  if (answers.size() == kMaxAnswers) answers.clear();
+  const auto [entry, is_new] = answers.try_emplace({leaf, subleaf});
+  CpuidResult& result = entry->second;
+  if (!is_new) return result;
+  const bool is_trapped = syscall(SYS_arch_prctl, kArchGetCpuid, 0L) == 0;
+  arch::trap_cpuid(false);
+  __cpuid_count(leaf, subleaf, result.eax, result.ebx, result.ecx, result.edx);
+  arch::trap_cpuid(is_trapped);
+  return result;
+}
+
 // The answer of this processor, without the number of the core and without the instructions that
 // give another result each time.
 CpuidResult steady_cpuid(uint32_t leaf, uint32_t subleaf) {
-  CpuidResult result;
-  __cpuid_count(leaf, subleaf, result.eax, result.ebx, result.ecx, result.edx);
+  CpuidResult result = host_cpuid(leaf, subleaf);
   if (leaf == 1) {
     result.ebx &= 0x00ffffff;   // the APIC id
     result.ecx &= ~(1U << 30);  // rdrand
@@ -301,12 +319,12 @@ uint64_t hash_vector_registers(pid_t thread) {
       {reinterpret_cast<const char*>(&registers), offsetof(user_fpregs_struct, padding)});
 }
 
-void trap_time_stamp_counter() { prctl(PR_SET_TSC, PR_TSC_SIGSEGV); }
-
-SystemCall call_that_traps_cpuid() {
-  constexpr uint64_t kArchSetCpuid = 0x1012;
-  return {SYS_arch_prctl, {kArchSetCpuid, 0}};
+void trap_time_stamp_counter(bool traps) {
+  prctl(PR_SET_TSC, traps ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
 }
+void trap_cpuid(bool traps) { syscall(SYS_arch_prctl, kArchSetCpuid, traps ? 0L : 1L); }
+
+SystemCall call_that_traps_cpuid() { return {SYS_arch_prctl, {kArchSetCpuid, 0}}; }
 
 bool has_random_instruction(std::string_view code) {
   for (size_t at = 0; (at = code.find("\x0f\xc7", at)) != std::string_view::npos; ++at) {
@@ -370,7 +388,8 @@ std::optional<int64_t> call_number(std::string_view) { return not_ported<int64_t
 std::string_view call_instruction() { return not_ported<std::string_view>(); }
 size_t clone_child_tid_argument() { return not_ported<size_t>(); }
 uint64_t hash_vector_registers(pid_t) { return not_ported<uint64_t>(); }
-void trap_time_stamp_counter() { not_ported(); }
+void trap_time_stamp_counter(bool) { not_ported(); }
+void trap_cpuid(bool) { not_ported(); }
 SystemCall call_that_traps_cpuid() { return not_ported<SystemCall>(); }
 bool has_random_instruction(std::string_view) { return not_ported<bool>(); }
 VdsoCode vdso_code() { return not_ported<VdsoCode>(); }

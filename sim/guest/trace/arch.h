@@ -73,8 +73,10 @@ size_t clone_child_tid_argument();
 uint64_t hash_vector_registers(pid_t thread);
 
 // Makes reads of the time stamp counter raise SIGSEGV, in this thread and across execve.
-void trap_time_stamp_counter();
-// The call that makes cpuid raise SIGSEGV until the next execve. Not every processor supports it.
+void trap_time_stamp_counter(bool traps);
+// The same for cpuid, until the next execve. Not every processor supports it.
+void trap_cpuid(bool traps);
+// The call by which another thread does that.
 SystemCall call_that_traps_cpuid();
 // True if `code` has the bytes of rdrand or rdseed. They may also be part of another instruction.
 bool has_random_instruction(std::string_view code);

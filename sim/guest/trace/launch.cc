@@ -86,7 +86,7 @@ Tracee launch(const Launch& launch) {
     reset_process_state();
     if (chdir(launch.directory.c_str()) != 0) _exit(kNoDirectory);
     if (!reset_descriptors(launch.vdso)) _exit(kNoDescriptors);
-    arch::trap_time_stamp_counter();
+    arch::trap_time_stamp_counter(true);
     if (!install_filter(filter)) _exit(kNoFilter);
     syscall(SYS_execve, launch.executable.c_str(), arguments.data(), environment.data());
     _exit(kOrphaned);

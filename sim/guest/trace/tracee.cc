@@ -14,6 +14,7 @@
 
 #include "sim/child/child.h"
 #include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/matched_traps.h"
 
 namespace seedbed::guest {
 namespace {
@@ -66,10 +67,10 @@ Stop Tracee::wait() {
 }
 
 Stop Tracee::wait_for_stop() {
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = coarse_real_time();
   for (;;) {
     if (const Stop stop = wait(); stop.kind != Stop::kStillRunning) return stop;
-    if (std::chrono::steady_clock::now() - begin > kMaxTimeInKernel) {
+    if (coarse_real_time() - begin > kMaxTimeInKernel) {
       throw ChildFailure(fmt::format("hung for {} s of real time in a system call of the host",
                                      kMaxTimeInKernel.count()));
     }
