@@ -8,11 +8,13 @@
 #include <optional>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 #include "protocols/maelstrom/harness/harness.h"
 #include "protocols/maelstrom/spec.h"
 #include "sim/child/command.h"
 #include "sim/core/check.h"
+#include "sim/guest/guest.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/safe_output.h"
@@ -74,6 +76,18 @@ void require_feasible(const TestRequest& request) {
         fmt::format("lin-kv needs a multiple of {} clients, two for each node, and has {}: add "
                     "--concurrency 2n",
                     group, request.settings.concurrency));
+  }
+}
+
+// Without the supervisor, only real time fires a program's timers.
+void fall_back_to_real_time(TestRequest& request) {
+  const std::string& obstacle = guest::support().obstacle;
+  if (obstacle.empty() || request.scenario.data.real_time()) return;
+  request.scenario.data.set_real_time(true);
+  for (const ProbeSpec& probe : request.scenario.protocol->probes) {
+    if (probe.name == "maelstrom.no_supervisor")
+      fmt::print(stderr, "seedbed: warning: {} {}. The test runs in real time.\n", probe.meaning,
+                 obstacle);
   }
 }
 
@@ -186,6 +200,7 @@ MaelstromExit run_tests(const std::vector<std::string>& arguments, const std::st
   }
   if (!request) return kExitValid;
   require_feasible(*request);
+  fall_back_to_real_time(*request);
   for (uint64_t i = 0; i < request->seeds.count; ++i) {
     const uint64_t seed = request->seeds.first + i;
     SeededTest test(*request, seed, command_for_seed(called, arguments, seed));

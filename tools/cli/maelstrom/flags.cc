@@ -290,6 +290,9 @@ Scenario scenario_of(const TestFlags& flags, size_t nodes,
   for (const std::string& assignment : flags.set) {
     if (!assignment.starts_with("options."))
       throw ConfigError(fmt::format("--set {}: only options.NAME can be set here", assignment));
+    // At the other levels no timer fires, so a correct program would be called invalid.
+    if (assignment.starts_with("options.supervision.level"))
+      throw ConfigError(fmt::format("--set {}: the only other level is --real-time", assignment));
     assignments.push_back(assignment);
   }
   set_fields(scenario, assignments);
