@@ -136,6 +136,19 @@ TEST_F(MaelstromTest, PartitionsLoseMessagesAndKillsLoseMemory) {
       1);
 }
 
+TEST_F(MaelstromTest, MessagesThatCirculateOnlyQueueAndThoseThatMultiplyAreInvalid) {
+  const auto passing_on = [](const std::string& copies, const std::string& condition) {
+    return "def init(b): return [send(me, type='ball', n=0) for _ in range(20)] and {}\n"
+           "def ball(b):\n  if " +
+           condition + ": [send(me, type='ball', n=b['n'] + 1) for _ in range(" + copies + ")]";
+  };
+  EXPECT_EQ(test("echo", passing_on("1", "b['n'] < 50"), "--time-limit 1").code, 0);
+  EXPECT_NEAR(figure(R"(:ok-latencies \{[^}]* 1 (\d+)\})"), 4, 1);
+  const Ran storm = test("echo", passing_on("50", "True"));
+  EXPECT_EQ(storm.code, 1);
+  EXPECT_TRUE(has(storm.out, "messages multiply without end"));
+}
+
 TEST_F(MaelstromTest, AvailabilityIsSuccessesOverInvocations) {
   const std::string flaky =
       R"(def generate(b): return {"id": m["id"]} if b["msg_id"] % 4 else error(11))";

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "protocols/maelstrom/maelstrom.pb.h"
 #include "protocols/maelstrom/services/standard.h"
 #include "sim/core/guard.h"
@@ -11,6 +13,9 @@ namespace seedbed::maelstrom::harness {
 namespace {
 
 constexpr Site kNetLatency("maelstrom.test.latency", ChoiceClass::kAmbient);
+constexpr Duration kTimePerMessage = 200us;
+// Twice the timeout of clients: no request can succeed any more.
+constexpr Duration kMaxQueueTime = 10s;
 
 }  // namespace
 
@@ -42,11 +47,14 @@ std::string Net::open_client(Inbox& inbox) {
 void Net::from_host(NodeId host, const std::string& src, const std::string& dest,
                     std::string body) {
   if (exists(src) && exists(dest)) return send(src, dest, std::move(body));
-  if (!failure_.empty()) return;
   const bool src_is_wrong = !exists(src);
-  failure_ = fmt::format("{} sent {} {} {}, which is no node, service or client",
-                         directory_.name(host), excerpt(parse_object(body)),
-                         src_is_wrong ? "with the src" : "to", excerpt(src_is_wrong ? src : dest));
+  stop(fmt::format("{} sent {} {} {}, which is no node, service or client", directory_.name(host),
+                   excerpt(parse_object(body)), src_is_wrong ? "with the src" : "to",
+                   excerpt(src_is_wrong ? src : dest)));
+}
+
+void Net::stop(std::string failure) {
+  if (failure_.empty()) failure_ = std::move(failure);
   env_.scheduler().stop(RunEnd::kStopped);
 }
 
@@ -90,7 +98,11 @@ void Net::send(const std::string& src, const std::string& dest, std::string body
   note_sent(message);
   const Duration latency = is_client(src) || is_client(dest) ? Duration::zero() : draw_latency();
   if (latency == Duration::zero()) return deliver(std::move(message));
-  const auto place = in_flight_.emplace(env_.now() + latency, std::move(message));
+  deliver_at(env_.now() + latency, std::move(message));
+}
+
+void Net::deliver_at(NodeTime time, Envelope message) {
+  const auto place = in_flight_.emplace(time, std::move(message));
   if (place == in_flight_.begin()) next_deadline_changed_.notify_all();
 }
 
@@ -126,19 +138,35 @@ void Net::deliver_when_due() {
 void Net::deliver(Envelope message) {
   if (is_client(message.dest)) return deliver_to_client(message);
   const auto dropped = grudge_.find(message.dest);
-  if (dropped != grudge_.end() && dropped->second.contains(message.src)) return;
+  if (!message.is_queued && dropped != grudge_.end() && dropped->second.contains(message.src))
+    return;
+  if (const std::optional<NodeId> server = directory_.find(message.dest))
+    return deliver_to_server(*server, std::move(message));
   note_received(message);
-  if (const std::optional<NodeId> server = directory_.find(message.dest)) {
-    wire::Message to_host;
-    to_host.set_serial(message.id);
-    to_host.set_src(std::move(message.src));
-    to_host.set_body(std::move(message.body));
-    return env_.send(*server, std::move(to_host));
-  }
   const Request request{message.src, parse_object(message.body)};
   Json reply = services_.at(message.dest)(request);
   if (!reply.is_null())
     send(message.dest, message.src, to_line(reply_to(request.body, std::move(reply))));
+}
+
+void Net::deliver_to_server(NodeId server, Envelope message) {
+  if (!std::exchange(message.is_queued, true)) {
+    NodeTime& next_turn = next_turns_[server];
+    const NodeTime turn = std::max(next_turn, env_.now());
+    next_turn = turn + kTimePerMessage;
+    if (turn - env_.now() > kMaxQueueTime) {
+      return stop(fmt::format("messages multiply without end: {} wait for {}, such as {}",
+                              kMaxQueueTime / kTimePerMessage, message.dest,
+                              excerpt(parse_object(message.body))));
+    }
+    if (turn > env_.now()) return deliver_at(turn, std::move(message));
+  }
+  note_received(message);
+  wire::Message to_host;
+  to_host.set_serial(message.id);
+  to_host.set_src(std::move(message.src));
+  to_host.set_body(std::move(message.body));
+  env_.send(server, std::move(to_host));
 }
 
 void Net::deliver_to_client(const Envelope& message) {

@@ -2,6 +2,8 @@
 // router, the node to which every host sends its program's messages (HostOptions::router).
 //
 // Only messages between servers and services have latency. Nothing is lost but by a partition.
+// A server takes in 5,000 messages a second, and further ones queue. Some programs pass Maelstrom
+// with messages that circulate for ever, because its pipes have a finite speed too.
 #pragma once
 
 #include <cstdint>
@@ -42,8 +44,8 @@ class Net {
     Signal filled;
   };
 
-  // All arguments must outlive the net. If a program uses a name that never existed, the net stops
-  // the run, and says so in `failure`.
+  // All arguments must outlive the net. If a program uses a name that never existed, or a
+  // server's queue grows without bound, the net stops the run, and says so in `failure`.
   Net(Env& env, const Directory& directory, const Settings& settings, const Observers& observers,
       Traffic& traffic, std::string& failure);
 
@@ -62,11 +64,13 @@ class Net {
     std::string src;
     std::string dest;
     std::string body;
+    bool is_queued = false;  // it has arrived, and waits for its turn at a server
 
     std::string line() const;
   };
 
   void from_host(NodeId host, const std::string& src, const std::string& dest, std::string body);
+  void stop(std::string failure);
   bool is_client(const std::string& name) const;
   bool exists(const std::string& name) const;
   MessageCounts& counts_of(const Envelope& message);
@@ -74,7 +78,9 @@ class Net {
   void note_received(const Envelope& message);
   Duration draw_latency();
   void deliver_when_due();
+  void deliver_at(NodeTime time, Envelope message);
   void deliver(Envelope message);
+  void deliver_to_server(NodeId server, Envelope message);
   void deliver_to_client(const Envelope& message);
 
   Env& env_;
@@ -87,6 +93,7 @@ class Net {
   std::map<std::string, Inbox*> inboxes_;  // of the open clients
   std::set<std::string> clients_;          // all that were ever opened
   std::multimap<NodeTime, Envelope> in_flight_;
+  std::map<NodeId, NodeTime> next_turns_;  // when each server can take in another message
   Signal next_deadline_changed_;
   Grudge grudge_;
   uint64_t next_id_ = 0;
