@@ -136,6 +136,14 @@ TEST_F(Strictness, WrongOffsetsOfLogsAreCaught) {
           "at offset -1"));
 }
 
+TEST_F(Strictness, APollMayReturnOneMessageOfOneLog) {
+  EXPECT_EQ(verdict("kafka", kLogNode + R"(
+whole_poll = poll
+def poll(b):
+  return {"msgs": dict([(k, p[:1]) for k, p in whole_poll(b)["msgs"].items() if p][:1])})"),
+            "pass");
+}
+
 TEST_F(Strictness, AConsumerMayResumeAfterTheCommittedOffset) {
   EXPECT_EQ(verdict("kafka", kLogNode + R"(
 committed = {}

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -41,9 +42,9 @@ Json poll_logs(Session& session, Json* next) {
 Response ask_log(Session& session, const Operation& operation) {
   Json& positions = session.memory();
   if (operation.function == kFinalRead) {
-    for (const auto& log : positions.items()) {
-      for (Json next{{log.key(), 0}}; !poll_logs(session, &next).empty();) {
-      }
+    Json next = positions;
+    for (Json& offset : next) offset = 0;
+    while (!next.empty() && !poll_logs(session, &next).empty()) {
     }
     return Response::done();
   }
@@ -149,8 +150,11 @@ std::optional<Judge::Breach> flaw_of_poll(const Call& poll, const std::string& k
                                           const KnownOffsets& log, const Judge& judge) {
   auto due = log.lower_bound(poll.request["offsets"][key]);
   const Json& pairs = field(poll.reply["msgs"], key);
+  // A poll may leave out some of its logs, so only an empty one claims that all have ended.
+  const Json& logs = poll.reply["msgs"];
+  const bool is_empty = std::all_of(logs.begin(), logs.end(), std::mem_fn(&Json::empty));
   bool skips =
-      pairs.empty() && poll.is_final && due != log.end() && judge.has_spread(*due->second, poll);
+      is_empty && poll.is_final && due != log.end() && judge.has_spread(*due->second, poll);
   for (const Json& pair : pairs) {
     if (due == log.end() || pair[0] < due->first) {
       return Judge::Breach{fmt::format("{} returned offset {} of log {} out of order", poll.server,
