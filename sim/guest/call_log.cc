@@ -30,6 +30,21 @@ std::string cause_without_a_call(const std::set<std::string>& inputs) {
       fmt::join(suspects, ", "));
 }
 
+// The file that differed first may be harmless, so the others that differ are named too.
+template <class Results>
+std::string changed_files(const Results& first, const Results& second,
+                          const std::string& earliest) {
+  constexpr size_t kMaxNamed = 5;
+  std::vector<std::string> paths{earliest};
+  for (const auto& [key, result] : first) {
+    const auto other = second.find(key);
+    if (other != second.end() && other->second != result && paths.size() < kMaxNamed &&
+        std::find(paths.begin(), paths.end(), key.first) == paths.end())
+      paths.push_back(key.first);
+  }
+  return fmt::format("a changed file: {}", fmt::join(paths, ", "));
+}
+
 }  // namespace
 
 CallLog::TextId CallLog::intern(const std::string& text) {
@@ -56,6 +71,14 @@ std::string CallLog::describe(const Entry& entry) const {
                      static_cast<double>(entry.time.count()) / 1e9);
 }
 
+std::map<std::pair<std::string, int32_t>, uint64_t> CallLog::first_results() const {
+  std::map<std::pair<std::string, int32_t>, uint64_t> results;
+  for (const Entry& entry : entries_) {
+    if (entry.path != 0) results.try_emplace({texts_[entry.path], entry.call}, entry.received);
+  }
+  return results;
+}
+
 std::string first_difference(const CallLog& first, const CallLog& second) {
   using Entry = CallLog::Entry;
   const auto same_request = [&](const Entry& a, const Entry& b) {
@@ -73,18 +96,15 @@ std::string first_difference(const CallLog& first, const CallLog& second) {
                        one - first.entries_.begin());
   }
   const std::string call = first.describe(*one);
-  const std::string& path = first.texts_[one->path];
-  if (same_request(*one, *other) && !path.empty()) {
-    return fmt::format(
-        "the first system call that differs is {}\nlikely cause: the file {} changed\n", call,
-        path);
-  }
   const std::string other_call = second.describe(*other);
   const std::string how = same_request(*one, *other) ? "it has another result"
                           : call == other_call       ? "the program passes other data"
                                                      : "the other run has " + other_call;
+  const bool read_a_change = same_request(*one, *other) && one->path != 0;
   return fmt::format("the first system call that differs is {}: {}\nlikely cause: {}\n", call, how,
-                     cause_without_a_call(first.inputs_));
+                     read_a_change ? changed_files(first.first_results(), second.first_results(),
+                                                   first.texts_[one->path])
+                                   : cause_without_a_call(first.inputs_));
 }
 
 }  // namespace seedbed::guest

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/core/time.h"
@@ -44,6 +45,8 @@ class CallLog {
   static constexpr size_t kMaxEntries = 1'000'000;
 
   std::string describe(const Entry& entry) const;
+  // What the first call on each file received, by path and call.
+  std::map<std::pair<std::string, int32_t>, uint64_t> first_results() const;
 
   std::vector<Entry> entries_;
   std::vector<std::string> texts_{""};

@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sim/guest/resource_limits.h"
@@ -19,6 +20,7 @@ constexpr int64_t kClockReadsPerStep = 1000;
 // The search for a spin costs about as much as the computing that precedes it.
 constexpr microseconds kFirstSearch{50'000};
 constexpr microseconds kTimePerSearchStep{50};
+constexpr size_t kMaxReportedSpinners = 3;
 
 // One stretch of a thread's execution, from a resumption to the next system call.
 class Stretch {
@@ -117,7 +119,8 @@ class Stretch {
     thread_.state = Thread::State::kParked;
     thread_.spin_period = probe.period;
     kernel_.longest_spin_period = std::max(kernel_.longest_spin_period, probe.period);
-    if (kernel_.reported_loops.insert(tracee_.registers().instruction_pointer()).second)
+    std::set<int>& reported = kernel_.reported_spinners;
+    if (reported.size() < kMaxReportedSpinners && reported.insert(thread_.id).second)
       kernel_.port->report(Limitation::kParkedLoop, describe_thread(thread_));
     return false;
   }

@@ -200,7 +200,7 @@ struct Kernel {
   uint64_t calls = 0;
   uint64_t progress = 0;  // counts the steps that may have changed memory
   size_t longest_spin_period = 0;
-  std::set<Address> reported_loops;
+  std::set<int> reported_spinners;  // threads
 
   // Since the program was last idle, or got input:
   uint64_t burst_steps = 0;

@@ -28,7 +28,7 @@ Observers& observers() {
 RunState::~RunState() {
   const ChildDoor door;
   observers().last_log = std::exchange(*log_, {});
-  KeepFiles* const keep = observers().keep_files;
+  KeepFiles* const keep = std::exchange(observers().keep_files, nullptr);
   if (keep == nullptr) return;
   try {
     for (const auto& [node, files] : files_) files->copy_to(keep->folder_ + "/" + node, directory_);

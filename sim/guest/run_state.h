@@ -39,7 +39,8 @@ class RunState {
 // The log of the run that ended last in this process, once. Empty if it supervised no program.
 CallLog take_last_log();
 
-// While one exists, each run that ends copies the private files of each node into `folder`/NODE.
+// The first run that ends while one exists copies the private files of each node into
+// `folder`/NODE.
 class KeepFiles {
  public:
   explicit KeepFiles(std::string folder);

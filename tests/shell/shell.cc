@@ -27,6 +27,9 @@ Shell::Shell() {
   fs::create_directory(folder_ / "bin");
   fs::create_symlink(program("cli_program"), folder_ / "bin" / "seedbed");
   fs::create_symlink(program("mistakes_program"), folder_ / "bin" / "mistakes");
+  // The python3 of a version manager is a shell script that starts a dozen processes for each node.
+  if (fs::exists("/usr/bin/python3"))
+    fs::create_symlink("/usr/bin/python3", folder_ / "bin" / "python3");
 }
 
 Shell::~Shell() {

@@ -66,10 +66,10 @@ const std::vector<Layer>& layers() {
        {"fmt/", "google/protobuf/"}},
       {"tests/",
        {"sim/", "protocols/", "tools/", "tests/"},
-       {"fmt/",      "google/protobuf/", "gtest/",   "gmock/",   "benchmark/", "boost/",
-        "nlohmann/", "sanitizer/",       "sys/",     "gnu/",     "dirent.h",   "dlfcn.h",
-        "fcntl.h",   "fnmatch.h",        "link.h",   "malloc.h", "signal.h",   "spawn.h",
-        "sqlite3.h", "threads.h",        "unistd.h", "zlib.h",   "zstd.h"}},
+       {"fmt/",      "google/protobuf/", "gtest/",    "gmock/",   "benchmark/", "boost/",
+        "nlohmann/", "sanitizer/",       "sys/",      "gnu/",     "dirent.h",   "dlfcn.h",
+        "fcntl.h",   "fnmatch.h",        "link.h",    "malloc.h", "signal.h",   "spawn.h",
+        "sched.h",   "sqlite3.h",        "threads.h", "unistd.h", "zlib.h",     "zstd.h"}},
   };
   return kLayers;
 }

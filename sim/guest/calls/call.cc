@@ -49,6 +49,7 @@ std::string Call::read_string(Address address) const {
 
 Duration Call::read_duration(Address address) const {
   const auto time = read<timespec>(address);
+  log_sent({reinterpret_cast<const char*>(&time), sizeof(time)});
   return duration_of(time.tv_sec, time.tv_nsec);
 }
 

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "sim/core/check.h"
+#include "tools/cli/common/program_files.h"
 
 namespace seedbed {
 namespace {
@@ -111,9 +112,11 @@ std::unique_ptr<Store> open_store(const HuntArguments& arguments, const Context&
 
 StoreKey store_key(const Selection& selection, const std::string& code) {
   const Scenario& scenario = selection.scenario;
-  // Nobody knows which files a program is made of, so each hunt takes it for a new one.
-  const std::string program =
-      scenario.data.command().empty() ? "" : fmt::format("+{:x}", fresh_seed());
+  std::string program;
+  if (!scenario.data.command().empty()) {
+    // A program whose files are unknown counts as a new one in each hunt.
+    program = "+" + hash_of_program(scenario).value_or(fmt::format("{:x}", fresh_seed()));
+  }
   return {.scenario = scenario.name,
           .text = to_text(scenario),
           .mutant = scenario.mutant,

@@ -132,6 +132,7 @@ int measure_detections(const HuntArguments& arguments, const Context& context) {
   const InterruptGuard guard;
   const std::unique_ptr<Store> store = open_store(arguments, context);
   if (store != nullptr) {
+    store->close();  // the key of a program takes a child process
     store->join({store_key(selection, code_identity(context))});
     store->close();  // children are made from here on
   }

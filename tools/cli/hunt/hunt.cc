@@ -37,6 +37,7 @@ int exit_code_of(const CampaignResult& result) {
 
 void join(Hunt& hunt, Store& store, const Context& context) {
   hunt.store = store.path();
+  store.close();  // the key of a program takes a child process
   std::vector<StoreKey> keys;
   const std::string code = code_identity(context);
   for (const Selection& selection : hunt.selections) {

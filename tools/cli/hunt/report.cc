@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "sim/explore/campaign/groups.h"
+#include "sim/guest/guest.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"
@@ -383,9 +384,10 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
 
 // Whether the same command goes on where this one was interrupted.
 std::string how_to_go_on(const Hunt& hunt) {
-  if (!hunt.selections.front().scenario.data.command().empty()) {
-    return "the same command begins anew, since the program may have changed; --seeds A..B takes "
-           "others";
+  if (!hunt.selections.front().scenario.data.command().empty() &&
+      !guest::support().obstacle.empty()) {
+    return "the same command begins anew, since without the supervisor the program's files are "
+           "unknown; --seeds A..B takes others";
   }
   if (hunt.store.empty()) {
     return "the same command begins anew, since results were not kept; with --store FILE it would "

@@ -105,6 +105,10 @@ Mark mark_scenario(const Course& course, const Attempt& attempt, const Part& par
                                      file.native(), course.context().protocols);
   scenario.data.set_command(attempt.language.command());
   scenario.data.set_directory(attempt.folder);
+  // So nodes can neither talk through files, nor keep their state anywhere but in the `disk`
+  // service.
+  set_field(scenario, "options.supervision.level=SUPERVISED");
+  set_field(scenario, "options.supervision.crash_discards_files=true");
   const std::string bytes = in_child([&] {
     leave_last_words();
     const TurnWatch watch;

@@ -21,6 +21,7 @@
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
@@ -32,6 +33,7 @@ namespace {
 struct ReplayArguments {
   std::string trace;  // or a reproducer
   std::optional<std::string> new_trace;
+  std::optional<std::string> keep_files;
   bool json = false;
 };
 
@@ -102,6 +104,15 @@ std::string stale_text(const RunResult& result) {
   return text;
 }
 
+// The likely cause of a difference between the last run of a program and its `record`.
+std::string changed_files_text(const std::string& record) {
+  std::string text;
+  for (const std::string& path : files_changed_since(record))
+    text += fmt::format("  changed     {}, which a node reads, is newer than the record\n",
+                        plain(path));
+  return text;
+}
+
 void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
            const ReplayArguments& arguments, const Context& context) {
   const std::string& revision = context.program.revision;
@@ -141,7 +152,8 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
   if (recorded.revision != revision) {
     fmt::print("  revision    {} here, {} in the trace\n", revision, recorded.revision);
   }
-  if (replayed.divergence) fmt::print("\n{}", replayed.divergence->text());
+  if (replayed.divergence)
+    fmt::print("{}\n{}", changed_files_text(arguments.trace), replayed.divergence->text());
 }
 
 // What the run of a reproducer says about the reproducer itself.
@@ -153,7 +165,9 @@ std::string remarks(const Reproducer& reproducer, const RunResult& result, const
   if (result.trace_hash == reproducer.trace_hash) {
     text += "  replay      the same run, event by event\n";
   } else if (reproducer.revision == context.program.revision) {
-    text += "  replay      another run than was recorded: the file has been changed since\n";
+    text += fmt::format(
+        "  replay      another run than was recorded: the file{} has been changed since\n",
+        reproducer.scenario.data.command().empty() ? "" : " or the program");
   } else {
     text += fmt::format("  replay      another run than was recorded, with revision {}\n",
                         reproducer.revision);
@@ -190,12 +204,14 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
   EventLog log(*reproducer.scenario.protocol);
   FromOutside watcher(log);
   RunResult result;
+  KeptFiles kept(arguments.keep_files, reproducer.scenario);
   {
     const CrashReport report =
         report_crash(reproducer.scenario, reproducer.seed, again, context, arguments.json);
     result = run_and_trace(reproducer.scenario, reproducer.seed,
                            {.watchers = {&watcher}, .script = &reproducer.script}, trace, context);
   }
+  kept.finish();
   const ReportFacts facts{.events = log.events(),
                           .reproduce = again,
                           .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : "",
@@ -214,8 +230,10 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
     add_waits(json, report_input(reproducer.scenario, result, facts, context));
     fmt::print("{}", dump(json));
   } else {
-    fmt::print("{}{}", result_text(reproducer.scenario, result, facts, context),
-               remarks(reproducer, result, context));
+    const bool differs = result.trace_hash != reproducer.trace_hash;
+    fmt::print("{}{}{}", result_text(reproducer.scenario, result, facts, context),
+               remarks(reproducer, result, context),
+               differs ? changed_files_text(arguments.trace) : "");
   }
   if (!result.stale.empty()) return kExitNothing;
   return exit_code(judge(reproducer.scenario, result));
@@ -234,7 +252,9 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
                      fmt::format("{} replay {}", shell_word(context.command()),
                                  shell_word(std::filesystem::absolute(arguments.trace).string())),
                      context, arguments.json);
+    KeptFiles kept(arguments.keep_files, recorded.scenario);
     replayed = run_again(recorded, {content, arguments.trace});
+    kept.finish();
     if (trace != nullptr) {
       run_and_trace(recorded.scenario, recorded.seed, {.script = script_of(recorded)}, trace,
                     context);
@@ -274,6 +294,9 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--trace", arguments->new_trace,
                   "Record every event of the replay there, for check,\nanalyze and export")
       ->type_name("FILE");
+  verb.add_option("--keep-files", arguments->keep_files,
+                  "Copy the files that each node wrote there")
+      ->type_name("DIR");
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return replay_file(*arguments, context); }; });

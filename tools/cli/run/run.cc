@@ -17,6 +17,7 @@
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
@@ -31,6 +32,7 @@ struct RunArguments {
   std::optional<std::string> seed;
   std::optional<std::string> trace;
   std::optional<std::string> record;
+  std::optional<std::string> keep_files;
   bool twice = false;
   bool json = false;
   SelectionArguments selection;
@@ -64,6 +66,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   RunOptions options;
   if (!arguments.json) options.watchers.push_back(&watcher);
   Executed executed{.scenario = resolve(selection.scenario, seed)};
+  KeptFiles kept(arguments.keep_files, selection.scenario);
   const auto begin = std::chrono::steady_clock::now();
   if (trace == nullptr) {
     executed.result = runner.run(selection.scenario, seed, options);
@@ -73,6 +76,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
         [trace](std::string_view bytes) { trace->write(bytes); }, std::move(options));
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
+  kept.finish();
   executed.repeated = arguments.twice || is_worth_repeating(executed.scenario, executed.result);
   // JSON needs the events only to say what the servers wait for.
   if (arguments.json && lacks_progress(executed.result) && !executed.scenario.data.real_time()) {
@@ -198,6 +202,9 @@ void add_run(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--record", arguments->record,
                   "Spell out there what went wrong, for replay and shrink")
       ->type_name("FILE");
+  verb.add_option("--keep-files", arguments->keep_files,
+                  "Copy the files that each node wrote there")
+      ->type_name("DIR");
   verb.add_flag("--twice", arguments->twice,
                 "Run it again in other memory, and show where the two part if they do");
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");

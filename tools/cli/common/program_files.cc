@@ -1,0 +1,128 @@
+#include "tools/cli/common/program_files.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <sstream>
+
+#include "sim/core/check.h"
+#include "sim/core/hash.h"
+#include "sim/explore/child.h"
+#include "sim/explore/last_words.h"
+#include "sim/guest/environment.h"
+#include "sim/guest/file_tree.h"
+#include "sim/guest/guest.h"
+#include "sim/run/run.h"
+
+namespace seedbed {
+namespace {
+
+using Paths = std::set<std::filesystem::path>;
+
+// Runs the scenario once in a child process, and returns the files that its programs opened.
+Paths files_opened_in_trial(Scenario scenario) {
+  std::istringstream lines(in_child([&] {
+    scenario.data.set_real_time(false);
+    set_fields(scenario, std::vector<std::string>{"options.supervision.level=SUPERVISED",
+                                                  "options.show_stderr=false"});
+    leave_last_words();
+    const TurnWatch watch;
+    Runner().run(scenario, 1);
+    const guest::CallLog log = guest::take_last_log();
+    std::string text;
+    for (const std::string& path : log.inputs()) text += path + '\0';
+    return text;
+  }));
+  Paths paths;
+  for (std::string path; std::getline(lines, path, '\0');) paths.insert(path);
+  return paths;
+}
+
+// A module may be loaded only on a rare path. So each of the user's source files brings along the
+// files with its extension in its folder. The user's files are those below one of `roots`.
+void add_neighbours(Paths& files, const Paths& roots) {
+  std::set<std::pair<std::filesystem::path, std::filesystem::path>> kinds;
+  for (const std::filesystem::path& file : files) {
+    for (const std::filesystem::path& root : roots) {
+      if (file.has_extension() && root.has_relative_path() && guest::is_within(file, root))
+        kinds.emplace(file.parent_path(), file.extension());
+    }
+  }
+  for (const auto& [folder, extension] : kinds) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry(folder, error); !error && entry != end(entry);
+         entry.increment(error)) {
+      if (entry->path().extension() == extension) files.insert(entry->path());
+    }
+  }
+}
+
+uint64_t hash_of_file(const std::filesystem::path& path, uint64_t hash) {
+  hash = hash_bytes(path.native(), hash);
+  if (std::error_code ignored; !is_regular_file(path, ignored)) return hash;
+  std::ifstream file(path, std::ios::binary);
+  std::string block(size_t{1} << 20, '\0');
+  while (file.read(block.data(), std::ssize(block)).gcount() > 0)
+    hash = quick_hash({block.data(), static_cast<size_t>(file.gcount())}, hash);
+  return hash;
+}
+
+}  // namespace
+
+std::optional<std::string> hash_of_program(const Scenario& scenario) {
+  const ChildCommand command{scenario.data.command(), scenario.data.directory()};
+  const std::filesystem::path start = guest::start_directory(command);
+  Paths files;
+  if (is_shared_object(command)) {
+    files.insert(start / words_of(command).front());
+  } else {
+    if (guest::support().obstacle.empty()) files = files_opened_in_trial(scenario);
+    if (files.empty()) return std::nullopt;
+    Paths roots{start};
+    for (const std::string& word : words_of(command)) {
+      std::error_code error;
+      const std::filesystem::path named = canonical(start / word, error);
+      if (!error && files.contains(named) && named.has_extension())
+        roots.insert(named.parent_path());
+    }
+    add_neighbours(files, roots);
+  }
+  uint64_t hash = 0;
+  for (const std::filesystem::path& file : files) hash = hash_of_file(file, hash);
+  return fmt::format("{:016x}", hash);
+}
+
+std::vector<std::string> files_changed_since(const std::string& record) {
+  std::error_code error;
+  const auto recorded = std::filesystem::last_write_time(record, error);
+  const guest::CallLog log = guest::take_last_log();
+  std::vector<std::string> changed;
+  for (const std::string& path : log.inputs()) {
+    std::error_code ignored;
+    if (!error && std::filesystem::last_write_time(path, ignored) >= recorded)
+      changed.push_back(path);
+  }
+  return changed;
+}
+
+KeptFiles::KeptFiles(const std::optional<std::string>& folder, const Scenario& scenario) {
+  if (!folder) return;
+  if (scenario.data.command().empty())
+    throw ConfigError("--keep-files is for programs: name one with --command");
+  std::error_code error;
+  std::filesystem::create_directories(*folder, error);
+  if (error) throw ConfigError(fmt::format("--keep-files {}: {}", *folder, error.message()));
+  if (!std::filesystem::is_empty(*folder, error))
+    throw ConfigError(fmt::format("--keep-files {}: the folder is not empty", *folder));
+  keep_ = std::make_unique<guest::KeepFiles>(*folder);
+}
+
+void KeptFiles::finish() {
+  const std::string error = keep_ == nullptr ? "" : keep_->error();
+  keep_.reset();
+  if (!error.empty()) throw ConfigError("--keep-files: " + error);
+}
+
+}  // namespace seedbed

@@ -1,0 +1,34 @@
+// The files that the nodes of a scenario with a command read and write.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/guest/run_state.h"
+#include "sim/run/scenario.h"
+
+namespace seedbed {
+
+// A hash of the files that the scenario's program consists of: those that it opens in a trial run
+// under the supervisor, and their neighbours of the same kind. Nothing if there is no supervisor.
+std::optional<std::string> hash_of_program(const Scenario& scenario);
+
+// The files that the programs of the last run read, and that have changed since `record` was
+// written.
+std::vector<std::string> files_changed_since(const std::string& record);
+
+// Implements --keep-files: the run that ends while this object lives leaves its nodes' files in
+// `folder`. Does nothing without a folder. Both functions throw ConfigError.
+class KeptFiles {
+ public:
+  KeptFiles(const std::optional<std::string>& folder, const Scenario& scenario);
+  // Call this after the run.
+  void finish();
+
+ private:
+  std::unique_ptr<guest::KeepFiles> keep_;
+};
+
+}  // namespace seedbed
