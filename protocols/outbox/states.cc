@@ -5,28 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/codec.h"
+
 namespace seedbed::outbox {
 namespace {
-
-void write(ByteWriter& out, const EventId& id) {
-  out.u32(id.client);
-  out.u64(id.operation);
-}
-
-EventId read_id(ByteReader& in) {
-  EventId id;
-  id.client = in.u32();
-  id.operation = in.u64();
-  return id;
-}
-
-void write(ByteWriter& out, const std::map<uint64_t, Event>& events) {
-  out.u64(events.size());
-  for (const auto& [number, event] : events) {
-    out.u64(number);
-    write(out, event);
-  }
-}
 
 void add_events(std::string_view what, const std::map<uint64_t, Event>& events,
                 services::FieldList& fields) {
@@ -35,15 +17,6 @@ void add_events(std::string_view what, const std::map<uint64_t, Event>& events,
         fmt::format("{} {}", what, number),
         fmt::format("c{}.{} on {}", event.id.client, event.id.operation, event.key));
   }
-}
-
-std::map<uint64_t, Event> read_events(ByteReader& in) {
-  std::map<uint64_t, Event> events;
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    const uint64_t number = in.u64();
-    events[number] = read_event(in);
-  }
-  return events;
 }
 
 }  // namespace
@@ -59,24 +32,16 @@ void to_wire(const Event& event, wire::Event* message) {
   message->set_key(event.key);
 }
 
-void write(ByteWriter& out, const Event& event) {
-  write(out, event.id);
-  out.string(event.key);
-}
+void write(ByteWriter& out, const Event& event) { WideCodec::write(out, event); }
 
 Event read_event(ByteReader& in) {
   Event event;
-  event.id = read_id(in);
-  event.key = in.string();
+  WideCodec::read(in, event);
   return event;
 }
 
 std::string encode_transaction(const EventId& cause, bool with_row, std::string_view command) {
-  ByteWriter out;
-  write(out, cause);
-  out.u8(with_row ? 1 : 0);
-  out.raw(command);
-  return out.take();
+  return WideCodec::encode(cause, with_row).append(command);
 }
 
 std::optional<DatabaseState::Change> DatabaseState::take(uint8_t type, std::string_view payload) {
@@ -86,8 +51,9 @@ std::optional<DatabaseState::Change> DatabaseState::take(uint8_t type, std::stri
     if (!in.finished()) return std::nullopt;
     return Change();
   }
-  const EventId cause = read_id(in);
-  const bool with_row = in.u8() != 0;
+  EventId cause;
+  bool with_row = false;
+  WideCodec::read(in, cause, with_row);
   const std::optional<idempotent::Command> command = idempotent::decode_command(in.rest());
   if (type != kTransaction || !in.finished() || !command) return std::nullopt;
   ++last_;
@@ -126,34 +92,19 @@ bool DatabaseState::operator==(const DatabaseState& other) const {
          std::equal(answers.begin(), answers.end(), others.begin(), others.end(), same_answer);
 }
 
-std::string DatabaseState::bytes() const {
-  ByteWriter out;
-  out.u64(last_);
-  out.string(store_.data());
-  write(out, rows_);
-  return out.take();
-}
+std::string DatabaseState::bytes() const { return WideCodec::encode(last_, store_.data(), rows_); }
 
 bool DatabaseState::restore(std::string_view bytes) {
-  ByteReader in(bytes);
-  last_ = in.u64();
-  const std::string data = in.string();
-  rows_ = read_events(in);
-  return in.finished() && store_.restore(data);
+  std::string_view data;
+  rows_.clear();
+  return WideCodec::decode_into(bytes, last_, data, rows_) && store_.restore(data);
 }
 
 std::string encode_published(uint64_t number, const Event& event) {
-  ByteWriter out;
-  out.u64(number);
-  write(out, event);
-  return out.take();
+  return WideCodec::encode(number, event);
 }
 
-std::string encode_number(uint64_t number) {
-  ByteWriter out;
-  out.u64(number);
-  return out.take();
-}
+std::string encode_number(uint64_t number) { return WideCodec::encode(number); }
 
 bool QueueState::take(uint8_t type, std::string_view payload) {
   ByteReader in(payload);
@@ -174,25 +125,14 @@ services::FieldList QueueState::fields() const {
   return fields;
 }
 
-std::string QueueState::bytes() const {
-  ByteWriter out;
-  out.u64(last_);
-  write(out, events_);
-  return out.take();
-}
+std::string QueueState::bytes() const { return WideCodec::encode(last_, events_); }
 
 bool QueueState::restore(std::string_view bytes) {
-  ByteReader in(bytes);
-  last_ = in.u64();
-  events_ = read_events(in);
-  return in.finished();
+  events_.clear();
+  return WideCodec::decode_into(bytes, last_, events_);
 }
 
-std::string encode_effect(const Event& event) {
-  ByteWriter out;
-  write(out, event);
-  return out.take();
-}
+std::string encode_effect(const Event& event) { return WideCodec::encode(event); }
 
 bool ConsumerState::take(uint8_t type, std::string_view payload) {
   ByteReader in(payload);
@@ -214,34 +154,11 @@ services::FieldList ConsumerState::fields() const {
   return fields;
 }
 
-std::string ConsumerState::bytes() const {
-  ByteWriter out;
-  out.u64(acted_.size());
-  for (const auto& [id, times] : acted_) {
-    write(out, id);
-    out.u64(times);
-  }
-  out.u64(seen_.size());
-  for (const auto& [key, times] : seen_) {
-    out.string(key);
-    out.u64(times);
-  }
-  return out.take();
-}
+std::string ConsumerState::bytes() const { return WideCodec::encode(acted_, seen_); }
 
 bool ConsumerState::restore(std::string_view bytes) {
-  ByteReader in(bytes);
-  acted_.clear();
-  seen_.clear();
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    const EventId id = read_id(in);
-    acted_[id] = in.u64();
-  }
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    std::string key = in.string();
-    seen_[std::move(key)] = in.u64();
-  }
-  return in.finished();
+  *this = ConsumerState();
+  return WideCodec::decode_into(bytes, acted_, seen_);
 }
 
 }  // namespace seedbed::outbox

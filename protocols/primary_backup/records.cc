@@ -2,68 +2,38 @@
 
 #include <utility>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::primary_backup {
 namespace {
 
 enum RecordType : uint8_t { kEpoch = 1, kTruncate = 2, kEntry = 3, kInstall = 4 };
 
-void write_id(ByteWriter& out, const EntryId& id) {
-  out.u64(id.index);
-  out.u64(number(id.epoch));
-}
-
-EntryId read_id(ByteReader& in) {
-  EntryId id;
-  id.index = in.u64();
-  id.epoch = Epoch{in.u64()};
-  return id;
-}
-
 }  // namespace
 
+// The last field of an entry or a state has no length: it reaches to the end of the record.
 void add(storage::Batch& batch, const Record& record) {
-  if (const auto* seen = std::get_if<EpochSeen>(&record)) {
-    batch.add_with(kEpoch, [&](ByteWriter& out) { out.u64(number(seen->epoch)); });
-  } else if (const auto* truncated = std::get_if<Truncated>(&record)) {
-    batch.add_with(kTruncate, [&](ByteWriter& out) { out.u64(truncated->from); });
-  } else if (const auto* entry = std::get_if<LogEntry>(&record)) {
-    batch.add_with(kEntry, [&](ByteWriter& out) {
-      write_id(out, entry->id);
-      out.raw(entry->command);
+  const auto write = [&](RecordType type, const auto& head, std::string_view rest = {}) {
+    batch.add_with(type, [&](ByteWriter& out) {
+      WideCodec::write(out, head);
+      out.raw(rest);
     });
-  } else {
-    const auto& installed = std::get<Installed>(record);
-    batch.add_with(kInstall, [&](ByteWriter& out) {
-      write_id(out, installed.id);
-      out.raw(installed.data);
-    });
-  }
+  };
+  if (const auto* seen = std::get_if<EpochSeen>(&record)) write(kEpoch, *seen);
+  if (const auto* truncated = std::get_if<Truncated>(&record)) write(kTruncate, *truncated);
+  if (const auto* entry = std::get_if<LogEntry>(&record)) write(kEntry, entry->id, entry->command);
+  if (const auto* state = std::get_if<Installed>(&record)) write(kInstall, state->id, state->data);
 }
 
 std::optional<Record> decode_record(uint8_t type, std::string_view payload) {
+  if (type == kEpoch) return WideCodec::decode<EpochSeen>(payload);
+  if (type == kTruncate) return WideCodec::decode<Truncated>(payload);
   ByteReader in(payload);
-  Record record;
-  if (type == kEpoch) {
-    record = EpochSeen{Epoch{in.u64()}};
-  } else if (type == kTruncate) {
-    record = Truncated{in.u64()};
-  } else if (type == kEntry) {
-    LogEntry entry;
-    entry.id = read_id(in);
-    entry.command = in.rest();
-    record = std::move(entry);
-  } else if (type == kInstall) {
-    Installed installed;
-    installed.id = read_id(in);
-    installed.data = in.rest();
-    record = std::move(installed);
-  } else {
-    return std::nullopt;
-  }
-  if (!in.finished()) return std::nullopt;
-  return record;
+  EntryId id;
+  WideCodec::read(in, id);
+  if (in.ok() && type == kEntry) return LogEntry{id, std::string(in.rest())};
+  if (in.ok() && type == kInstall) return Installed{id, std::string(in.rest())};
+  return std::nullopt;
 }
 
 bool Image::take(Record record) {
@@ -86,33 +56,14 @@ bool Image::take(Record record) {
   return true;
 }
 
-std::string encode(const Image& image) {
-  ByteWriter out;
-  out.u64(number(image.promised));
-  write_id(out, image.applied);
-  out.string(image.data);
-  out.u64(image.entries.size());
-  for (const LogEntry& entry : image.entries) {
-    write_id(out, entry.id);
-    out.string(entry.command);
-  }
-  return out.take();
-}
+std::string encode(const Image& image) { return WideCodec::encode(image); }
 
 std::optional<Image> decode_image(std::string_view bytes) {
-  ByteReader in(bytes);
-  Image image;
-  image.promised = Epoch{in.u64()};
-  image.applied = read_id(in);
-  image.data = in.string();
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    LogEntry entry;
-    entry.id = read_id(in);
-    entry.command = in.string();
-    // One that is applied need not stand here.
-    if (entry.id.index > image.applied.index) image.entries.push_back(std::move(entry));
-  }
-  if (!in.finished()) return std::nullopt;
+  std::optional<Image> image = WideCodec::decode<Image>(bytes);
+  if (!image) return image;
+  // An entry that is applied is in the data already.
+  std::erase_if(image->entries,
+                [&](const LogEntry& entry) { return entry.id.index <= image->applied.index; });
   return image;
 }
 

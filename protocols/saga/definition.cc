@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::saga {
 namespace {
@@ -81,33 +81,12 @@ std::string Definition::mistake_of(uint32_t number) const {
   return {};
 }
 
-std::string Definition::bytes() const {
-  ByteWriter out;
-  out.string(name_);
-  out.u32(static_cast<uint32_t>(steps_.size()));
-  for (const Step& step : steps_) {
-    out.string(step.name);
-    out.string(step.service);
-    out.u8(static_cast<uint8_t>(step.kind));
-    out.u32(static_cast<uint32_t>(step.after.size()));
-    for (const uint32_t earlier : step.after) out.u32(earlier);
-  }
-  return out.take();
-}
+std::string Definition::bytes() const { return Codec::encode(name_, steps_); }
 
 std::optional<Definition> Definition::from(std::string_view bytes) {
-  ByteReader in(bytes);
-  Definition definition(in.string());
-  const uint32_t steps = in.u32();
-  definition.steps_.reserve(std::min<size_t>(steps, kMostSteps));
-  for (uint32_t left = steps; left > 0 && in.ok(); --left) {
-    Step& step = definition.steps_.emplace_back();
-    step.name = in.string();
-    step.service = in.string();
-    step.kind = static_cast<StepKind>(in.u8());
-    for (uint32_t after = in.u32(); after > 0 && in.ok(); --after) step.after.push_back(in.u32());
-  }
-  if (!in.finished() || !definition.mistake().empty()) return std::nullopt;
+  Definition definition;
+  if (!Codec::decode_into(bytes, definition.name_, definition.steps_)) return std::nullopt;
+  if (!definition.mistake().empty()) return std::nullopt;
   return definition;
 }
 

@@ -3,114 +3,50 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
 
-// The types of records.
-enum : uint8_t {
-  kPrepared = 1,
-  kDecided = 2,
-  kOpened = 3,
-  kDecision = 4,
-  kEnd = 5,
-};
+// The type of a record is the index of its alternative plus one of these.
+constexpr uint8_t kFirstOfParticipant = 1;
+constexpr uint8_t kFirstOfCoordinator = 3;
 
-void write_id(ByteWriter& out, const TxnId& id) {
-  out.u32(number(id.coordinator));
-  out.u64(id.incarnation);
-  out.u64(id.n);
+template <class Record>
+JournalRecord encode_record(uint8_t first_type, const Record& record) {
+  ByteWriter out;
+  Codec::write_alternative(out, record);
+  return {.type = static_cast<uint8_t>(first_type + record.index()), .bytes = out.take()};
 }
 
-TxnId read_id(ByteReader& in) {
-  TxnId id;
-  id.coordinator = NodeId{in.u32()};
-  id.incarnation = in.u64();
-  id.n = in.u64();
-  return id;
+template <class Record>
+std::optional<Record> decode_record(uint8_t first_type, uint8_t type, std::string_view bytes) {
+  ByteReader in(bytes);
+  std::optional<Record> record(std::in_place);
+  Codec::read_alternative(in, static_cast<uint8_t>(type - first_type), *record);
+  if (!in.finished()) record.reset();
+  return record;
 }
 
-void write_value(ByteWriter& out, const Value& value) {
-  out.u8(value ? 1 : 0);
-  if (value) out.string(*value);
-}
-
-Value read_value(ByteReader& in) {
-  if (in.u8() == 0) return std::nullopt;
-  return in.string();
-}
-
-void write_nodes(ByteWriter& out, const std::vector<NodeId>& nodes) {
-  out.u32(static_cast<uint32_t>(nodes.size()));
-  for (const NodeId node : nodes) out.u32(number(node));
-}
-
-std::vector<NodeId> read_nodes(ByteReader& in) {
-  std::vector<NodeId> nodes;
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) nodes.push_back(NodeId{in.u32()});
-  return nodes;
-}
-
-void write_writes(ByteWriter& out, const std::vector<Write>& writes) {
-  out.u32(static_cast<uint32_t>(writes.size()));
-  for (const Write& write : writes) {
-    out.string(write.key);
-    write_value(out, write.before);
-    write_value(out, write.after);
+// The image of the checkpoint, with the records after it applied.
+template <class Image, class DecodeRecord>
+std::optional<Image> replay(const JournalContents& contents,
+                            std::optional<Image> (*decode_image)(std::string_view),
+                            DecodeRecord decode) {
+  auto image = contents.checkpoint.empty() ? Image() : decode_image(contents.checkpoint);
+  for (const JournalRecord& bytes : contents.records) {
+    const auto record = decode(bytes.type, bytes.bytes);
+    if (!image || !record) return std::nullopt;
+    image->take(*record);
   }
+  return image;
 }
 
-std::vector<Write> read_writes(ByteReader& in) {
-  std::vector<Write> writes;
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    Write& write = writes.emplace_back();
-    write.key = in.string();
-    write.before = read_value(in);
-    write.after = read_value(in);
-  }
-  return writes;
-}
-
-void write_prepared(ByteWriter& out, const Prepared& prepared) {
-  out.u64(static_cast<uint64_t>(prepared.age.begun));
-  write_id(out, prepared.age.id);
-  write_nodes(out, prepared.writers);
-  out.u32(static_cast<uint32_t>(prepared.locks.size()));
-  for (const Lock& lock : prepared.locks) {
-    out.string(lock.key);
-    out.u8(static_cast<uint8_t>(lock.mode));
-  }
-  write_writes(out, prepared.writes);
-}
-
-Prepared read_prepared(ByteReader& in) {
-  Prepared prepared;
-  prepared.age.begun = static_cast<int64_t>(in.u64());
-  prepared.age.id = read_id(in);
-  prepared.writers = read_nodes(in);
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    Lock& lock = prepared.locks.emplace_back();
-    lock.key = in.string();
-    lock.mode = in.u8() == static_cast<uint8_t>(LockMode::kShared) ? LockMode::kShared
-                                                                   : LockMode::kExclusive;
-  }
-  prepared.writes = read_writes(in);
-  return prepared;
-}
-
-void write_decided(ByteWriter& out, const Decided& decided) {
-  write_id(out, decided.id);
-  out.u8(decided.committed ? 1 : 0);
-  out.u8(decided.by_operator ? 1 : 0);
-}
-
-Decided read_decided(ByteReader& in) {
-  Decided decided;
-  decided.id = read_id(in);
-  decided.committed = in.u8() == 1;
-  decided.by_operator = in.u8() == 1;
-  return decided;
+// Writes the values of a map as a list. Each of them contains its key.
+template <class Map>
+void write_values(ByteWriter& out, const Map& map) {
+  out.u32(static_cast<uint32_t>(map.size()));
+  for (const auto& [key, value] : map) Codec::write(out, value);
 }
 
 }  // namespace
@@ -118,27 +54,11 @@ Decided read_decided(ByteReader& in) {
 // --- A participant's ---
 
 JournalRecord encode(const ParticipantRecord& record) {
-  ByteWriter out;
-  if (const auto* prepared = std::get_if<Prepared>(&record)) {
-    write_prepared(out, *prepared);
-    return {.type = kPrepared, .bytes = out.take()};
-  }
-  write_decided(out, std::get<Decided>(record));
-  return {.type = kDecided, .bytes = out.take()};
+  return encode_record(kFirstOfParticipant, record);
 }
 
 std::optional<ParticipantRecord> decode_participant_record(uint8_t type, std::string_view bytes) {
-  ByteReader in(bytes);
-  ParticipantRecord record;
-  if (type == kPrepared) {
-    record = read_prepared(in);
-  } else if (type == kDecided) {
-    record = read_decided(in);
-  } else {
-    return std::nullopt;
-  }
-  if (!in.finished()) return std::nullopt;
-  return record;
+  return decode_record<ParticipantRecord>(kFirstOfParticipant, type, bytes);
 }
 
 Value ParticipantImage::value(std::string_view key) const {
@@ -213,99 +133,37 @@ size_t ParticipantImage::undo_losers() {
 
 std::string encode(const ParticipantImage& image) {
   ByteWriter out;
-  out.u32(static_cast<uint32_t>(image.data.size()));
-  for (const auto& [key, value] : image.data) {
-    out.string(key);
-    out.string(value);
-  }
-  out.u32(static_cast<uint32_t>(image.working.size()));
-  for (const auto& [id, writes] : image.working) {
-    write_id(out, id);
-    write_writes(out, writes);
-  }
-  out.u32(static_cast<uint32_t>(image.in_doubt.size()));
-  for (const auto& [id, prepared] : image.in_doubt) write_prepared(out, prepared);
-  out.u32(static_cast<uint32_t>(image.outcomes.size()));
-  for (const auto& [id, decided] : image.outcomes) write_decided(out, decided);
-  out.u32(static_cast<uint32_t>(image.ended.size()));
-  for (const auto& [coordinator, last] : image.ended) write_id(out, last);
+  Codec::write(out, image.data, image.working);
+  write_values(out, image.in_doubt);
+  write_values(out, image.outcomes);
+  write_values(out, image.ended);
   return out.take();
 }
 
 std::optional<ParticipantImage> decode_participant_image(std::string_view bytes) {
-  ByteReader in(bytes);
   ParticipantImage image;
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    std::string key = in.string();
-    image.data[std::move(key)] = in.string();
-  }
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    const TxnId id = read_id(in);
-    image.working[id] = read_writes(in);
-  }
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    Prepared prepared = read_prepared(in);
-    const TxnId id = prepared.age.id;
-    image.in_doubt.insert_or_assign(id, std::move(prepared));
-  }
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    const Decided decided = read_decided(in);
-    image.outcomes.insert_or_assign(decided.id, decided);
-  }
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    const TxnId last = read_id(in);
-    image.ended.insert_or_assign(last.coordinator, last);
-  }
-  if (!in.finished()) return std::nullopt;
+  std::vector<Prepared> in_doubt;
+  std::vector<Decided> outcomes;
+  std::vector<TxnId> ended;
+  if (!Codec::decode_into(bytes, image.data, image.working, in_doubt, outcomes, ended)) return {};
+  for (Prepared& one : in_doubt) std::swap(image.in_doubt[one.age.id], one);
+  for (const Decided& decided : outcomes) image.outcomes.insert_or_assign(decided.id, decided);
+  for (const TxnId& last : ended) image.ended.insert_or_assign(last.coordinator, last);
   return image;
 }
 
 std::optional<ParticipantImage> decode_participant(const JournalContents& contents) {
-  std::optional<ParticipantImage> image = ParticipantImage();
-  if (!contents.checkpoint.empty()) image = decode_participant_image(contents.checkpoint);
-  if (!image) return std::nullopt;
-  for (const JournalRecord& bytes : contents.records) {
-    const auto record = decode_participant_record(bytes.type, bytes.bytes);
-    if (!record) return std::nullopt;
-    image->take(*record);
-  }
-  return image;
+  return replay(contents, decode_participant_image, decode_participant_record);
 }
 
 // --- A coordinator's ---
 
 JournalRecord encode(const CoordinatorRecord& record) {
-  ByteWriter out;
-  if (const auto* opened = std::get_if<Opened>(&record)) {
-    out.u64(opened->incarnation);
-    return {.type = kOpened, .bytes = out.take()};
-  }
-  if (const auto* decision = std::get_if<Decision>(&record)) {
-    write_id(out, decision->id);
-    write_nodes(out, decision->writers);
-    return {.type = kDecision, .bytes = out.take()};
-  }
-  write_id(out, std::get<End>(record).id);
-  return {.type = kEnd, .bytes = out.take()};
+  return encode_record(kFirstOfCoordinator, record);
 }
 
 std::optional<CoordinatorRecord> decode_coordinator_record(uint8_t type, std::string_view bytes) {
-  ByteReader in(bytes);
-  CoordinatorRecord record;
-  if (type == kOpened) {
-    record = Opened{in.u64()};
-  } else if (type == kDecision) {
-    Decision decision;
-    decision.id = read_id(in);
-    decision.writers = read_nodes(in);
-    record = std::move(decision);
-  } else if (type == kEnd) {
-    record = End{read_id(in)};
-  } else {
-    return std::nullopt;
-  }
-  if (!in.finished()) return std::nullopt;
-  return record;
+  return decode_record<CoordinatorRecord>(kFirstOfCoordinator, type, bytes);
 }
 
 void CoordinatorImage::take(const CoordinatorRecord& record) {
@@ -318,39 +176,14 @@ void CoordinatorImage::take(const CoordinatorRecord& record) {
   }
 }
 
-std::string encode(const CoordinatorImage& image) {
-  ByteWriter out;
-  out.u64(image.incarnation);
-  out.u32(static_cast<uint32_t>(image.committed.size()));
-  for (const auto& [id, writers] : image.committed) {
-    write_id(out, id);
-    write_nodes(out, writers);
-  }
-  return out.take();
-}
+std::string encode(const CoordinatorImage& image) { return Codec::encode(image); }
 
 std::optional<CoordinatorImage> decode_coordinator_image(std::string_view bytes) {
-  ByteReader in(bytes);
-  CoordinatorImage image;
-  image.incarnation = in.u64();
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    const TxnId id = read_id(in);
-    image.committed[id] = read_nodes(in);
-  }
-  if (!in.finished()) return std::nullopt;
-  return image;
+  return Codec::decode<CoordinatorImage>(bytes);
 }
 
 std::optional<CoordinatorImage> decode_coordinator(const JournalContents& contents) {
-  std::optional<CoordinatorImage> image = CoordinatorImage();
-  if (!contents.checkpoint.empty()) image = decode_coordinator_image(contents.checkpoint);
-  if (!image) return std::nullopt;
-  for (const JournalRecord& bytes : contents.records) {
-    const auto record = decode_coordinator_record(bytes.type, bytes.bytes);
-    if (!record) return std::nullopt;
-    image->take(*record);
-  }
-  return image;
+  return replay(contents, decode_coordinator_image, decode_coordinator_record);
 }
 
 }  // namespace seedbed::two_phase_commit

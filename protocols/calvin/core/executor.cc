@@ -10,41 +10,19 @@
 #include <span>
 #include <utility>
 
-#include "protocols/calvin/core/encoding.h"
 #include "protocols/calvin/core/fingerprint.h"
+#include "sim/core/check.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::calvin {
 namespace {
 
-// Writes the first part of a checkpoint. The number of retained remote reads and the reads follow.
-void put_state(Epoch epoch, uint64_t order, const Data& data, ByteWriter& out) {
-  out.u64(epoch);
-  out.u64(order);
-  out.u32(static_cast<uint32_t>(data.size()));
-  for (const auto& [key, value] : data) {
-    out.string(key);
-    out.string(value);
-  }
-}
-
-std::string encode_shared(const TxnId& id, const Reads& reads) {
-  ByteWriter out;
-  out.u64(id.epoch);
-  out.u32(number(id.partition));
-  out.u32(id.index);
-  out.u64(reads.order);
-  calvin::put(reads.values, out);
-  return out.take();
-}
-
-std::pair<TxnId, Reads> take_shared(ByteReader& in) {
-  const TxnId id{.epoch = in.u64(), .partition = Partition{in.u32()}, .index = in.u32()};
-  return {id, Reads{.order = in.u64(), .values = take_values(in)}};
-}
-
+// `shared` is the encoding of a transaction's id and its reads.
 Reads reads_in(std::string_view shared) {
-  ByteReader in(shared);
-  return take_shared(in).second;
+  TxnId id;
+  Reads reads;
+  CHECK(Codec::decode_into(shared, id, reads));
+  return reads;
 }
 
 }  // namespace
@@ -56,7 +34,7 @@ Executor::Executor(ExecutorOptions options, Checkpoint checkpoint)
       store_(checkpoint.epoch, checkpoint.data),
       order_(checkpoint.order),
       entered_(checkpoint.epoch) {
-  for (const auto& [id, reads] : checkpoint.shared) shared_[id] = encode_shared(id, reads);
+  for (const auto& [id, reads] : checkpoint.shared) shared_[id] = Codec::encode(id, reads);
 }
 
 // --- Phase 1 ---
@@ -98,7 +76,7 @@ void Executor::read(const TxnId& id) {
     std::set<Partition> others = running.participants.active;
     others.erase(options_.self);
     Reads reads{.order = running.order, .values = std::move(own)};
-    shared_[id] = encode_shared(id, reads);
+    shared_[id] = Codec::encode(id, reads);
     effects_.shares.push_back({.id = id, .to = std::move(others), .reads = std::move(reads)});
   } else {
     running.reads.merge(own);
@@ -215,7 +193,7 @@ EncodedCheckpoint Executor::encoded_checkpoint() const {
   const Epoch epoch = store_.completed();
   const Data data = store_.state(options_.rules.epoch_of_checkpoint(epoch));
   ByteWriter out;
-  put_state(epoch, order_, data, out);
+  Codec::write(out, epoch, order_, data);
   // Remote reads of later epochs are left out, because recovery executes those epochs again.
   const Epoch through = options_.rules.checkpoints_remote_reads() ? epoch : 0;
   const std::span kept(shared_.begin(), shared_.lower_bound({.epoch = through + 1}));
@@ -245,27 +223,10 @@ uint64_t Executor::fingerprint() const {
   return print.value();
 }
 
-std::string encode(const Checkpoint& checkpoint) {
-  ByteWriter out;
-  put_state(checkpoint.epoch, checkpoint.order, checkpoint.data, out);
-  out.u32(static_cast<uint32_t>(checkpoint.shared.size()));
-  for (const auto& [id, reads] : checkpoint.shared) out.raw(encode_shared(id, reads));
-  return out.take();
-}
+std::string encode(const Checkpoint& checkpoint) { return Codec::encode(checkpoint); }
 
 std::optional<Checkpoint> decode_checkpoint(std::string_view bytes) {
-  ByteReader in(bytes);
-  Checkpoint checkpoint{.epoch = in.u64(), .order = in.u64(), .data = {}, .shared = {}};
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    std::string key = in.string();
-    checkpoint.data.insert_or_assign(std::move(key), in.string());
-  }
-  for (uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-    auto [id, reads] = take_shared(in);
-    checkpoint.shared.insert_or_assign(id, std::move(reads));
-  }
-  if (!in.finished()) return std::nullopt;
-  return checkpoint;
+  return Codec::decode<Checkpoint>(bytes);
 }
 
 }  // namespace seedbed::calvin

@@ -5,31 +5,17 @@
 #include <optional>
 #include <utility>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::choreography {
 
-std::string encode(const std::vector<Letter>& letters) {
-  std::vector<LetterView> views;
-  views.reserve(letters.size());
-  for (const auto& [to, event, state] : letters) {
-    views.push_back({.to = to, .event = {.key = event.key, .body = event.body}, .state = state});
-  }
-  return encode_views(views);
-}
+std::string encode(const std::vector<Letter>& letters) { return WideCodec::encode(letters); }
 
 std::string encode_views(const std::vector<LetterView>& letters) {
-  ByteWriter out;
-  out.u64(letters.size());
-  for (const LetterView& letter : letters) letter.write(out);
-  return out.take();
+  return WideCodec::encode(letters);
 }
 
-std::string encode_number(uint64_t number) {
-  ByteWriter out;
-  out.u64(number);
-  return out.take();
-}
+std::string encode_number(uint64_t number) { return WideCodec::encode(number); }
 
 bool PackedLetters::take(uint8_t type, std::string_view payload) {
   ByteReader in(payload);

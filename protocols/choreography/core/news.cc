@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::choreography {
 
@@ -46,27 +46,13 @@ News copy_of(const NewsView& news) {
           .input = std::string(news.input)};
 }
 
-services::Event NewsView::event() const {
-  ByteWriter out;
-  out.string(order);
-  out.u8(static_cast<uint8_t>(what));
-  out.string(step);
-  out.string(why);
-  out.string(input);
-  return {.key = key(), .body = out.take()};
-}
+services::Event NewsView::event() const { return {.key = key(), .body = Codec::encode(*this)}; }
 
 services::Event to_event(const News& news) { return NewsView(news).event(); }
 
 std::optional<NewsView> news_in(std::string_view body) {
-  ByteReader in(body);
-  const NewsView news{.order = in.string_view(),
-                      .what = static_cast<What>(in.u8()),
-                      .step = in.string_view(),
-                      .why = in.string_view(),
-                      .input = in.string_view()};
-  if (news.what < What::kPlaced || news.what > What::kUnwanted || !in.finished())
-    return std::nullopt;
+  std::optional<NewsView> news = Codec::decode<NewsView>(body);
+  if (news && (news->what < What::kPlaced || news->what > What::kUnwanted)) news.reset();
   return news;
 }
 

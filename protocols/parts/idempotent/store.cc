@@ -2,37 +2,19 @@
 
 #include <utility>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::idempotent {
 
-std::string encode(const Command& command) {
-  ByteWriter out;
-  out.u8(static_cast<uint8_t>(command.function));
-  out.u64(command.client);
-  out.u64(command.sequence);
-  out.string(command.key);
-  out.string(command.value);
-  out.u8(command.expected ? 1 : 0);
-  if (command.expected) out.string(*command.expected);
-  return out.take();
-}
+std::string encode(const Command& command) { return WideCodec::encode(command); }
 
 std::optional<Command> decode_command(std::string_view bytes) {
-  ByteReader in(bytes);
-  Command command;
-  const uint8_t function = in.u8();
-  command.function = Function{function};
-  command.client = in.u64();
-  command.sequence = in.u64();
-  command.key = in.string();
-  command.value = in.string();
-  const uint8_t has_expected = in.u8();
-  if (has_expected == 1) command.expected = in.string();
-  const bool known = function >= static_cast<uint8_t>(Function::kNothing) &&
-                     function <= static_cast<uint8_t>(Function::kDelete);
-  if (!known || has_expected > 1 || !in.finished()) return std::nullopt;
+  std::optional<Command> command = WideCodec::decode<Command>(bytes);
+  if (command &&
+      (command->function < Function::kNothing || command->function > Function::kDelete)) {
+    return std::nullopt;
+  }
   return command;
 }
 
@@ -78,36 +60,17 @@ std::optional<Status> Store::answered(uint64_t client, uint64_t sequence) const 
 }
 
 std::string Store::data() const {
-  ByteWriter out;
-  out.u64(values_.size());
-  for (const auto& [key, value] : values_) {
-    out.string(key);
-    out.string(value);
-  }
-  out.u64(answers_.size());
-  for (const auto& [client, answer] : answers_) {
-    out.u64(client);
-    out.u64(answer.sequence);
-    out.u8(static_cast<uint8_t>(rules_.saves_status ? answer.status : Status::kDone));
-  }
-  return out.take();
+  if (rules_.saves_status) return WideCodec::encode(values_, answers_);
+  auto answers = answers_;
+  for (auto& [client, answer] : answers) answer.status = Status::kDone;
+  return WideCodec::encode(values_, answers);
 }
 
 uint64_t Store::hash() const { return hash_bytes(data()); }
 
 bool Store::restore(std::string_view data) {
-  ByteReader in(data);
   Store made(rules_);
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    std::string key = in.string();
-    made.values_[std::move(key)] = in.string();
-  }
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-    Answer& answer = made.answers_[in.u64()];
-    answer.sequence = in.u64();
-    answer.status = Status{in.u8()};
-  }
-  if (!in.finished()) return false;
+  if (!WideCodec::decode_into(data, made.values_, made.answers_)) return false;
   *this = std::move(made);
   return true;
 }

@@ -1,6 +1,6 @@
 #include "protocols/raft/server/wal.h"
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::raft {
 namespace {
@@ -14,17 +14,6 @@ void write_hard_state(ByteWriter& out, const HardState& hard_state) {
   out.u64(hard_state.voted_for ? number(*hard_state.voted_for) : 0);
 }
 
-void write_id(ByteWriter& out, EntryId id) {
-  out.u64(id.index);
-  out.u64(number(id.term));
-}
-
-EntryId read_id(ByteReader& in) {
-  EntryId id{.index = in.u64()};
-  id.term = Term{in.u64()};
-  return id;
-}
-
 HardState read_hard_state(ByteReader& in) {
   HardState hard_state{.term = Term{in.u64()}, .voted_for = std::nullopt};
   if (const uint64_t vote = in.u64(); vote != 0) hard_state.voted_for = NodeId(vote);
@@ -33,9 +22,7 @@ HardState read_hard_state(ByteReader& in) {
 
 WalEntry read_entry(ByteReader& in) {
   WalEntry entry;
-  entry.index = in.u64();
-  entry.term = Term{in.u64()};
-  entry.kind = EntryKind{in.u8()};
+  Codec::read(in, entry.index, entry.term, entry.kind);
   entry.data = in.rest();
   return entry;
 }
@@ -51,9 +38,7 @@ void add_records(storage::Batch& batch, const Write& write) {
   }
   for (const Entry& entry : write.entries) {
     batch.add_with(kEntry, [&](ByteWriter& out) {
-      out.u64(entry.index);
-      out.u64(number(entry.term));
-      out.u8(static_cast<uint8_t>(entry.kind));
+      Codec::write(out, entry.index, entry.term, entry.kind);
       out.raw(entry.data);
     });
   }
@@ -78,9 +63,7 @@ std::string encode(const WalCheckpoint& checkpoint) {
   ByteWriter out;
   out.u8(kCheckpointFormat);
   write_hard_state(out, checkpoint.hard_state);
-  write_id(out, checkpoint.last);
-  write_id(out, checkpoint.base);
-  out.string(encode(checkpoint.configuration));
+  Codec::write(out, checkpoint.last, checkpoint.base, encode(checkpoint.configuration));
   out.raw(checkpoint.state);
   return out.take();
 }
@@ -90,10 +73,8 @@ std::optional<WalCheckpoint> decode_checkpoint(std::string_view bytes) {
   if (in.u8() != kCheckpointFormat) return std::nullopt;
   WalCheckpoint checkpoint;
   checkpoint.hard_state = read_hard_state(in);
-  checkpoint.last = read_id(in);
-  checkpoint.base = read_id(in);
-  const uint32_t size = in.u32();
-  auto configuration = decode_configuration(in.raw(size));
+  Codec::read(in, checkpoint.last, checkpoint.base);
+  auto configuration = decode_configuration(in.string_view());
   checkpoint.state = in.rest();
   if (!in.finished() || !configuration) return std::nullopt;
   checkpoint.configuration = *std::move(configuration);

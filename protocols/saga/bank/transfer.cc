@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::saga {
 namespace {
@@ -30,26 +30,11 @@ std::string_view number_of(std::string_view account) {
 
 std::string account_row(std::string_view account) { return fmt::format("money/{}", account); }
 
-std::string encode(const Transfer& transfer) {
-  ByteWriter out;
-  out.string(transfer.from);
-  out.string(transfer.to);
-  out.u64(static_cast<uint64_t>(transfer.amount));
-  out.u64(transfer.cover.size());
-  for (const std::string& account : transfer.cover) out.string(account);
-  out.u64(static_cast<uint64_t>(transfer.opening));
-  return out.take();
-}
+std::string encode(const Transfer& transfer) { return WideCodec::encode(transfer); }
 
 std::optional<Transfer> transfer_from(std::string_view bytes) {
-  ByteReader in(bytes);
-  Transfer transfer;
-  transfer.from = in.string();
-  transfer.to = in.string();
-  transfer.amount = static_cast<int64_t>(in.u64());
-  for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) transfer.cover.push_back(in.string());
-  transfer.opening = static_cast<int64_t>(in.u64());
-  if (!in.finished() || transfer.amount <= 0) return std::nullopt;
+  std::optional<Transfer> transfer = WideCodec::decode<Transfer>(bytes);
+  if (transfer && transfer->amount <= 0) transfer.reset();
   return transfer;
 }
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::saga {
 namespace {
@@ -24,17 +25,11 @@ bool Orchestrator::recover(std::string_view checkpoint, const std::vector<Record
     ByteReader in(checkpoint);
     token_ = in.u64();
     for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-      SagaId id{.client = in.u32()};
-      id.number = in.u64();
+      SagaId id;
+      WideCodec::read(in, id);
       open_.insert_or_assign(id, Saga::read(in, plans_));
     }
-    for (uint64_t left = in.u64(); left > 0 && in.ok(); --left) {
-      Client& client = clients_[in.u32()];
-      client.begun = in.u64();
-      client.ended = in.u64();
-      client.completed = in.u8() != 0;
-      client.why = in.string();
-    }
+    WideCodec::read(in, clients_);
     if (!in.finished()) return false;
   }
   const size_t read = rules_.reads(records.size());
@@ -49,17 +44,13 @@ std::string Orchestrator::bytes() const {
   out.u64(token_);
   out.u64(open_.size());
   for (const auto& [id, saga] : open_) {
-    out.u32(id.client);
-    out.u64(id.number);
+    WideCodec::write(out, id);
     saga.write(out);
   }
   out.u64(clients_.size());
   for (const auto& [number, client] : clients_) {
-    out.u32(number);
-    out.u64(client.begun);
-    out.u64(client.ended);
-    out.u8(client.completed ? 1 : 0);
-    out.string(rules_.checkpoints_reasons() ? client.why : std::string());
+    const std::string_view why = rules_.checkpoints_reasons() ? client.why : std::string_view();
+    WideCodec::write(out, number, client.begun, client.ended, client.completed, why);
   }
   return out.take();
 }

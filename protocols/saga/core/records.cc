@@ -7,7 +7,7 @@
 #include <charconv>
 #include <utility>
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::saga {
 
@@ -36,28 +36,19 @@ std::string encode(const Record& record) {
   constexpr size_t kFixedBytes = 32;  // the numbers, and the lengths of the two strings
   ByteWriter out;
   out.reserve(kFixedBytes + record.text.size() + record.plan.size());
-  out.u32(record.saga.client);
-  out.u64(record.saga.number);
-  out.u32(record.step);
-  out.string(record.text);
-  out.string(record.plan);
-  out.u64(record.token);
+  Codec::write(out, record.saga, record.step, record.text, record.plan, record.token);
   return out.take();
 }
 
 std::optional<Record> decode_record(uint8_t kind, std::string_view bytes) {
   const bool known =
       kind >= static_cast<uint8_t>(Kind::kTakeOver) && kind <= static_cast<uint8_t>(Kind::kEnd);
-  ByteReader in(bytes);
   std::optional<Record> record(std::in_place);
   record->kind = static_cast<Kind>(kind);
-  record->saga.client = in.u32();
-  record->saga.number = in.u64();
-  record->step = in.u32();
-  if (const std::string_view text = in.string_view(); !text.empty()) record->text = text;
-  if (const std::string_view plan = in.string_view(); !plan.empty()) record->plan = plan;
-  record->token = in.u64();
-  if (!known || !in.finished()) record.reset();
+  if (!known || !Codec::decode_into(bytes, record->saga, record->step, record->text, record->plan,
+                                    record->token)) {
+    record.reset();
+  }
   return record;
 }
 

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/core/codec.h"
+
 namespace seedbed::saga {
 namespace {
 
@@ -146,13 +148,9 @@ bool Saga::is_open(uint32_t step) const {
 }
 
 void Saga::write(ByteWriter& out) const {
-  out.string(plan_->bytes);
-  out.string(input_);
-  for (const StepState state : steps_) out.u8(static_cast<uint8_t>(state));
-  out.u8(back_ ? 1 : 0);
-  out.string(why_);
-  out.u64(escalated_);
-  out.u8(by_hand_ ? 1 : 0);
+  Codec::write(out, plan_->bytes, input_);
+  for (const StepState state : steps_) Codec::write(out, state);
+  Codec::write(out, back_, why_, escalated_, by_hand_);
 }
 
 Saga Saga::read(ByteReader& in) {
@@ -163,11 +161,8 @@ Saga Saga::read(ByteReader& in) {
 Saga Saga::read(ByteReader& in, PlanReader& plans) {
   PlanPtr plan = plans.read(in.string_view());
   Saga saga = by(plan != nullptr ? std::move(plan) : plan_of(Definition()), in.string());
-  for (StepState& state : saga.steps_) state = static_cast<StepState>(in.u8());
-  saga.back_ = in.u8() != 0;
-  saga.why_ = in.string();
-  saga.escalated_ = in.u64();
-  saga.by_hand_ = in.u8() != 0;
+  for (StepState& state : saga.steps_) Codec::read(in, state);
+  Codec::read(in, saga.back_, saga.why_, saga.escalated_, saga.by_hand_);
   return saga;
 }
 

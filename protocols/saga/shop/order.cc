@@ -1,24 +1,14 @@
 #include "protocols/saga/shop/order.h"
 
-#include "sim/core/bytes.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::saga {
 
-std::string encode(const Order& order) {
-  ByteWriter out;
-  out.string(order.item);
-  out.string(order.customer);
-  out.u64(static_cast<uint64_t>(order.pieces));
-  return out.take();
-}
+std::string encode(const Order& order) { return WideCodec::encode(order); }
 
 std::optional<Order> order_from(std::string_view bytes) {
-  ByteReader in(bytes);
-  Order order;
-  order.item = in.string();
-  order.customer = in.string();
-  order.pieces = static_cast<int64_t>(in.u64());
-  if (!in.finished() || order.pieces <= 0) return std::nullopt;
+  std::optional<Order> order = WideCodec::decode<Order>(bytes);
+  if (order && order->pieces <= 0) order.reset();
   return order;
 }
 
