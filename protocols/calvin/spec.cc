@@ -1,7 +1,6 @@
 #include "protocols/calvin/spec.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "protocols/calvin/calvin.pb.h"
 #include "protocols/calvin/checks/invariants.h"
@@ -10,19 +9,12 @@
 #include "protocols/calvin/server/server.h"
 #include "protocols/calvin/words.h"
 #include "protocols/raft/raft.pb.h"
-#include "sim/check/linear/linearizability_checker.h"
-#include "sim/check/model/model.h"
+#include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
-#include "sim/check/replicas/progress.h"
-#include "sim/check/workloads/bank.h"
-#include "sim/check/workloads/books.h"
-#include "sim/check/workloads/constraints.h"
-#include "sim/check/workloads/lists.h"
-#include "sim/check/workloads/orders.h"
-#include "sim/check/workloads/serializability.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::calvin {
 namespace {
@@ -81,9 +73,7 @@ Layout layout_of(const Setup& setup) {
 std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   const wire::Options& options = options_of(setup);
   ServerOptions server;
-  server.group.config.election_timeout = ms(options.election_timeout_ms());
-  server.group.config.heartbeat_interval = ms(options.election_timeout_ms()) / 3;
-  server.group.tells_commits = true;
+  server.group = raft::group_options(setup, {}, ms(options.election_timeout_ms()));
   // A follower that lags slightly catches up from the log, which is cheaper than a snapshot.
   server.group.config.trailing_entries = 20;
   server.group.snapshot_entries = static_cast<uint64_t>(options.checkpoint_every());
@@ -141,25 +131,20 @@ Checked make(OfStates checker, const Setup& setup) {
   return checker(reports, setup.views->get<Explanations>(reports));
 }
 
-// `arguments` are those of the constructor of T, a check of histories.
-template <class T, class... Arguments>
-Checked as_promised(const Setup& setup, const Arguments&... arguments) {
-  Checked checker = std::make_unique<T>(arguments...);
-  if (!options_of(setup).asynchronous()) return checker;
-  return make_excused(std::move(checker), std::make_unique<T>(arguments...),
+// Asynchronous replication excuses some findings in the clients' history.
+Checked as_promised(const Setup& setup, const MakeChecker& standard) {
+  if (!options_of(setup).asynchronous()) return standard();
+  return make_excused(standard(), standard(),
                       setup.views->get<SpeculativeAnswers>(order_of(setup)));
 }
 
-// A check of client histories that runs only with the given `workloads`.
-template <class T>
-CheckSpec seen_by_clients(std::string name, std::string promise,
-                          std::vector<std::string_view> workloads) {
-  auto make = [name, workloads](const Setup& setup) -> Checked {
-    const bool asked =
-        std::find(workloads.begin(), workloads.end(), setup.workload) != workloads.end();
-    return asked ? as_promised<T>(setup, name) : nullptr;
-  };
-  return {std::move(name), std::move(promise), Evidence::kClients, std::move(make), {}};
+raft::Groups groups_of(const Setup& setup) {
+  const Layout layout = layout_of(setup);
+  raft::Groups groups{.election_timeout = ms(options_of(setup).election_timeout_ms())};
+  for (uint32_t partition = 0; partition < layout.partitions(); ++partition) {
+    groups.members.push_back(layout.members(Partition{partition}));
+  }
+  return groups;
 }
 
 template <class Maker>
@@ -231,64 +216,6 @@ std::vector<CheckSpec> checks_of_the_order() {
   };
 }
 
-std::vector<CheckSpec> checks_of_clients() {
-  return {
-      seen_by_clients<ConservationChecker>(
-          "Conservation",
-          "the sum of all balances never changes, whenever all accounts are read together",
-          {"bank"}),
-      seen_by_clients<NoNegativeChecker>("NoNegative", "no account is overdrawn", {"bank"}),
-      seen_by_clients<BackingChecker>(
-          "Backing", "two accounts that cover for each other are never overdrawn in sum", {"bank"}),
-      seen_by_clients<PaidOnceChecker>(
-          "PaidOnce", "cash that a machine paid out is debited exactly once", {"bank"}),
-      seen_by_clients<BooksChecker>(
-          "Books", "balances match the ledger, and every debit has its credit", {"books"}),
-      seen_by_clients<ForeignKeysChecker>("ForeignKeys",
-                                          "no foreign key refers to a customer who does not exist",
-                                          {"foreign_keys"}),
-      seen_by_clients<UniqueChecker>(
-          "Unique", "the unique index holds: no two customers have the same address",
-          {"foreign_keys"}),
-      seen_by_clients<GoneChecker>("Gone", "a deleted row stays deleted until it is inserted again",
-                                   {"foreign_keys"}),
-      seen_by_clients<OrdersChecker>(
-          "Orders", "orders, payments and stock of the shop are consistent, and none is lost",
-          {"orders"}),
-      seen_by_clients<AsAskedChecker>(
-          "AsAsked", "every row of the shop comes from a request that was not reported as failed",
-          {"orders"}),
-      seen_by_clients<ListsChecker>("Lists",
-                                    "every read of a list shows the same order of appends: all "
-                                    "that succeeded, none that failed",
-                                    {"list_append"}),
-      seen_by_clients<SerializabilityChecker>(
-          "StrictSerializable",
-          "strict serializability: as if transactions ran one by one, in real-time order",
-          {"list_append", "registers"}),
-      {"Linearizable",
-       "linearizability: each operation takes effect at one instant between call and return",
-       Evidence::kClients,
-       [](const Setup& setup) -> Checked {
-         if (setup.workload != "lookup") return nullptr;
-         return as_promised<LinearizabilityChecker>(setup, "Linearizable", key_value_model());
-       }},
-      {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
-       [](const Setup& setup) {
-         return std::make_unique<ProgressChecker>("Progress", setup.clients, setup.liveness_bound);
-       }},
-  };
-}
-
-std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = checks_of_the_order();
-  std::vector<CheckSpec> more = checks_of_clients();
-  specs.insert(specs.end(), std::make_move_iterator(more.begin()),
-               std::make_move_iterator(more.end()));
-  for (CheckSpec& spec : specs) spec.assumes.push_back(Assumption::kDisksKeep);
-  return specs;
-}
-
 std::vector<ProbeSpec> probes() {
   return {
       {"calvin.took_over", "a server became leader of its partition's replica group"},
@@ -318,7 +245,10 @@ ProtocolSpec spec() {
   spec.objects_to = objection_to_numbers;
   spec.make_process = make_process;
   spec.make_client = make_client;
-  spec.checks = checks();
+  spec.checks =
+      join_checks({checks_of_the_order(), checks_of_workloads(spec.workloads, as_promised),
+                   raft::group_checks(groups_of)});
+  add_assumption(spec.checks, Assumption::kDisksKeep);
   spec.guarantees = {{Guarantee::kCoherence, {"EqualStates", "OneOrder", "OneBatch"}, ""},
                      {Guarantee::kIsolation,
                       {"SerialOracle", "StrictSerializable", "Conservation", "Books", "Unique",

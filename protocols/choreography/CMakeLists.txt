@@ -1,3 +1,3 @@
 seedbed_library(choreography
   DEPENDS seedbed::core seedbed::world seedbed::trace seedbed::history seedbed::check seedbed::run
-          seedbed::storage seedbed::services seedbed::saga)
+          seedbed::storage seedbed::services seedbed::shop)

@@ -23,18 +23,18 @@ constexpr uint64_t kMostFailures = 3;
 Bus::Bus(Env& env, BusOptions options)
     : env_(env),
       options_(std::move(options)),
-      keeper_(env, kBusDirectory, options_.checkpoint_every) {
-  keeper_.checkpoint_with(
+      machine_(env, kBusDirectory, services::machine_options(options_.checkpoint_every)) {
+  machine_.checkpoint_with(
       [this](const PackedLetters& letters) { return options_.rules.checkpoint(letters); });
 }
 
 void Bus::start() {
-  if (!keeper_.recover()) return;
+  if (!machine_.recover()) return;
   send_behind(0);
   env_.serve<wire::Publish>(
       [this](NodeId, const wire::Publish::Request& request) -> Result<wire::Publish::Response> {
         take(request);
-        keeper_.await();
+        machine_.await();
         return wire::Publish::Response();
       });
 }
@@ -43,13 +43,13 @@ void Bus::operate(std::string_view order, NodeId /*about*/) {
   if (order != kReviveOrder) return;
   env_.spawn("operator", [this] {
     std::vector<uint64_t> dead;
-    for (const auto& [number, letter] : keeper_.state().all()) {
+    for (const auto& [number, letter] : machine_.state().all()) {
       if (letter.state == LetterState::kDead) dead.push_back(number);
     }
     if (dead.empty()) return;
     env_.reached("choreography.revived");
     operated_ = true;
-    (void)keeper_.change(kRevived, {});
+    (void)machine_.change(kRevived, {});
     for (const uint64_t number : dead) {
       env_.spawn("letter", [this, number] { deliver(number); });
     }
@@ -68,41 +68,41 @@ void Bus::take(const wire::Publish::Request& request) {
     listeners.emplace_back(options_.all);
     for (const std::string_view listener : listeners) {
       // Skip duplicates: otherwise each retried Publish would add another copy of every delivery.
-      if (keeper_.state().has(listener, told.key)) continue;
+      if (machine_.state().has(listener, told.key)) continue;
       letters.push_back({.to = listener, .event = {.key = told.key, .body = told.body}});
     }
   }
   if (letters.empty()) return;
-  const uint64_t before = keeper_.state().last();
-  (void)keeper_.change(kTaken, encode_views(letters));
+  const uint64_t before = machine_.state().last();
+  (void)machine_.change(kTaken, encode_views(letters));
   send_behind(before);
 }
 
 void Bus::send_behind(uint64_t before) {
-  for (const auto& [number, letter] : keeper_.state().all().from(before + 1)) {
+  for (const auto& [number, letter] : machine_.state().all().from(before + 1)) {
     if (letter.state == LetterState::kDead) continue;
     env_.spawn("letter", [this, number = number] { deliver(number); });
   }
 }
 
 void Bus::deliver(uint64_t number) {
-  if (options_.rules.delivers_only_durable()) keeper_.await();
+  if (options_.rules.delivers_only_durable()) machine_.await();
   // Most deliveries are delayed briefly, and one in twenty for much longer.
   const uint64_t longest = env_.random(kDetour, 20) == 0 ? 400'000 : 3'000;
   env_.sleep(std::chrono::microseconds(env_.random(kDelay, longest)));
   services::Pauses pauses(env_, kJitter);
   for (uint64_t failures = 0;;) {
-    const std::optional<LetterView> letter = keeper_.state().all().find(number);
+    const std::optional<LetterView> letter = machine_.state().all().find(number);
     if (!letter) return;
     const auto answer = hand_over(*letter);
     if (answer && !answer->failed() && !env_.buggify(kTwice)) {
-      (void)keeper_.change(kDelivered, encode_number(number));
+      (void)machine_.change(kDelivered, encode_number(number));
       return;
     }
     if (answer && answer->failed() && ++failures == kMostFailures) {
       env_.reached("choreography.dead_letter");
       const bool keeps = options_.rules.keeps_dead_letters();
-      (void)keeper_.change(keeps ? kDied : kDelivered, encode_number(number));
+      (void)machine_.change(keeps ? kDied : kDelivered, encode_number(number));
       return;
     }
     pauses.wait();

@@ -14,10 +14,10 @@
 #include <string_view>
 
 #include "protocols/choreography/choreography.pb.h"
-#include "protocols/choreography/core/letters.h"
+#include "protocols/choreography/core/packed_letters.h"
 #include "protocols/choreography/rules.h"
-#include "protocols/parts/services/keeper.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/services/machine.h"
+#include "protocols/parts/shop/definition.h"
 #include "sim/world/process.h"
 
 namespace seedbed::choreography {
@@ -52,7 +52,7 @@ class Bus final : public Process {
 
   Env& env_;
   BusOptions options_;
-  services::Keeper<PackedLetters> keeper_;
+  machine::DurableMachine<PackedLetters> machine_;
   bool operated_ = false;  // an operator has revived letters since the start
 };
 

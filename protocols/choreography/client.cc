@@ -1,12 +1,10 @@
 #include "protocols/choreography/client.h"
 
-#include <algorithm>
-
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/wire.h"
 #include "protocols/parts/services/calls.h"
-#include "protocols/saga/core/records.h"
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
+#include "protocols/parts/shop/records.h"
 #include "sim/history/purchases.h"
 
 namespace seedbed::choreography {
@@ -29,9 +27,10 @@ Response ShopClient::attempt(const Operation& what, uint64_t operation) {
   question.set_order(name);
   bool told = false;
   const NodeTime begun = env_.now();
-  services::Pauses pauses(env_, kJitter);
-  for (Duration left = left_of(begun); left > Duration::zero(); left = left_of(begun)) {
-    const Duration patience = std::min(left, kAnswerTime);
+  calls::Retries retries(env_, services::retry_policy(kJitter, kAnswerTime),
+                         begun + options_.timeout);
+  for (; retries.next(); retries.back_off()) {
+    const Duration patience = retries.timeout();
     const bool cancels = what.function == kOrderInHaste && news.what == What::kPlaced &&
                          env_.now() >= begun + kHaste;
     if (told && cancels) {
@@ -45,11 +44,8 @@ Response ShopClient::attempt(const Operation& what, uint64_t operation) {
     if (fate == wire::FATE_COMPLETES) return Response::found(std::string(kShipped));
     if (fate == wire::FATE_TURNED) return Response::found(answer->why());
     if (told && fate == wire::FATE_STUCK) return Response::info("an operator sees to it");
-    pauses.wait();
   }
   return Response::info("no answer in time");
 }
-
-Duration ShopClient::left_of(NodeTime begun) { return begun + options_.timeout - env_.now(); }
 
 }  // namespace seedbed::choreography

@@ -21,9 +21,6 @@ class ShopClient final : public Client {
   bool retries_are_safe() const override { return true; }
 
  private:
-  // Returns the time that remains of an attempt that started at `begun`.
-  Duration left_of(NodeTime begun);
-
   Env& env_;
   ShopOptions options_;
 };

@@ -25,17 +25,17 @@ bool decides(const saga::Definition& definition, const NewsView& news) {
 Monitor::Monitor(Env& env, MonitorOptions options)
     : env_(env),
       options_(std::move(options)),
-      keeper_(env, "service", options_.checkpoint_every),
+      machine_(env, "service", services::machine_options(options_.checkpoint_every)),
       heard_(env.scheduler()) {}
 
 void Monitor::start() {
-  if (!keeper_.recover()) return;
-  for (const auto& [key, body] : keeper_.state().heard()) watch(key.substr(0, key.find('/')));
+  if (!machine_.recover()) return;
+  for (const auto& [key, body] : machine_.state().heard()) watch(key.substr(0, key.find('/')));
   env_.spawn("watch", [this] { keep_watching(); });
   env_.serve<wire::Deliver>(
       [this](NodeId, const wire::Deliver::Request& request) -> Result<wire::Deliver::Response> {
         hear(view_of(request.event()));
-        keeper_.await();
+        machine_.await();
         return wire::Deliver::Response();
       });
   env_.serve<wire::Ask>(
@@ -46,17 +46,17 @@ void Monitor::start() {
 
 void Monitor::hear(const NewsView& news) {
   services::Event event = news.event();
-  if (keeper_.state().heard().contains(event.key)) return;
+  if (machine_.state().heard().contains(event.key)) return;
   services::Transaction transaction;
   transaction.heard.push_back(std::move(event));
-  (void)keeper_.change(services::kTransaction, encode(transaction));
+  (void)machine_.change(services::kTransaction, encode(transaction));
   watch(news.order);
   if (decides(options_.definition, news)) ++decisions_;
   heard_.notify_all();
 }
 
 void Monitor::watch(std::string_view order) {
-  const Known known(keeper_.state(), order);
+  const Known known(machine_.state(), order);
   const bool over = is_over(options_.definition, known);
   if (over || !options_.rules.watches(is_certain(options_.definition, known))) {
     open_.erase(known.order());
@@ -94,7 +94,7 @@ wire::Ask::Response Monitor::answer(const std::string& order) {
 }
 
 wire::Ask::Response Monitor::fate_of(const std::string& order) const {
-  const Known known(keeper_.state(), order);
+  const Known known(machine_.state(), order);
   const std::optional<std::string> refusal = known.refusal();
   const auto watched = open_.find(order);
   wire::Ask::Response response;

@@ -11,10 +11,10 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/rules.h"
-#include "protocols/parts/services/keeper.h"
+#include "protocols/parts/services/machine.h"
 #include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/transaction.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 
@@ -49,7 +49,7 @@ class Monitor final : public Process {
 
   Env& env_;
   MonitorOptions options_;
-  services::Keeper<services::PackedStore> keeper_;
+  machine::DurableMachine<services::PackedStore> machine_;
   Signal heard_;
   std::map<std::string, Watched> open_;
   // Counts the refusals, completed pivots and stuck orders. Nothing else ends FATE_OPEN.

@@ -31,13 +31,13 @@ Participant::Participant(Env& env, ParticipantOptions options)
     : env_(env),
       options_(std::move(options)),
       service_rules_(options_.rules.of_services()),
-      keeper_(env, "service", options_.checkpoint_every),
+      machine_(env, "service", services::machine_options(options_.checkpoint_every)),
       committed_(env.scheduler()),
       freed_(env.scheduler()) {}
 
 void Participant::start() {
-  if (!keeper_.recover()) return;
-  const services::PackedStore& store = keeper_.state();
+  if (!machine_.recover()) return;
+  const services::PackedStore& store = machine_.state();
   sequence_ = services::Sequence(std::max(store.last_told(), store.published()));
   env_.spawn("tell", [this] { keep_telling(); });
   for (const auto& [number, post] : store.posts()) {
@@ -61,15 +61,15 @@ wire::Deliver::Response Participant::on_event(const wire::Deliver::Request& requ
     response.set_failed(true);
     return response;
   }
-  const bool again = keeper_.state().heard().contains(event.key);
+  const bool again = machine_.state().heard().contains(event.key);
   if (again) env_.reached("choreography.heard_again");
   if (!again) {
     Transaction transaction;
     transaction.heard.push_back(std::move(event));
-    (void)keeper_.change(services::kTransaction, encode(transaction));
+    (void)machine_.change(services::kTransaction, encode(transaction));
   }
   follow(news);
-  if (service_rules_.waits_for_disk()) keeper_.await();
+  if (service_rules_.waits_for_disk()) machine_.await();
   return response;
 }
 
@@ -81,17 +81,17 @@ bool Participant::fails_with(const std::string& event) {
 }
 
 void Participant::follow(const NewsView& news) {
-  const Known known(keeper_.state(), news.order);
+  const Known known(machine_.state(), news.order);
   for (const Deed& deed : deeds_for(options_.definition, options_.name, known, news)) {
     env_.spawn("deed", [this, news = copy_of(news), deed] { perform(news, deed); });
   }
 }
 
 void Participant::resume() {
-  for (const auto& [key, body] : keeper_.state().heard()) {
+  for (const auto& [key, body] : machine_.state().heard()) {
     const std::optional<NewsView> news = news_in(body);
     if (!news) continue;
-    const Known known(keeper_.state(), news->order);
+    const Known known(machine_.state(), news->order);
     for (const Deed& deed : deeds_for(options_.definition, options_.name, known, *news)) {
       const Status now = status(request_for(copy_of(*news), deed).key);
       const bool stands = now == Status::kDone || now == Status::kWaits;
@@ -105,9 +105,9 @@ void Participant::resume() {
 
 void Participant::resume_timers() {
   if (options_.expires.empty()) return;
-  for (const auto& [key, entry] : keeper_.state().inbox()) {
+  for (const auto& [key, entry] : machine_.state().inbox()) {
     if (entry.status != Status::kDone || !key.ends_with("/" + options_.expires)) continue;
-    const Known known(keeper_.state(), key.substr(0, key.find('/')));
+    const Known known(machine_.state(), key.substr(0, key.find('/')));
     expire_later({.order = known.order(), .input = known.input()});
   }
 }
@@ -143,7 +143,7 @@ Answer Participant::commit(const Request& request, const std::string& why, uint6
   if (request.undo && !withdraws && !options_.rules.minds_refusal(before != Status::kNone)) {
     return Answer::done();
   }
-  services::Verdict verdict = decide(keeper_.state(), options_.actions, request, service_rules_);
+  services::Verdict verdict = decide(machine_.state(), options_.actions, request, service_rules_);
   const bool first = request.undo && before == Status::kNone;
   if (first) env_.reached("choreography.undone_before_it_came");
   if (!verdict.transaction && !first) return verdict.answer;
@@ -155,15 +155,15 @@ Answer Participant::commit(const Request& request, const std::string& why, uint6
 }
 
 void Participant::ask_outside(uint64_t post) {
-  keeper_.await();
+  machine_.await();
   const services::Outside outside{.who = options_.outside, .rules = service_rules_};
-  const auto answer = services::ask_outside(env_, outside, keeper_.state(), post);
+  const auto answer = services::ask_outside(env_, outside, machine_.state(), post);
   if (!answer) return;
   const uint64_t number = begin_transaction();
-  const auto place = keeper_.state().posts().find(post);
-  if (place != keeper_.state().posts().end()) {
+  const auto place = machine_.state().posts().find(post);
+  if (place != machine_.state().posts().end()) {
     const Request request = place->second;
-    auto transaction = settle(keeper_.state(), options_.actions, post, *answer);
+    auto transaction = settle(machine_.state(), options_.actions, post, *answer);
     const services::Entry entry = transaction->entry;
     write(*std::move(transaction), news_of(request, entry.status, entry.reason), number);
   }
@@ -171,19 +171,19 @@ void Participant::ask_outside(uint64_t post) {
 }
 
 void Participant::write(Transaction transaction, const std::optional<News>& news, uint64_t number) {
-  const uint64_t before = keeper_.state().last_post();
+  const uint64_t before = machine_.state().last_post();
   const bool moves = !transaction.rows.empty();
   const bool tells = news && options_.rules.tells_in_transaction();
   if (tells) transaction.told[number] = to_event(*news);
-  (void)keeper_.change(services::kTransaction, encode(transaction));
-  for (uint64_t post = before + 1; post <= keeper_.state().last_post(); ++post) {
+  (void)machine_.change(services::kTransaction, encode(transaction));
+  for (uint64_t post = before + 1; post <= machine_.state().last_post(); ++post) {
     env_.spawn("post", [this, post] { ask_outside(post); });
   }
   if (moves) freed_.notify_all();
   if (!news) return;
   if (!tells) {
     env_.spawn("tell at once", [this, news = *news] {
-      keeper_.await();
+      machine_.await();
       (void)env_.call<wire::Publish>(options_.bus, publish(news), services::kAnswerTime);
     });
   }
@@ -200,7 +200,7 @@ void Participant::expire_later(const News& cause) {
 // still waits for one.
 void Participant::watch_expiry(const News& reservation) {
   env_.sleep(options_.expires_after);
-  const Known known(keeper_.state(), reservation.order);
+  const Known known(machine_.state(), reservation.order);
   const Status now = status(reservation.order + "/" + reservation.step);
   const bool open = now == Status::kNone || now == Status::kDone;
   if (!open || is_certain(options_.definition, known) || known.refusal()) return;
@@ -234,7 +234,7 @@ void Participant::end_transaction(uint64_t number) {
 
 void Participant::keep_telling() {
   for (;;) {
-    const services::PackedStore& store = keeper_.state();
+    const services::PackedStore& store = machine_.state();
     uint64_t to = service_rules_.reads_to(sequence_);
     wire::Publish::Request request;
     for (const auto& [number, event] : store.told().from(store.published() + 1)) {
@@ -247,12 +247,12 @@ void Participant::keep_telling() {
       committed_.wait();
       continue;
     }
-    if (service_rules_.publishes_only_durable()) keeper_.await();
+    if (service_rules_.publishes_only_durable()) machine_.await();
     services::Pauses pauses(env_, kJitter);
     while (!env_.call<wire::Publish>(options_.bus, request, services::kAnswerTime)) pauses.wait();
     Transaction transaction;
     transaction.published = to;
-    (void)keeper_.change(services::kTransaction, encode(transaction));
+    (void)machine_.change(services::kTransaction, encode(transaction));
   }
 }
 
@@ -288,7 +288,7 @@ bool Participant::is_pivot(const std::string& step) const {
 }
 
 Status Participant::status(const std::string& key) const {
-  return keeper_.state().entry(key).status;
+  return machine_.state().entry(key).status;
 }
 
 }  // namespace seedbed::choreography

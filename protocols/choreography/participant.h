@@ -19,11 +19,11 @@
 #include "protocols/choreography/core/reactions.h"
 #include "protocols/choreography/rules.h"
 #include "protocols/parts/services/desk.h"
-#include "protocols/parts/services/keeper.h"
+#include "protocols/parts/services/machine.h"
 #include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/sequence.h"
 #include "protocols/parts/services/transaction.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 #include "sim/core/hash_map.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
@@ -87,7 +87,7 @@ class Participant final : public Process {
   Env& env_;
   ParticipantOptions options_;
   services::Rules service_rules_;
-  services::Keeper<services::PackedStore> keeper_;
+  machine::DurableMachine<services::PackedStore> machine_;
   services::Sequence sequence_;
   Signal committed_;                    // a transaction has committed or aborted
   Signal freed_;                        // rows have changed, so waiting steps may retry

@@ -1,5 +1,5 @@
 // The servers: first the bus, then the four services and the payment provider, then the monitor.
-// The bus takes the orchestrator's place in protocols/saga/shop/places.h.
+// The bus takes the orchestrator's place in protocols/parts/shop/shop_places.h.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/saga/shop/places.h"
+#include "protocols/parts/shop/shop_places.h"
 #include "sim/core/ids.h"
 
 namespace seedbed::choreography {

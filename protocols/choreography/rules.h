@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "protocols/choreography/core/letters.h"
+#include "protocols/choreography/core/packed_letters.h"
 #include "protocols/choreography/mutants.h"
 #include "protocols/parts/services/rules.h"
 

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -17,13 +16,14 @@
 #include "protocols/choreography/wire.h"
 #include "protocols/choreography/words.h"
 #include "protocols/parts/services/spec_probes.h"
-#include "protocols/saga/shop/business.h"
-#include "protocols/saga/shop/order.h"
-#include "protocols/saga/shop/provider.h"
-#include "protocols/saga/spec_parts.h"
+#include "protocols/parts/shop/business.h"
+#include "protocols/parts/shop/order.h"
+#include "protocols/parts/shop/provider.h"
+#include "protocols/parts/shop/spec_shop.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::choreography {
 namespace {
@@ -211,25 +211,24 @@ std::vector<CheckSpec> checks_of_timers_and_operators() {
 }
 
 std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = checks_of_events();
-  const auto add = [&](std::vector<CheckSpec> more) {
-    specs.insert(specs.end(), std::make_move_iterator(more.begin()),
-                 std::make_move_iterator(more.end()));
-  };
-  add(saga::checks_by_disks({"StepsInOrder", "TurnsFirst"}, disks_of));
-  add(saga::checks_of_shop(disks_of, terms_of));
-  add(saga::checks_by_disks(
-      {"NoWayBack", "ReverseOrder", "EndStays", "CheckpointOK", "ToldTrue", "AllEnd"}, disks_of));
-  add({{"StuckSeen", "the monitor reports every saga that is stuck", Evidence::kWorld,
-        [](const Setup& setup) {
-          return make_stuck_seen(disks_of(setup), ms(options_of(setup).stuck_after_ms()));
-        }}});
-  add(saga::checks_by_disks({"SameAnswer"}, disks_of));
-  add(checks_of_timers_and_operators());
-  add({saga::check_of_outboxes(disks_of, view_of_bus),
-       saga::check_of_requests(disks_of, saga::is_order_for), recovery_check()});
-  add({saga::check_of_progress(disks_of)});
-  return saga::on_disks_that_keep(std::move(specs));
+  const CheckSpec stuck_seen{"StuckSeen", "the monitor reports every saga that is stuck",
+                             Evidence::kWorld, [](const Setup& setup) {
+                               return make_stuck_seen(disks_of(setup),
+                                                      ms(options_of(setup).stuck_after_ms()));
+                             }};
+  return saga::on_disks_that_keep(join_checks({
+      checks_of_events(),
+      saga::checks_of_sagas({"StepsInOrder", "TurnsFirst"}, disks_of),
+      saga::checks_of_shop(disks_of, terms_of),
+      saga::checks_of_sagas(
+          {"NoWayBack", "ReverseOrder", "EndStays", "CheckpointOK", "ToldTrue", "AllEnd"},
+          disks_of),
+      {stuck_seen},
+      saga::checks_of_sagas({"SameAnswer"}, disks_of),
+      checks_of_timers_and_operators(),
+      {saga::check_of_outboxes(disks_of, view_of_bus), saga::check_of_orders(disks_of),
+       recovery_check(), saga::check_of_progress(disks_of)},
+  }));
 }
 
 std::vector<ProbeSpec> probes() {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -18,10 +17,10 @@
 #include "sim/check/replicas/availability.h"
 #include "sim/check/replicas/coherence.h"
 #include "sim/check/replicas/convergence.h"
-#include "sim/check/workloads/bank.h"
 #include "sim/run/defaults.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::crdt_counter {
 namespace {
@@ -61,21 +60,17 @@ std::unique_ptr<Process> make_replica(Env& env, const Setup& setup, Version vers
                      .rules = Rules(mutant_from(setup.mutant))});
 }
 
-// A check of the bank; nullptr if the workload is another one.
-template <class T>
-std::unique_ptr<Checker> of_bank(const Setup& setup, std::string_view name) {
-  if (setup.workload != "bank") return nullptr;
-  return std::make_unique<T>(std::string(name));
-}
-
 Reports reports_of(const Setup& setup) { return setup.views->get<ReportedStates>(); }
 
 bool has_escrow(const Setup& setup) { return setup.options_as<Options>().escrow(); }
 
 // There is no excuse for them with escrow.
-std::unique_ptr<Checker> overdrafts_excused(const Setup& setup, std::unique_ptr<Checker> checker) {
-  if (!checker || has_escrow(setup)) return checker;
-  return make_overdrafts_excused(std::move(checker));
+std::unique_ptr<Checker> overdrafts_excused(const Setup& setup, const MakeChecker& make) {
+  return has_escrow(setup) ? make() : make_overdrafts_excused(make());
+}
+
+std::unique_ptr<Checker> stale_reads_excused(const Setup& setup, const MakeChecker& make) {
+  return make_stale_reads_excused(make(), reports_of(setup));
 }
 
 std::vector<CheckSpec> checks_of_accounts() {
@@ -88,27 +83,10 @@ std::vector<CheckSpec> checks_of_accounts() {
          if (has_escrow(setup)) escrow.emplace(setup.servers);
          return std::make_unique<CoveredByOwnView>(std::move(escrow), reports_of(setup));
        }},
-      {"Conservation",
-       "the sum of all balances never changes, whenever all accounts are read together",
-       Evidence::kClients,
-       [](const Setup& setup) { return of_bank<ConservationChecker>(setup, "Conservation"); }},
-      {"NoNegative", "no account is overdrawn", Evidence::kClients,
-       [](const Setup& setup) {
-         auto checker = of_bank<NoNegativeChecker>(setup, "NoNegative");
-         return overdrafts_excused(setup, std::move(checker));
-       }},
-      {"Backing", "two accounts that cover for each other are never overdrawn in sum",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         auto checker = of_bank<BackingChecker>(setup, "Backing");
-         return overdrafts_excused(setup, std::move(checker));
-       }},
-      {"PaidOnce", "cash that a machine paid out is debited exactly once", Evidence::kClients,
-       [](const Setup& setup) {
-         auto checker = of_bank<PaidOnceChecker>(setup, "PaidOnce");
-         if (!checker) return checker;
-         return make_stale_reads_excused(std::move(checker), reports_of(setup));
-       }},
+      standard_check("Conservation"),
+      standard_check("NoNegative", overdrafts_excused),
+      standard_check("Backing", overdrafts_excused),
+      standard_check("PaidOnce", stale_reads_excused),
   };
 }
 
@@ -213,10 +191,7 @@ std::optional<Objection> objection_to(const Setup& setup) {
 }
 
 std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = checks_of_counters();
-  std::vector<CheckSpec> more = checks_of_accounts();
-  specs.insert(specs.end(), std::make_move_iterator(more.begin()),
-               std::make_move_iterator(more.end()));
+  std::vector<CheckSpec> specs = join_checks({checks_of_counters(), checks_of_accounts()});
   specs.push_back({"Available",
                    "once the faults are over, every replica recovers and answers its requests",
                    Evidence::kWorld, available});

@@ -1,3 +1,3 @@
 seedbed_library(isolation
   DEPENDS seedbed::core seedbed::world seedbed::trace seedbed::history seedbed::check seedbed::run
-          seedbed::storage seedbed::locks)
+          seedbed::storage seedbed::locks seedbed::calls seedbed::machine)

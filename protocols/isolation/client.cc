@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/parts/calls/retries.h"
+
 namespace seedbed::isolation {
 namespace {
 
 constexpr Site kPause("isolation.client.pause", ChoiceClass::kAmbient);
-constexpr uint64_t kLongestPause = 40'000'000;  // nanoseconds, before the same is asked again
-constexpr Duration kAnswerTime = 120ms;
+constexpr calls::Policy kRetryPolicy{
+    .attempt_timeout = 120ms, .pause = 1ns, .jitter = 40ms, .site = &kPause};
 
 bool same(const wire::TxnId& one, const wire::TxnId& other) {
   return one.life() == other.life() && one.n() == other.n();
@@ -33,17 +35,14 @@ bool answers(const wire::Commit::Request& asked, const wire::Commit::Response& a
   return same(asked.id(), answer.id());
 }
 
-// Blocks until there is an answer, or until the deadline: then kTimeout.
+// Blocks until there is an answer, or until the deadline.
 template <class Rpc>
 Result<typename Rpc::Response> ask(Env& env, const Connection& connection,
                                    const typename Rpc::Request& request) {
-  for (;;) {
-    const Duration left = connection.deadline - env.now();
-    if (left <= Duration::zero()) return Error::kTimeout;
-    auto answer = env.call<Rpc>(connection.server, request, std::min(left, kAnswerTime));
-    if (answer && answers(request, *answer)) return answer;
-    env.sleep(Duration(static_cast<int64_t>(env.random(kPause, kLongestPause)) + 1));
-  }
+  return calls::retry(env, kRetryPolicy, connection.deadline, [&](Duration timeout) {
+    auto answer = env.call<Rpc>(connection.server, request, timeout);
+    return answer && !answers(request, *answer) ? Error::kTimeout : std::move(answer);
+  });
 }
 
 // All transactions of an attempt have its deadline, and so are of the same age: the oldest one of

@@ -257,24 +257,6 @@ class ExactlyOnce final : public CommitChecker {
   std::map<std::string, uint64_t> last_;
 };
 
-class CheckpointOk final : public CommitChecker {
- public:
-  explicit CheckpointOk(CommitLogPtr log)
-      : CommitChecker("CheckpointOK", log), log_(std::move(log)) {}
-  void on_event(const TraceEvent& event) override {
-    CommitChecker::on_event(event);
-    if (log_->contradiction().empty()) return;
-    violate(event, log_->contradiction(), {fact(event, "has the checkpoint on its disk")},
-            log_->contrast());
-  }
-  void finish() override { evaluated(log_->checkpoints()); }
-
- private:
-  void judge(const TraceEvent&, const Committed&) override { evaluated(); }
-
-  CommitLogPtr log_;
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_durable(CommitLogPtr log) {
@@ -294,7 +276,8 @@ std::unique_ptr<Checker> make_exactly_once(CommitLogPtr log, Level level) {
   return std::make_unique<ExactlyOnce>(std::move(log), level);
 }
 std::unique_ptr<Checker> make_checkpoint_ok(CommitLogPtr log) {
-  return std::make_unique<CheckpointOk>(std::move(log));
+  return std::make_unique<storage::CheckpointOk<CommitLog>>(
+      std::move(log), [](const CommitLog& view) { return view.commits().size(); });
 }
 
 }  // namespace seedbed::isolation

@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "protocols/isolation/records.h"
-#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_checkpoint_audit.h"
+#include "protocols/parts/storage/invariants_log_view.h"
 #include "protocols/parts/storage/invariants_replay.h"
 #include "sim/check/checker.h"
-#include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"
 
 namespace seedbed::isolation {
@@ -28,10 +28,11 @@ using TransactionName = std::pair<uint64_t, uint64_t>;
 // "2.17"
 std::string to_string(const TransactionName& name);
 
-class CommitLog {
+class CommitLog : public storage::CheckpointAudit {
  public:
   explicit CommitLog(NodeId server) : server_(server) {}
 
+  static EventKinds interests() { return EventKinds(EventKind::kDurable, EventKind::kStart); }
   // Takes in a `durable` or `start` event; ignores other nodes, and events that it has seen.
   void follow(const TraceEvent& event);
 
@@ -41,14 +42,7 @@ class CommitLog {
   // Whether the key has ever held that value on the disk.
   bool has_held(const std::string& key, const std::string& value) const;
   // So far the log goes now, by what would be recovered.
-  storage::Lsn end() const { return log_.end().lsn; }
-
-  // Checkpoints that were compared with the records they stand for.
-  uint64_t checkpoints() const { return checkpoints_; }
-  // A sentence, once one was found that differs.
-  const std::string& contradiction() const { return contradiction_; }
-  // What it has, and what it should have.
-  const Contrast& contrast() const { return contrast_; }
+  storage::Lsn end() const { return log_.end(); }
 
  private:
   // What records make of the values of keys.
@@ -57,20 +51,15 @@ class CommitLog {
     bool take(uint8_t type, std::string_view payload);
   };
 
-  void compare(const storage::CheckpointView& checkpoint);
+  void take(const storage::RecordView& record);
+  Contrast difference(const storage::CheckpointView& checkpoint);
 
   NodeId server_;
-  DurableImage image_;
-  storage::DurableLog log_{std::string(kDirectory)};
+  storage::LogView log_{kDirectory};
   storage::Replay<Values> replay_;
-  storage::Lsn last_ = 0;
   std::vector<Committed> commits_;
   std::map<TransactionName, storage::Lsn> places_;
   std::set<uint64_t> held_;  // hashes of keys with values
-  uint64_t checkpoints_ = 0;
-  std::string contradiction_;
-  Contrast contrast_;
-  EventIndex seen_ = kNoEvent;
 };
 using CommitLogPtr = std::shared_ptr<CommitLog>;
 

@@ -19,6 +19,10 @@ using locks::LockMode;
 
 // What a server may always do.
 constexpr Site kGivesUp("isolation.gives_up", ChoiceClass::kFault);
+constexpr journal::DiskOptions kDisk{
+    .directory = kDirectory,
+    .probes = journal::JournalProbes{.torn = "isolation.torn_tail_recovered",
+                                     .from_checkpoint = "isolation.recovered_from_checkpoint"}};
 constexpr size_t kRemembered = 256;  // transactions, of which copies of their commit may still come
 
 void to_wire(const Value& value, wire::Value* message) {
@@ -33,19 +37,19 @@ Value from_wire(const wire::Value& message) {
 }  // namespace
 
 Server::Server(Env& env, ServerOptions options)
+    : Server(env, options, std::make_unique<journal::DiskJournal>(env, kDisk)) {}
+
+Server::Server(Env& env, ServerOptions options, std::unique_ptr<journal::DiskJournal> disk)
     : env_(env),
       options_(options),
-      log_(env,
-           {.directory = std::string(kDirectory), .segment_bytes = 16 << 10, .preallocate = false}),
-      changed_(env.scheduler()) {}
+      disk_(*disk),
+      log_(env, std::move(disk),
+           {.checkpoint_every = options.checkpoint_every,
+            .refused = ProbeName("isolation.refused_to_start")}) {}
 
 void Server::start() {
-  if (!recover()) {
-    env_.reached("isolation.refused_to_start");
-    return;
-  }
-  env_.report_state(StateOrigin::kRecovered, [this](StateFields& fields) { describe(fields); });
-  env_.report_state_at_crash([this](StateFields& fields) { describe(fields); });
+  if (!log_.recover([this](const auto& contents) { return rebuild(contents); })) return;
+  log_.report_state([this](StateFields& fields) { describe(fields); });
   env_.serve<wire::Begin>(
       [this](NodeId, const wire::Begin::Request& request) { return on_begin(request); });
   env_.serve<wire::Read>(
@@ -53,24 +57,23 @@ void Server::start() {
   env_.serve<wire::Commit>(
       [this](NodeId, const wire::Commit::Request& request) { return on_commit(request); });
   env_.spawn("silent", [this] { abort_the_silent(); });
-  env_.spawn("checkpoint", [this] { keep_checkpointing(); });
+  log_.start_checkpoints(log_.end(), [this] {
+    env_.report_state(StateOrigin::kLive, [this](StateFields& fields) { describe(fields); });
+    return encode(store_.values());
+  });
 }
 
-bool Server::recover() {
-  const Result<storage::Recovered> found = log_.recover();
-  if (!found && found.error() != Error::kCorrupt) env_.fail_stop("the disk failed");
-  if (!found) return false;
-  if (found->torn) env_.reached("isolation.torn_tail_recovered");
-  if (found->checkpoint) {
-    std::optional<Writes> values = decode_values(found->checkpoint->state);
+bool Server::rebuild(const journal::JournalContents& contents) {
+  Stamp at = log_.recovered_checkpoint();
+  if (!contents.checkpoint.empty()) {
+    std::optional<Writes> values = decode_values(contents.checkpoint);
     if (!values) return false;
-    env_.reached("isolation.recovered_from_checkpoint");
-    store_.install(found->checkpoint->lsn, options_.rules.restored(*std::move(values)));
+    store_.install(at, options_.rules.restored(*std::move(values)));
   }
-  for (const storage::Record& record : found->records) {
-    const std::optional<Committed> committed = decode_committed(record.payload);
+  for (const journal::JournalRecord& record : contents.records) {
+    const std::optional<Committed> committed = decode_committed(record.bytes);
     if (record.type != kCommitted || !committed) return false;
-    store_.install(record.lsn, committed->writes);
+    store_.install(++at, committed->writes);
   }
   store_.forget_before(store_.latest());
   return true;
@@ -123,7 +126,7 @@ Result<wire::Read::Response> Server::on_read(const wire::Read::Request& request)
   if (!options_.rules.keeps_locks()) locks_.release(name_of(n));
   open.busy = false;
   open.heard = env_.now();
-  changed_.notify_all();
+  log_.changed().notify_all();
   response.set_outcome(wire::OUTCOME_GOES_ON);
   return response;
 }
@@ -135,7 +138,7 @@ void Server::take_snapshot(uint64_t n) {
     footprint.read_at = store_.latest();
   } else if (!footprint.read_at || !rules.keeps_snapshot()) {
     footprint.read_at = rules.snapshot(store_.latest(), oldest_snapshot());
-    footprint.unseen = rules.left_out(committed_, log_.durable(), n);
+    footprint.unseen = rules.left_out(committed_, disk_.durable(), n);
   }
 }
 
@@ -158,7 +161,7 @@ bool Server::lock(uint64_t n, const std::string& key, LockMode mode) {
   const NodeTime deadline = env_.now() + options_.lock_wait;
   while (open_.contains(n) && locks_.waits(id)) {
     const Duration left = deadline - env_.now();
-    if (left > Duration::zero() && changed_.wait_for(left)) continue;
+    if (left > Duration::zero() && log_.changed().wait_for(left)) continue;
     if (!open_.contains(n) || !locks_.waits(id)) break;
     env_.reached("isolation.lock_timeout");
     end(n);
@@ -202,11 +205,9 @@ void Server::commit(uint64_t n) {
   CommittedOne one;
   if (options_.rules.waits_for_others()) one.durable = footprint.read_at.value_or(0);
   if (!footprint.writes.empty()) {
-    storage::Batch batch;
-    batch.add(
+    const Stamp at = log_.append(
         kCommitted,
         encode(Committed{.life = number(env_.incarnation()), .n = n, .writes = footprint.writes}));
-    const Stamp at = log_.commit(batch);
     if (!options_.rules.compares_and_commits_at_once()) log_.await(at);
     Writes writes = footprint.writes;
     const Writes later = options_.rules.seen_later(&writes);
@@ -226,7 +227,7 @@ void Server::end(uint64_t n) {
   open_.erase(n);
   locks_.release(name_of(n));
   store_.forget_before(options_.rules.kept_from(oldest_snapshot(), store_.latest()));
-  changed_.notify_all();
+  log_.changed().notify_all();
 }
 
 void Server::remember(uint64_t n, CommittedOne one) {
@@ -259,18 +260,6 @@ void Server::abort_the_silent() {
       env_.reached("isolation.left_open");
       end(n);
     }
-  }
-}
-
-void Server::keep_checkpointing() {
-  for (storage::Lsn checkpointed = log_.end();;) {
-    while (log_.end() < checkpointed + options_.checkpoint_every) changed_.wait();
-    const storage::Lsn end = log_.end();
-    const std::string values = encode(store_.values());
-    env_.report_state(StateOrigin::kLive, [this](StateFields& fields) { describe(fields); });
-    log_.await(end);
-    if (log_.checkpoint(end, values)) checkpointed = end;
-    env_.sleep(10ms);
   }
 }
 

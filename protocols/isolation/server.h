@@ -13,11 +13,13 @@
 #pragma once
 
 #include <map>
+#include <memory>
 
 #include "protocols/isolation/isolation.pb.h"
 #include "protocols/isolation/validation.h"
 #include "protocols/parts/locks/lock_table.h"
-#include "protocols/parts/storage/direct_wal.h"
+#include "protocols/parts/machine/disk_journal.h"
+#include "protocols/parts/machine/machine_log.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
 #include "sim/world/state_fields.h"
@@ -46,7 +48,9 @@ class Server final : public Process {
     NodeTime heard{};   // when the last request was answered
   };
 
-  bool recover();
+  Server(Env& env, ServerOptions options, std::unique_ptr<journal::DiskJournal> disk);
+
+  bool rebuild(const journal::JournalContents& contents);
   // For the check Recovered.
   void describe(StateFields& fields) const;
   Result<wire::Begin::Response> on_begin(const wire::Begin::Request& request);
@@ -71,20 +75,19 @@ class Server final : public Process {
 
   locks::TxnId name_of(uint64_t n) const;
   void remember(uint64_t n, CommittedOne one);
-  // Those block for ever.
+  // Blocks for ever.
   void abort_the_silent();
-  void keep_checkpointing();
 
   Env& env_;
   ServerOptions options_;
-  storage::DirectWal log_;
+  const journal::DiskJournal& disk_;  // owned by log_
+  machine::MachineLog log_;           // its signal also tells of locks and transactions
   VersionStore store_;
   locks::LockTable locks_;
   std::map<uint64_t, Open> open_;  // by number
   CommittedOnes committed_;        // of this life the last ones
   uint64_t forgotten_ = 0;         // nobody knows what became of those up to this one
   uint64_t named_ = 0;
-  Signal changed_;  // locks, transactions, the log
 };
 
 }  // namespace seedbed::isolation

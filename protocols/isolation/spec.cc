@@ -1,6 +1,5 @@
 #include "protocols/isolation/spec.h"
 
-#include <algorithm>
 #include <optional>
 
 #include "protocols/isolation/client.h"
@@ -8,20 +7,11 @@
 #include "protocols/isolation/server.h"
 #include "protocols/isolation/weaknesses.h"
 #include "protocols/isolation/words.h"
-#include "sim/check/linear/linearizability_checker.h"
-#include "sim/check/model/model.h"
-#include "sim/check/replicas/progress.h"
-#include "sim/check/workloads/bank.h"
-#include "sim/check/workloads/books.h"
-#include "sim/check/workloads/constraints.h"
-#include "sim/check/workloads/lists.h"
-#include "sim/check/workloads/orders.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::isolation {
 namespace {
-
-using Checked = std::unique_ptr<Checker>;
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 
@@ -105,17 +95,11 @@ CommitLogPtr log_of(const Setup& setup) {
 
 StaleReadsPtr reads_of(const Setup& setup) { return setup.views->get<StaleReads>(log_of(setup)); }
 
-// A check of histories, where one of those workloads is run.
-template <class T>
-CheckSpec seen_by_clients(std::string name, std::string promise,
-                          std::vector<std::string_view> workloads, Needs needs) {
-  auto make = [name, workloads, needs](const Setup& setup) -> Checked {
-    const bool asked =
-        std::find(workloads.begin(), workloads.end(), setup.workload) != workloads.end();
-    if (!asked) return nullptr;
-    return at_level(level_of(setup), needs, reads_of(setup), std::make_unique<T>(name));
-  };
-  return {std::move(name), std::move(promise), Evidence::kClients, std::move(make), {}};
+// A standard check whose promise holds at the levels that give what it `needs`.
+CheckSpec check_needing(Needs needs, std::string_view name) {
+  return standard_check(name, [needs](const Setup& setup, const MakeChecker& make) {
+    return at_level(level_of(setup), needs, reads_of(setup), make());
+  });
 }
 
 std::vector<CheckSpec> checks_of_server() {
@@ -136,68 +120,30 @@ std::vector<CheckSpec> checks_of_server() {
 }
 
 std::vector<CheckSpec> checks_of_clients() {
+  const auto level_is_kept = [](const Setup& setup, const MakeChecker&) {
+    return make_isolation_kept(level_of(setup), setup.workload == "list_append");
+  };
   return {
-      seen_by_clients<ConservationChecker>(
-          "Conservation",
-          "the sum of all balances never changes, whenever all accounts are read together",
-          {"bank"}, Needs::kNoLostUpdate),
-      seen_by_clients<NoNegativeChecker>("NoNegative", "no account is overdrawn", {"bank"},
-                                         Needs::kNoLostUpdate),
-      seen_by_clients<PaidOnceChecker>("PaidOnce",
-                                       "cash that a machine paid out is debited exactly once",
-                                       {"bank"}, Needs::kNoLostUpdate),
-      seen_by_clients<BackingChecker>(
-          "Backing", "two accounts that cover for each other are never overdrawn in sum", {"bank"},
-          Needs::kNoWriteSkew),
-      seen_by_clients<BooksChecker>("Books",
-                                    "balances match the ledger, and every debit has its credit",
-                                    {"books"}, Needs::kNoLostUpdate),
-      seen_by_clients<ForeignKeysChecker>("ForeignKeys",
-                                          "no foreign key refers to a customer who does not exist",
-                                          {"foreign_keys"}, Needs::kNoWriteSkew),
-      seen_by_clients<UniqueChecker>(
-          "Unique", "the unique index holds: no two customers have the same address",
-          {"foreign_keys"}, Needs::kNoLostUpdate),
-      seen_by_clients<GoneChecker>("Gone",
-                                   "a deleted row stays deleted until somebody inserts it again",
-                                   {"foreign_keys"}, Needs::kNoWriteSkew),
-      seen_by_clients<OrdersChecker>(
-          "Orders", "orders, payments and stock of the shop are consistent, and none is lost",
-          {"orders"}, Needs::kNoLostUpdate),
-      seen_by_clients<AsAskedChecker>(
-          "AsAsked", "every row of the shop comes from a request that was not reported as failed",
-          {"orders"}, Needs::kNoAborted),
-      seen_by_clients<ListsChecker>("Lists",
-                                    "every read of a list shows the same order of appends: all "
-                                    "that succeeded, none that failed",
-                                    {"list_append"}, Needs::kNoLostUpdate),
-      {"StrictSerializable",
-       "strict serializability: as if transactions ran one by one, in real-time order",
-       Evidence::kClients,
-       [](const Setup& setup) -> Checked {
-         if (setup.workload != "list_append" && setup.workload != "registers") return nullptr;
-         return make_isolation_kept(level_of(setup), setup.workload == "list_append");
-       }},
-      {"Linearizable",
-       "linearizability: each operation takes effect at one instant between call and return",
-       Evidence::kClients,
-       [](const Setup& setup) -> Checked {
-         if (setup.workload != "lookup") return nullptr;
-         return at_level(
-             level_of(setup), Needs::kNoLostUpdate, reads_of(setup),
-             std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model()));
-       }},
-      {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
-       [](const Setup& setup) {
-         return std::make_unique<ProgressChecker>("Progress", setup.clients, setup.liveness_bound);
-       }},
+      check_needing(Needs::kNoLostUpdate, "Conservation"),
+      check_needing(Needs::kNoLostUpdate, "NoNegative"),
+      check_needing(Needs::kNoLostUpdate, "PaidOnce"),
+      check_needing(Needs::kNoWriteSkew, "Backing"),
+      check_needing(Needs::kNoLostUpdate, "Books"),
+      check_needing(Needs::kNoWriteSkew, "ForeignKeys"),
+      check_needing(Needs::kNoLostUpdate, "Unique"),
+      check_needing(Needs::kNoWriteSkew, "Gone"),
+      check_needing(Needs::kNoLostUpdate, "Orders"),
+      check_needing(Needs::kNoAborted, "AsAsked"),
+      check_needing(Needs::kNoLostUpdate, "Lists"),
+      standard_check("StrictSerializable", level_is_kept),
+      check_needing(Needs::kNoLostUpdate, "Linearizable"),
+      standard_check("Progress"),
   };
 }
 
 std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = checks_of_server();
-  for (CheckSpec& spec : checks_of_clients()) specs.push_back(std::move(spec));
-  for (CheckSpec& spec : specs) spec.assumes.push_back(Assumption::kDisksKeep);
+  std::vector<CheckSpec> specs = join_checks({checks_of_server(), checks_of_clients()});
+  add_assumption(specs, Assumption::kDisksKeep);
   return specs;
 }
 

@@ -1,8 +1,7 @@
 #include "protocols/outbox/client.h"
 
-#include <algorithm>
-
 #include "protocols/outbox/outbox.pb.h"
+#include "protocols/parts/calls/retries.h"
 #include "protocols/parts/idempotent/store.h"
 
 namespace seedbed::outbox {
@@ -13,8 +12,7 @@ using idempotent::Function;
 using idempotent::Status;
 
 constexpr Site kAny("outbox.client.any_replica", ChoiceClass::kAmbient);
-constexpr Duration kPause = 10ms;
-constexpr Duration kAnswerTime = 250ms;
+constexpr calls::Policy kRetryPolicy{.attempt_timeout = 250ms, .pause = 10ms};
 
 Function function_of(const std::string& name) {
   if (name == kPut) return Function::kPut;
@@ -40,16 +38,15 @@ Response OutboxClient::change(const Operation& what, uint64_t operation) {
                                                  .key = what.key,
                                                  .value = what.argument,
                                                  .expected = what.expected}));
-  const NodeTime deadline = env_.now() + timeout_;
-  for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    const auto answer = env_.call<wire::Operate>(any(), request, std::min(left, kAnswerTime));
+  calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_);
+  for (; retries.next(); retries.back_off()) {
+    const auto answer = env_.call<wire::Operate>(any(), request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       const Status status{static_cast<uint8_t>(answer->status())};
       if (status == Status::kDone) return Response::done();
       if (status == Status::kMismatch) return Response::mismatch();
       return Response::info("superseded");
     }
-    env_.sleep(kPause);
   }
   return Response::info("no answer in time");
 }
@@ -57,13 +54,12 @@ Response OutboxClient::change(const Operation& what, uint64_t operation) {
 Response OutboxClient::get(const std::string& key) {
   wire::Get::Request request;
   request.set_key(key);
-  const NodeTime deadline = env_.now() + timeout_;
-  for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    const auto answer = env_.call<wire::Get>(any(), request, std::min(left, kAnswerTime));
+  calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_);
+  for (; retries.next(); retries.back_off()) {
+    const auto answer = env_.call<wire::Get>(any(), request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       return answer->found() ? Response::found(answer->value()) : Response::absent();
     }
-    env_.sleep(kPause);
   }
   return Response::info("no answer in time");
 }

@@ -13,7 +13,7 @@ constexpr Duration kPatience = 1s;
 }  // namespace
 
 void Consumer::start() {
-  if (!keeper_.recover()) return;
+  if (!machine_.recover()) return;
   for (;; env_.sleep(options_.poll)) {
     wire::Pull::Request pull;
     pull.set_most(options_.batch_events);
@@ -26,7 +26,7 @@ void Consumer::start() {
       act_on(from_wire(delivery.event()));
       done.add_numbers(delivery.number());
     }
-    if (options_.rules.acknowledges_late()) keeper_.await();
+    if (options_.rules.acknowledges_late()) machine_.await();
     // If this does not arrive, the events come again.
     (void)call_until<wire::Acknowledge>(env_, kConsumerJitter,
                                         {options_.queue, env_.now() + kPatience},
@@ -35,10 +35,10 @@ void Consumer::start() {
 }
 
 void Consumer::act_on(const Event& event) {
-  const bool has_acted = keeper_.state().has_acted(event.id);
+  const bool has_acted = machine_.state().has_acted(event.id);
   if (has_acted) env_.reached("outbox.event_came_again");
   if (!options_.rules.acts(has_acted)) return;
-  (void)keeper_.change(kEffect, encode_effect(event));
+  (void)machine_.change(kEffect, encode_effect(event));
   wire::Effect effect;
   to_wire(event, effect.mutable_event());
   env_.probe(effect);

@@ -2,7 +2,7 @@
 // itself, so that an event that is delivered again is acted on once.
 #pragma once
 
-#include "protocols/outbox/keeper.h"
+#include "protocols/outbox/machine.h"
 #include "protocols/outbox/rules.h"
 #include "protocols/outbox/states.h"
 #include "sim/world/process.h"
@@ -20,7 +20,9 @@ struct ConsumerOptions {
 class Consumer final : public Process {
  public:
   Consumer(Env& env, const ConsumerOptions& options)
-      : env_(env), options_(options), keeper_(env, kConsumer, options.checkpoint_every, kProbes) {}
+      : env_(env),
+        options_(options),
+        machine_(env, kConsumer, machine_options(options.checkpoint_every)) {}
 
   void start() override;
 
@@ -29,7 +31,7 @@ class Consumer final : public Process {
 
   Env& env_;
   ConsumerOptions options_;
-  Keeper<ConsumerState> keeper_;
+  machine::DurableMachine<ConsumerState> machine_;
 };
 
 }  // namespace seedbed::outbox

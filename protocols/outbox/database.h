@@ -3,7 +3,7 @@
 // log, so that a crash leaves all of it or nothing.
 #pragma once
 
-#include "protocols/outbox/keeper.h"
+#include "protocols/outbox/machine.h"
 #include "protocols/outbox/rules.h"
 #include "protocols/outbox/states.h"
 #include "sim/world/process.h"
@@ -13,7 +13,7 @@ namespace seedbed::outbox {
 class Database final : public Process {
  public:
   Database(Env& env, uint64_t checkpoint_every, Rules rules)
-      : env_(env), keeper_(env, kDatabase, checkpoint_every, kProbes), rules_(rules) {}
+      : env_(env), machine_(env, kDatabase, machine_options(checkpoint_every)), rules_(rules) {}
 
   void start() override;
 
@@ -21,7 +21,7 @@ class Database final : public Process {
   Result<wire::Commit::Response> commit(const wire::Commit::Request& request);
 
   Env& env_;
-  Keeper<DatabaseState> keeper_;
+  machine::DurableMachine<DatabaseState> machine_;
   Rules rules_;
 };
 

@@ -162,25 +162,6 @@ class Outbox final : public Checker {
   Parts parts_;
 };
 
-class CheckpointOk final : public Checker {
- public:
-  explicit CheckpointOk(Disks disks) : Checker("CheckpointOK"), disks_(std::move(disks)) {}
-  EventKinds interests() const override {
-    return EventKinds(EventKind::kDurable, EventKind::kStart);
-  }
-  void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    if (disks_->contradiction().empty()) return;
-    violate(event, disks_->contradiction(), {fact(event, "has it on its disk")},
-            {.actual = disks_->contradiction(),
-             .expected = "a checkpoint that holds what the records before it lead to"});
-  }
-  void finish() override { evaluated(disks_->committed().size() + disks_->checkpoints()); }
-
- private:
-  Disks disks_;
-};
-
 class Durability final : public Checker {
  public:
   explicit Durability(Disks disks) : Checker("Durability"), disks_(std::move(disks)) {}
@@ -408,21 +389,11 @@ auto PartDisks::apply(Disk<State>& disk, const storage::RecordView& record) {
   return change;
 }
 
-void PartDisks::note_checkpoint(const std::string& flaw, NodeId node, uint64_t lsn) {
-  ++checkpoints_;
-  if (flaw.empty() || !contradiction_.empty()) return;
-  contradiction_ =
-      fmt::format("the checkpoint of n{} at {} differs from the records that it replaces: {}",
-                  number(node), lsn, flaw);
-}
-
 template <class State, class OnRecord>
 void PartDisks::follow(Disk<State>& disk, const TraceEvent& event, OnRecord on_record) {
-  disk.image.apply(event);
-  disk.log.look(disk.image);
-  if (disk.log.take_restart()) {
+  const auto restart = [&](const std::optional<storage::CheckpointView>& checkpoint) {
     disk.state = State();
-    if (const auto checkpoint = disk.log.checkpoint()) {
+    if (checkpoint) {
       const State& due = disk.replay.behind(checkpoint->lsn);
       const bool same = disk.state.restore(checkpoint->state) && disk.state == due;
       note_checkpoint(same ? "" : storage::checkpoint_flaw(due, checkpoint->state), event.node,
@@ -430,15 +401,14 @@ void PartDisks::follow(Disk<State>& disk, const TraceEvent& event, OnRecord on_r
     }
     changed_.insert(disk.held.begin(), disk.held.end());
     disk.held = ids_in(events_of(disk.state));
-  }
-  while (const auto record = disk.log.next()) {
-    disk.replay.add(*record);
-    const auto change = apply(disk, *record);
-    if (record->lsn <= disk.lsn) continue;
-    disk.lsn = record->lsn;
-    on_record(change, record->payload);
-  }
-  disk.image.settle();
+  };
+  disk.log.follow(event, restart, [&](const storage::RecordView& record) {
+    disk.replay.add(record);
+    const auto change = apply(disk, record);
+    if (record.lsn <= disk.lsn) return;
+    disk.lsn = record.lsn;
+    on_record(change, record.payload);
+  });
 }
 
 void PartDisks::follow(const TraceEvent& event) {
@@ -540,7 +510,8 @@ std::unique_ptr<Checker> make_outbox(Disks disks, const Parts& parts) {
   return std::make_unique<Outbox>(std::move(disks), parts);
 }
 std::unique_ptr<Checker> make_checkpoint_ok(Disks disks) {
-  return std::make_unique<CheckpointOk>(std::move(disks));
+  return std::make_unique<storage::CheckpointOk<PartDisks>>(
+      std::move(disks), [](const PartDisks& view) { return view.committed().size(); });
 }
 std::unique_ptr<Checker> make_durability(Disks disks) {
   return std::make_unique<Durability>(std::move(disks));

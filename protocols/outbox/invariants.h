@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "protocols/outbox/states.h"
-#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_checkpoint_audit.h"
+#include "protocols/parts/storage/invariants_log_view.h"
 #include "protocols/parts/storage/invariants_replay.h"
 #include "sim/check/checker.h"
-#include "sim/check/replicas/durable_image.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::outbox {
@@ -29,10 +29,11 @@ struct Parts {
 };
 
 // What the three disks hold, followed through the `durable` events of a run.
-class PartDisks {
+class PartDisks : public storage::CheckpointAudit {
  public:
   explicit PartDisks(const Parts& parts) : parts_(parts) {}
 
+  static EventKinds interests() { return EventKinds(EventKind::kDurable, EventKind::kStart); }
   // Takes in a `durable` or `start` event; ignores other nodes, and events that it has seen.
   void follow(const TraceEvent& event);
 
@@ -49,7 +50,7 @@ class PartDisks {
   // When it came into the queue, if it still is there.
   std::optional<Fact> queued(const EventId& cause) const;
   // So far that log goes now, by what would be recovered.
-  uint64_t database_end() const { return database_.log.end().lsn; }
+  uint64_t database_end() const { return database_.log.end(); }
   // How often the consumer has acted on an event, whatever its inbox remembers.
   const std::map<EventId, uint64_t>& effects() const { return effects_; }
   // What that amounts to: how many events of each key.
@@ -75,17 +76,11 @@ class PartDisks {
   // Whether the database's disk has ever held the transaction of that event.
   bool was_committed(const Event& event) const;
 
-  // Checkpoints that were compared with the records they stand for.
-  uint64_t checkpoints() const { return checkpoints_; }
-  // A sentence, once one was found that differs.
-  const std::string& contradiction() const { return contradiction_; }
-
  private:
   template <class State>
   struct Disk {
-    explicit Disk(std::string_view directory) : log(std::string(directory)) {}
-    DurableImage image;
-    storage::DurableLog log;
+    explicit Disk(std::string_view directory) : log(directory) {}
+    storage::LogView log;
     State state;
     storage::Replay<State> replay;
     uint64_t lsn = 0;             // of the last record that was counted
@@ -98,7 +93,6 @@ class PartDisks {
   // it.
   template <class State>
   auto apply(Disk<State>& disk, const storage::RecordView& record);
-  void note_checkpoint(const std::string& flaw, NodeId node, uint64_t lsn);
 
   Parts parts_;
   Disk<DatabaseState> database_{kDatabase};
@@ -126,8 +120,6 @@ class PartDisks {
   };
   std::map<std::string, std::vector<Version>> versions_;  // by key, oldest first
   std::map<uint64_t, Event> ever_queued_;                 // by number
-  uint64_t checkpoints_ = 0;
-  std::string contradiction_;
   EventIndex seen_ = kNoEvent;
 };
 

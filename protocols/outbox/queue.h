@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "protocols/outbox/keeper.h"
+#include "protocols/outbox/machine.h"
 #include "protocols/outbox/rules.h"
 #include "protocols/outbox/states.h"
 #include "sim/world/process.h"
@@ -17,7 +17,7 @@ class Queue final : public Process {
  public:
   Queue(Env& env, uint64_t checkpoint_every, Duration redeliver, Rules rules = Rules())
       : env_(env),
-        keeper_(env, kQueue, checkpoint_every, kProbes),
+        machine_(env, kQueue, machine_options(checkpoint_every)),
         redeliver_(redeliver),
         rules_(rules) {}
 
@@ -29,7 +29,7 @@ class Queue final : public Process {
   wire::Pull::Response pull(size_t most);
 
   Env& env_;
-  Keeper<QueueState> keeper_;
+  machine::DurableMachine<QueueState> machine_;
   Duration redeliver_;
   Rules rules_;
   std::set<EventId> waiting_;               // events that it has

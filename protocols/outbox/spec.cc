@@ -13,13 +13,12 @@
 #include "protocols/outbox/invariants.h"
 #include "protocols/outbox/queue.h"
 #include "protocols/outbox/words.h"
-#include "sim/check/linear/linearizability_checker.h"
 #include "sim/check/linear/staleness_checker.h"
-#include "sim/check/model/model.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::outbox {
 namespace {
@@ -151,13 +150,10 @@ std::vector<CheckSpec> checks() {
        [](const Setup& setup) { return make_durability(disks_of(setup)); }},
       {"CheckpointOK", "a checkpoint equals the state that replaying the log before it gives",
        Evidence::kWorld, [](const Setup& setup) { return make_checkpoint_ok(disks_of(setup)); }},
-      {"Linearizable",
-       "linearizability: each operation takes effect at one instant between call and return",
-       Evidence::kClients,
-       [](const Setup& setup) -> Checked {
-         if (options_of(setup).reads() != wire::DATABASE) return nullptr;
-         return std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model());
-       }},
+      standard_check("Linearizable",
+                     [](const Setup& setup, const MakeChecker& make) {
+                       return options_of(setup).reads() == wire::DATABASE ? make() : nullptr;
+                     }),
       {"BoundedStaleness", "an answer from the cache is never older than its staleness bound",
        Evidence::kClients,
        [](const Setup& setup) -> Checked {
@@ -184,20 +180,14 @@ std::vector<CheckSpec> checks() {
          return make_cache_fresh(disks_of(setup), staleness_bound(setup));
        }},
       recovery_check(),
-      {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
-       [](const Setup& setup) {
-         return make_progress(parts_of(setup), setup.clients, setup.liveness_bound);
-       }},
+      standard_check("Progress",
+                     [](const Setup& setup, const MakeChecker&) {
+                       return make_progress(parts_of(setup), setup.clients, setup.liveness_bound);
+                     }),
   };
-  for (CheckSpec& spec : specs) {
-    spec.assumes.push_back(Assumption::kDisksKeep);
-    if (spec.name == "BoundedStaleness" || spec.name == "CacheFresh") {
-      spec.assumes.push_back(Assumption::kClocksAgree);
-    }
-    if (spec.name == "OutboxDrained" || spec.name == "Progress") {
-      spec.assumes.push_back(Assumption::kServersUp);
-    }
-  }
+  add_assumption(specs, Assumption::kDisksKeep);
+  add_assumption(specs, Assumption::kClocksAgree, {"BoundedStaleness", "CacheFresh"});
+  add_assumption(specs, Assumption::kServersUp, {"OutboxDrained", "Progress"});
   return specs;
 }
 

@@ -15,7 +15,7 @@
 
 #include "protocols/outbox/outbox.pb.h"
 #include "protocols/parts/idempotent/store.h"
-#include "protocols/parts/services/field_list.h"
+#include "protocols/parts/machine/field_list.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::outbox {

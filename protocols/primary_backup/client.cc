@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/parts/calls/retries.h"
 #include "protocols/primary_backup/store.h"
 
 namespace seedbed::primary_backup {
@@ -11,9 +12,7 @@ namespace {
 constexpr Site kFirst("primary_backup.client.first_replica", ChoiceClass::kAmbient);
 constexpr Site kAny("primary_backup.client.any_replica", ChoiceClass::kAmbient);
 constexpr Site kAgain("primary_backup.client.asks_the_silent", ChoiceClass::kAmbient);
-// Between two replicas that are not primary, and how long one is waited for.
-constexpr Duration kPause = 10ms;
-constexpr Duration kAnswerTime = 200ms;
+constexpr calls::Policy kRetryPolicy{.attempt_timeout = 200ms, .pause = 10ms};
 
 Command command_of(const Operation& what) {
   Command command;
@@ -47,11 +46,12 @@ Response response_to(const wire::Write::Response& answer) {
 PrimaryBackupClient::PrimaryBackupClient(Env& env, std::vector<NodeId> replicas, Duration timeout,
                                          wire::Reads reads)
     : env_(env),
-      replicas_(std::move(replicas)),
       timeout_(timeout),
       reads_(reads),
-      asked_(env.random(kFirst, replicas_.size())),
-      silent_(replicas_.size()) {}
+      asked_(std::move(replicas)),
+      silent_(asked_.size()) {
+  asked_.presume(env.random(kFirst, asked_.size()));
+}
 
 Response PrimaryBackupClient::attempt(const Operation& what, uint64_t operation) {
   if (what.function == kGet) return read(what.key);
@@ -64,15 +64,14 @@ Response PrimaryBackupClient::write(const Operation& what, uint64_t operation) {
   command.sequence = operation;
   wire::Write::Request request;
   request.set_command(encode(command));
-  const NodeTime deadline = env_.now() + timeout_;
-  for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    const auto answer = env_.call<wire::Write>(replica(), request, std::min(left, kAnswerTime));
+  for (calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_); retries.next();) {
+    const auto answer = env_.call<wire::Write>(asked_.server(), request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       token_ = std::max(token_, answer->index());
       return response_to(*answer);
     }
     const bool wait = answer && answer->reply() == wire::REPLY_NOT_NOW;
-    if (wait || !look_elsewhere(answer ? answer->primary() : 0)) env_.sleep(kPause);
+    if (wait || !asked_.redirect(NodeId{answer ? answer->primary() : 0})) retries.back_off();
   }
   return Response::info("no answer in time");
 }
@@ -82,36 +81,25 @@ Response PrimaryBackupClient::read(const std::string& key) {
   request.set_key(key);
   request.set_by(reads_);
   request.set_token(reads_ == wire::TOKEN ? token_ : 0);
-  const NodeTime deadline = env_.now() + timeout_;
-  for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    if (reads_ != wire::PRIMARY) asked_ = any();
-    const auto answer = env_.call<wire::Read>(replica(), request, std::min(left, kAnswerTime));
+  for (calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_); retries.next();) {
+    if (reads_ != wire::PRIMARY) asked_.presume(any());
+    const auto answer = env_.call<wire::Read>(asked_.server(), request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       token_ = std::max(token_, answer->index());
       return answer->found() ? Response::found(answer->value()) : Response::absent();
     }
-    if (!answer) silent_ = asked_;
+    if (!answer) silent_ = asked_.index();
     const bool wait = answer && answer->reply() == wire::REPLY_NOT_NOW;
-    if (wait || !look_elsewhere(answer ? answer->primary() : 0)) env_.sleep(kPause);
+    if (wait || !asked_.redirect(NodeId{answer ? answer->primary() : 0})) retries.back_off();
   }
   return Response::info("no answer in time");
 }
 
 size_t PrimaryBackupClient::any() {
   constexpr uint64_t kSeldom = 8;
-  const size_t one = env_.random(kAny, replicas_.size());
+  const size_t one = env_.random(kAny, asked_.size());
   if (one != silent_ || env_.random(kAgain, kSeldom) == 0) return one;
-  return (one + 1) % replicas_.size();
-}
-
-bool PrimaryBackupClient::look_elsewhere(uint32_t hint) {
-  const auto known = std::find(replicas_.begin(), replicas_.end(), NodeId{hint});
-  if (known != replicas_.end() && *known != replica()) {
-    asked_ = static_cast<size_t>(known - replicas_.begin());
-    return true;
-  }
-  asked_ = (asked_ + 1) % replicas_.size();
-  return false;
+  return (one + 1) % asked_.size();
 }
 
 }  // namespace seedbed::primary_backup

@@ -11,6 +11,7 @@
 
 #include <vector>
 
+#include "protocols/parts/calls/leader.h"
 #include "protocols/primary_backup/primary_backup.pb.h"
 #include "sim/workload/client.h"
 #include "sim/world/env.h"
@@ -28,17 +29,13 @@ class PrimaryBackupClient final : public Client {
  private:
   Response write(const Operation& what, uint64_t operation);
   Response read(const std::string& key);
-  NodeId replica() const { return replicas_[asked_]; }
   // One of them by chance; seldom the one that was silent when it was asked last.
   size_t any();
-  // True if the hint names a replica that has not just been asked.
-  bool look_elsewhere(uint32_t hint);
 
   Env& env_;
-  std::vector<NodeId> replicas_;
   Duration timeout_;
   wire::Reads reads_;
-  size_t asked_;
+  calls::PresumedLeader asked_;
   uint64_t token_ = 0;
   size_t silent_;  // no replica's, if all have answered
 };

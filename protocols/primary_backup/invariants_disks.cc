@@ -55,19 +55,17 @@ void ReplicaDisks::follow(const TraceEvent& event) {
                                   [&](const Disk& disk) { return disk.node == event.node; });
   if (place == disks_.end()) return;
   Disk& disk = *place;
-  disk.image.apply(event);
-  disk.log.look(disk.image);
-  if (disk.log.take_restart()) begin_anew(disk);
-  while (const auto bytes = disk.log.next()) {
-    if (const auto record = decode_record(bytes->type, bytes->payload)) take(disk, *record);
-  }
-  disk.image.settle();
+  disk.log.follow(
+      event, [&](const auto& checkpoint) { begin_anew(disk, checkpoint); },
+      [&](const storage::RecordView& bytes) {
+        if (const auto record = decode_record(bytes.type, bytes.payload)) take(disk, *record);
+      });
 }
 
-void ReplicaDisks::begin_anew(Disk& disk) {
+void ReplicaDisks::begin_anew(Disk& disk,
+                              const std::optional<storage::CheckpointView>& checkpoint) {
   disk.promised = Epoch{};
   disk.history.clear();
-  const auto checkpoint = disk.log.checkpoint();
   if (!checkpoint) return;
   const std::optional<Image> image = decode_image(checkpoint->state);
   if (!image) return;
@@ -126,7 +124,7 @@ std::string ReplicaDisks::in_words(const LogEntry& entry) {
 std::string ReplicaDisks::in_words(NodeId node, const EntryId& id) const {
   const storage::FileNames names{std::string(kDirectory)};
   const Disk* disk = find(node);
-  for (const auto& bytes : storage::find_log(disk->image, names).records) {
+  for (const auto& bytes : storage::find_log(disk->log.image(), names).records) {
     const std::optional<Record> record = decode_record(bytes.type, bytes.payload);
     const auto* entry = record ? std::get_if<LogEntry>(&*record) : nullptr;
     if (entry != nullptr && entry->id == id) return in_words(*entry);

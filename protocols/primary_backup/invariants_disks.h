@@ -12,10 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_log_view.h"
 #include "protocols/primary_backup/records.h"
 #include "sim/check/checker.h"
-#include "sim/check/replicas/durable_image.h"
 #include "sim/core/event.h"
 #include "sim/core/hash_map.h"
 
@@ -82,8 +81,7 @@ class ReplicaDisks {
  private:
   struct Disk {
     NodeId node{};
-    DurableImage image;
-    storage::DurableLog log{std::string(kDirectory)};
+    storage::LogView log{kDirectory};
     Epoch promised{};
     std::vector<Epoch> history;  // of the entry at each index
     StateOnDisk state;
@@ -101,7 +99,7 @@ class ReplicaDisks {
   static bool has(const Disk& disk, const EntryId& id);
   static std::string in_words(const LogEntry& entry);
   std::string in_words(NodeId node, const EntryId& id) const;
-  void begin_anew(Disk& disk);
+  void begin_anew(Disk& disk, const std::optional<storage::CheckpointView>& checkpoint);
   void take(Disk& disk, const Record& record);
   void add(Disk& disk, const LogEntry& entry);
   void restore(Disk& disk, const EntryId& id, std::string_view data);

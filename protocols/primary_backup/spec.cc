@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 
 #include "protocols/primary_backup/client.h"
@@ -12,13 +11,12 @@
 #include "protocols/primary_backup/spec_options.h"
 #include "protocols/primary_backup/words.h"
 #include "protocols/raft/server/replica.h"
-#include "sim/check/linear/linearizability_checker.h"
-#include "sim/check/model/model.h"
+#include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/convergence.h"
-#include "sim/check/replicas/progress.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::primary_backup {
 namespace {
@@ -66,6 +64,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   if (is_authority(setup, env.self())) {
     raft::ReplicaOptions authority;
     authority.config.voters = servers_of(setup, true);
+    authority.rules = raft::group_rules(setup);
     return std::make_unique<raft::Replica>(env, std::move(authority));
   }
   ReplicaOptions replica;
@@ -131,6 +130,8 @@ bool needs_server(const Setup& setup, NodeId server) {
   return servers_of(setup, is_authority(setup, server)).size() == 1;
 }
 
+raft::Groups authority_of(const Setup& setup) { return {.members = {servers_of(setup, true)}}; }
+
 std::vector<CheckSpec> checks_of_replicas() {
   return {
       {"Coherent",
@@ -179,13 +180,11 @@ std::vector<CheckSpec> checks() {
        Evidence::kWorld, [](const Setup& setup) { return make_applied_atomic(disks_of(setup)); }},
       {"ExactlyOnce", "an operation is executed at most once, however often it is retried",
        Evidence::kWorld, [](const Setup& setup) { return make_exactly_once(keeps_all(setup)); }},
-      {"Linearizable",
-       "linearizability: each operation takes effect at one instant between call and return",
-       Evidence::kClients,
-       [](const Setup& setup) -> Checked {
-         if (!keeps_all(setup) || !reads_are(setup, wire::PRIMARY)) return nullptr;
-         return std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model());
-       }},
+      standard_check("Linearizable",
+                     [](const Setup& setup, const MakeChecker& make) {
+                       return keeps_all(setup) && reads_are(setup, wire::PRIMARY) ? make()
+                                                                                  : nullptr;
+                     }),
       {"ReadsYourWrites", "read your writes and monotonic reads: a client never goes back in time",
        Evidence::kClients,
        [](const Setup& setup) -> Checked {
@@ -201,21 +200,13 @@ std::vector<CheckSpec> checks() {
          return make_bounded_staleness(ms(bound) +
                                        ms(bound) * options_of(setup).drift_ppm() / 1'000'000);
        }},
-      {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
-       [](const Setup& setup) {
-         return std::make_unique<ProgressChecker>("Progress", setup.clients, setup.liveness_bound);
-       }},
+      standard_check("Progress"),
   };
-  std::vector<CheckSpec> more = checks_of_replicas();
-  std::move(more.begin(), more.end(), std::back_inserter(specs));
-  for (CheckSpec& spec : specs) {
-    spec.assumes.push_back(Assumption::kDisksKeep);
-    if (spec.name == "Linearizable" || spec.name == "BoundedStaleness" ||
-        spec.name == "LeaseExclusion") {
-      spec.assumes.push_back(Assumption::kClocksAgree);
-    }
-    if (spec.name == "Progress") spec.assumes.push_back(Assumption::kServersUp);
-  }
+  specs = join_checks({specs, checks_of_replicas(), raft::store_checks(authority_of)});
+  add_assumption(specs, Assumption::kDisksKeep);
+  add_assumption(specs, Assumption::kClocksAgree,
+                 {"Linearizable", "BoundedStaleness", "LeaseExclusion"});
+  add_assumption(specs, Assumption::kServersUp, {"Progress"});
   return specs;
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 
 #include "protocols/raft/checks/coverage.h"
 #include "protocols/raft/checks/divergence.h"
@@ -17,13 +16,11 @@
 #include "protocols/raft/spec_options.h"
 #include "protocols/raft/spec_transactions.h"
 #include "protocols/raft/words.h"
-#include "sim/check/linear/linearizability_checker.h"
-#include "sim/check/model/model.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/coherence.h"
-#include "sim/check/workloads/lists.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::raft {
 namespace {
@@ -345,20 +342,8 @@ std::vector<CheckSpec> checks_of_the_machine() {
              disks_of(setup), founders(setup),
              is_optimistic(setup) ? Numbering::kCommands : Numbering::kOperations);
        }},
-      {"Linearizable",
-       "linearizability: each operation takes effect at one instant between call and return",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return has_transactions(setup)
-                    ? nullptr
-                    : std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model());
-       }},
-      {"Lists",
-       "every read of a list shows the same order of appends: all that succeeded, none that failed",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return setup.workload == "list_append" ? std::make_unique<ListsChecker>("Lists") : nullptr;
-       }},
+      standard_check("Linearizable"),
+      standard_check("Lists"),
       {"ReplicasAgree", "once the faults are over, all servers converge to the same state",
        Evidence::kWorld,
        [](const Setup& setup) {
@@ -366,8 +351,10 @@ std::vector<CheckSpec> checks_of_the_machine() {
          const bool stability = setup.options_as<wire::Options>().judge_stability();
          return stability ? nullptr : make_replicas_agree(founders(setup), time_to_apply(setup));
        }},
-      {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
-       [](const Setup& setup) { return make_progress(liveness_options(setup), disks_of(setup)); }},
+      standard_check("Progress",
+                     [](const Setup& setup, const MakeChecker&) {
+                       return make_progress(liveness_options(setup), disks_of(setup));
+                     }),
       {"StableLeader",
        "once the faults are over, one leader is elected and stays, and replicates its log to all "
        "whom it reaches",
@@ -411,19 +398,17 @@ void require_peers(std::vector<CheckSpec>& specs) {
   for (CheckSpec& spec : specs) {
     if (std::find(kNeedPeers.begin(), kNeedPeers.end(), spec.name) == kNeedPeers.end()) continue;
     spec.make = [make = std::move(spec.make)](const Setup& setup) {
-      const bool alone = setup.scenario != nullptr && setup.scenario->servers() == 1;
+      const bool alone =
+          setup.scenario != nullptr ? setup.scenario->servers() == 1 : setup.servers.size() == 1;
       return alone ? nullptr : make(setup);
     };
   }
 }
 
 std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = checks_of_the_log();
-  for (std::vector<CheckSpec> more : {checks_of_members_and_queries(), checks_of_the_machine(),
-                                      checks_of_transactions(), checks_of_state()}) {
-    specs.insert(specs.end(), std::make_move_iterator(more.begin()),
-                 std::make_move_iterator(more.end()));
-  }
+  std::vector<CheckSpec> specs =
+      join_checks({checks_of_the_log(), checks_of_members_and_queries(), checks_of_the_machine(),
+                   checks_of_transactions(), checks_of_state()});
   rest_on_assumptions(specs);
   require_peers(specs);
   return specs;

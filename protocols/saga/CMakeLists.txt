@@ -1,3 +1,3 @@
 seedbed_library(saga
   DEPENDS seedbed::core seedbed::world seedbed::trace seedbed::history seedbed::check seedbed::run
-          seedbed::storage seedbed::services seedbed::journal seedbed::raft)
+          seedbed::storage seedbed::services seedbed::shop seedbed::replicated seedbed::raft)

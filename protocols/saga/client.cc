@@ -1,9 +1,7 @@
 #include "protocols/saga/client.h"
 
-#include <algorithm>
-
 #include "protocols/parts/services/calls.h"
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
 #include "sim/history/purchases.h"
 
 namespace seedbed::saga {
@@ -23,15 +21,13 @@ wire::Order::Response Customer::settle(uint64_t operation, const std::string& in
   request.mutable_saga()->set_number(operation);
   request.set_input(input);
   const NodeTime begun = env_.now();
-  services::Pauses pauses(env_, kJitter);
-  for (Duration left = timeout_; left > Duration::zero(); left = begun + timeout_ - env_.now()) {
+  calls::Retries retries(env_, services::retry_policy(kJitter, kAnswerTime), begun + timeout_);
+  for (; retries.next(); retries.back_off()) {
     request.set_cancel(in_haste && env_.now() >= begun + kHaste);
-    const size_t believed = leader_;
-    const auto answer =
-        env_.call<wire::Order>(orchestrators_[believed], request, std::min(left, kAnswerTime));
+    const NodeId asked = leader_.server();
+    const auto answer = env_.call<wire::Order>(asked, request, retries.timeout());
     if (answer && answer->fate() != wire::FATE_OPEN) return *answer;
-    if (!answer && leader_ == believed) leader_ = (believed + 1) % orchestrators_.size();
-    pauses.wait();
+    if (!answer) leader_.abandon(asked);
   }
   return {};
 }

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/calls/leader.h"
 #include "protocols/saga/saga.pb.h"
 #include "sim/workload/client.h"
 #include "sim/world/env.h"
@@ -15,7 +16,7 @@ namespace seedbed::saga {
 class Customer {
  public:
   Customer(Env& env, std::vector<NodeId> orchestrators, Duration timeout)
-      : env_(env), orchestrators_(std::move(orchestrators)), timeout_(timeout) {}
+      : env_(env), leader_(std::move(orchestrators)), timeout_(timeout) {}
 
   // Blocks. Starts the saga `operation` with `input`, and returns its outcome, or FATE_OPEN after
   // the timeout. With `in_haste`, cancels the saga if it is not decided soon.
@@ -23,9 +24,8 @@ class Customer {
 
  private:
   Env& env_;
-  std::vector<NodeId> orchestrators_;
+  calls::PresumedLeader leader_;
   Duration timeout_;
-  size_t leader_ = 0;  // index of the presumed leader
 };
 
 class SagaClient final : public Client {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/shop/places.h"
 #include "protocols/saga/client.h"
-#include "protocols/saga/places.h"
 #include "sim/workload/client.h"
 #include "sim/world/env.h"
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 #include "protocols/saga/mutants.h"
 
 namespace seedbed::saga {

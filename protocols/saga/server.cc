@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/parts/journal/checkpoints.h"
 #include "protocols/parts/services/calls.h"
 #include "sim/world/state_fields.h"
 
@@ -19,65 +18,47 @@ constexpr Site kImpatient("saga.impatient", ChoiceClass::kFault);
 // The longest time that a client's request waits for an outcome. The client then retries.
 constexpr Duration kHold = 80ms;
 
-std::vector<Record> decode(const std::vector<journal::JournalRecord>& records, bool& whole) {
-  std::vector<Record> decoded;
-  for (const journal::JournalRecord& bytes : records) {
-    const std::optional<Record> record = decode_record(bytes.type, bytes.bytes);
-    whole = whole && record.has_value();
-    if (record) decoded.push_back(*record);
-  }
-  return decoded;
-}
-
 }  // namespace
 
 Server::Server(Env& env, ServerOptions options, std::unique_ptr<journal::Journal> journal)
     : env_(env),
       options_(std::move(options)),
-      journal_(std::move(journal)),
-      orchestrator_(options_.definition, options_.rules),
-      changed_(env.scheduler()) {}
+      log_(env, std::move(journal),
+           {.checkpoint_every = options_.checkpoint_every,
+            .refused = ProbeName("saga.refused_to_start")}),
+      orchestrator_(options_.definition, options_.rules) {}
 
 void Server::start() {
-  const Result<journal::JournalContents> contents = journal_->recover();
-  if (!contents && contents.error() != Error::kCorrupt) env_.fail_stop("the disk failed");
-  bool whole = contents.ok();
-  if (whole) {
-    const std::vector<Record> records = decode(contents->records, whole);
-    whole = whole && orchestrator_.recover(contents->checkpoint, records);
-  }
-  if (!whole) {
-    env_.reached("saga.refused_to_start");
-    return;
-  }
-  position_ = journal_->end();
-  if (options_.reports_state) report_state();
+  if (!log_.recover([this](const auto& contents) { return rebuild(contents); })) return;
+  if (options_.reports_state) log_.report_state([this](StateFields& fields) { describe(fields); });
   if (!orchestrator_.open().empty()) env_.reached("saga.resumed");
   for (const auto& [id, saga] : orchestrator_.open()) {
     if (!options_.rules.restarts_deadlines()) break;
     env_.spawn("deadline", [this, id = id] { watch_deadline(id); });
   }
-  carry_out(orchestrator_.take_over(journal_->life()));
-  journal_->await(journal_->end());
+  carry_out(orchestrator_.take_over(log_.life()));
+  log_.await();
   wire::Leads leads;
   leads.set_token(orchestrator_.token());
   env_.probe(leads);
   env_.serve<wire::Order>(
       [this](NodeId, const wire::Order::Request& request) { return on_order(request); });
-  env_.spawn("checkpoint", [this] {
-    journal::keep_checkpointing(env_, *journal_, changed_, options_.checkpoint_every,
-                                [this] { return orchestrator_.bytes(); });
-  });
+  log_.start_checkpoints(0, [this] { return orchestrator_.bytes(); });
 }
 
-void Server::report_state() {
-  const DescribeState describe = [this](StateFields& fields) {
-    fields.at("saga log", position_);
-    for (auto& [name, value] : orchestrator_.fields())
-      fields.add(std::move(name), std::move(value));
-  };
-  env_.report_state(StateOrigin::kRecovered, describe);
-  env_.report_state_at_crash(describe);
+bool Server::rebuild(const journal::JournalContents& contents) {
+  std::vector<Record> records;
+  for (const journal::JournalRecord& bytes : contents.records) {
+    std::optional<Record> record = decode_record(bytes.type, bytes.bytes);
+    if (!record) return false;
+    records.push_back(*std::move(record));
+  }
+  return orchestrator_.recover(contents.checkpoint, records);
+}
+
+void Server::describe(StateFields& fields) const {
+  fields.at("saga log", log_.applied());
+  for (auto& [name, value] : orchestrator_.fields()) fields.add(std::move(name), std::move(value));
 }
 
 void Server::operate(std::string_view order, NodeId /*about*/) {
@@ -106,10 +87,10 @@ Result<wire::Order::Response> Server::on_order(const wire::Order::Request& reque
   const NodeTime until = env_.now() + kHold;
   while (orchestrator_.outcome(id).fate == Fate::kOpen && env_.now() < until) {
     // With clock drift, the remaining time may round to zero, so stop at the first timeout.
-    if (!changed_.wait_for(until - env_.now())) break;
+    if (!log_.changed().wait_for(until - env_.now())) break;
   }
   const Outcome outcome = orchestrator_.outcome(id);
-  if (options_.rules.tells_late()) journal_->await(journal_->end());
+  if (options_.rules.tells_late()) log_.await();
   wire::Order::Response response;
   *response.mutable_saga() = request.saga();
   response.set_fate(static_cast<wire::Fate>(outcome.fate));
@@ -132,12 +113,10 @@ void Server::carry_out(const Effects& effects) {
   for (const Record& record : effects.records) {
     records.push_back({.type = static_cast<uint8_t>(record.kind), .bytes = encode(record)});
   }
-  position_ += records.size();
-  if (!records.empty()) (void)journal_->append(std::move(records));
-  changed_.notify_all();
+  log_.append(std::move(records));
   for (const Ask& one : effects.asks) {
-    env_.spawn("ask", [this, one, place = journal_->end()] {
-      if (options_.rules.logs_first()) journal_->await(place);
+    env_.spawn("ask", [this, one, place = log_.end()] {
+      if (options_.rules.logs_first()) log_.await(place);
       ask(one);
     });
   }

@@ -14,10 +14,10 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/parts/journal/journal.h"
+#include "protocols/parts/machine/machine_log.h"
 #include "protocols/parts/services/service.h"
+#include "protocols/parts/shop/definition.h"
 #include "protocols/saga/core/orchestrator.h"
-#include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/saga.pb.h"
 #include "sim/world/process.h"
@@ -63,14 +63,13 @@ class Server final : public Process {
   bool take_in(const Ask& ask, const Result<services::wire::Perform::Response>& response);
   // Blocks until the deadline of the saga `id`, and then aborts the saga if that is still possible.
   void watch_deadline(const SagaId& id);
-  void report_state();
+  bool rebuild(const journal::JournalContents& contents);
+  void describe(StateFields& fields) const;
 
   Env& env_;
   ServerOptions options_;
-  std::unique_ptr<journal::Journal> journal_;
+  machine::MachineLog log_;
   Orchestrator orchestrator_;
-  Signal changed_;
-  journal::Place position_ = 0;  // of the last record that orchestrator_ has applied
 };
 
 }  // namespace seedbed::saga

@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-#include "protocols/saga/places.h"
+#include "protocols/parts/shop/places.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::saga {

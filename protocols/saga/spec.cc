@@ -6,10 +6,10 @@
 #include <functional>
 #include <utility>
 
+#include "protocols/parts/shop/business.h"
+#include "protocols/parts/shop/provider.h"
+#include "protocols/parts/shop/shop_places.h"
 #include "protocols/saga/client.h"
-#include "protocols/saga/shop/business.h"
-#include "protocols/saga/shop/places.h"
-#include "protocols/saga/shop/provider.h"
 #include "protocols/saga/spans.h"
 #include "protocols/saga/spec_bank.h"
 #include "protocols/saga/spec_parts.h"

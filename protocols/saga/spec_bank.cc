@@ -11,7 +11,7 @@
 #include "protocols/saga/client_bank.h"
 #include "protocols/saga/spec_parts.h"
 #include "protocols/saga/spec_servers.h"
-#include "sim/check/workloads/bank.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::saga {
 namespace {
@@ -39,20 +39,11 @@ std::unique_ptr<Checker> make_books_of_branches(const Setup& setup) {
   });
 }
 
-template <class T>
-CheckSpec seen_by_clients(std::string_view name, std::string promise,
-                          decltype(&make_sum_excused) excused) {
-  return {std::string(name), std::move(promise), Evidence::kClients,
-          [name, excused](const Setup& setup) {
-            return excused(std::make_unique<T>(std::string(name)), transfers_of(setup));
-          }};
-}
-
-// For a check whose accounts are all at one branch, so that money in transit excuses nothing.
-template <class T>
-CheckSpec within_one_branch(std::string_view name, std::string promise) {
-  return {std::string(name), std::move(promise), Evidence::kClients,
-          [name](const Setup&) { return std::make_unique<T>(std::string(name)); }};
+// Money in transit between two branches excuses some findings of these checks.
+CheckSpec excused_in_transit(std::string_view name, decltype(&make_sum_excused) excuse) {
+  return standard_check(name, [excuse](const Setup& setup, const MakeChecker& make) {
+    return excuse(make(), transfers_of(setup));
+  });
 }
 
 }  // namespace
@@ -81,19 +72,13 @@ std::vector<CheckSpec> checks_of_bank() {
       {"BalancesCurrent", "a balance that a client reads is the balance at some time of that read",
        Evidence::kWorld,
        [](const Setup& setup) { return make_balances_current(transfers_of(setup)); }},
-      seen_by_clients<ConservationChecker>(
-          "Conservation",
-          "the sum of all balances never changes, whenever all accounts are read together",
-          make_sum_excused),
-      within_one_branch<NoNegativeChecker>("NoNegative", "no account is overdrawn"),
-      within_one_branch<BackingChecker>(
-          "Backing", "two accounts that cover for each other are never overdrawn in sum"),
-      seen_by_clients<PaidOnceChecker>("PaidOnce",
-                                       "cash that a machine paid out is debited exactly once",
-                                       make_isolation_excused),
+      excused_in_transit("Conservation", make_sum_excused),
+      // The accounts of these two checks are at one branch.
+      standard_check("NoNegative"),
+      standard_check("Backing"),
+      excused_in_transit("PaidOnce", make_isolation_excused),
       {"Covered", "a transfer is refused if and only if its accounts hold too little",
        Evidence::kWorld, [](const Setup& setup) { return make_covered(transfers_of(setup)); }},
-
   };
 }
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "protocols/saga/places.h"
+#include "protocols/parts/shop/places.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::saga {

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/shop/places.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/client.h"
-#include "protocols/saga/places.h"
 #include "protocols/saga/spec_parts.h"
 #include "protocols/saga/spec_servers.h"
 #include "sim/core/check.h"

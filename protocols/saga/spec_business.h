@@ -23,9 +23,9 @@
 #include <string>
 
 #include "protocols/parts/services/desk.h"
-#include "protocols/saga/definition.h"
-#include "protocols/saga/shop/business.h"
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/business.h"
+#include "protocols/parts/shop/definition.h"
+#include "protocols/parts/shop/order.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::saga {

@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "protocols/parts/journal/disk_journal.h"
-#include "protocols/parts/journal/group_server.h"
+#include "protocols/parts/replicated/placement.h"
 #include "protocols/parts/services/rules.h"
 #include "protocols/parts/services/service.h"
 #include "protocols/parts/services/spec_probes.h"
+#include "protocols/raft/spec_group.h"
 #include "protocols/saga/checks/timers.h"
 #include "protocols/saga/rules.h"
 #include "protocols/saga/spec_parts.h"
@@ -16,6 +16,7 @@
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::saga {
 namespace {
@@ -102,7 +103,6 @@ Mutant mutant_of(const Setup& setup) { return find_mutant(setup.mutant).value_or
 
 std::unique_ptr<Process> make_orchestrator(Env& env, const Setup& setup, const Places& places,
                                            const Definition& saga, const Who& who) {
-  constexpr uint64_t kSegment = 16 << 10;
   const wire::Options& options = options_of(setup);
   const ServerOptions server{.definition = saga,
                              .services = places.services,
@@ -112,19 +112,12 @@ std::unique_ptr<Process> make_orchestrator(Env& env, const Setup& setup, const P
                              .checkpoint_every = static_cast<uint64_t>(options.checkpoint_every()),
                              .rules = Rules(mutant_of(setup)),
                              .reports_state = places.orchestrators.size() == 1};
-  if (places.orchestrators.size() == 1) {
-    return std::make_unique<Server>(env, server,
-                                    std::make_unique<journal::DiskJournal>(env, kSegment));
-  }
-  raft::GroupOptions group;
-  group.config.voters = places.orchestrators;
-  group.config.election_timeout = ms(options.election_timeout_ms());
-  group.config.heartbeat_interval = ms(options.election_timeout_ms()) / 3;
+  raft::GroupOptions group =
+      raft::group_options(setup, places.orchestrators, ms(options.election_timeout_ms()));
   group.snapshot_entries = static_cast<uint64_t>(options.snapshot_entries());
-  return std::make_unique<journal::GroupServer>(
-      env, std::move(group), [&env, server](std::unique_ptr<journal::Journal> journal) {
-        return std::make_unique<Server>(env, server, std::move(journal));
-      });
+  return replicated::place(env, std::move(group), [&env, server](auto journal) {
+    return std::make_unique<Server>(env, server, std::move(journal));
+  });
 }
 
 std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Actions actions,
@@ -199,8 +192,13 @@ std::vector<CheckSpec> checks_of_servers(const DisksOf& disks_of) {
                      return make_escalation(disks_of(setup), clocks_of(setup),
                                             ms(options_of(setup).operator_after_ms()));
                    }});
-  specs.push_back(recovery_check());
-  return specs;
+  const auto groups_of = [=](const Setup& setup) {
+    raft::Groups groups{.election_timeout = ms(options_of(setup).election_timeout_ms())};
+    const std::vector<NodeId>& orchestrators = disks_of(setup)->places().orchestrators;
+    if (orchestrators.size() > 1) groups.members.push_back(orchestrators);
+    return groups;
+  };
+  return join_checks({specs, {recovery_check()}, raft::group_checks(groups_of)});
 }
 
 }  // namespace seedbed::saga

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "protocols/parts/services/desk.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
+#include "protocols/parts/shop/places.h"
 #include "protocols/saga/mutants.h"
-#include "protocols/saga/places.h"
 #include "protocols/saga/saga.pb.h"
 #include "protocols/saga/server.h"
 #include "protocols/saga/spec_parts.h"
@@ -40,7 +40,8 @@ ProtocolSpec orchestrated(std::string name, std::string summary);
 void assign_roles(ProtocolSpec& spec, const std::function<Places(const Setup& setup)>& places_for,
                   const std::function<size_t(const Setup& setup)>& services);
 
-// SameAnswer, AnswerLogged, TimeoutsFire, Escalation and Recovered.
+// SameAnswer, AnswerLogged, TimeoutsFire, Escalation, Recovered, and Raft's checks of the
+// orchestrators' group.
 std::vector<CheckSpec> checks_of_servers(const DisksOf& disks_of);
 
 }  // namespace seedbed::saga

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "protocols/parts/services/words.h"
-#include "protocols/saga/core/records.h"
+#include "protocols/parts/shop/records.h"
 #include "protocols/saga/saga.pb.h"
 #include "sim/check/payload.h"
 

@@ -2,14 +2,13 @@
 // left.
 #pragma once
 
-#include <algorithm>
-
+#include "protocols/parts/calls/retries.h"
 #include "protocols/two_phase_commit/directory.h"
 #include "sim/world/env.h"
 
 namespace seedbed::two_phase_commit {
 
-inline constexpr NodeTime kNoDeadline = NodeTime::max();
+using calls::kNoDeadline;
 // For one attempt.
 inline constexpr Duration kAnswerTime = 120ms;
 
@@ -19,16 +18,16 @@ inline constexpr Duration kAnswerTime = 120ms;
 template <class Rpc, class MakeRequest>
 Result<typename Rpc::Response> call_until(Env& env, Directory& directory, const Site& jitter,
                                           NodeId to, NodeTime deadline, MakeRequest make_request) {
-  constexpr Duration kShortest = 10ms;
-  constexpr Duration kLongest = 400ms;
-  for (Duration pause = kShortest;; pause = std::min(pause * 2, kLongest)) {
-    const Duration left = deadline - env.now();
-    if (left <= Duration::zero()) return Error::kTimeout;
-    auto answer = directory.call<Rpc>(to, make_request(), std::min(left, kAnswerTime));
-    if (answer) return answer;
-    const auto longest = static_cast<uint64_t>(pause.count());
-    env.sleep(Duration(static_cast<int64_t>(env.random(jitter, longest)) + 1));
-  }
+  const calls::Policy policy{.attempt_timeout = kAnswerTime,
+                             .pause = 1ns,
+                             .jitter = 10ms,
+                             .longest_jitter = 400ms,
+                             .site = &jitter};
+  auto answer = calls::retry(env, policy, deadline, [&](Duration timeout) {
+    return directory.call<Rpc>(to, make_request(), timeout);
+  });
+  if (!answer) return Error::kTimeout;
+  return answer;
 }
 
 }  // namespace seedbed::two_phase_commit

@@ -12,7 +12,8 @@ namespace {
 
 constexpr Site kFirst("two_phase_commit.client.first_coordinator", ChoiceClass::kAmbient);
 constexpr Site kPause("two_phase_commit.client.pause", ChoiceClass::kAmbient);
-constexpr uint64_t kLongestPause = 20'000'000;  // nanoseconds, between two transactions
+constexpr calls::Policy kRetryPolicy{
+    .attempt_timeout = kAnswerTime, .jitter = 20ms, .site = &kPause};
 
 // What the operation does, if that is known beforehand; else nothing.
 std::optional<std::vector<Step>> steps_of(const Operation& what) {
@@ -95,7 +96,7 @@ Response TwoPhaseCommitClient::attempt(const Operation& what, uint64_t operation
   const NodeTime deadline = env_.now() + 2 * timeout_;
   int64_t begun = 0;
   const auto steps = steps_of(what);
-  for (;;) {
+  for (calls::Retries retries(env_, kRetryPolicy);; retries.back_off()) {
     const auto named = begin(begun, deadline);
     if (!named) return Response::fail("no coordinator");
     begun = named->begun();
@@ -108,7 +109,6 @@ Response TwoPhaseCommitClient::attempt(const Operation& what, uint64_t operation
       return Response::info("no answer in time");
     }
     if (over) return Response::fail("aborted");
-    env_.sleep(Duration(static_cast<int64_t>(env_.random(kPause, kLongestPause))));
   }
 }
 
@@ -153,15 +153,12 @@ TwoPhaseCommitClient::Ended TwoPhaseCommitClient::run_in_rounds(
 Result<wire::Begin::Response> TwoPhaseCommitClient::begin(int64_t begun, NodeTime deadline) {
   wire::Begin::Request request;
   request.set_begun(begun);
-  for (;;) {
+  for (calls::Retries retries(env_, kRetryPolicy, deadline);; retries.back_off()) {
     request.set_attempt(++attempts_);
-    const Duration left = deadline - env_.now();
-    if (left <= Duration::zero()) return Error::kTimeout;
-    auto answer =
-        directory_.call<wire::Begin>(coordinators()[asked_], request, std::min(left, kAnswerTime));
+    if (!retries.next()) return Error::kTimeout;
+    auto answer = directory_.call<wire::Begin>(coordinators()[asked_], request, retries.timeout());
     if (answer) return answer;
     asked_ = (asked_ + 1) % coordinators().size();
-    env_.sleep(Duration(static_cast<int64_t>(env_.random(kPause, kLongestPause))));
   }
 }
 

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/parts/journal/checkpoints.h"
+#include "protocols/parts/calls/quorum.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/description.h"
@@ -25,13 +25,6 @@ constexpr Duration kOpen = 2s;
 
 }  // namespace
 
-struct Coordinator::Ballot {
-  Ballot(Scheduler& scheduler, size_t voters) : waiting(voters), changed(scheduler) {}
-  size_t waiting;
-  bool refused = false;
-  Signal changed;
-};
-
 std::vector<NodeId> Coordinator::Transaction::writers() const {
   std::vector<NodeId> writers;
   for (const Part& part : parts) {
@@ -45,26 +38,20 @@ Coordinator::Coordinator(Env& env, Roles roles, CoordinatorOptions options,
     : env_(env),
       options_(options),
       directory_(env, std::move(roles)),
-      journal_(std::move(journal)),
-      changed_(env.scheduler()) {}
+      log_(env, std::move(journal),
+           {.checkpoint_every = options.checkpoint_every,
+            .refused = ProbeName("two_phase_commit.refused_to_start")}) {}
 
 void Coordinator::start() {
-  const Result<JournalContents> contents = journal_->recover();
-  if (!contents && contents.error() != Error::kCorrupt) env_.fail_stop("the disk failed");
-  std::optional<CoordinatorImage> image;
-  if (contents) image = decode_coordinator(*contents);
-  if (!image) {
-    env_.reached("two_phase_commit.refused_to_start");
-    return;
-  }
-  state_ = *std::move(image);
-  const auto describe = [this](StateFields& fields) {
-    describe_durable(state_, journal_->end(), fields);
+  const auto rebuild = [this](const JournalContents& contents) {
+    auto image = decode_coordinator(contents);
+    if (image) state_ = *std::move(image);
+    return image.has_value();
   };
-  env_.report_state(StateOrigin::kRecovered, describe);
-  env_.report_state_at_crash(describe);
+  if (!log_.recover(rebuild)) return;
+  log_.report_state([this](StateFields& fields) { describe_durable(state_, log_.end(), fields); });
   record(Opened{options_.rules.next_incarnation(state_.incarnation)});
-  journal_->await(journal_->end());
+  log_.await();
   wire::Opened opened;
   opened.set_incarnation(state_.incarnation);
   env_.probe(opened);
@@ -79,10 +66,7 @@ void Coordinator::start() {
     env_.reached("two_phase_commit.told_again");
     tell_all(id, writers);
   }
-  env_.spawn("checkpoint", [this] {
-    keep_checkpointing(env_, *journal_, changed_, options_.checkpoint_every,
-                       [this] { return encode(state_); });
-  });
+  log_.start_checkpoints(0, [this] { return encode(state_); });
 }
 
 // --- Clients ---
@@ -243,23 +227,21 @@ wire::Prepare::Request Coordinator::prepare_request(const Transaction& transacti
 
 // Phase 1. One NO is enough, and so is silence.
 bool Coordinator::vote(const Transaction& transaction) {
-  auto ballot = std::make_shared<Ballot>(env_.scheduler(), transaction.parts.size());
   const Duration wait = env_.buggify(kImpatient) ? kAnswerTime : options_.vote_wait;
-  const NodeTime deadline = env_.now() + wait;
+  std::vector<NodeId> voters;
+  std::map<NodeId, wire::Prepare::Request> requests;
   for (const Part& part : transaction.parts) {
-    wire::Prepare::Request request = prepare_request(transaction, part);
-    env_.spawn("vote",
-               [this, ballot, request = std::move(request), deadline, voter = part.participant] {
-                 const auto vote = call_until<wire::Prepare>(env_, directory_, kRepeatPause, voter,
-                                                             deadline, [&] { return request; });
-                 --ballot->waiting;
-                 if (!vote || vote->vote() == wire::VOTE_NO) ballot->refused = true;
-                 ballot->changed.notify_all();
-               });
+    voters.push_back(part.participant);
+    requests.emplace(part.participant, prepare_request(transaction, part));
   }
-  while (ballot->waiting > 0 && !ballot->refused) ballot->changed.wait();
-  if (ballot->refused) env_.reached("two_phase_commit.voted_down");
-  return !ballot->refused;
+  auto ask = [this, requests = std::move(requests), deadline = env_.now() + wait](NodeId voter) {
+    const auto vote = call_until<wire::Prepare>(env_, directory_, kRepeatPause, voter, deadline,
+                                                [&] { return requests.at(voter); });
+    return vote && vote->vote() != wire::VOTE_NO ? std::optional(voter) : std::nullopt;
+  };
+  if (calls::gather(env_, "vote", voters, voters.size(), std::move(ask))) return true;
+  env_.reached("two_phase_commit.voted_down");
+  return false;
 }
 
 wire::Outcome Coordinator::commit(const Transaction& transaction) {
@@ -270,7 +252,7 @@ wire::Outcome Coordinator::commit(const Transaction& transaction) {
     return wire::OUTCOME_COMMITTED;
   }
   record(Decision{.id = transaction.id, .writers = writers});
-  if (options_.rules.forces_decision()) journal_->await(journal_->end());
+  if (options_.rules.forces_decision()) log_.await();
   active_.erase(transaction.id);
   tell_all(transaction.id, writers);
   return wire::OUTCOME_COMMITTED;
@@ -337,7 +319,7 @@ Result<wire::Inquire::Response> Coordinator::on_inquire(const wire::Inquire::Req
   wire::Inquire::Response response;
   *response.mutable_id() = request.id();
   // Whoever has taken over may know better.
-  if (!acknowledged_.contains(id) && !active_.contains(id)) journal_->confirm();
+  if (!acknowledged_.contains(id) && !active_.contains(id)) log_.confirm();
   if (acknowledged_.contains(id)) {
     response.set_outcome(wire::OUTCOME_COMMITTED);
   } else if (options_.rules.may_presume_abort(active_.contains(id))) {
@@ -366,8 +348,8 @@ void Coordinator::set_ended(wire::Ended* ended) const {
 
 void Coordinator::record(const CoordinatorRecord& record) {
   state_.take(record);
-  journal_->append({encode(record)});
-  changed_.notify_all();
+  const JournalRecord encoded = encode(record);
+  log_.append(encoded.type, encoded.bytes);
 }
 
 }  // namespace seedbed::two_phase_commit

@@ -23,7 +23,7 @@
 #include <set>
 #include <vector>
 
-#include "protocols/parts/journal/journal.h"
+#include "protocols/parts/machine/machine_log.h"
 #include "protocols/two_phase_commit/directory.h"
 #include "protocols/two_phase_commit/records.h"
 #include "protocols/two_phase_commit/rules.h"
@@ -76,8 +76,6 @@ class Coordinator final : public Process {
     std::optional<wire::Run::Response> answer;  // to the last of them
     Transaction open;                           // kOpen: what will go on
   };
-  // Votes as they come in, on fibers that may outlive the transaction.
-  struct Ballot;
 
   Result<wire::Begin::Response> on_begin(NodeId client, const wire::Begin::Request& request);
   Result<wire::Run::Response> on_run(NodeId client, const wire::Run::Request& request);
@@ -114,13 +112,12 @@ class Coordinator final : public Process {
   Env& env_;
   CoordinatorOptions options_;
   Directory directory_;
-  std::unique_ptr<Journal> journal_;
+  machine::MachineLog log_;
   CoordinatorImage state_;
   uint64_t last_ = 0;                               // number of a transaction in this life
   std::map<NodeId, Session> sessions_;              // of clients
   std::set<TxnId> active_;                          // being worked or voted on
   std::map<TxnId, std::set<NodeId>> acknowledged_;  // of those that are committed: who knows
-  Signal changed_;
 };
 
 }  // namespace seedbed::two_phase_commit

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/parts/journal/checkpoints.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/description.h"
@@ -32,34 +31,25 @@ Participant::Participant(Env& env, Roles roles, ParticipantOptions options,
     : env_(env),
       options_(options),
       directory_(env, std::move(roles)),
-      journal_(std::move(journal)),
-      changed_(env.scheduler()) {}
+      log_(env, std::move(journal),
+           {.checkpoint_every = options.checkpoint_every,
+            .refused = ProbeName("two_phase_commit.refused_to_start")}) {}
 
 void Participant::start() {
-  const Result<JournalContents> contents = journal_->recover();
-  if (!contents && contents.error() != Error::kCorrupt) env_.fail_stop("the disk failed");
-  std::optional<ParticipantImage> image;
-  if (contents) image = decode_participant(*contents);
-  if (!image) {
-    env_.reached("two_phase_commit.refused_to_start");
-    return;
-  }
-  state_ = *std::move(image);
+  const auto rebuild = [this](const JournalContents& contents) {
+    auto image = decode_participant(contents);
+    if (image) state_ = *std::move(image);
+    return image.has_value();
+  };
+  if (!log_.recover(rebuild)) return;
   if (state_.undo_losers() > 0) env_.reached("two_phase_commit.undone_at_restart");
   if (!options_.rules.recovers_peers()) {
     for (auto& [id, prepared] : state_.in_doubt) prepared.writers.clear();
   }
-  const auto describe = [this](StateFields& fields) {
-    describe_durable(state_, journal_->end(), fields);
-  };
-  env_.report_state(StateOrigin::kRecovered, describe);
-  env_.report_state_at_crash(describe);
+  log_.report_state([this](StateFields& fields) { describe_durable(state_, log_.end(), fields); });
   lock_in_doubt();
   serve();
-  env_.spawn("checkpoint", [this] {
-    keep_checkpointing(env_, *journal_, changed_, options_.checkpoint_every,
-                       [this] { return encode(state_); });
-  });
+  log_.start_checkpoints(0, [this] { return encode(state_); });
 }
 
 // Before anybody is served.
@@ -123,7 +113,7 @@ Result<wire::Work::Response> Participant::work(const Age& age, uint64_t life,
                                                const wire::Work::Request& request) {
   wire::Work::Response answer;
   *answer.mutable_id() = request.id();
-  answer.set_incarnation(journal_->life());
+  answer.set_incarnation(log_.life());
   answer.set_round(request.round());
   for (const wire::Step& message : request.steps()) {
     const Step step = from_wire(message);
@@ -157,7 +147,7 @@ void Participant::keep_locks(const TxnId& id) {
   for (const LockMode mode : {LockMode::kShared, LockMode::kExclusive}) {
     if (options_.rules.keeps_read_locks(mode == LockMode::kExclusive)) continue;
     locks_.release(id, mode);
-    changed_.notify_all();
+    log_.changed().notify_all();
   }
 }
 
@@ -176,7 +166,7 @@ bool Participant::lock(const Age& age, uint64_t life, const Step& step) {
   const NodeTime deadline = env_.now() + options_.lock_wait;
   while (stands(age.id, life) && locks_.waits(age.id)) {
     const Duration left = deadline - env_.now();
-    if (left > Duration::zero() && changed_.wait_for(left)) continue;
+    if (left > Duration::zero() && log_.changed().wait_for(left)) continue;
     if (!stands(age.id, life) || !locks_.waits(age.id)) break;
     env_.reached("two_phase_commit.lock_timeout");
     abort(age.id);
@@ -196,7 +186,7 @@ Result<wire::Prepare::Response> Participant::on_prepare(const wire::Prepare::Req
   if (busy) return Error::kTimeout;  // a copy; whoever votes on the first will answer
   const auto outcome = state_.outcomes.find(id);
   if (outcome != state_.outcomes.end() && outcome->second.committed) {
-    journal_->await(journal_->end());
+    log_.await();
     response.set_vote(request.one_phase() ? wire::VOTE_COMMITTED : wire::VOTE_YES);
   } else if (state_.in_doubt.contains(id)) {
     response.set_vote(wire::VOTE_YES);
@@ -211,7 +201,7 @@ wire::Vote Participant::vote(const TxnId& id, const wire::Prepare::Request& requ
   const auto branch = branches_.find(id);
   if (branch != branches_.end() && branch->second.stage == Stage::kRead) return wire::VOTE_READ;
   const bool stands = branch != branches_.end() && branch->second.stage == Stage::kWorked &&
-                      request.incarnation() == journal_->life();
+                      request.incarnation() == log_.life();
   if (stands && env_.buggify(kVotesNo)) {
     abort(id);
     return wire::VOTE_NO;
@@ -219,7 +209,7 @@ wire::Vote Participant::vote(const TxnId& id, const wire::Prepare::Request& requ
   if (!options_.rules.may_vote(stands)) {
     env_.reached("two_phase_commit.late_prepare_refused");
     // Somebody else may have committed it by now, if that was for him to decide.
-    if (request.one_phase()) journal_->confirm();
+    if (request.one_phase()) log_.confirm();
     return wire::VOTE_NO;
   }
   if (stands && !state_.working.contains(id)) return vote_read(id);
@@ -232,12 +222,12 @@ wire::Vote Participant::vote(const TxnId& id, const wire::Prepare::Request& requ
 // What it has read stood here until now, if this still was the place to read it.
 wire::Vote Participant::vote_read(const TxnId& id) {
   const uint64_t life = branches_.at(id).life;
-  journal_->confirm();
+  log_.confirm();
   if (!stands(id, life)) return wire::VOTE_NO;
   env_.reached("two_phase_commit.voted_read");
   branches_.at(id).stage = Stage::kRead;
   locks_.release(id);
-  changed_.notify_all();
+  log_.changed().notify_all();
   return wire::VOTE_READ;
 }
 
@@ -258,7 +248,7 @@ Prepared Participant::prepared(const TxnId& id, const wire::Prepare::Request& re
 wire::Vote Participant::vote_yes(Prepared prepared) {
   const TxnId id = prepared.age.id;
   record({std::move(prepared)});
-  if (options_.rules.forces_vote()) journal_->await(journal_->end());
+  if (options_.rules.forces_vote()) log_.await();
   // The coordinator may have had enough of waiting.
   if (!state_.in_doubt.contains(id)) {
     env_.reached("two_phase_commit.decided_while_voting");
@@ -269,7 +259,7 @@ wire::Vote Participant::vote_yes(Prepared prepared) {
     branch->second.since = env_.now();
   }
   if (!options_.rules.keeps_locks_in_doubt()) locks_.release(id);
-  changed_.notify_all();
+  log_.changed().notify_all();
   return wire::VOTE_YES;
 }
 
@@ -278,7 +268,7 @@ wire::Vote Participant::commit_in_one_phase(Prepared prepared) {
   env_.reached("two_phase_commit.one_phase");
   const TxnId id = prepared.age.id;
   record({std::move(prepared), Decided{.id = id, .committed = true}});
-  journal_->await(journal_->end());
+  log_.await();
   release(id);
   return wire::VOTE_COMMITTED;
 }
@@ -319,8 +309,8 @@ void Participant::settle(const TxnId& id, wire::Outcome outcome) {
 void Participant::commit(const TxnId& id) {
   const bool in_doubt = state_.in_doubt.contains(id);
   if (in_doubt) record({Decided{.id = id, .committed = true}});
-  journal_->await(journal_->end());
-  if (!in_doubt) journal_->confirm();
+  log_.await();
+  if (!in_doubt) log_.confirm();
   release(id);
 }
 
@@ -338,7 +328,7 @@ void Participant::abort(const TxnId& id) {
 void Participant::release(const TxnId& id) {
   locks_.release(id);
   branches_.erase(id);
-  changed_.notify_all();
+  log_.changed().notify_all();
 }
 
 void Participant::record(std::initializer_list<ParticipantRecord> records) {
@@ -347,8 +337,7 @@ void Participant::record(std::initializer_list<ParticipantRecord> records) {
     state_.take(record);
     encoded.push_back(encode(record));
   }
-  journal_->append(std::move(encoded));
-  changed_.notify_all();
+  log_.append(std::move(encoded));
 }
 
 // Copies of what belongs to transactions that have ended find nothing any more. What is in doubt
@@ -386,7 +375,7 @@ Result<wire::AskPeer::Response> Participant::on_peer(const wire::AskPeer::Reques
   }
   abort(id);
   const Decided outcome = state_.outcomes.at(id);
-  journal_->await(journal_->end());
+  log_.await();
   if (!outcome.by_operator) {
     response.set_outcome(outcome.committed ? wire::OUTCOME_COMMITTED : wire::OUTCOME_ABORTED);
   }

@@ -18,7 +18,7 @@
 #include <optional>
 #include <string_view>
 
-#include "protocols/parts/journal/journal.h"
+#include "protocols/parts/machine/machine_log.h"
 #include "protocols/two_phase_commit/directory.h"
 #include "protocols/two_phase_commit/records.h"
 #include "protocols/two_phase_commit/rules.h"
@@ -103,12 +103,11 @@ class Participant final : public Process {
   Env& env_;
   ParticipantOptions options_;
   Directory directory_;
-  std::unique_ptr<Journal> journal_;
+  machine::MachineLog log_;  // its signal also tells of locks and branches
   ParticipantImage state_;
   LockTable locks_;
   std::map<TxnId, Branch> branches_;
   uint64_t lives_ = 0;
-  Signal changed_;  // locks, branches, the journal
 };
 
 }  // namespace seedbed::two_phase_commit

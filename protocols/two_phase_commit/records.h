@@ -19,7 +19,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocols/parts/journal/journal.h"
+#include "protocols/parts/machine/journal.h"
 #include "protocols/two_phase_commit/types.h"
 
 namespace seedbed::two_phase_commit {

@@ -3,10 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
-#include "protocols/parts/journal/disk_journal.h"
-#include "protocols/parts/journal/group_server.h"
+#include "protocols/parts/replicated/placement.h"
+#include "protocols/raft/spec_group.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/checks/invariants.h"
 #include "protocols/two_phase_commit/client.h"
@@ -14,17 +13,10 @@
 #include "protocols/two_phase_commit/participant.h"
 #include "protocols/two_phase_commit/spans.h"
 #include "protocols/two_phase_commit/words.h"
-#include "sim/check/linear/linearizability_checker.h"
-#include "sim/check/model/model.h"
 #include "sim/check/payload.h"
-#include "sim/check/workloads/bank.h"
-#include "sim/check/workloads/books.h"
-#include "sim/check/workloads/constraints.h"
-#include "sim/check/workloads/lists.h"
-#include "sim/check/workloads/orders.h"
-#include "sim/check/workloads/serializability.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -133,31 +125,28 @@ std::unique_ptr<Process> make_server(Env& env, const Plan& plan, std::unique_ptr
 }
 
 std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
-  constexpr uint64_t kSegment = 16 << 10;
   const wire::Options& options = options_of(setup);
   const Roles roles = roles_for(setup);
   const Plan plan{.name = roles.name_of(env.self()),
                   .roles = roles,
                   .options = &options,
                   .rules = rules_of(setup)};
-  if (!roles.are_groups()) {
-    return make_server(env, plan,
-                       std::make_unique<journal::DiskJournal>(
-                           env, kSegment,
-                           journal::JournalProbes{
-                               .torn = "two_phase_commit.torn_tail_recovered",
-                               .from_checkpoint = "two_phase_commit.recovered_from_checkpoint"}));
+  return replicated::place(
+      env, raft::group_options(setup, roles.members(plan.name), ms(options.election_timeout_ms())),
+      [&env, plan](auto journal) { return make_server(env, plan, std::move(journal)); },
+      {.disk = {.torn = "two_phase_commit.torn_tail_recovered",
+                .from_checkpoint = "two_phase_commit.recovered_from_checkpoint"},
+       .took_over = "two_phase_commit.took_over"});
+}
+
+raft::Groups groups_of(const Setup& setup) {
+  const Roles roles = roles_for(setup);
+  raft::Groups groups{.election_timeout = ms(options_of(setup).election_timeout_ms())};
+  for (const NodeId server : setup.servers) {
+    const bool is_group = roles.name_of(server) == server && roles.members(server).size() > 1;
+    if (is_group) groups.members.push_back(roles.members(server));
   }
-  raft::GroupOptions group;
-  group.config.voters = roles.members(plan.name);
-  group.config.election_timeout = ms(options.election_timeout_ms());
-  group.config.heartbeat_interval = ms(options.election_timeout_ms()) / 3;
-  return std::make_unique<journal::GroupServer>(
-      env, std::move(group),
-      [&env, plan](std::unique_ptr<Journal> journal) {
-        return make_server(env, plan, std::move(journal));
-      },
-      ProbeName("two_phase_commit.took_over"));
+  return groups;
 }
 
 // Whatever crashes must come back: nobody can do without it.
@@ -172,14 +161,6 @@ Tolerance survives(const Setup& setup) {
 
 LedgerPtr ledger_of(const Setup& setup) { return setup.views->get<Ledger>(roles_for(setup)); }
 EndsPtr ends_of(const Setup& setup) { return setup.views->get<EndsHeard>(); }
-
-// A check of histories; nullptr if the workload is another one.
-template <class T>
-std::unique_ptr<Checker> seen_by_clients(const Setup& setup, std::string_view workload,
-                                         std::string_view name) {
-  if (setup.workload != workload) return nullptr;
-  return make_excused(std::make_unique<T>(std::string(name)), ledger_of(setup));
-}
 
 // Those that name what is wrong come before those that see what comes of it.
 std::vector<CheckSpec> checks_of_the_protocol() {
@@ -222,84 +203,19 @@ std::vector<CheckSpec> checks_of_the_protocol() {
 }
 
 std::vector<CheckSpec> checks_of_clients() {
-  using Checked = std::unique_ptr<Checker>;
-  return {
-      {"Conservation",
-       "the sum of all balances never changes, whenever all accounts are read together",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<ConservationChecker>(setup, "bank", "Conservation");
-       }},
-      {"NoNegative", "no account is overdrawn", Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<NoNegativeChecker>(setup, "bank", "NoNegative");
-       }},
-      {"Backing", "two accounts that cover for each other are never overdrawn in sum",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<BackingChecker>(setup, "bank", "Backing");
-       }},
-      {"PaidOnce", "cash that a machine paid out is debited exactly once", Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<PaidOnceChecker>(setup, "bank", "PaidOnce");
-       }},
-      {"Books", "balances match the ledger, and every debit has its credit", Evidence::kClients,
-       [](const Setup& setup) { return seen_by_clients<BooksChecker>(setup, "books", "Books"); }},
-      {"ForeignKeys", "no foreign key refers to a customer who does not exist", Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<ForeignKeysChecker>(setup, "foreign_keys", "ForeignKeys");
-       }},
-      {"Unique", "the unique index holds: no two customers have the same address",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<UniqueChecker>(setup, "foreign_keys", "Unique");
-       }},
-      {"Gone", "a deleted row stays deleted until somebody inserts it again", Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<GoneChecker>(setup, "foreign_keys", "Gone");
-       }},
-      {"Lists",
-       "every read of a list shows the same order of appends: all that succeeded, none that failed",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<ListsChecker>(setup, "list_append", "Lists");
-       }},
-      {"StrictSerializable",
-       "strict serializability: as if transactions ran one by one, in real-time order",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         const bool registers = setup.workload == "registers";
-         return seen_by_clients<SerializabilityChecker>(
-             setup, registers ? "registers" : "list_append", "StrictSerializable");
-       }},
-      {"Linearizable",
-       "linearizability: each operation takes effect at one instant between call and return",
-       Evidence::kClients,
-       [](const Setup& setup) -> Checked {
-         if (setup.workload != "lookup") return nullptr;
-         return std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model());
-       }},
-      {"Progress", "once the faults are over, every client gets answers again", Evidence::kClients,
-       [](const Setup& setup) {
-         return make_progress(ledger_of(setup),
-                              {.clients = setup.clients, .bound = setup.liveness_bound});
-       }},
+  const auto excused = [](const Setup& setup, const MakeChecker& make) {
+    return make_excused(make(), ledger_of(setup));
   };
-}
-
-std::vector<CheckSpec> checks_of_shops() {
-  return {
-      {"Orders", "orders, payments and stock of the shop are consistent, and none is lost",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<OrdersChecker>(setup, "orders", "Orders");
-       }},
-      {"AsAsked", "every row of the shop comes from a request that was not reported as failed",
-       Evidence::kClients,
-       [](const Setup& setup) {
-         return seen_by_clients<AsAskedChecker>(setup, "orders", "AsAsked");
-       }},
+  const auto progress = [](const Setup& setup, const MakeChecker&) {
+    return make_progress(ledger_of(setup),
+                         {.clients = setup.clients, .bound = setup.liveness_bound});
   };
+  return join_checks(
+      {standard_checks({"Conservation", "NoNegative", "Backing", "PaidOnce", "Books", "ForeignKeys",
+                        "Unique", "Gone", "Lists", "StrictSerializable"},
+                       excused),
+       {standard_check("Linearizable"), standard_check("Progress", progress)},
+       standard_checks({"Orders", "AsAsked"}, excused)});
 }
 
 // In a group, a position of the journal does not determine the state until it is committed.
@@ -312,13 +228,11 @@ CheckSpec recovery_without_groups() {
 }
 
 std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = checks_of_the_protocol();
-  specs.push_back(recovery_without_groups());
-  for (std::vector<CheckSpec> more : {checks_of_clients(), checks_of_shops()}) {
-    specs.insert(specs.end(), std::make_move_iterator(more.begin()),
-                 std::make_move_iterator(more.end()));
-  }
-  for (CheckSpec& spec : specs) spec.assumes.push_back(Assumption::kDisksKeep);
+  std::vector<CheckSpec> specs = join_checks({checks_of_the_protocol(),
+                                              {recovery_without_groups()},
+                                              checks_of_clients(),
+                                              raft::group_checks(groups_of)});
+  add_assumption(specs, Assumption::kDisksKeep);
   return specs;
 }
 

@@ -199,6 +199,8 @@ class BasicCodec {
       std::pair<typename Container::key_type, typename Container::mapped_type> entry{};
       read_one(in, entry);
       container.emplace_hint(container.end(), std::move(entry));
+    } else if constexpr (requires { container.insert(std::string_view()); }) {
+      container.insert(in.string_view());
     } else {
       std::remove_cvref_t<decltype(*container.begin())> element{};
       read_one(in, element);

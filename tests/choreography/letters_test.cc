@@ -1,4 +1,4 @@
-#include "protocols/choreography/core/letters.h"
+#include "protocols/choreography/compat/letters.h"
 
 #include <gtest/gtest.h>
 

@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <string>
 
-#include "protocols/choreography/core/letters.h"
+#include "protocols/choreography/compat/letters.h"
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/core/reactions.h"
-#include "protocols/parts/services/store.h"
+#include "protocols/parts/services/compat/store.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::choreography {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
 
 namespace seedbed::choreography {
 namespace {

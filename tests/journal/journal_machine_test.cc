@@ -1,4 +1,4 @@
-#include "protocols/parts/journal/journal_machine.h"
+#include "protocols/parts/replicated/journal_machine.h"
 
 #include <gtest/gtest.h>
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <set>
 
+#include "protocols/parts/shop/shop_places.h"
 #include "protocols/saga/checks/disks.h"
-#include "protocols/saga/shop/places.h"
 #include "protocols/saga/spec.h"
 #include "sim/core/arena/arena.h"
 #include "sim/run/run.h"

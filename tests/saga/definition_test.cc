@@ -1,8 +1,8 @@
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 
 #include <gtest/gtest.h>
 
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
 
 namespace seedbed::saga {
 namespace {

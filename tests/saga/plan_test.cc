@@ -1,8 +1,8 @@
-#include "protocols/saga/core/plan.h"
+#include "protocols/parts/shop/plan.h"
 
 #include <gtest/gtest.h>
 
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
 
 namespace seedbed::saga {
 namespace {

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "protocols/parts/services/transaction.h"
+#include "protocols/parts/shop/order.h"
 #include "protocols/parts/storage/files.h"
 #include "protocols/parts/storage/format.h"
 #include "protocols/saga/checks/invariants.h"
-#include "protocols/saga/shop/order.h"
 #include "sim/core/bytes.h"
 
 namespace seedbed::saga {

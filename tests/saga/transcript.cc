@@ -5,7 +5,7 @@
 
 #include <sstream>
 
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
 
 namespace seedbed::saga {
 

@@ -6,8 +6,8 @@
 #include <memory>
 #include <utility>
 
+#include "protocols/parts/shop/order.h"
 #include "protocols/saga/checks/invariants.h"
-#include "protocols/saga/shop/order.h"
 
 namespace seedbed::saga {
 namespace {

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "protocols/parts/services/compat/store.h"
+
 namespace seedbed::services {
 namespace {
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "protocols/parts/services/compat/store.h"
 #include "protocols/parts/services/rules.h"
-#include "protocols/parts/services/store.h"
 
 namespace seedbed::services {
 namespace {

@@ -1,4 +1,4 @@
-#include "protocols/parts/services/store.h"
+#include "protocols/parts/services/compat/store.h"
 
 #include <gtest/gtest.h>
 

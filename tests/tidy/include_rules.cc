@@ -96,8 +96,8 @@ bool may_include_ours(const Layer& layer, std::string_view path, std::string_vie
   if (begins_with_any(include, layer.folders)) return true;
   const std::string_view own = protocol_folder(path);
   if (own.empty()) return include.starts_with(layer.files);
-  return include.starts_with(own) || declares_use(path, include) ||
-         begins_with_any(include, protocol_part(path)->folders);
+  return include.starts_with(own) || include.starts_with("protocols/parts/") ||
+         declares_use(path, include) || begins_with_any(include, protocol_part(path)->folders);
 }
 
 bool is_compat(std::string_view path) { return path.find("/compat/") != std::string_view::npos; }

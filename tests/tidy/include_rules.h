@@ -28,7 +28,7 @@ const std::vector<ProtocolPart>& protocol_parts();
 // Null for a file that is not in a protocol's folder.
 const ProtocolPart* protocol_part(std::string_view path);
 
-// `calvin` may include `raft` because its CMakeLists.txt says so.
+// Every folder of protocols/ may include the shared parts, but a system only if this table says so.
 struct DeclaredUse {
   std::string_view protocol;
   std::string_view uses;

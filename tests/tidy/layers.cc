@@ -54,7 +54,7 @@ const std::vector<Layer>& layers() {
       // What users copy into programs of their own.
       {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/"}},
       // What else a protocol's file may include depends on its part: see protocol_parts().
-      {"protocols/", {}, {"fmt/", "google/protobuf/"}},
+      {"protocols/", {}, {"boost/container/", "fmt/", "google/protobuf/"}},
       {"tools/",
        {"sim/", "protocols/", "tools/"},
        {"CLI/", "fmt/", "google/protobuf/", "nlohmann/", "sqlite3.h", "sys/", "unistd.h",
@@ -62,7 +62,7 @@ const std::vector<Layer>& layers() {
       // The consumer lives outside the repository, as far as its includes go.
       {"tests/consumer/",
        {"sim/", "tools/cli/cli.h", "protocols/raft/spec.h", "protocols/saga/spec_business.h",
-        "protocols/parts/storage/wal.h"},
+        "protocols/parts/"},
        {"fmt/", "google/protobuf/"}},
       {"tests/",
        {"sim/", "protocols/", "tools/", "tests/"},
@@ -95,33 +95,10 @@ const std::vector<ProtocolPart>& protocol_parts() {
 
 const std::vector<DeclaredUse>& declared_uses() {
   static const std::vector<DeclaredUse> kUses = {{"calvin", "raft"},
-                                                 {"choreography", "saga"},
-                                                 {"choreography", "services"},
-                                                 {"choreography", "storage"},
-                                                 {"crdt", "clocks"},
-                                                 {"crdt", "storage"},
-                                                 {"crdt", "text"},
-                                                 {"isolation", "locks"},
-                                                 {"isolation", "storage"},
-                                                 {"journal", "raft"},
-                                                 {"journal", "storage"},
-                                                 {"outbox", "idempotent"},
-                                                 {"outbox", "services"},
-                                                 {"outbox", "storage"},
-                                                 {"primary_backup", "idempotent"},
                                                  {"primary_backup", "raft"},
-                                                 {"primary_backup", "storage"},
-                                                 {"raft", "storage"},
-                                                 {"saga", "journal"},
+                                                 {"replicated", "raft"},
                                                  {"saga", "raft"},
-                                                 {"saga", "services"},
-                                                 {"saga", "storage"},
-                                                 {"services", "storage"},
-                                                 {"text", "clocks"},
-                                                 {"two_phase_commit", "journal"},
-                                                 {"two_phase_commit", "locks"},
-                                                 {"two_phase_commit", "raft"},
-                                                 {"two_phase_commit", "storage"}};
+                                                 {"two_phase_commit", "raft"}};
   return kUses;
 }
 

@@ -9,7 +9,7 @@
 #include <sstream>
 #include <utility>
 
-#include "protocols/parts/journal/disk_journal.h"
+#include "protocols/parts/machine/disk_journal.h"
 #include "protocols/two_phase_commit/checks/ledger.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/coordinator.h"

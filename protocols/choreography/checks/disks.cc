@@ -19,7 +19,7 @@ using saga::SagaId;
 using services::Status;
 
 Disks::Disks(const saga::Places& places, saga::Definition definition)
-    : saga::Disks(places),
+    : saga::ShopDisks(places),
       definition_(std::move(definition)),
       plan_(definition_.bytes()),
       letters_("bus") {}

@@ -1,4 +1,4 @@
-// Disks: the view of protocols/saga/checks/disks.h for sagas without a log. It translates the
+// Disks: the view of protocols/parts/shop/checks/disks.h for sagas without a log. It translates the
 // services' commits into saga log records, so that the same checks apply. It also follows the disk
 // of the bus.
 #pragma once
@@ -8,13 +8,13 @@
 #include <memory>
 #include <string>
 
-#include "protocols/choreography/core/letters.h"
+#include "protocols/choreography/core/packed_letters.h"
+#include "protocols/parts/shop/checks/course.h"
+#include "protocols/parts/shop/checks/disks.h"
+#include "protocols/parts/shop/definition.h"
 #include "protocols/parts/storage/invariants_durable_log.h"
 #include "protocols/parts/storage/invariants_durable_state.h"
 #include "protocols/parts/storage/invariants_replay.h"
-#include "protocols/saga/checks/course.h"
-#include "protocols/saga/checks/disks.h"
-#include "protocols/saga/definition.h"
 #include "sim/check/replicas/durable_image.h"
 #include "sim/core/hash_map.h"
 
@@ -27,7 +27,7 @@ struct Gone {
   saga::Moment moment;
 };
 
-class Disks final : public saga::Disks {
+class Disks final : public saga::ShopDisks {
  public:
   Disks(const saga::Places& places, saga::Definition definition);
 

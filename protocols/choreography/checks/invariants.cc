@@ -15,7 +15,7 @@
 #include "protocols/choreography/core/reactions.h"
 #include "protocols/choreography/places.h"
 #include "protocols/choreography/wire.h"
-#include "protocols/saga/checks/course.h"
+#include "protocols/parts/shop/checks/course.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
 #include "sim/core/limits.h"

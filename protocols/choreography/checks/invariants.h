@@ -1,11 +1,11 @@
-// The checks that choreography adds to those of any saga (protocols/saga/checks/invariants.h): no
-// event is lost, and no stuck order goes unreported.
+// The checks that choreography adds to those of any saga
+// (protocols/parts/shop/checks/invariants.h): no event is lost, and no stuck order goes unreported.
 #pragma once
 
 #include <memory>
 
 #include "protocols/choreography/checks/disks.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 #include "sim/check/checker.h"
 
 namespace seedbed::choreography {

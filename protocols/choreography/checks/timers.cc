@@ -13,7 +13,7 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/news.h"
 #include "protocols/choreography/wire.h"
-#include "protocols/saga/shop/order.h"
+#include "protocols/parts/shop/order.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
 

@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "protocols/choreography/checks/invariants.h"
-#include "protocols/saga/checks/clock_bounds.h"
+#include "protocols/parts/shop/checks/clock_bounds.h"
 #include "sim/check/checker.h"
 #include "sim/core/time.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/parts/services/store.h"
+#include "protocols/parts/services/packed_store.h"
 
 namespace seedbed::choreography {
 

@@ -1,7 +1,8 @@
 // Reactions: how a service responds to an event. There is no coordinator. Each service executes its
-// own steps of the definition (protocols/saga/definition.h), and knows only the events that it has
-// received, in any order. The guarantee is that of Garcia-Molina and Salem, "Sagas", SIGMOD 1987,
-// section 1; choreography is described in Richardson, "Microservices Patterns", 2018, chapter 4.
+// own steps of the definition (protocols/parts/shop/definition.h), and knows only the events that
+// it has received, in any order. The guarantee is that of Garcia-Molina and Salem, "Sagas", SIGMOD
+// 1987, section 1; choreography is described in Richardson, "Microservices Patterns", 2018, chapter
+// 4.
 //
 //   const Known known(store.heard(), "c7.12");
 //   for (const Deed& deed : react(order_saga(), "payment", known, news)) ...      // charge
@@ -21,8 +22,7 @@
 
 #include "protocols/choreography/core/news.h"
 #include "protocols/parts/services/packed_store.h"
-#include "protocols/parts/services/store.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 
 namespace seedbed::choreography {
 

@@ -17,37 +17,30 @@ void Disks::follow(const TraceEvent& event) {
   if (event.index == last_ || !interests().contains(event.kind)) return;
   last_ = event.index;
   if (is_wipe(event)) disks_[event.node].wipes.push_back(event.index);
-  if (event.kind == EventKind::kFaultBegin) return;
-  Disk& disk = disks_[event.node];
-  disk.image.apply(event);
-  disk.log.look(disk.image);
-  read(event.index, &disk);
-  disk.image.settle();
+  if (event.kind != EventKind::kFaultBegin) read(event, &disks_[event.node]);
 }
 
-void Disks::read(EventIndex event, Disk* disk) {
-  if (disk->log.take_restart()) {
+void Disks::read(const TraceEvent& event, Disk* disk) {
+  const auto restart = [&](const std::optional<storage::CheckpointView>& checkpoint) {
     disk->has = clocks::VersionVector();
     wire::Saved saved;
-    const auto checkpoint = disk->log.checkpoint();
-    if (checkpoint && saved.ParseFromString(std::string(checkpoint->state))) {
-      disk->has = version_from(saved.state().seen());
-      disk->checkpoint = {.event = event, .seen = disk->has, .sessions = {}};
-      for (const wire::Session& session : saved.sessions()) {
-        disk->checkpoint.sessions.emplace_back(NodeId{session.client()}, session.last_operation());
-      }
+    if (!checkpoint || !saved.ParseFromString(std::string(checkpoint->state))) return;
+    disk->has = version_from(saved.state().seen());
+    disk->checkpoint = {.event = event.index, .seen = disk->has, .sessions = {}};
+    for (const wire::Session& session : saved.sessions()) {
+      disk->checkpoint.sessions.emplace_back(NodeId{session.client()}, session.last_operation());
     }
-  }
+  };
   wire::Logged logged;
-  while (const auto record = disk->log.next()) {
-    const std::string_view bytes = record->payload;
-    if (!logged.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) continue;
+  disk->log.follow(event, restart, [&](const storage::RecordView& record) {
+    const std::string_view bytes = record.payload;
+    if (!logged.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return;
     if (logged.has_joined()) {
       disk->has.merge(version_from(logged.joined().seen()));
     } else {
       disk->has.add(dot_from(logged.update().name()));
     }
-  }
+  });
 }
 
 const clocks::VersionVector& Disks::of(NodeId replica) const {

@@ -7,8 +7,7 @@
 #include <vector>
 
 #include "protocols/parts/clocks/version_vector.h"
-#include "protocols/parts/storage/invariants_durable_log.h"
-#include "sim/check/replicas/durable_image.h"
+#include "protocols/parts/storage/invariants_log_view.h"
 #include "sim/core/event.h"
 #include "sim/core/hash_map.h"
 
@@ -40,13 +39,12 @@ class Disks {
 
  private:
   struct Disk {
-    DurableImage image;
-    storage::DurableLog log{"crdt"};
+    storage::LogView log{"crdt"};
     clocks::VersionVector has;
     std::vector<EventIndex> wipes;
     Checkpoint checkpoint;
   };
-  static void read(EventIndex event, Disk* disk);
+  static void read(const TraceEvent& event, Disk* disk);
 
   HashMap<NodeId, Disk> disks_;
   EventIndex last_ = kNoEvent;

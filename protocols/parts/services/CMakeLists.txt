@@ -1,1 +1,3 @@
-seedbed_library(services DEPENDS seedbed::core seedbed::world seedbed::check seedbed::storage)
+seedbed_library(services
+  DEPENDS seedbed::core seedbed::world seedbed::check seedbed::storage seedbed::calls
+          seedbed::machine)

@@ -1,6 +1,4 @@
-// Calls that are retried until a deadline, with exponential backoff and jitter. Jitter keeps
-// callers that one outage has synchronized from retrying all at once (Brooker, "Exponential Backoff
-// and Jitter", AWS Architecture Blog, 2015).
+// The retry policy of services (protocols/parts/calls/retries.h).
 //
 //   const auto answer = call_until<wire::Select>(env, kJitter, {database, deadline},
 //                                                [&](uint64_t attempt) { return request; });
@@ -8,8 +6,7 @@
 // The request must be idempotent.
 #pragma once
 
-#include <algorithm>
-
+#include "protocols/parts/calls/retries.h"
 #include "sim/world/env.h"
 
 namespace seedbed::services {
@@ -20,24 +17,24 @@ inline constexpr Duration kAnswerTime = 120ms;
 inline constexpr Duration kLongestPause = 160ms;
 
 // Exponential backoff with full jitter.
+inline calls::Policy retry_policy(const Site& jitter, Duration attempt_timeout = kAnswerTime) {
+  return {.attempt_timeout = attempt_timeout,
+          .pause = 1ns,
+          .jitter = 10ms,
+          .longest_jitter = kLongestPause,
+          .site = &jitter};
+}
+
+// The backoff of that policy, for loops without a deadline.
 class Pauses {
  public:
-  Pauses(Env& env, const Site& jitter) : env_(env), jitter_(jitter) {}
+  Pauses(Env& env, const Site& jitter) : retries_(env, retry_policy(jitter)) {}
 
   // Blocks until the next attempt is due.
-  void wait() {
-    constexpr Duration kFirst = 5ms;
-    constexpr uint64_t kMostDoublings = 5;
-    static_assert(kFirst * (1 << kMostDoublings) == kLongestPause);
-    const auto longest =
-        static_cast<uint64_t>((kFirst * (1 << std::min(++attempt_, kMostDoublings))).count());
-    env_.sleep(Duration(static_cast<int64_t>(env_.random(jitter_, longest)) + 1));
-  }
+  void wait() { retries_.back_off(); }
 
  private:
-  Env& env_;
-  const Site& jitter_;
-  uint64_t attempt_ = 0;
+  calls::Retries retries_;
 };
 
 // The target and the deadline of a call.
@@ -52,15 +49,12 @@ struct Errand {
 template <class Rpc, class MakeRequest>
 Result<typename Rpc::Response> call_until(Env& env, const Site& jitter, const Errand& errand,
                                           MakeRequest make_request) {
-  Pauses pauses(env, jitter);
-  for (uint64_t attempt = 1;; ++attempt) {
-    const Duration left = errand.deadline - env.now();
-    if (left <= Duration::zero()) return Error::kTimeout;
-    const typename Rpc::Request request = make_request(attempt);
-    auto answer = env.call<Rpc>(errand.to, request, std::min(left, kAnswerTime));
+  calls::Retries retries(env, retry_policy(jitter), errand.deadline);
+  for (; retries.next(); retries.back_off()) {
+    auto answer = env.call<Rpc>(errand.to, make_request(retries.attempt()), retries.timeout());
     if (answer) return answer;
-    pauses.wait();
   }
+  return Error::kTimeout;
 }
 
 }  // namespace seedbed::services

@@ -166,14 +166,4 @@ std::optional<Transaction> settle(const PackedStore& store, const Actions& actio
   return transaction;
 }
 
-Verdict decide(const Store& store, const Actions& actions, const Request& request,
-               const Rules& rules) {
-  return decide(store.packed(), actions, request, rules);
-}
-
-std::optional<Transaction> settle(const Store& store, const Actions& actions, uint64_t post,
-                                  const Answer& answer) {
-  return settle(store.packed(), actions, post, answer);
-}
-
 }  // namespace seedbed::services

@@ -20,7 +20,6 @@
 
 #include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/rules.h"
-#include "protocols/parts/services/store.h"
 
 namespace seedbed::services {
 
@@ -86,15 +85,11 @@ struct Verdict {
   std::optional<Transaction> transaction;  // must be durable before the answer is sent
 };
 // Decides `request`, a step or its compensation, against the state in `store`.
-Verdict decide(const Store& store, const Actions& actions, const Request& request,
-               const Rules& rules);
 Verdict decide(const PackedStore& store, const Actions& actions, const Request& request,
                const Rules& rules);
 
 // Returns the transaction that records the provider's `answer` (kDone or kRefused) to the outbox
 // entry `post`. Returns nothing if that entry has left the outbox.
-std::optional<Transaction> settle(const Store& store, const Actions& actions, uint64_t post,
-                                  const Answer& answer);
 std::optional<Transaction> settle(const PackedStore& store, const Actions& actions, uint64_t post,
                                   const Answer& answer);
 

@@ -32,9 +32,4 @@ std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Packed
   }
 }
 
-std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Store& store,
-                                  uint64_t post) {
-  return ask_outside(env, outside, store.packed(), post);
-}
-
 }  // namespace seedbed::services

@@ -6,7 +6,6 @@
 #include "protocols/parts/services/desk.h"
 #include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/rules.h"
-#include "protocols/parts/services/store.h"
 #include "sim/world/env.h"
 
 namespace seedbed::services {
@@ -18,8 +17,6 @@ struct Outside {
 
 // Blocks until the provider has executed or refused the outbox entry `post`, and returns its
 // answer. Returns nothing if a compensation has removed the entry meanwhile.
-std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Store& store,
-                                  uint64_t post);
 std::optional<Answer> ask_outside(Env& env, const Outside& outside, const PackedStore& store,
                                   uint64_t post);
 

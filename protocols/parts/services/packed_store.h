@@ -1,10 +1,18 @@
-// PackedStore: the state of a Store (store.h), with its tables in their checkpoint encoding
-// (table.h), which is faster. Servers and checks use it.
+// PackedStore: the state of a service, built from log records. A record is one local transaction
+// and holds all its changes: the rows, the answer in the inbox, and the outbox entries for an
+// external provider. A crash therefore keeps all of them or none.
 //
 //   PackedStore store;
-//   store.take(kTransaction, encode(transaction));
+//   store.take(kTransaction, encode(transaction));     // for a request, and in recovery
 //   store.rows().find("apples/shelf").value_or(0)
 //
+// Rows are numbers, as in a ledger: an amount that leaves one row is added to another.
+//
+// Choreographed services publish events. An event is committed in the transaction that it reports,
+// to an outbox table that is read with a cursor. Its number is assigned before the transaction
+// commits (sequence.h).
+//
+// The tables are kept in their checkpoint encoding (table.h).
 // Look-ups return views, which are valid until the store changes.
 #pragma once
 
@@ -13,7 +21,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/parts/services/field_list.h"
+#include "protocols/parts/machine/field_list.h"
 #include "protocols/parts/services/table.h"
 #include "protocols/parts/services/transaction.h"
 

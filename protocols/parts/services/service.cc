@@ -39,11 +39,11 @@ std::optional<Answer> from_wire(const wire::Perform::Response& message) {
 Service::Service(Env& env, ServiceOptions options)
     : env_(env),
       options_(std::move(options)),
-      keeper_(env, kDirectory, options_.checkpoint_every) {}
+      machine_(env, kDirectory, machine_options(options_.checkpoint_every)) {}
 
 void Service::start() {
-  if (!keeper_.recover()) return;
-  for (const auto& [number, post] : keeper_.state().posts()) {
+  if (!machine_.recover()) return;
+  for (const auto& [number, post] : machine_.state().posts()) {
     env_.spawn("post", [this, number = number] { deliver(number); });
   }
   env_.serve<wire::Perform>(
@@ -56,14 +56,14 @@ void Service::start() {
 
 Result<wire::Perform::Response> Service::on_perform(const wire::Perform::Request& request) {
   const Verdict verdict =
-      decide(keeper_.state(), options_.actions, from_wire(request), options_.rules);
+      decide(machine_.state(), options_.actions, from_wire(request), options_.rules);
   if (verdict.transaction) commit(*verdict.transaction);
   if (!verdict.transaction) env_.reached("services.answered_from_inbox");
   if (verdict.answer.reply == Reply::kStale) env_.reached("services.refused_old_token");
   if (verdict.transaction && !verdict.transaction->entry.reason.empty() && request.undo()) {
     env_.reached("services.undone_before_it_came");
   }
-  if (options_.rules.waits_for_disk()) keeper_.await();
+  if (options_.rules.waits_for_disk()) machine_.await();
   if (options_.answers && !options_.answers()) return Error::kTimeout;
   wire::Perform::Response response;
   response.set_key(request.key());
@@ -76,30 +76,30 @@ Result<wire::Perform::Response> Service::on_perform(const wire::Perform::Request
 // The response waits for the disk, so that a reader never sees a value that a crash erases.
 wire::Read::Response Service::on_read(const wire::Read::Request& request) {
   wire::Read::Response response;
-  const Draft rows(keeper_.state());
+  const Draft rows(machine_.state());
   for (const std::string& name : request.rows()) {
     wire::Row& row = *response.add_rows();
     row.set_name(name);
     row.set_value(rows.at(name));
   }
-  if (options_.rules.waits_for_disk()) keeper_.await();
+  if (options_.rules.waits_for_disk()) machine_.await();
   return response;
 }
 
 void Service::commit(const Transaction& transaction) {
-  const uint64_t before = keeper_.state().last_post();
-  (void)keeper_.change(kTransaction, encode(transaction));
-  for (uint64_t post = before + 1; post <= keeper_.state().last_post(); ++post) {
+  const uint64_t before = machine_.state().last_post();
+  (void)machine_.change(kTransaction, encode(transaction));
+  for (uint64_t post = before + 1; post <= machine_.state().last_post(); ++post) {
     env_.spawn("post", [this, post] { deliver(post); });
   }
 }
 
 void Service::deliver(uint64_t post) {
-  if (options_.rules.publishes_only_durable()) keeper_.await();
+  if (options_.rules.publishes_only_durable()) machine_.await();
   const Outside outside{.who = options_.outside, .rules = options_.rules};
-  const std::optional<Answer> answer = ask_outside(env_, outside, keeper_.state(), post);
+  const std::optional<Answer> answer = ask_outside(env_, outside, machine_.state(), post);
   if (!answer) return;
-  const auto transaction = settle(keeper_.state(), options_.actions, post, *answer);
+  const auto transaction = settle(machine_.state(), options_.actions, post, *answer);
   if (transaction) commit(*transaction);
 }
 

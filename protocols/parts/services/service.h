@@ -9,11 +9,10 @@
 #include <functional>
 
 #include "protocols/parts/services/desk.h"
-#include "protocols/parts/services/keeper.h"
+#include "protocols/parts/services/machine.h"
 #include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/rules.h"
 #include "protocols/parts/services/services.pb.h"
-#include "protocols/parts/services/store.h"
 #include "sim/world/process.h"
 
 namespace seedbed::services {
@@ -46,7 +45,7 @@ class Service final : public Process {
 
   Env& env_;
   ServiceOptions options_;
-  Keeper<PackedStore> keeper_;
+  machine::DurableMachine<PackedStore> machine_;
 };
 
 // Conversions from and to messages.

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "protocols/parts/services/store.h"
+#include "protocols/parts/services/packed_store.h"
 #include "sim/core/event.h"
 
 namespace seedbed::services {

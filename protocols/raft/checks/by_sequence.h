@@ -4,11 +4,9 @@
 //   const auto [first, is_new] = executed.try_emplace(applied.sequence(), entry);
 #pragma once
 
-#include <algorithm>
-#include <cstddef>
+#include <boost/container/flat_map.hpp>
 #include <cstdint>
 #include <utility>
-#include <vector>
 
 namespace seedbed::raft {
 
@@ -17,26 +15,18 @@ class BySequence {
  public:
   // Null if there is none.
   const Value* find(uint64_t sequence) const {
-    const auto place = place_of(sequence);
-    return place != values_.end() && place->first == sequence ? &place->second : nullptr;
+    const auto place = values_.find(sequence);
+    return place != values_.end() ? &place->second : nullptr;
   }
   // The value that was given first for that number, and whether it is this one.
   std::pair<Value, bool> try_emplace(uint64_t sequence, const Value& value) {
-    const auto place = place_of(sequence);
-    if (place != values_.end() && place->first == sequence) return {place->second, false};
-    values_.emplace(place, sequence, value);
-    return {value, true};
+    const size_t before = values_.size();
+    const auto place = values_.try_emplace(values_.cend(), sequence, value);
+    return {place->second, values_.size() > before};
   }
 
  private:
-  auto place_of(uint64_t sequence) const {
-    constexpr ptrdiff_t kLast = 2;
-    const bool recent = std::ssize(values_) > kLast && values_.end()[-kLast].first <= sequence;
-    return std::partition_point(recent ? values_.end() - kLast : values_.begin(), values_.end(),
-                                [sequence](const auto& one) { return one.first < sequence; });
-  }
-
-  std::vector<std::pair<uint64_t, Value>> values_;  // in order
+  boost::container::flat_map<uint64_t, Value> values_;
 };
 
 }  // namespace seedbed::raft

@@ -21,16 +21,12 @@ void SettledLog::follow(const TraceEvent& event) {
     if (advance != nullptr) commit(from_wire(advance->through()));
   }
   if (event.kind != EventKind::kDurable) return;
-  if (event.index <= seen_ && event.index != kNoEvent) return;
-  seen_ = event.index;
   const auto member = std::find_if(members_.begin(), members_.end(),
                                    [&](const Member& one) { return one.node == event.node; });
   if (member == members_.end()) return;
-  member->image.apply(event);
-  member->log.look(member->image);
-  if (member->log.take_restart()) begin(*member);
-  while (const auto record = member->log.next()) take(*member, record->type, record->payload);
-  member->image.settle();
+  member->log.follow(
+      event, [&](const auto& checkpoint) { begin(*member, checkpoint); },
+      [&](const auto& record) { take(*member, record.type, record.payload); });
 }
 
 // Whoever has it under a snapshot, has it.
@@ -45,10 +41,9 @@ void SettledLog::commit(EntryId through) {
   if (quorum) settled_ = through;
 }
 
-void SettledLog::begin(Member& member) {
+void SettledLog::begin(Member& member, const std::optional<storage::CheckpointView>& bytes) {
   member.base = EntryId();
   member.entries.clear();
-  const auto bytes = member.log.checkpoint();
   const auto checkpoint = bytes ? decode_checkpoint(bytes->state) : std::nullopt;
   if (!checkpoint) return;
   member.base = checkpoint->base;

@@ -18,7 +18,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/parts/storage/invariants_durable_log.h"
+#include "protocols/parts/storage/invariants_log_view.h"
 #include "protocols/raft/core/types.h"
 #include "protocols/raft/server/storage.h"
 #include "sim/core/event.h"
@@ -48,8 +48,7 @@ class SettledLog {
   };
   struct Member {
     NodeId node{};
-    DurableImage image;
-    storage::DurableLog log{std::string(kWalDirectory)};
+    storage::LogView log{kWalDirectory};
     EntryId base;
     std::deque<Record> entries;  // behind the base
 
@@ -57,14 +56,13 @@ class SettledLog {
     const Record* find(LogIndex index) const;
   };
 
-  void begin(Member& member);
+  void begin(Member& member, const std::optional<storage::CheckpointView>& bytes);
   void take(Member& member, uint8_t type, std::string_view payload);
   void commit(EntryId through);
 
   std::vector<Member> members_;
   EntryId settled_;    // the last one that is
   LogIndex told_ = 0;  // through there, by next()
-  EventIndex seen_ = kNoEvent;
 };
 
 }  // namespace seedbed::raft

@@ -1,7 +1,8 @@
 #include "protocols/raft/client/connection.h"
 
-#include <algorithm>
 #include <utility>
+
+#include "protocols/parts/calls/retries.h"
 
 namespace seedbed::raft {
 namespace {
@@ -15,10 +16,9 @@ constexpr Duration kPause = 10ms;
 }  // namespace
 
 Connection::Connection(Env& env, std::vector<NodeId> servers, Duration timeout)
-    : env_(env),
-      servers_(std::move(servers)),
-      timeout_(timeout),
-      believed_leader_(env.random(kFirstServer, servers_.size())) {}
+    : env_(env), leader_(std::move(servers)), timeout_(timeout) {
+  leader_.presume(env.random(kFirstServer, leader_.size()));
+}
 
 wire::Reads Connection::way_of_query(wire::Reads reads) {
   constexpr uint64_t kWays = 3;  // beside READS_MIXED, which is none
@@ -29,13 +29,14 @@ std::optional<wire::ClientCommand::Response> Connection::execute(const Command& 
                                                                  NodeTime deadline) {
   wire::ClientCommand::Request request;
   request.set_command(encode(command));
-  for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    const NodeId asked = server();
-    auto answer = env_.call<wire::ClientCommand>(asked, request, std::min(left, timeout_));
+  calls::Retries retries(env_, {.attempt_timeout = timeout_, .pause = kPause}, deadline);
+  for (bool asks = timeout_ > Duration::zero(); asks; asks = retries.next()) {
+    const NodeId asked = leader_.server();
+    auto answer = env_.call<wire::ClientCommand>(asked, request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_EXECUTED) return *std::move(answer);
     // Another fiber may have found the leader meanwhile. A late timeout must not leave it again.
-    if (!answer && server() != asked) continue;
-    if (!look_elsewhere(answer ? answer->leader() : 0)) env_.sleep(kPause);
+    if (!answer && leader_.server() != asked) continue;
+    if (!leader_.redirect(NodeId{answer ? answer->leader() : 0})) retries.back_off();
   }
   return std::nullopt;
 }
@@ -44,23 +45,14 @@ std::optional<wire::ClientQuery::Response> Connection::query(const std::string& 
                                                              NodeTime deadline) {
   wire::ClientQuery::Request request;
   request.set_key(key);
-  if (anywhere) believed_leader_ = env_.random(kAnyServer, servers_.size());
-  for (Duration left = timeout_; left > Duration::zero(); left = deadline - env_.now()) {
-    auto answer = env_.call<wire::ClientQuery>(server(), request, std::min(left, timeout_));
+  if (anywhere) leader_.presume(env_.random(kAnyServer, leader_.size()));
+  calls::Retries retries(env_, {.attempt_timeout = timeout_, .pause = kPause}, deadline);
+  for (bool asks = timeout_ > Duration::zero(); asks; asks = retries.next()) {
+    auto answer = env_.call<wire::ClientQuery>(leader_.server(), request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_EXECUTED) return *std::move(answer);
-    if (!look_elsewhere(answer && !anywhere ? answer->leader() : 0)) env_.sleep(kPause);
+    if (!leader_.redirect(NodeId{answer && !anywhere ? answer->leader() : 0})) retries.back_off();
   }
   return std::nullopt;
-}
-
-bool Connection::look_elsewhere(uint32_t hint) {
-  const auto known = std::find(servers_.begin(), servers_.end(), NodeId{hint});
-  if (known != servers_.end() && *known != server()) {
-    believed_leader_ = static_cast<size_t>(known - servers_.begin());
-    return true;
-  }
-  believed_leader_ = (believed_leader_ + 1) % servers_.size();
-  return false;
 }
 
 }  // namespace seedbed::raft

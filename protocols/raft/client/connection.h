@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/calls/leader.h"
 #include "protocols/raft/kv/command.h"
 #include "protocols/raft/raft.pb.h"
 #include "sim/world/env.h"
@@ -29,14 +30,9 @@ class Connection {
                                                    NodeTime deadline);
 
  private:
-  NodeId server() const { return servers_[believed_leader_]; }
-  // True if the hint names a server that has not just been asked.
-  bool look_elsewhere(uint32_t hint);
-
   Env& env_;
-  std::vector<NodeId> servers_;
+  calls::PresumedLeader leader_;
   Duration timeout_;
-  size_t believed_leader_;
 };
 
 }  // namespace seedbed::raft

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "protocols/parts/shop/places.h"
 #include "protocols/saga/bank/transfer.h"
-#include "protocols/saga/places.h"
 #include "sim/core/ids.h"
 
 namespace seedbed::saga {

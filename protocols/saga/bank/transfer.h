@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "protocols/parts/services/desk.h"
-#include "protocols/saga/definition.h"
+#include "protocols/parts/shop/definition.h"
 
 namespace seedbed::saga {
 

@@ -18,7 +18,7 @@ class InTransit final : public Checker {
   EventKinds interests() const override { return Transfers::interests(); }
   void on_event(const TraceEvent& event) override {
     transfers_->follow(event);
-    const Disks& disks = transfers_->disks();
+    const ShopDisks& disks = transfers_->disks();
     const auto commits = disks.commits().since(seen_);
     if (commits.empty()) return;
     evaluated(commits.size());

@@ -12,26 +12,21 @@
 #include <vector>
 
 #include "protocols/parts/services/services.pb.h"
-#include "protocols/saga/checks/course.h"
+#include "protocols/parts/shop/checks/course.h"
 #include "protocols/saga/checks/invariants.h"
 #include "protocols/saga/saga.pb.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
-#include "sim/history/history.pb.h"
-#include "sim/history/operation.h"
 
 namespace seedbed::saga {
 namespace {
 
 using Perform = services::wire::Perform;
 
-// The output of a completed order (sim/history/purchases.h). A completed transfer has no output.
-constexpr std::string_view kShippedAnswer = "shipped";
-
 class LogBeforeAct final : public Checker {
  public:
   explicit LogBeforeAct(DisksPtr disks) : Checker("LogBeforeAct"), disks_(std::move(disks)) {}
-  EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
+  EventKinds interests() const override { return ShopDisks::interests().with(EventKind::kSend); }
   bool needs(Topic topic) const override {
     return topic.kind == EventKind::kProbe || is_about<Perform::Request>(topic);
   }
@@ -89,7 +84,7 @@ class LogBeforeAct final : public Checker {
 class AnswerDurable final : public Checker {
  public:
   explicit AnswerDurable(DisksPtr disks) : Checker("AnswerDurable"), disks_(std::move(disks)) {}
-  EventKinds interests() const override { return Disks::interests().with(EventKind::kSend); }
+  EventKinds interests() const override { return ShopDisks::interests().with(EventKind::kSend); }
   bool needs(Topic topic) const override {
     return topic.kind == EventKind::kProbe || is_about<Perform::Response>(topic);
   }
@@ -124,7 +119,7 @@ class OneToken final : public Checker {
  public:
   explicit OneToken(DisksPtr disks) : Checker("OneToken"), disks_(std::move(disks)) {}
   EventKinds interests() const override {
-    return Disks::interests().with(EventKind::kSend).with(EventKind::kReceive);
+    return ShopDisks::interests().with(EventKind::kSend).with(EventKind::kReceive);
   }
   bool needs(Topic topic) const override {
     return topic.kind == EventKind::kProbe || is_about<Perform::Request>(topic) ||
@@ -194,35 +189,6 @@ class OneToken final : public Checker {
   HashMap<Question, Fact> late_;  // the arrival of each stale request
 };
 
-class ToldTrue final : public Checker {
- public:
-  explicit ToldTrue(DisksPtr disks) : Checker("ToldTrue"), disks_(std::move(disks)) {}
-  EventKinds interests() const override { return Disks::interests().with(EventKind::kReturn); }
-  void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    if (event.kind != EventKind::kReturn) return;
-    const auto* payload = payload_if<history::Operation>(event);
-    const bool decides = event.name != kReadAll && outcome_from(event.value) != Outcome::kInfo;
-    if (!decides || payload == nullptr) return;
-    evaluated();
-    const SagaId id = saga_of_operation(event.id);
-    const Course* course = disks_->courses().find(id);
-    const bool completed = !payload->has_output() || payload->output() == kShippedAnswer;
-    if (course != nullptr && (completed ? course->past_pivot() : course->turned)) return;
-    violate(event,
-            fmt::format("the client of {} is told \"{}\", and the log does not say so",
-                        to_string(id), payload->output()),
-            {seedbed::fact(event, fmt::format("is told \"{}\"", payload->output()))},
-            {.actual = fmt::format("\"{}\"", payload->output()),
-             .expected = "an outcome that is already durable in the log",
-             .keys = {to_string(id)}});
-  }
-
- private:
-  using Outcome = seedbed::Outcome;
-  DisksPtr disks_;
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_log_before_act(DisksPtr disks) {
@@ -233,9 +199,6 @@ std::unique_ptr<Checker> make_answer_durable(DisksPtr disks) {
 }
 std::unique_ptr<Checker> make_one_token(DisksPtr disks) {
   return std::make_unique<OneToken>(std::move(disks));
-}
-std::unique_ptr<Checker> make_told_true(DisksPtr disks) {
-  return std::make_unique<ToldTrue>(std::move(disks));
 }
 
 }  // namespace seedbed::saga

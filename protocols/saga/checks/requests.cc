@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,24 +10,18 @@
 
 #include "protocols/saga/bank/transfer.h"
 #include "protocols/saga/saga.pb.h"
-#include "protocols/saga/shop/order.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash_map.h"
-#include "sim/history/history.pb.h"
 
 namespace seedbed::saga {
 namespace {
 
-class AsRequested final : public Checker {
+class AsRequested final : public InputsAsRequested {
  public:
-  AsRequested(DisksPtr disks, InputMatches matches)
-      : Checker("AsRequested"), disks_(std::move(disks)), matches_(matches) {}
+  using InputsAsRequested::InputsAsRequested;
 
   EventKinds interests() const override {
-    return Disks::interests()
-        .with(EventKind::kInvoke)
-        .with(EventKind::kSend)
-        .with(EventKind::kReceive);
+    return InputsAsRequested::interests().with(EventKind::kSend).with(EventKind::kReceive);
   }
   bool needs(Topic topic) const override {
     if (topic.kind == EventKind::kSend) return is_about<wire::Order::Response>(topic);
@@ -37,16 +29,8 @@ class AsRequested final : public Checker {
   }
 
   void on_event(const TraceEvent& event) override {
-    disks_->follow(event);
-    for (; next_ < disks_->log().size(); ++next_) {
-      const Logged& logged = disks_->log()[next_];
-      if (logged.record.kind == Kind::kStart) judge_input(event, logged);
-    }
-    if (event.kind == EventKind::kInvoke) {
-      if (const auto* payload = payload_if<history::Operation>(event)) {
-        operations_.try_emplace(saga_of_operation(event.id), operation_from(event.name, *payload));
-      }
-    } else if (event.kind == EventKind::kReceive) {
+    InputsAsRequested::on_event(event);
+    if (event.kind == EventKind::kReceive) {
       const auto* request = received_as<wire::Order::Request>(event);
       if (request != nullptr && !request->cancel()) ++unanswered_[id_of(request->saga())];
     } else if (event.kind == EventKind::kSend) {
@@ -57,20 +41,6 @@ class AsRequested final : public Checker {
  private:
   static SagaId id_of(const wire::SagaId& id) {
     return {.client = id.client(), .number = id.number()};
-  }
-
-  void judge_input(const TraceEvent& event, const Logged& start) {
-    evaluated();
-    const SagaId& id = start.record.saga;
-    latest_[id.client] = std::max(latest_[id.client], id.number);
-    const auto* operation = operations_.find(id);
-    if (operation != nullptr && matches_(operation->second, start.record.text)) return;
-    const std::string asked = operation == nullptr ? "nothing" : to_string(operation->second);
-    violate(
-        event,
-        fmt::format("the input of {} is not what its client asked for: {}", to_string(id), asked),
-        {fact(start.moment, fmt::format("begins {}", to_string(id)))},
-        {.actual = "the input " + in_quotes(start.record.text), .expected = asked});
   }
 
   void judge_reply(const TraceEvent& event, const wire::Order::Response& reply) {
@@ -89,11 +59,11 @@ class AsRequested final : public Checker {
   std::string flaw_of(const wire::Order::Response& reply, bool cancelled) {
     const SagaId id = id_of(reply.saga());
     if (reply.fate() == wire::FATE_FORGOTTEN) {
-      return latest_[id.client] > id.number
+      return latest_of(id.client) > id.number
                  ? ""
                  : "is forgotten, but its client has begun no later saga";
     }
-    const Course* course = disks_->courses().find(id);
+    const Course* course = disks().courses().find(id);
     if (course == nullptr) return "has begun, but the log does not have it";
     if (reply.fate() == wire::FATE_COMPLETES) {
       return !course->turned && course->past_pivot() ? ""
@@ -112,21 +82,11 @@ class AsRequested final : public Checker {
     return "is pending, but it was cancelled before its pivot";
   }
 
-  DisksPtr disks_;
-  InputMatches matches_;
-  size_t next_ = 0;  // cursor in log()
-  HashMap<SagaId, Operation> operations_;
-  HashMap<uint32_t, uint64_t> latest_;  // the greatest number of a saga that began, by client
   // Received requests that do not cancel, less all replies. Below 0, a cancellation was answered.
   HashMap<SagaId, int64_t> unanswered_;
 };
 
 }  // namespace
-
-bool is_order_for(const Operation& operation, std::string_view input) {
-  return order_from(input) ==
-         Order{.item = operation.key, .customer = operation.argument, .pieces = operation.amount};
-}
 
 bool is_transfer_for(const Operation& operation, std::string_view input) {
   const bool withdraws = operation.function == kWithdraw;

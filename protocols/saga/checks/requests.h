@@ -6,15 +6,13 @@
 #include <memory>
 #include <string_view>
 
+#include "protocols/parts/shop/checks/inputs.h"
 #include "protocols/saga/checks/disks.h"
 #include "sim/check/checker.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::saga {
 
-// Returns true if a saga's `input` encodes the client's `operation`.
-using InputMatches = bool (*)(const Operation& operation, std::string_view input);
-bool is_order_for(const Operation& operation, std::string_view input);
 bool is_transfer_for(const Operation& operation, std::string_view input);
 
 // Evaluates sagas and replies.

@@ -27,7 +27,7 @@ struct StepRequest {
 };
 
 // Returns the request that the `send` event carries, if it is one.
-std::optional<StepRequest> step_request_in(const TraceEvent& event, const Disks& disks) {
+std::optional<StepRequest> step_request_in(const TraceEvent& event, const ShopDisks& disks) {
   const auto* request = payload_as<services::wire::Perform::Request>(event);
   if (request == nullptr || !disks.places().is_orchestrator(event.node)) return std::nullopt;
   const std::optional<SagaId> id = saga_from(request->work());
@@ -52,7 +52,7 @@ class TimeoutsFire final : public Checker {
         deadline_(deadline) {}
 
   EventKinds interests() const override {
-    return ClockBounds::with_interests(Disks::interests().with(EventKind::kSend));
+    return ClockBounds::with_interests(ShopDisks::interests().with(EventKind::kSend));
   }
   bool needs(Topic topic) const override {
     return topic.kind == EventKind::kProbe || is_about<services::wire::Perform::Request>(topic);
@@ -102,7 +102,7 @@ class Escalation final : public Checker {
 
   EventKinds interests() const override {
     return ClockBounds::with_interests(
-        Disks::interests().with(EventKind::kSend).with(EventKind::kFaultBegin));
+        ShopDisks::interests().with(EventKind::kSend).with(EventKind::kFaultBegin));
   }
   bool needs(Topic topic) const override {
     return topic.kind == EventKind::kProbe || is_about<services::wire::Perform::Request>(topic);

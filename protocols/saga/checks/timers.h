@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "protocols/saga/checks/clock_bounds.h"
+#include "protocols/parts/shop/checks/clock_bounds.h"
 #include "protocols/saga/checks/disks.h"
 #include "sim/check/checker.h"
 #include "sim/core/time.h"

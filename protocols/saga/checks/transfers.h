@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/parts/shop/checks/course.h"
 #include "protocols/saga/bank/transfer.h"
-#include "protocols/saga/checks/course.h"
 #include "protocols/saga/checks/disks.h"
 #include "sim/core/event.h"
 #include "sim/history/operation.h"
@@ -55,12 +55,12 @@ class Transfers {
   explicit Transfers(DisksPtr disks) : disks_(std::move(disks)) {}
 
   static EventKinds interests() {
-    return Disks::interests().with(EventKind::kInvoke).with(EventKind::kReturn);
+    return ShopDisks::interests().with(EventKind::kInvoke).with(EventKind::kReturn);
   }
   // Processes an event. Ignores events that were already processed.
   void follow(const TraceEvent& event);
 
-  const Disks& disks() const { return *disks_; }
+  const ShopDisks& disks() const { return *disks_; }
   const std::vector<Journey>& journeys() const { return journeys_; }
   const std::vector<BalancesRead>& reads() const { return reads_; }
   // The sum of the transfers in transit.

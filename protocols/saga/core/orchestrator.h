@@ -19,11 +19,11 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/parts/services/field_list.h"
-#include "protocols/saga/core/plan.h"
-#include "protocols/saga/core/records.h"
+#include "protocols/parts/machine/field_list.h"
+#include "protocols/parts/shop/definition.h"
+#include "protocols/parts/shop/plan.h"
+#include "protocols/parts/shop/records.h"
 #include "protocols/saga/core/saga.h"
-#include "protocols/saga/definition.h"
 #include "protocols/saga/rules.h"
 
 namespace seedbed::saga {

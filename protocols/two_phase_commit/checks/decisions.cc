@@ -190,23 +190,6 @@ std::vector<Fact> Gc::facts_of(const Deed& end, NodeId writer) const {
   return facts;
 }
 
-class CheckpointOk final : public Checker {
- public:
-  explicit CheckpointOk(LedgerPtr ledger) : Checker("CheckpointOK"), ledger_(std::move(ledger)) {}
-  EventKinds interests() const override { return Ledger::interests(); }
-  bool needs(Topic topic) const override { return Ledger::needs(topic); }
-  void on_event(const TraceEvent& event) override {
-    ledger_->follow(event);
-    if (ledger_->contradiction().empty()) return;
-    violate(event, ledger_->contradiction(), {fact(event, "has the checkpoint on its disk")},
-            ledger_->contrast());
-  }
-  void finish() override { evaluated(ledger_->deeds().size() + ledger_->checkpoints()); }
-
- private:
-  LedgerPtr ledger_;
-};
-
 }  // namespace
 
 Fact fact_of(const Deed& deed) {
@@ -227,7 +210,8 @@ std::unique_ptr<Checker> make_ac3(LedgerPtr ledger) {
   return std::make_unique<Ac3>(std::move(ledger));
 }
 std::unique_ptr<Checker> make_checkpoint_ok(LedgerPtr ledger) {
-  return std::make_unique<CheckpointOk>(std::move(ledger));
+  return std::make_unique<storage::CheckpointOk<Ledger>>(
+      std::move(ledger), [](const Ledger& view) { return view.deeds().size(); });
 }
 std::unique_ptr<Checker> make_gc(LedgerPtr ledger) {
   return std::make_unique<Gc>(std::move(ledger));

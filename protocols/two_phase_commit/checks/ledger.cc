@@ -60,7 +60,6 @@ bool Ledger::Images::take(uint8_t type, std::string_view bytes) {
 
 // What has not been voted on is in no record. Outcomes may be forgotten once nobody asks for them.
 void Ledger::compare(NodeId name, Server& server, Place place) {
-  ++checkpoints_;
   const Images& due = server.replay.behind(place);
   std::optional<ParticipantImage> undone;
   if (!server.participant.working.empty()) undone.emplace(server.participant).undo_losers();
@@ -69,33 +68,29 @@ void Ledger::compare(NodeId name, Server& server, Place place) {
                       participant.in_doubt == due.participant.in_doubt &&
                       server.coordinator.incarnation == due.coordinator.incarnation &&
                       server.coordinator.committed == due.coordinator.committed;
-  if (as_due || !contradiction_.empty()) return;
-  contradiction_ = fmt::format(
-      "the checkpoint of n{} at {} does not hold what the records had made "
-      "that it replaces",
-      number(name), place);
-  tell_difference(participant, due.participant);
+  note_checkpoint(as_due ? Contrast() : difference(participant, due.participant), name, place);
 }
 
-void Ledger::tell_difference(const ParticipantImage& held, const ParticipantImage& due) {
-  contrast_ = {.actual = "decisions that are not those of the records",
-               .expected = "the decisions that nobody may forget yet"};
+Contrast Ledger::difference(const ParticipantImage& held, const ParticipantImage& due) {
   if (const std::string* key = first_difference(held.data, due.data)) {
     const auto value = [&](const auto& data) {
       const auto place = data.find(*key);
       return place == data.end() ? std::string("nothing") : stored_text(place->second);
     };
-    contrast_ = {.actual = fmt::format("{}={} in the checkpoint", *key, value(held.data)),
-                 .expected = fmt::format("{}={}, by the transactions that are committed", *key,
-                                         value(due.data))};
-  } else if (const TxnId* id = first_difference(held.in_doubt, due.in_doubt)) {
+    return {.actual = fmt::format("{}={} in the checkpoint", *key, value(held.data)),
+            .expected = fmt::format("{}={}, by the transactions that are committed", *key,
+                                    value(due.data))};
+  }
+  if (const TxnId* id = first_difference(held.in_doubt, due.in_doubt)) {
     const auto doubt = [&](const auto& image) {
       return fmt::format("{} {}", to_string(*id),
                          image.in_doubt.contains(*id) ? "is in doubt" : "is not in doubt");
     };
-    contrast_ = {.actual = "by the checkpoint " + doubt(held),
-                 .expected = "by the records " + doubt(due)};
+    return {.actual = "by the checkpoint " + doubt(held),
+            .expected = "by the records " + doubt(due)};
   }
+  return {.actual = "decisions that are not those of the records",
+          .expected = "the decisions that nobody may forget yet"};
 }
 
 void Ledger::take(const TraceEvent& event, NodeId name, Server& server,

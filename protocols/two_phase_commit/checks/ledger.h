@@ -16,7 +16,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/parts/journal/invariants_journal.h"
+#include "protocols/parts/replicated/invariants_journal.h"
+#include "protocols/parts/storage/invariants_checkpoint_audit.h"
 #include "protocols/parts/storage/invariants_replay.h"
 #include "protocols/raft/checks/settled.h"
 #include "protocols/two_phase_commit/checks/tables.h"
@@ -52,7 +53,7 @@ struct OperatorDecision {
   std::vector<std::string> keys;
 };
 
-class Ledger {
+class Ledger : public storage::CheckpointAudit {
  public:
   explicit Ledger(const Roles& roles);
 
@@ -87,13 +88,6 @@ class Ledger {
   // Whether another one stands for the participant by now than whoever did in that life.
   bool is_over(NodeId participant, uint32_t life) const;
 
-  // Checkpoints that were compared with the records they stand for.
-  uint64_t checkpoints() const { return checkpoints_; }
-  // A sentence, once one was found that differs.
-  const std::string& contradiction() const { return contradiction_; }
-  // What it has, and what it should have.
-  const Contrast& contrast() const { return contrast_; }
-
   // What the participant would recover if it lost power now, but for the losers.
   const ParticipantImage& participant(NodeId node) const;
   const CoordinatorImage& coordinator(NodeId node) const;
@@ -120,7 +114,7 @@ class Ledger {
   void begin_anew(NodeId name, Server& server, std::string_view checkpoint);
   // That checkpoint has taken the place of all records up to there.
   void compare(NodeId name, Server& server, Place place);
-  void tell_difference(const ParticipantImage& held, const ParticipantImage& due);
+  static Contrast difference(const ParticipantImage& held, const ParticipantImage& due);
   void take(const TraceEvent& event, NodeId name, Server& server,
             const storage::RecordView& record);
   void take(const TraceEvent& event, NodeId name, Server& server, const ParticipantRecord& record);
@@ -136,9 +130,6 @@ class Ledger {
   std::deque<std::vector<NodeId>> lists_of_writers_{1};
   std::vector<OperatorDecision> operator_decisions_;
   SharedViews views_;
-  uint64_t checkpoints_ = 0;
-  std::string contradiction_;
-  Contrast contrast_;
   EventIndex seen_ = kNoEvent;
 };
 

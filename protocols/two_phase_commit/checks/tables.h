@@ -7,7 +7,7 @@
 //   votes.get(other);                   // 0        about.find(other);           // null
 #pragma once
 
-#include <algorithm>
+#include <boost/container/flat_map.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -156,30 +156,14 @@ class ByMessage {
  public:
   // Null if there is none.
   T* find(uint64_t message) {
-    const auto place = lower_bound(message);
-    return place != entries_.end() && place->first == message ? &place->second : nullptr;
+    const auto place = entries_.find(message);
+    return place != entries_.end() ? &place->second : nullptr;
   }
-  // Adds a default one if there is none.
-  T& operator[](uint64_t message) {
-    const auto place = lower_bound(message);
-    if (place != entries_.end() && place->first == message) return place->second;
-    return entries_.emplace(place, message, T())->second;
-  }
+  // Adds a default one if there is none. Most messages are the newest.
+  T& operator[](uint64_t message) { return entries_.try_emplace(entries_.cend(), message)->second; }
 
  private:
-  using Entry = std::pair<uint64_t, T>;
-  static constexpr int kLately = 8;  // most messages arrive before so many more are sent
-
-  auto lower_bound(uint64_t message) {
-    auto place = entries_.end();
-    for (int looks = 0; looks < kLately; ++looks, --place) {
-      if (place == entries_.begin() || (place - 1)->first < message) return place;
-    }
-    return std::partition_point(entries_.begin(), place,
-                                [&](const Entry& entry) { return entry.first < message; });
-  }
-
-  std::vector<Entry> entries_;  // in the order of the ids
+  boost::container::flat_map<uint64_t, T> entries_;
 };
 
 }  // namespace seedbed::two_phase_commit

@@ -1,13 +1,16 @@
 // A replicated register, built outside the tree: docs/guide/your_own_protocol.md.
+#include <algorithm>
 #include <map>
 #include <memory>
-#include <optional>
+#include <string>
 #include <tuple>
+#include <vector>
 
-#include "protocols/parts/storage/wal.h"
+#include "protocols/parts/calls/quorum.h"
+#include "protocols/parts/machine/durable_machine.h"
 #include "register.pb.h"
-#include "sim/check/linear/linearizability_checker.h"
-#include "sim/check/replicas/progress.h"
+#include "sim/core/codec.h"
+#include "sim/run/standard_checks.h"
 #include "tools/cli/cli.h"
 
 using namespace seedbed;
@@ -20,40 +23,51 @@ bool is_newer(const Version& a, const Version& b) {
          std::tuple(b.counter(), b.writer(), b.operation());
 }
 
+// The state of a replica. Each record of its log is one version.
+struct Versions {
+  std::map<std::string, Version> newest;
+
+  Version of(const std::string& key) const {
+    return newest.contains(key) ? newest.at(key) : Version();
+  }
+  bool take(uint8_t /*type*/, std::string_view record) {
+    Version version;
+    if (!version.ParseFromString(std::string(record))) return false;
+    newest[version.key()] = version;
+    return true;
+  }
+  std::string bytes() const {
+    std::vector<std::string> records;
+    for (const auto& [key, version] : newest) records.push_back(version.SerializeAsString());
+    return Codec::encode(records);
+  }
+  bool restore(std::string_view checkpoint) {
+    const auto records = Codec::decode<std::vector<std::string>>(checkpoint);
+    return records && std::ranges::all_of(*records, [&](auto& one) { return take(1, one); });
+  }
+};
+
 class Replica final : public Process {
  public:
-  explicit Replica(Env& env) : env_(env), wal_(env.disk(), {.directory = "log"}) {}
+  explicit Replica(Env& env) : env_(env), versions_(env, "log") {}
 
   void start() override {
-    const auto found = wal_.recover(number(env_.incarnation()));  // Blocks.
-    if (!found) env_.fail_stop("the disk failed");
-    for (const storage::Record& record : found->records) {
-      if (Version version; version.ParseFromString(record.payload)) keep(version);
-    }
-    env_.serve<Offer>(
-        [this](NodeId, const Offer::Request& request) { return take(request.offered()); });
+    if (!versions_.recover()) return;  // Blocks.
+    env_.serve<Offer>([this](NodeId, const Offer::Request& request) {
+      const Version& offered = request.offered();
+      if (is_newer(offered, versions_.state().of(offered.key()))) {
+        versions_.change(1, offered.SerializeAsString());
+      }
+      Offer::Response response;
+      *response.mutable_held() = versions_.state().of(offered.key());
+      versions_.await();  // Blocks until everything in the response is durable.
+      return response;
+    });
   }
 
  private:
-  Result<Offer::Response> take(const Version& offered) {
-    if (is_newer(offered, held_[offered.key()])) {
-      storage::Batch batch;
-      batch.add(1, offered.SerializeAsString());
-      if (!wal_.append(batch, env_.scheduler()).await()) env_.fail_stop("the disk failed");
-      keep(offered);  // compares again: other requests ran while this one waited
-    }
-    Offer::Response response;
-    *response.mutable_held() = held_[offered.key()];
-    return response;
-  }
-
-  void keep(const Version& version) {
-    if (is_newer(version, held_[version.key()])) held_[version.key()] = version;
-  }
-
   Env& env_;
-  storage::Wal wal_;
-  std::map<std::string, Version> held_;
+  machine::DurableMachine<Versions> versions_;
 };
 // ---
 
@@ -87,19 +101,11 @@ class QuorumClient final : public Client {
   bool ask_majority(Version* version) {
     Offer::Request request;
     *request.mutable_offered() = *version;
-    // Shared, because the slowest call outlives this function.
-    const auto answers =
-        std::make_shared<Mailbox<Version>>(env_.scheduler(), setup_.servers.size());
-    for (const NodeId server : setup_.servers) {
-      env_.spawn("call", [this, server, request, answers] {
-        const auto response = env_.call<Offer>(server, request, 300ms);
-        if (response) (void)answers->push(response->held());
-      });
-    }
-    for (size_t count = 0; 2 * count <= setup_.servers.size(); ++count) {
-      const std::optional<Version> held = answers->receive(300ms);
-      if (!held) return false;
-      if (is_newer(*held, *version)) *version = *held;
+    const size_t majority = calls::majority_of(setup_.servers);
+    const auto answers = calls::call_quorum<Offer>(env_, setup_.servers, majority, request, 300ms);
+    if (!answers) return false;
+    for (const Offer::Response& answer : *answers) {
+      if (is_newer(answer.held(), *version)) *version = answer.held();
     }
     return true;
   }
@@ -119,15 +125,7 @@ int main(int argc, char** argv) {
   spec.make_client = [](Env& env, const Setup& setup) {
     return std::make_unique<QuorumClient>(env, setup);
   };
-  spec.checks = {
-      {"Linearizable", "the replicas behave like one register", Evidence::kClients,
-       [](const Setup&) {
-         return std::make_unique<LinearizabilityChecker>("Linearizable", key_value_model());
-       }},
-      {"Progress", "clients are served once the faults are over", Evidence::kClients,
-       [](const Setup& setup) {
-         return std::make_unique<ProgressChecker>("Progress", setup.clients, setup.liveness_bound);
-       }}};
+  spec.checks = checks_of_workloads(spec.workloads);  // Linearizable and Progress
   spec.mutants = {
       {"quorum.no-write-back", "A read returns what only a minority may hold.", "Linearizable"}};
   return run_command_line(argc, argv, std::vector{spec}, {.name = "register"});

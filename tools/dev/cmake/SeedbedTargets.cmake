@@ -82,10 +82,10 @@ function(seedbed_protobuf target)
   endforeach()
 endfunction()
 
-# seedbed_files(RESULT PATTERN): the files of the current folder and of two levels of sub-folders,
-# except below a sub-folder that has a CMakeLists.txt of its own.
+# seedbed_files(RESULT PATTERN [DEEPER_PATTERN]): the files of the current folder and of its
+# sub-folders, except below a sub-folder that has a CMakeLists.txt of its own.
 function(seedbed_files result pattern)
-  file(GLOB files CONFIGURE_DEPENDS ${pattern} */${pattern} */*/${pattern})
+  file(GLOB files CONFIGURE_DEPENDS ${pattern} */${pattern} ${ARGN})
   file(GLOB others */CMakeLists.txt */*/CMakeLists.txt)
   foreach(other IN LISTS others)
     cmake_path(GET other PARENT_PATH folder)
@@ -111,8 +111,8 @@ endfunction()
 # spends its time; a HOT one handles every message.
 function(seedbed_library name)
   cmake_parse_arguments(ARG "COLD;HOT" "" "DEPENDS;ALONE" ${ARGN})
-  seedbed_files(sources *.cc)
-  seedbed_files(headers *.h)
+  seedbed_files(sources *.cc */*/*.cc)
+  seedbed_files(headers *.h */*/*.h)
   seedbed_files(protos *.proto)
   list(TRANSFORM ARG_ALONE PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
   add_library(seedbed_${name} STATIC ${sources} ${headers})

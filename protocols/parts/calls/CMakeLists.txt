@@ -1,0 +1,1 @@
+seedbed_library(calls DEPENDS seedbed::core seedbed::world)

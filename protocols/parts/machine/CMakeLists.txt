@@ -1,0 +1,1 @@
+seedbed_library(machine DEPENDS seedbed::core seedbed::world seedbed::storage)

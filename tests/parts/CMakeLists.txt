@@ -1,0 +1,1 @@
+seedbed_test(parts DEPENDS seedbed::calls seedbed::replicated seedbed::run)
