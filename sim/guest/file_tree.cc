@@ -76,6 +76,13 @@ bool FileTree::is_shared(const std::string& path) const {
                      [&](const std::string& shared) { return is_within(path, shared); });
 }
 
+std::string FileTree::any_private_file() const {
+  for (const auto& [path, inode] : entries_) {
+    if (inode != nullptr && S_ISREG(inode->mode)) return path;
+  }
+  return "";
+}
+
 Location FileTree::look_up(const Location& parent, const std::string& name,
                            const VirtualFiles& virtual_files) const {
   if (name.size() > kMaxNameBytes) throw CallError{ENAMETOOLONG};

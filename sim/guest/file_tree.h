@@ -78,6 +78,9 @@ class FileTree {
   // True if the node has changed nothing.
   bool is_pristine() const { return next_inode_ == 0 && entries_.empty(); }
 
+  // The path of some private regular file; empty if there is none.
+  std::string any_private_file() const;
+
   // Each of these is for a path that is not shared.
   void create(Location& absent, mode_t mode, Duration now);
   // Replaces a regular file of the host by a private copy, which is empty unless `keeps_content`.

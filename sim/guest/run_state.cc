@@ -15,6 +15,7 @@ namespace {
 // Runs only write to these, so no run depends on them.
 struct Observers {
   CallLog last_log;
+  std::string written_file;
   KeepFiles* keep_files = nullptr;
 };
 
@@ -28,6 +29,10 @@ Observers& observers() {
 RunState::~RunState() {
   const ChildDoor door;
   observers().last_log = std::exchange(*log_, {});
+  for (const auto& [node, files] : files_) {
+    if (written_file_.empty()) written_file_ = files->any_private_file();
+  }
+  observers().written_file = written_file_;
   KeepFiles* const keep = std::exchange(observers().keep_files, nullptr);
   if (keep == nullptr) return;
   try {
@@ -54,6 +59,13 @@ std::shared_ptr<FileTree> RunState::files_of(const std::string& node, const Chil
   }
   return files_[node] = std::make_shared<FileTree>(std::move(absolute));
 }
+
+void RunState::discard_files(const std::string& node) {
+  const auto discarded = files_.extract(node);
+  if (discarded && written_file_.empty()) written_file_ = discarded.mapped()->any_private_file();
+}
+
+const std::string& file_written_in_last_run() { return observers().written_file; }
 
 CallLog take_last_log() { return std::exchange(observers().last_log, {}); }
 

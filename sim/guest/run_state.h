@@ -27,17 +27,20 @@ class RunState {
   std::shared_ptr<FileTree> files_of(const std::string& node, const ChildCommand& command,
                                      const std::vector<std::string>& shared);
   // The node's next program starts without private files.
-  void discard_files(const std::string& node) { files_.erase(node); }
+  void discard_files(const std::string& node);
   const std::shared_ptr<CallLog>& log() const { return log_; }
 
  private:
   std::map<std::string, std::shared_ptr<FileTree>> files_;
-  std::string directory_;  // in which the programs start
+  std::string written_file_;  // of those that were discarded
+  std::string directory_;     // in which the programs start
   std::shared_ptr<CallLog> log_ = std::make_shared<CallLog>();
 };
 
 // The log of the run that ended last in this process, once. Empty if it supervised no program.
 CallLog take_last_log();
+// The path of some file that a node wrote in that run; empty if none did.
+const std::string& file_written_in_last_run();
 
 // The first run that ends while one exists copies the private files of each node into
 // `folder`/NODE.

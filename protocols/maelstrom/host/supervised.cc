@@ -113,7 +113,9 @@ std::optional<std::vector<Output>> SupervisedProgram::greet(const Json& init) {
     return std::nullopt;
   }
   level_ = Level::kCooperative;
-  guest_->reseed(port_);  // a reused program has drawn less so far than a new one
+  // A reused program has drawn less entropy, and read its clock less often, than a new one.
+  guest_->reseed(port_);
+  guest_->skip_to(port_.monotonic_time() + 2 * kMaxStartDelay);
   std::vector<Output> outputs = run_until_done(port_);
   port_.emit_events();
   if (!outputs.empty() && is_hello(outputs.front())) outputs.erase(outputs.begin());

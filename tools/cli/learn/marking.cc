@@ -7,6 +7,7 @@
 #include "sim/explore/child.h"
 #include "sim/explore/last_words.h"
 #include "sim/explore/twice.h"
+#include "sim/guest/run_state.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/questions.h"
@@ -56,6 +57,11 @@ Mark describe_failure(const Scenario& scenario, const RunResult& result,
   Mark mark =
       failure(result.reason_check.empty() ? "Progress" : result.reason_check, result.reason);
   mark.set_seed(result.seed);
+  if (const std::filesystem::path file = guest::file_written_in_last_run(); !file.empty()) {
+    mark.set_wrote_files(true);
+    *mark.mutable_message() +=
+        fmt::format(" ({} is private to its node, until a crash)", file.filename().string());
+  }
   Runner runner;
   const auto recorded = [&] {
     return record(runner, scenario, result.seed, context.program.revision);

@@ -44,8 +44,13 @@ void add_failure(Page& page, const Course& course, const Attempt& attempt, const
   if (!mark.has_seed()) return;
   const std::filesystem::path file =
       (attempt.folder / scenario_file(mark.part())).lexically_normal();
-  page.verbatim("in full:", fmt::format("{} run {} --seed {}", course.context().called,
-                                        shell_word(file.string()), mark.seed()));
+  page.verbatim(
+      "in full:",
+      fmt::format("{} run {} --seed {}{}", course.context().called, shell_word(file.string()),
+                  mark.seed(),
+                  mark.wrote_files()
+                      ? " --level supervised --set options.supervision.crash_discards_files=true"
+                      : ""));
 }
 
 void add_success(Page& page, const Course& course, const Attempt& attempt) {
