@@ -149,6 +149,20 @@ TEST_F(MaelstromTest, MessagesThatCirculateOnlyQueueAndThoseThatMultiplyAreInval
   EXPECT_TRUE(has(storm.out, "messages multiply without end"));
 }
 
+TEST_F(MaelstromTest, TenThousandRequestsToAServiceFitIntoOneOperation) {
+  const Ran ran = test("echo", R"(
+def echo(b):
+  log.append((m["src"], b))
+  send("lin-tso", type="ts", msg_id=0)
+def ts_ok(b):
+  if b["ts"] < 10000: return send("lin-tso", type="ts", msg_id=0)
+  client, asked = log.pop()
+  send(client, type="echo_ok", in_reply_to=asked["msg_id"], echo=asked["echo"])
+)",
+                       "--time-limit 1");
+  EXPECT_EQ(ran.code, 0) << ran.out;
+}
+
 TEST_F(MaelstromTest, AvailabilityIsSuccessesOverInvocations) {
   const std::string flaky =
       R"(def generate(b): return {"id": m["id"]} if b["msg_id"] % 4 else error(11))";

@@ -21,7 +21,7 @@ namespace {
 
 // From a host to the router, or back. It stands for the time that Maelstrom's pipes take,
 // and lets virtual time pass while programs exchange messages without latency.
-constexpr Duration kPipeDelay = 250us;
+constexpr Duration kPipeDelay = 100us;
 
 // Collects what hosts report about their programs.
 class HostWatcher final : public EventSink {

@@ -14,6 +14,9 @@ namespace {
 
 constexpr Site kNetLatency("maelstrom.test.latency", ChoiceClass::kAmbient);
 constexpr Duration kTimePerMessage = 200us;
+// A service only answers, so its messages cannot multiply. One poll of a log that is kept in lin-kv
+// may need ten thousand of them, within the timeout of its client.
+constexpr Duration kTimePerServiceReply = 50us;
 // Twice the timeout of clients: no request can succeed any more.
 constexpr Duration kMaxQueueTime = 10s;
 
@@ -153,10 +156,10 @@ void Net::deliver_to_server(NodeId server, Envelope message) {
   if (!std::exchange(message.is_queued, true)) {
     NodeTime& next_turn = next_turns_[server];
     const NodeTime turn = std::max(next_turn, env_.now());
-    next_turn = turn + kTimePerMessage;
+    next_turn = turn + (services_.contains(message.src) ? kTimePerServiceReply : kTimePerMessage);
     if (turn - env_.now() > kMaxQueueTime) {
-      return stop(fmt::format("messages multiply without end: {} wait for {}, such as {}",
-                              kMaxQueueTime / kTimePerMessage, message.dest,
+      return stop(fmt::format("messages multiply without end: {} has a queue of {} s, such as {}",
+                              message.dest, kMaxQueueTime / 1s,
                               excerpt(parse_object(message.body))));
     }
     if (turn > env_.now()) return deliver_at(turn, std::move(message));

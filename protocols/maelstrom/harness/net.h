@@ -2,8 +2,8 @@
 // router, the node to which every host sends its program's messages (HostOptions::router).
 //
 // Only messages between servers and services have latency. Nothing is lost but by a partition.
-// A server takes in 5,000 messages a second, and further ones queue. Some programs pass Maelstrom
-// with messages that circulate for ever, because its pipes have a finite speed too.
+// A server takes in 5,000 messages a second, or 20,000 from services, and further ones queue. Some
+// programs pass Maelstrom with messages that circulate for ever, because its pipes are no faster.
 #pragma once
 
 #include <cstdint>
