@@ -208,7 +208,7 @@ void OwnEntriesDurable::on_event(const TraceEvent& event) {
             {fact(event, fmt::format("reports what it has counted in {}", tally->key))},
             {.actual = fmt::format("it shows {} by itself; its disk has {}", shown,
                                    in_words(own_in(kept, event.node))),
-             .expected = "on its disk before anybody sees it"});
+             .expected = "on its disk before it is sent"});
   }
 }
 

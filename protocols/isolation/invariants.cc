@@ -105,7 +105,7 @@ class Durable final : public Checker {
   void look_for_lost() {
     if (told_ <= log_->end()) return;
     violate(last_,
-            fmt::format("the log ends with record {}, and clients were told of what stood at {}",
+            fmt::format("the log ends with record {}, and clients were told of record {}",
                         log_->end(), told_),
             {fact(last_, "has lost what was durable")},
             {.actual = fmt::format("the last record is {}", log_->end()),

@@ -94,7 +94,7 @@ class Outbox final : public Checker {
                .expected = "the key that the transaction changed"});
     }
     if (disks_->consumer().seen() != disks_->seen()) {
-      violate(event, "what the consumer keeps does not amount to the events on which it has acted",
+      violate(event, "the consumer's totals differ from the events that it has processed",
               {fact(event, "writes an effect")},
               {.actual = "another sum", .expected = "the sum of the events on which it has acted"});
     }

@@ -237,7 +237,7 @@ std::vector<MutantSpec> mutants() {
        "Hohpe, Woolf: Enterprise Integration Patterns, 2003: transactional client"},
       {std::string(kPilesUp), "does not deduplicate events that are published again",
        "OutboxDrained", "https://activemq.apache.org/artemis/docs/latest/duplicate-detection.html"},
-      {std::string(kPermitsAgain), "numbers the cache's permits anew after each restart",
+      {std::string(kPermitsAgain), "numbers the cache's permits from 1 after each restart",
        "PermitsOnce",
        "Nishtala et al., \"Scaling Memcache at Facebook\", NSDI 2013, section 3.2.1: leases"},
       {std::string(kRelaysEarly), "shows outbox rows to relays before they are durable",

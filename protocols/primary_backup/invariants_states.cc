@@ -25,7 +25,7 @@ class ReplicaPrefix final : public Checker {
     if (disks_->contradiction().empty()) return;
     violate(event, disks_->contradiction(), disks_->contradicting(),
             {.actual = "two entries of one place and epoch",
-             .expected = "one: whoever is primary of an epoch gives each place once"});
+             .expected = "one: the primary of an epoch assigns each index once"});
   }
 
  private:
@@ -88,7 +88,7 @@ class AppliedAtomic final : public Checker {
       if (first.hash != hash) continue;
       return fmt::format("the data after entry {}, with {} as the applied index", id.first, index);
     }
-    return fmt::format("data that nobody else had, with {} as the applied index", index);
+    return fmt::format("data that no other replica had, with {} as the applied index", index);
   }
 
   Disks disks_;

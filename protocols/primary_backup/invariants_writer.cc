@@ -118,7 +118,7 @@ void OneWriter::confirms(const TraceEvent& event, Epoch epoch) {
       event,
       fmt::format("n{} accepted a request of epoch {}, but the latest epoch on its disk is {}",
                   number(event.node), number(epoch), number(newest)),
-      {fact(event, fmt::format("confirms to n{} in epoch {}; epoch {} stands on its disk",
+      {fact(event, fmt::format("confirms to n{} in epoch {}; epoch {} is on its disk",
                                number(event.peer), number(epoch), number(newest)))},
       {.actual = fmt::format("n{} accepts what n{} sends as primary of epoch {}",
                              number(event.node), number(event.peer), number(epoch)),

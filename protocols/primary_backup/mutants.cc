@@ -49,7 +49,7 @@ constexpr std::array kMutants = {
                "A lease starts when the backup's answer arrives, not when the request was sent.",
                "LeaseExclusion", "C. Gray, D. Cheriton: Leases. SOSP 1989"},
     MutantInfo{Mutant::kCountsEarlier, "primary_backup.counts-earlier-epoch",
-               "A primary commits entries of earlier epochs once they stand on enough disks.",
+               "A primary commits entries of earlier epochs once they are on enough disks.",
                "AppliedStays", "D. Ongaro: Consensus. 2014, section 3.6.2"},
     MutantInfo{Mutant::kCheckpointWithoutStatus, "primary_backup.checkpoint-without-status",
                "A checkpoint stores the last operation of each client, but not its result.",

@@ -13,7 +13,8 @@ wire::Guard guard_of(const Setup& setup) { return setup.options_as<wire::Options
 std::unique_ptr<Checker> as_guarded(const Setup& setup, const MakeChecker& make) {
   // A transaction that is a single command needs no guard, and has no excuse without one.
   if (guard_of(setup) != wire::GUARD_NONE || !is_optimistic(setup)) return make();
-  return make_overlap_excused("RAFT-W1", "nobody looks whether what was read still stands", make());
+  return make_overlap_excused("RAFT-W1", "no guard checks that the values read are unchanged",
+                              make());
 }
 
 }  // namespace

@@ -45,7 +45,7 @@ constexpr std::array kMutants = {
                "in-doubt transactions again.",
                "LockHold", "Mohan et al.: ARIES, TODS 17(1), 1992"},
     MutantInfo{Mutant::kCh05, "two_phase_commit.ch05-no-log",
-               "The coordinator has no log and no recovery: it tells everybody once.", "AC1",
+               "The coordinator has no log and no recovery: it sends each decision once.", "AC1",
                "a coordinator in forty lines"},
     MutantInfo{Mutant::kCh16, "two_phase_commit.ch16-checks-unlocked",
                "What a transaction reads to check a constraint is not locked until it commits.",
@@ -54,7 +54,7 @@ constexpr std::array kMutants = {
                "What a transaction reads before it writes it is not locked in between.", "Unique",
                "Bailis et al.: Feral Concurrency Control, SIGMOD 2015"},
     MutantInfo{Mutant::kNeverAsks, "two_phase_commit.never-asks",
-               "A participant in doubt waits to be told, and asks nobody.", "AC5",
+               "A participant in doubt waits for the decision, and never asks for it.", "AC5",
                "Bernstein, Hadzilacos, Goodman 1987, section 7.4"},
     MutantInfo{
         Mutant::kStale, "two_phase_commit.stale-after-wait",

@@ -262,7 +262,7 @@ std::vector<ProbeSpec> probes() {
       {"two_phase_commit.settled_by_peer",
        "cooperative termination: another participant knew the decision"},
       {"two_phase_commit.blocked",
-       "a participant in doubt was blocked: nobody reachable knew the decision"},
+       "a participant in doubt was blocked: no reachable server knew the decision"},
       {"two_phase_commit.decided_by_order", "an operator decided what was in doubt"},
       {"two_phase_commit.heuristic_damage",
        "heuristic damage: the coordinator had decided otherwise"},

@@ -40,7 +40,7 @@ class Reader {
   History run() {
     for (const std::string& value : message_.values()) {
       if (number(parts_.values.intern(value)) + 1 != parts_.values.size()) {
-        fail("a value stands in it twice");
+        fail("a value occurs in it twice");
       }
     }
     read_origin();

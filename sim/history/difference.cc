@@ -62,7 +62,7 @@ class Comparison {
              x.function == y.function && x.value == y.value;
     };
     if (!std::equal(asides.begin(), asides.end(), others.begin(), others.end(), same_aside)) {
-      return "what stands between the operations differs";
+      return "the lines between the operations differ";
     }
     return std::nullopt;
   }

@@ -36,7 +36,7 @@ const std::vector<FindingInfo>& finding_infos() {
        "values "
        "cannot be judged"},
       {FindingKind::kUnknownFunction, "unknown-function", false,
-       "the operations are kept as they stand, but no model gives them a meaning"},
+       "the operations are kept unchanged, but no model gives them a meaning"},
       {FindingKind::kSkippedLine, "skipped-line", false, "it was left out"},
       {FindingKind::kSplitTransaction, "split-transaction", true,
        "a transaction belongs to one session"},

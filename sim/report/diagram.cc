@@ -276,9 +276,10 @@ class Drawing {
       case EventKind::kFault: return draw_point(event.node, plain(event.name));
       case EventKind::kHeal: return draw_wall("the faults are over", "");
       case EventKind::kOutside:
-        return draw_point(event.node, fmt::format("{} for good", plain(event.name)));
+        return draw_point(event.node, fmt::format("{} permanently", plain(event.name)));
       case EventKind::kCut:
-        return draw_point(event.node, fmt::format("cut off from n{} for good", number(event.peer)));
+        return draw_point(event.node,
+                          fmt::format("cut off from n{} permanently", number(event.peer)));
       case EventKind::kAssumption:
         return draw_wall(fmt::format("{} is broken", plain(event.name)), "");
       case EventKind::kCrash: draw_point(event.node, "CRASH"); return note(plain(event.caption));

@@ -120,7 +120,7 @@ std::string to_html(const History& history, const IsolationVerdict& verdict,
       "<title>{0}</title>\n<style>{1}</style></head><body>\n<h1>{0}: isolation</h1>\n"
       "<p>Strongest levels that are kept: {2}. Weakest that are broken: {3}.</p>\n"
       "<p class=\"faint\">An arrow leads from a transaction to one that came after it. ww: that "
-      "wrote behind it. wr: that found what it wrote. rw: it did not find what that wrote. so: its "
+      "wrote after it. wr: that found what it wrote. rw: it did not find what that wrote. so: its "
       "client asked for that later. rt: it had returned before that began.</p>\n"
       "{4}</body></html>\n",
       escaped_html(title), kPageStyle, names_of(verdict.kept()), names_of(verdict.broken()),

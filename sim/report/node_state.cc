@@ -115,7 +115,7 @@ std::vector<NodeStates::Fact> NodeStates::tell(NodeId id, Time now) const {
     facts.push_back({std::move(label), plain(text)});
   };
   if (node.paused) add("", fmt::format("paused since {}", moment_text(*node.paused)));
-  if (!node.outside.empty()) add("", fmt::format("stays {} for good", node.outside));
+  if (!node.outside.empty()) add("", fmt::format("stays {} permanently", node.outside));
   if (node.leads) {
     add("role", fmt::format("{} since {}", *node.leads ? "leads" : "leads no longer",
                             moment_text(node.leads_since)));

@@ -80,13 +80,14 @@ class WaitAnalysis {
 
   std::vector<std::string> waits_of(NodeId node) {
     const Activity& server = nodes_[node];
-    if (server.down) return {server.outside.empty() ? "a restart" : "nothing: it is down for good"};
+    if (server.down)
+      return {server.outside.empty() ? "a restart" : "nothing: it is down permanently"};
     if (server.paused != nullptr) {
       return {"the end of a pause that began at " + seconds_text(server.paused->time)};
     }
     std::vector<std::string> waits;
     if (!server.outside.empty()) {
-      waits.push_back(fmt::format("the end of a fault: it stays {} for good", server.outside));
+      waits.push_back(fmt::format("the end of a fault: it stays {} permanently", server.outside));
     }
     if (server.pending_disk != nullptr && end_ - server.pending_disk->time >= kMinWait) {
       waits.push_back(fmt::format("its disk: an operation on {} is pending since {}",

@@ -35,7 +35,7 @@ constexpr std::array kSabotages{
         "takes an answer that comes too late for the one to its next question of that kind",
         "no answer came after its call had given up while the same was being asked again"},
     SabotageInfo{Sabotage::kNewIdentity, "sabotage.new-identity",
-                 "asks again as if for the first time: nobody can know that it is the same request",
+                 "retries under a new identity, so servers cannot recognise the duplicate",
                  "no client ever asked again"},
     SabotageInfo{Sabotage::kWallClock, "sabotage.wall-clock",
                  "measures time by the time of day, which others set",

@@ -155,7 +155,7 @@ class LeaseBacked final : public Checker {
                           seedbed::number(event.node), lease.term()),
               {named->second.second, fact(event, "answers queries by its lease")},
               {.actual = "it answers by its lease",
-               .expected = "no lease any more, once it has told another one to take over"});
+               .expected = "no lease once it has begun to transfer its leadership"});
       return;
     }
     const Time ends = event.time + shortest(Duration(lease.left_ns()));

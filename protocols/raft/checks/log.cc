@@ -95,7 +95,7 @@ class LogMatching final : public Checker {
   std::string describe(NodeId node, EntryId id, Term previous) const {
     const std::string words = logs_->entry_in_words(node, id);
     return fmt::format(
-        "its disk holds {}, behind an entry of term {}",
+        "its disk holds {}, after an entry of term {}",
         words.empty() ? fmt::format("entry {} of t{}", id.index, number(id.term)) : words,
         number(previous));
   }

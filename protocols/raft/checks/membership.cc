@@ -128,7 +128,7 @@ class ConfigOverlap final : public Checker {
             fmt::format("n{} could be elected by {} and n{} by {}, without a common voter",
                         number(one.node), to_string(first), number(other.node), to_string(second)),
             {say(one, first), say(other, second)},
-            {.actual = "two servers whose voters have nobody in common",
+            {.actual = "two servers whose sets of voters are disjoint",
              .expected = "a common voter in any two majorities: the change before had to be "
                          "committed in this term first"});
     return false;
@@ -220,7 +220,7 @@ std::string wrong_step(const Configuration& before, const Configuration& now) {
   }
   for (const NodeId member : before.members()) {
     if (now.is_member(member) || now.was_removed(member)) continue;
-    return fmt::format("and n{} is gone, although nobody took it out", number(member));
+    return fmt::format("and n{} is gone, although it was not removed", number(member));
   }
   if (now.is_joint()) {
     return now.outgoing == before.voters ? "" : "of which it keeps another half";

@@ -57,10 +57,10 @@ class OnePieceAtATime final : public Checker {
     while (event.time - last.times.front() > window_) last.times.pop_front();
     if (last.times.size() <= kMost) return;
     violate(event,
-            fmt::format("n{} sent n{} the same piece of a snapshot {} times within {} ms",
+            fmt::format("n{} sent n{} the same chunk of a snapshot {} times within {} ms",
                         seedbed::number(event.node), seedbed::number(event.peer), last.times.size(),
                         (event.time - last.times.front()) / 1ms + 1),
-            {fact(event, fmt::format("sends the piece from byte {} on again", piece.offset()))},
+            {fact(event, fmt::format("sends the chunk at byte {} again", piece.offset()))},
             {.actual = fmt::format("{} times", last.times.size()),
              .expected = "once, and once more with each heartbeat"});
   }

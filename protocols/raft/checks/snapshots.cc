@@ -90,7 +90,7 @@ class SnapshotOK final : public Checker {
     const EntryId last = log.snapshot();
     if (last.index > applied_.size() || applied_[last.index - 1].term != last.term) {
       say(event,
-          fmt::format("has a snapshot through {}, which nobody has applied", to_string(last)),
+          fmt::format("has a snapshot through {}, which no server has applied", to_string(last)),
           {.actual = fmt::format("a snapshot through {}", to_string(last)),
            .expected = "a snapshot of committed entries"});
       return;

@@ -97,7 +97,7 @@ std::optional<std::string> Standstill::nobody_electable(const std::vector<NodeId
                         name(candidate), names(voters), to_string(configuration));
   }
   return fmt::format(
-      "links are lost, and whoever reaches a majority has too old a log to be elected by it: {}",
+      "links are lost, and each server that reaches a majority has too old a log to be elected: {}",
       logs);
 }
 
@@ -134,7 +134,7 @@ std::optional<std::string> Standstill::disturbed(const std::vector<NodeId>& reac
     pairs += fmt::format("{}{} by {}", pairs.empty() ? "" : ", ", name(leader), name(*disturber));
   }
   return fmt::format(
-      "links are lost; whoever leads is deposed, without PreVote and CheckQuorum, by somebody who "
+      "links are lost; each leader is deposed, without PreVote and CheckQuorum, by a server that "
       "does not hear it: {}",
       pairs);
 }

@@ -36,7 +36,7 @@ class ElectionSafety final : public Checker {
                         seedbed::number(first->second.node), seedbed::number(event.node)),
             {first->second, now},
             {.actual = fmt::format("two leaders of term {}", change->term()),
-             .expected = "one: whoever had a quorum first"});
+             .expected = "one: the first candidate with a quorum"});
   }
 
  private:

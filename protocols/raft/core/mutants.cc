@@ -133,13 +133,13 @@ constexpr std::array kMutants = {
         "PromiseKept", "QueryIndex,LeaseExclusion,Linearizable",
         "https://github.com/etcd-io/raft/pull/78 (a follower without a leader votes at once)"},
     MutantInfo{Mutant::kPieceForEachAnswer, "raft.piece-for-each-answer", "",
-               "A leader sends the next piece of a snapshot for each answer, also for one that "
-               "comes twice, so that more and more pieces are on their way.",
+               "A leader sends the next chunk of a snapshot for each answer, also for one that "
+               "comes twice, so that more and more chunks are in flight.",
                "OnePieceAtATime", "Progress",
                "RFC 1123, section 4.2.3.1 (the sorcerer's apprentice syndrome of TFTP)"},
     MutantInfo{Mutant::kCountsAnswersOnly, "raft.count-answers-only", "",
                "A leader counts answers when one comes, and not when the configuration changes: "
-               "alone in its cluster it waits for somebody who has left.",
+               "alone in its cluster it waits for a server that has left.",
                "Progress", "", "https://github.com/tikv/raft-rs/issues/345"},
     MutantInfo{Mutant::kRoundOfEarlierTerm, "raft.round-of-earlier-term", "",
                "A late heartbeat of an earlier term is refused with its round, which a leader that "
@@ -180,7 +180,7 @@ constexpr std::array kMutants = {
                "a textbook replicated state machine, taken literally"},
     MutantInfo{
         Mutant::kRsmB05, "raft.rsm-b05-sessions-left-out", "RSM-B05",
-        "A snapshot has the data and no sessions, so that whoever starts from it has forgotten "
+        "A snapshot has the data and no sessions, so a server that restores it has forgotten "
         "what was executed.",
         "SnapshotOK", "StateMachineSafety,ExactlyOnce,Linearizable",
         "https://github.com/RedisLabs/redisraft/issues/52"},
@@ -205,7 +205,7 @@ constexpr std::array kMutants = {
         "StateMachineSafety", "SnapshotOK,DeterministicApply",
         "a textbook deterministic state machine, taken literally"},
     MutantInfo{Mutant::kActivateAlone, "raft.activate-alone", "",
-               "A leader puts a version in force that it knows itself, and asks nobody else.",
+               "A leader activates a version that it supports, without asking the other members.",
                "Progress", "ReplicasAgree",
                "LogCabin, Server/StateMachine.cc: the version is the least of all servers'"},
     MutantInfo{Mutant::kRsmB09, "raft.rsm-b09-partial-transaction", "RSM-B09",

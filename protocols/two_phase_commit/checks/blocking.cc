@@ -43,13 +43,14 @@ class Ac5 final : public Checker {
     for (const InDoubt& doubt : blocking_.in_doubt()) {
       const Deed* vote = ledger_->find(Kind::kPrepared, doubt.participant, doubt.id);
       if (doubt.hopeless || is_in_flight(vote)) continue;
-      conclude(CheckStatus::kLiveness,
-               fmt::format("{} is still in doubt on n{}, though somebody could tell",
-                           to_string(doubt.id), number(doubt.participant)),
-               vote == nullptr ? std::vector<Fact>() : std::vector<Fact>{fact_of(*vote)}, last_,
-               {.actual = fmt::format("n{} does not know how {} ended", number(doubt.participant),
-                                      to_string(doubt.id)),
-                .expected = "it asks the coordinator or another participant, and is told"});
+      conclude(
+          CheckStatus::kLiveness,
+          fmt::format("{} is still in doubt on n{}, although a reachable server knows the decision",
+                      to_string(doubt.id), number(doubt.participant)),
+          vote == nullptr ? std::vector<Fact>() : std::vector<Fact>{fact_of(*vote)}, last_,
+          {.actual = fmt::format("n{} does not know how {} ended", number(doubt.participant),
+                                 to_string(doubt.id)),
+           .expected = "it asks the coordinator or another participant, and is told"});
       return;
     }
     std::vector<TxnId> untold = blocking_.untold();
@@ -61,8 +62,8 @@ class Ac5 final : public Checker {
                fmt::format("{} is committed, and still not known to all who have written",
                            to_string(untold.front())),
                {}, last_,
-               {.actual = "somebody who has written does not know of the commit",
-                .expected = "the coordinator tells everybody until all have acknowledged it"});
+               {.actual = "a participant that wrote does not know of the commit",
+                .expected = "the coordinator repeats the decision until all acknowledge it"});
     } else if (const auto census = blocking_.census()) {
       excuse_by(std::string(kWeakness), CheckStatus::kLiveness, *census, blocking_.facts(), last_);
     }
@@ -255,7 +256,7 @@ std::optional<std::string> Blocking::census() const {
         return timeout.first >= since && participants.contains(timeout.second);
       });
   return fmt::format(
-      "nobody who knows the decision can be reached: {} in doubt on {}, holding {} for {} ms so "
+      "no server that knows the decision is reachable: {} in doubt on {}, holding {} for {} ms so "
       "far; "
       "others gave up waiting for a lock {} times",
       counted(transactions.size(), "transaction"), counted(participants.size(), "participant"),

@@ -89,8 +89,9 @@ class Ac1 final : public DeedChecker {
     }
     if (commit == nullptr || abort == nullptr) return;
     if (!commit->by_operator && !abort->by_operator) {
-      return contradict(event, *commit, *abort,
-                        "one decision, the coordinator's: whoever has said YES waits for it");
+      return contradict(
+          event, *commit, *abort,
+          "one decision, the coordinator's: a participant that voted YES waits for it");
     }
     if (!mixed_.empty()) return;
     mixed_ = fmt::format("{} while {}, since an operator decided", clause(*commit), clause(*abort));
@@ -170,7 +171,7 @@ class Gc final : public DeedChecker {
           event, fmt::format("{}, whose commit n{} does not know", clause(deed), number(writer)),
           facts_of(deed, writer),
           {.actual = fmt::format("forgotten, while n{} is in doubt and will ask", number(writer)),
-           .expected = "remembered until everybody who has written has acknowledged the "
+           .expected = "remembered until every participant that wrote has acknowledged the "
                        "commit"});
     }
   }

@@ -90,7 +90,7 @@ Contrast Ledger::difference(const ParticipantImage& held, const ParticipantImage
             .expected = "by the records " + doubt(due)};
   }
   return {.actual = "decisions that are not those of the records",
-          .expected = "the decisions that nobody may forget yet"};
+          .expected = "every decision that is not yet acknowledged"};
 }
 
 void Ledger::take(const TraceEvent& event, NodeId name, Server& server,

@@ -119,8 +119,8 @@ class LocksKept final : public Checker {
               fmt::format("n{} votes for {}, and has forgotten a part of its locks since",
                           number(event.node), to_string(id)),
               {fact(event, "votes for " + to_string(id))},
-              {.actual = "a YES to work that was done in two lives of the participant",
-               .expected = "NO: the locks of the life before went with the crash"});
+              {.actual = "a YES to work that spans a restart of the participant",
+               .expected = "NO: the earlier locks were lost in the crash"});
     }
     const Uses& uses = uses_[event.node];
     // The first use of the first key by name, of those behind which another has intruded.

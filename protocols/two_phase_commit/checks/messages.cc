@@ -94,12 +94,12 @@ class DecDurable final : public Checker {
     // asked by somebody in doubt can tell that it was aborted.
     if (kind != Kind::kDecision && has_ended(event.node, name, id)) return;
     violate(event,
-            fmt::format("n{} tells of a decision on {} that is not on its disk", number(event.node),
-                        to_string(id)),
+            fmt::format("n{} announces a decision on {} that is not on its disk",
+                        number(event.node), to_string(id)),
             {fact(event, fmt::format("tells n{} that {} is committed", number(event.peer),
                                      to_string(id)))},
             {.actual = "the decision is in its memory only",
-             .expected = "on its disk before anybody hears of it"});
+             .expected = "on its disk before it is announced"});
   }
 
   // By its disk, or by what it has been told.
@@ -138,10 +138,10 @@ class NamesOnce final : public Checker {
     const Fact at_first{.event = before.event,
                         .time = before.time,
                         .node = before.speaker,
-                        .text = fmt::format("names {}, for c{}, in its {}. life", to_string(id),
-                                            number(before.client), before.life)};
+                        .text = fmt::format("names {}, for c{}, in its incarnation {}",
+                                            to_string(id), number(before.client), before.life)};
     violate(event, fmt::format("n{} named {} twice", number(event.node), to_string(id)),
-            {at_first, fact(event, fmt::format("names {} again, for c{}, in its {}. life",
+            {at_first, fact(event, fmt::format("names {} again, for c{}, in its incarnation {}",
                                                to_string(id), number(event.peer), now.life))},
             {.actual = fmt::format("{} for c{} and for c{}", to_string(id), number(before.client),
                                    number(now.client)),

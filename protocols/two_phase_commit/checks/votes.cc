@@ -75,10 +75,10 @@ class Ac4 final : public Checker {
   void abort(const TraceEvent& event, const TxnId& id) {
     if (!polls_.get(id).is_unanimous()) return;
     violate(event,
-            fmt::format("n{} aborts {}, to which everybody had said YES", number(event.node),
+            fmt::format("n{} aborts {}, although every participant voted YES", number(event.node),
                         to_string(id)),
             {fact(event, fmt::format("aborts {}", to_string(id)))},
-            {.actual = "abort", .expected = "commit: everybody said YES in time"});
+            {.actual = "abort", .expected = "commit: every participant voted YES in time"});
   }
 
   Roles roles_;

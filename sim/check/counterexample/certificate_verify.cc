@@ -127,7 +127,7 @@ class Verifier {
       left.erase(found);
       if (never_happened(entry)) return fmt::format("operation {} failed", step.id);
       if (answered(entry) && entry.returned < latest) {
-        return fmt::format("operation {} stands behind one that began after its end", step.id);
+        return fmt::format("operation {} comes after one that began after its end", step.id);
       }
       latest = std::max(latest, entry.invoked);
       std::string next;

@@ -139,7 +139,7 @@ class Teller {
       if (write.writer == first && i < held.ordered) mine = &write;
       if (write.writer != second || write.unclear || mine == nullptr) continue;
       if (i < held.ordered) {
-        return fmt::format("in {} the {} of {} stands before the {} of {}", key(number),
+        return fmt::format("in {} the {} of {} comes before the {} of {}", key(number),
                            value(mine->value), name, value(write.value), next_name);
       }
       return fmt::format("{} was read with the {} of {}, and without the {} of {}", key(number),
@@ -228,7 +228,7 @@ std::string sentence_of(const Teller& teller, const Versions::Anomaly& anomaly) 
       return fmt::format("T1 read {} from {}, which nobody wrote", value, key);
     case AnomalyKind::kDuplicateElements: {
       const auto [found, appended] = teller.copies(anomaly);
-      return fmt::format("{} stands in {} {}, and was appended {}", value, key, times_text(found),
+      return fmt::format("{} occurs in {} {}, and was appended {}", value, key, times_text(found),
                          times_text(appended));
     }
     case AnomalyKind::kAbortedRead:

@@ -137,10 +137,10 @@ void DurabilityChecker::report(const Acknowledged& lost, const TraceEvent& at,
   std::vector<Fact> facts = {{entry.invoked, entry.invoked_at, entry.client, what + " began"},
                              {entry.returned, entry.returned_at, entry.client,
                               what + ' ' + describe(entry.operation, entry.response)},
-                             fact(at, fmt::format("{} it stood on {}", occasion, count))};
+                             fact(at, fmt::format("{} it was on {}", occasion, count))};
   violate(at,
-          fmt::format("{} was acknowledged at {}, but {} ({}) it stood on {}, and {} {} needed",
-                      what, seconds(entry.returned_at), occasion, seconds(at.time), count,
+          fmt::format("{} was acknowledged at {}, but {} ({}) it was on {}, and {} {} needed", what,
+                      seconds(entry.returned_at), occasion, seconds(at.time), count,
                       options_.required, options_.required == 1 ? "is" : "are"),
           std::move(facts),
           {.actual = count, .expected = fmt::format("{} disks or more", options_.required)});

@@ -86,11 +86,11 @@ const ShownAnomaly* invented(const IsolationVerdict& verdict) {
 // What should have been there instead.
 std::string_view ought(AnomalyKind kind) {
   switch (kind) {
-    case AnomalyKind::kThinAirRead: return "a value that somebody wrote";
+    case AnomalyKind::kThinAirRead: return "a value that some transaction wrote";
     case AnomalyKind::kDuplicateElements: return "each element once";
     case AnomalyKind::kAbortedRead: return "nothing of a transaction that failed";
     case AnomalyKind::kIntermediateRead: return "the last value that the other one wrote there";
-    case AnomalyKind::kFutureRead: return "what stood there before it wrote itself";
+    case AnomalyKind::kFutureRead: return "the value before its own write";
     case AnomalyKind::kIncompatibleOrder: return "two reads of which one begins with the other";
     case AnomalyKind::kDirtyUpdate: return "nothing that builds upon what was aborted";
     case AnomalyKind::kOwnWriteMissed: return "what the transaction had written there itself";

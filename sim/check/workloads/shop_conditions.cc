@@ -81,14 +81,14 @@ std::string takings_are_what_was_paid(const Look& look) {
     for (const std::string& district : districts_of(warehouse)) {
       const int64_t took = district_in(look.value(district)).value_or(District{}).taken;
       if (took != all.in[district]) {
-        return fmt::format("{} has taken in {}, and its payments are {} together", district, took,
+        return fmt::format("{} has received {}, and its payments are {} together", district, took,
                            all.in[district]);
       }
       sum += took;
     }
     const int64_t took = number_in(look.value(warehouse), 0).value_or(0);
     if (took == sum) continue;
-    return fmt::format("{} has taken in {}, and its districts {} together", warehouse, took, sum);
+    return fmt::format("{} has received {}, and its districts {} together", warehouse, took, sum);
   }
   return {};
 }

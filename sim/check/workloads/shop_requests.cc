@@ -106,9 +106,9 @@ Requests::Found Requests::judge(const std::string& district, const Payment& paym
   const bool is_it = payment.amount == expected.amount && asked.operation.key == district &&
                      may_be(payment.customer, expected.customer) && may_have_happened(asked);
   if (is_it) return std::nullopt;
-  return Contradiction{fmt::format("{} stands there, but {} {}", text,
-                                   seedbed::to_string(asked.operation), end_of(asked)),
-                       {&asked}};
+  return Contradiction{
+      fmt::format("{} exists, but {} {}", text, seedbed::to_string(asked.operation), end_of(asked)),
+      {&asked}};
 }
 
 }  // namespace seedbed::shop

@@ -162,7 +162,7 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--verify", arguments->certificate,
                   "Prove this certificate again, from the history\nthat it names, or from FILE")
       ->type_name("CERT");
-  verb.add_option("--format", options.format, "Of a history [told by its content]")
+  verb.add_option("--format", options.format, "Of a history [detected from its content]")
       ->type_name("FORMAT");
   verb.add_option(
           "--initial", options.initial,

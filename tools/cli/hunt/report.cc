@@ -386,11 +386,11 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
 std::string how_to_go_on(const Hunt& hunt) {
   if (!hunt.selections.front().scenario.data.command().empty() &&
       !guest::support().obstacle.empty()) {
-    return "the same command begins anew, since without the supervisor the program's files are "
+    return "the same command starts over, since without the supervisor the program's files are "
            "unknown; --seeds A..B takes others";
   }
   if (hunt.store.empty()) {
-    return "the same command begins anew, since results were not kept; with --store FILE it would "
+    return "the same command starts over, since results were not kept; with --store FILE it would "
            "go on";
   }
   if (hunt.options.seeds >= kEndlessSeeds) return "the same command goes on with other seeds";

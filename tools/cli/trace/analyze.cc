@@ -137,7 +137,7 @@ void add_analyze(CLI::App& app, const Context& context, Command* chosen) {
       ->check(CLI::IsMember({"state", "access"}).description(""));
   verb.add_option("FILE", arguments->file, "A trace; for access also a history of another tool")
       ->required();
-  verb.add_option("--format", arguments->format, "Of the history [told from its content]")
+  verb.add_option("--format", arguments->format, "Of the history [detected from its content]")
       ->type_name("NAME");
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(

@@ -112,7 +112,7 @@ void add_export(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--to", arguments->to, "The format that is written")
       ->type_name("FORMAT")
       ->required();
-  verb.add_option("--format", arguments->format, "That of HISTORY [told by its content]")
+  verb.add_option("--format", arguments->format, "That of HISTORY [detected from its content]")
       ->type_name("FORMAT");
   verb.add_option(
           "--key", arguments->key,

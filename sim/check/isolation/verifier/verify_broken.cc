@@ -12,7 +12,7 @@ class Refutation {
   Refutation(const Facts& facts, const LevelInfo& level) : facts_(facts), level_(level) {}
 
   uint64_t check(const IsolationCertificate& certificate) {
-    demand(!certificate.steps.empty(), "there is no circle");
+    demand(!certificate.steps.empty(), "there is no cycle");
     for (size_t i = 0; i < certificate.steps.size(); ++i) {
       const ProofStep& step = certificate.steps[i];
       if (!step.is_circle()) {
@@ -21,14 +21,14 @@ class Refutation {
       }
       circle(step.circle);
       if (cases_.empty()) {
-        demand(i + 1 == certificate.steps.size(), "something stands behind the last circle");
+        demand(i + 1 == certificate.steps.size(), "something follows the last cycle");
         return edges_;
       }
       known_ = std::move(cases_.back().before);
       exclude(cases_.back().supposed);
       cases_.pop_back();
     }
-    throw Refused{"the last step is no circle"};
+    throw Refused{"the last step is not a cycle"};
   }
 
  private:
@@ -128,10 +128,10 @@ class Refutation {
 
   void circle(const std::vector<ProvenEdge>& edges) {
     edges_ += edges.size();
-    demand(edges.size() > 1, "a circle has two edges at least");
+    demand(edges.size() > 1, "a cycle has at least two edges");
     for (size_t i = 0; i < edges.size(); ++i) {
       const ProvenEdge& edge = edges[i];
-      demand(edge.to == edges[(i + 1) % edges.size()].from, "a circle that does not close");
+      demand(edge.to == edges[(i + 1) % edges.size()].from, "a cycle that does not close");
       const uint32_t from = facts_.transaction(edge.from);
       const uint32_t to = facts_.transaction(edge.to);
       const bool good =
@@ -139,7 +139,7 @@ class Refutation {
       demand(good, fmt::format("nothing shows {} from {} to {}", to_string(edge.kind), edge.from,
                                edge.to));
     }
-    demand(is_forbidden(edges), fmt::format("{} permits the circle", level_.name));
+    demand(is_forbidden(edges), fmt::format("{} permits the cycle", level_.name));
   }
 
   bool holds(const ProvenEdge& edge, uint32_t from, uint32_t to) const {

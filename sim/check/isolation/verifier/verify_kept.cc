@@ -39,7 +39,7 @@ class Replayed {
           !entry.ok() || level_.along < Along::kSessions || latest_of[entry.client] <= one;
       const bool in_time = !entry.ok() || level_.along < Along::kTime || latest <= entry.returned;
       demand(in_session && in_time,
-             fmt::format("{} comes behind somebody who began after it", moment.id));
+             fmt::format("{} comes after a transaction that began later", moment.id));
     }
     for (uint32_t i = 0; i < facts.size(); ++i) {
       demand(!facts.entry(i).ok() || facts.steps(i).empty() || wrote_at_[i] != kNever,
@@ -124,7 +124,7 @@ void follow_versions(const Facts& facts, const Replayed& order) {
       if (step.kind != StepKind::kWrite || facts.is_list(step.key)) continue;
       uint64_t& last = latest.try_emplace(step.key, *version).first->second;
       demand(*version >= last,
-             fmt::format("{} writes behind a later version", facts.entry(write.transaction).id));
+             fmt::format("{} writes after a later version", facts.entry(write.transaction).id));
       last = *version;
     }
   }
@@ -157,8 +157,9 @@ void replay(const Facts& facts, const Replayed& order, const Contents& store,
       const bool exclusive = is_update(step) ? level.strength == Strength::kSnapshot
                                              : facts.is_list(step.key) && facts.entry(one).ok() &&
                                                    !own[step.key].empty();
-      demand(!exclusive || seen.size() == before_commit,
-             fmt::format("somebody wrote the same while {} ran", facts.entry(one).id));
+      demand(
+          !exclusive || seen.size() == before_commit,
+          fmt::format("another transaction wrote the same key while {} ran", facts.entry(one).id));
       if (is_update(step)) own[step.key].push_back(step.value);
       if (step.kind != StepKind::kRead || !facts.entry(one).ok()) continue;
       demand(finds(facts, step, seen, own[step.key]),

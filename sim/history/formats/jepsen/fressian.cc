@@ -362,7 +362,7 @@ void FressianReader::read_record_type(Form* form, uint64_t at, int depth) {
 void FressianReader::read_record(Form* form, uint64_t index, uint64_t at, int depth) {
   if (index >= records_.size()) {
     throw BadInput(FindingKind::kSyntax, at, fmt::format("a record of kind {}", index),
-                   fmt::format("one of the {} that stand before it", records_.size()));
+                   fmt::format("one of the {} that come before it", records_.size()));
   }
   spend(records_[index].tag.size());
   const Record record = records_[index];

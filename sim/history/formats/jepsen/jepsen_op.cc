@@ -542,9 +542,9 @@ class Pairing {
     const std::string function = function_name(op.function);
     const bool other = entry.operation.function == kOtherTransaction && function == kTransaction;
     if (function == entry.operation.function || other) return;
-    findings_.add(FindingKind::kOtherReturn, op.place, fmt::format("a return of {}", function),
-                  fmt::format("one of {}, which stands on {} {}", entry.operation.function, unit(),
-                              entry.place));
+    findings_.add(
+        FindingKind::kOtherReturn, op.place, fmt::format("a return of {}", function),
+        fmt::format("one of {}, which is on {} {}", entry.operation.function, unit(), entry.place));
   }
 
   std::string reason(const JepsenOp& op, const Entry& entry) const {
