@@ -300,6 +300,18 @@ TEST_F(Fallback, WithoutPtraceANodeWithoutTimersIsStillCaught) {
   EXPECT_EQ(result["verdict"], "violation");
 }
 
+TEST_F(Fallback, ItsRecordsReplayWithoutTheSupervisorEverywhere) {
+  if (!support().obstacle.empty() || !refuse("ptrace")) GTEST_SKIP() << "no supervisor";
+  node("echo", "def handle(m, body): reply(m, echo=7)");
+  run("--json --record r.repro --trace t.seedtrace");
+  prefix.clear();
+  for (const std::string file : {"r.repro", "t.seedtrace"}) {
+    const std::string report = seedbed("replay " + file).out;
+    EXPECT_TRUE(contains(report, "Level: unmodified"));
+    EXPECT_TRUE(contains(report, ", event by event"));
+  }
+}
+
 TEST_F(Fallback, WithoutPersonalityTheSupervisorRunsAndSaysThatAddressesAreRandom) {
   if (!support().obstacle.empty() || !refuse("personality")) GTEST_SKIP() << "no supervisor";
   node("broadcast", kRetryingBroadcast, kLossy);

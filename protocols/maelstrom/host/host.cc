@@ -45,6 +45,13 @@ std::string stderr_summary(const std::string& errors) {
   return text;
 }
 
+// What keeps the supervisor from running, here or where the run was recorded; empty if nothing
+// does.
+const std::string& obstacle(const HostOptions& options) {
+  const std::string& recorded = options.supervision.obstacle();
+  return recorded.empty() ? guest::support().obstacle : recorded;
+}
+
 }  // namespace
 
 void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due) {
@@ -109,7 +116,7 @@ void Host::start() {
 }
 
 void Host::start_program() {
-  if (SupervisedProgram::is_wanted(options_) && guest::support().obstacle.empty()) {
+  if (SupervisedProgram::is_wanted(options_) && obstacle(options_).empty()) {
     supervised_ = std::make_unique<SupervisedProgram>(env_, name_, options_);
   } else {
     guest::release_supervisor();
@@ -133,7 +140,7 @@ void Host::report_level() {
   const bool needs_supervisor = level() == Level::kUnmodified ||
                                 options_.supervision.level() == wire::Supervision::SUPERVISED;
   if (program_ && needs_supervisor && SupervisedProgram::is_wanted(options_))
-    reach_with_detail(env_, "maelstrom.no_supervisor", guest::support().obstacle);
+    reach_with_detail(env_, "maelstrom.no_supervisor", obstacle(options_));
 }
 
 // The timers of a watched program do not follow virtual time, so the checks must know of them.

@@ -71,6 +71,11 @@ uint64_t hash_of_file(const std::filesystem::path& path, uint64_t hash) {
 
 }  // namespace
 
+void note_obstacle(Scenario& scenario) {
+  if (!scenario.data.command().empty() && !guest::support().obstacle.empty())
+    set_field(scenario, "options.supervision.obstacle=" + guest::support().obstacle);
+}
+
 std::optional<std::string> hash_of_program(const Scenario& scenario) {
   const ChildCommand command{scenario.data.command(), scenario.data.directory()};
   const std::filesystem::path start = guest::start_directory(command);

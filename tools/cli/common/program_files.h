@@ -11,6 +11,10 @@
 
 namespace seedbed {
 
+// Notes in a scenario with a command if the supervisor cannot run here. Its reproducers and traces
+// then replay without the supervisor everywhere.
+void note_obstacle(Scenario& scenario);
+
 // A hash of the files that the scenario's program consists of: those that it opens in a trial run
 // under the supervisor, and their neighbours of the same kind. Nothing if there is no supervisor.
 std::optional<std::string> hash_of_program(const Scenario& scenario);

@@ -8,6 +8,7 @@
 #include "sim/child/command.h"
 #include "sim/core/check.h"
 #include "sim/run/field_place.h"
+#include "tools/cli/common/program_files.h"
 
 namespace seedbed {
 
@@ -114,6 +115,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   selection.arguments = selection.where + selection.options;
   require_runnable(selection.scenario.data,
                    arguments.command ? "--command" : place_of_field(text, place, "command"));
+  note_obstacle(selection.scenario);
   warn_of_doubts(selection.scenario, arguments, text, place, context);
   return selection;
 }

@@ -9,6 +9,7 @@
 #include "sim/explore/twice.h"
 #include "sim/guest/run_state.h"
 #include "sim/report/text.h"
+#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/questions.h"
 #include "tools/cli/run/small_run.h"
@@ -115,6 +116,7 @@ Mark mark_scenario(const Course& course, const Attempt& attempt, const Part& par
   // service.
   set_field(scenario, "options.supervision.level=SUPERVISED");
   set_field(scenario, "options.supervision.crash_discards_files=true");
+  note_obstacle(scenario);
   const std::string bytes = in_child([&] {
     leave_last_words();
     const TurnWatch watch;
