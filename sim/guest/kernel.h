@@ -198,7 +198,8 @@ struct Kernel {
   bool stops_at_line = false;  // Guest::Until::kLine
   uint64_t next_ticket = 0;
   uint64_t calls = 0;
-  uint64_t progress = 0;  // counts the steps that may have changed memory
+  int64_t busy_slices = 0;  // in a row, also across input
+  uint64_t progress = 0;    // counts the steps that may have changed memory
   size_t longest_spin_period = 0;
   std::set<int> reported_spinners;  // threads
 

@@ -24,6 +24,10 @@ using State = Thread::State;
 // less, which the user's environment can cause; and still no thread can stop the clock.
 constexpr uint64_t kStepsPerSlice = 1000;
 constexpr Duration kSliceCost = std::chrono::milliseconds(1);
+// A thread may loop for ever while others serve. Its slices then cost more and more, so that the
+// run ends in a reasonable real time.
+constexpr int64_t kCheapSlices = 50;
+constexpr int64_t kMaxSliceFactor = 100;
 constexpr uint64_t kFreeCallsAtStartup = 50'000;
 // As in Linux, a wait may last this much longer than asked.
 constexpr Duration kTimerSlack = std::chrono::microseconds(50);
@@ -146,7 +150,8 @@ std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
 // Charges a busy program for its slice, and gives its other threads a turn.
 void end_busy_slice(Kernel& kernel) {
   if (kernel.output->bytes_written() > 0 || kernel.calls > kFreeCallsAtStartup)
-    kernel.advance_clock(kSliceCost);
+    kernel.advance_clock(
+        kSliceCost * std::clamp<int64_t>(++kernel.busy_slices - kCheapSlices, 1, kMaxSliceFactor));
   unpark_threads(kernel);
   Thread* const last = std::exchange(kernel.current, nullptr);
   if (last == nullptr || last->state == State::kFinished) return;
@@ -202,6 +207,7 @@ std::optional<Duration> run_slice(Kernel& kernel) {
     match_traps();
     if (!run_threads(kernel, first)) return Duration::zero();
   }
+  kernel.busy_slices = 0;
   begin_burst(kernel);
   return time_to_next_deadline(kernel);
 }

@@ -192,6 +192,12 @@ print(round(time.time() % 100, 1)))"),
             "2.5\n");
 }
 
+TEST_F(Calls, AThreadThatNeverWaitsLetsOthersSeeTimePass) {
+  EXPECT_EQ(python("threading.Timer(5, lambda: (print('late'), os._exit(0))).start()\n"
+                   "while True: os.write(1, b'')"),
+            "late\n");
+}
+
 TEST_F(Calls, UnsupportedOnesFailAndAreReported) {
   EXPECT_EQ(python("import socket; libc.syscall(425, 0, 0); print(ctypes.get_errno())\n"
                    "libc.syscall(999); print(fails(socket.socket))"),

@@ -13,6 +13,8 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/guest/trace/vdso.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -86,6 +88,7 @@ std::string describe_offset(const std::string& path, uint64_t offset) {
 }  // namespace
 
 std::string describe_place(pid_t process, Address address) {
+  if (address - kVdsoAddress < kVdsoBytes) return "a reading of the clock";
   std::ifstream maps(fmt::format("/proc/{}/maps", process));
   for (std::string line; std::getline(maps, line);) {
     Address begin = 0;
