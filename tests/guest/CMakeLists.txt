@@ -1,3 +1,4 @@
 # programs/ is data: the tests build it with the compilers that they find, and without sanitizers.
-seedbed_test(guest DEPENDS seedbed::guest test_shell SLOW */Runtimes.* Nodes.ARace* Nodes.InGrading*)
+seedbed_test(guest DEPENDS seedbed::guest test_shell
+  SLOW */Runtimes.* Nodes.ARace* Nodes.InGrading*)
 add_dependencies(guest_test seedbed)
