@@ -117,7 +117,7 @@ std::string Describer::sentence(const TraceEvent& event) const {
     case EventKind::kHeal: return "the faults are over";
     case EventKind::kOutside: return fmt::format("{} stays {} permanently", who, event.name);
     case EventKind::kCut:
-      return fmt::format("nothing passes from {} to {} permanently", who, name_of(event.peer));
+      return fmt::format("the link from {} to {} is lost permanently", who, name_of(event.peer));
     case EventKind::kAssumption:
       return fmt::format("the assumption {} is broken from here on", event.name);
     case EventKind::kInvoke:

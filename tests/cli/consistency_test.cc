@@ -310,7 +310,7 @@ TEST(CheckIsolation, DescribesAnomaliesWithTheValuesOfTheFile) {
         "T1 appended 8 to :a, and then found nothing"},
        {serial({"0 ok [:append :a 10] [:append :a 30]", "1 ok [:append :a 20]",
                 "2 ok [:r :a [10 20 30]]"}),
-        "read-uncommitted", 1, "the 10 of T1 stands before the 20 of T2; in :a the 20 of T2"},
+        "read-uncommitted", 1, "the 10 of T1 comes before the 20 of T2; in :a the 20 of T2"},
        {early, "strict-serializable", 1, before},
        {early, "strong-read-committed", 1, before}});
 }

@@ -194,7 +194,7 @@ TEST(FaultPlan, ReadsLikeASchedule) {
                    .targets = {NodeId{1}, NodeId{1}, NodeId{2}},
                    .others = {NodeId{2}, NodeId{3}, NodeId{1}},
                    .for_good = true};
-  EXPECT_EQ(line(lost, name), "23001  partial_partition n1|n2 n1-/->n3  from 4.000s permanently");
+  EXPECT_EQ(line(lost, name), "23001  partial_partition n1|n2 n1-/->n3  from 4.000s for good");
 }
 
 }  // namespace

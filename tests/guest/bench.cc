@@ -60,7 +60,9 @@ std::string Supervised::python(const std::string& script, uint64_t seed) {
 }
 
 std::string Supervised::python_on_host(const std::string& script) {
-  const Ran ran = shell.run("cat </dev/null | " + python_command(script) + " | cat");
+  // A test runner may leave descriptors open, which would shift the numbers that the script gets.
+  const std::string command = python_command(script) + " 3<&- 4<&- 5<&- 6<&- 7<&- 8<&- 9<&-";
+  const Ran ran = shell.run("cat </dev/null | " + command + " | cat");
   return ran.out + ran.err;
 }
 

@@ -44,7 +44,7 @@ TEST(Findings, OfOperationsThatDoNotFitTogether) {
         "on "
         "line 1"},
        {"jepsen-edn", invoke + "{:type :ok :process 1 :f :read :value 5}",
-        "line 2: other-return: a return of read; expected one of write, which stands on line 1"},
+        "line 2: other-return: a return of read; expected one of write, which is on line 1"},
        {"jepsen-edn", invoke + "{:type :ok :process 1 :f :write :value 6}",
         "line 2: other-return: write of 6; expected 5"},
        {"jepsen-edn",

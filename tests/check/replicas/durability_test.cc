@@ -215,22 +215,20 @@ TEST_F(Durability, NamesAnAcknowledgedWriteThatStandsOnTooFewDisks) {
   script.at(40, EventKind::kCrash, 1);
   const CheckResult result = judge();
   EXPECT_EQ(result.status, CheckStatus::kViolation);
-  EXPECT_EQ(
-      result.message,
-      "put(x,\"6\") by c9 was acknowledged at 0.030s, but when n1 crashed (0.040s) it stood on "
-      "1 of 3 disks (n1), and 2 are needed");
+  EXPECT_EQ(result.message,
+            "put(x,\"6\") by c9 was acknowledged at 0.030s, but when n1 crashed (0.040s) it was on "
+            "1 of 3 disks (n1), and 2 are needed");
   ASSERT_EQ(result.facts.size(), 3u);
-  EXPECT_EQ(result.facts[2].text, "when n1 crashed it stood on 1 of 3 disks (n1)");
+  EXPECT_EQ(result.facts[2].text, "when n1 crashed it was on 1 of 3 disks (n1)");
 }
 
 TEST_F(Durability, LooksAtTheMomentOfAcknowledgementIfAsked) {
   put(0, 10, "5");
   log(15, 1, {1, 2});
   EXPECT_EQ(judge().status, CheckStatus::kPass);
-  EXPECT_EQ(
-      judge(true).message,
-      "put(x,\"5\") by c9 was acknowledged at 0.010s, but at that moment (0.010s) it stood on "
-      "0 of 3 disks, and 2 are needed");
+  EXPECT_EQ(judge(true).message,
+            "put(x,\"5\") by c9 was acknowledged at 0.010s, but at that moment (0.010s) it was on "
+            "0 of 3 disks, and 2 are needed");
 }
 
 TEST_F(Durability, NoticesWhatIsTakenAwayAgain) {
@@ -238,10 +236,9 @@ TEST_F(Durability, NoticesWhatIsTakenAwayAgain) {
   put(0, 10, "5");
   script.at(20, EventKind::kCrash, 3);
   disk(30, 2, truncated(2, 0));
-  EXPECT_EQ(
-      judge().message,
-      "put(x,\"5\") by c9 was acknowledged at 0.010s, but at the end (0.030s) it stood on 1 of "
-      "3 disks (n1), and 2 are needed");
+  EXPECT_EQ(judge().message,
+            "put(x,\"5\") by c9 was acknowledged at 0.010s, but at the end (0.030s) it was on 1 of "
+            "3 disks (n1), and 2 are needed");
 }
 
 TEST_F(Durability, NoticesADiskThatWasExchanged) {

@@ -113,9 +113,9 @@ TEST(Orders, FindADeliveryThatIsHalfDone) {
 }
 
 TEST(Orders, FindMoneyThatIsMissing) {
-  EXPECT_EQ(verdict_with({{"w1", "0"}}), "w1 has taken in 0, and its districts 30 together");
+  EXPECT_EQ(verdict_with({{"w1", "0"}}), "w1 has received 0, and its districts 30 together");
   EXPECT_EQ(verdict_with({{"w1.d2", "1 20"}, {"w1", "20"}}),
-            "w1.d2 has taken in 20, and its payments are 30 together");
+            "w1.d2 has received 20, and its payments are 30 together");
   EXPECT_EQ(verdict_with({{"w1.d1.c3", "Ash 55"}}),
             "w1.d1.c3 owes 55, but has got goods for 55 and paid 30");
 }
@@ -284,7 +284,7 @@ TEST(AsAsked, FindsAPaymentByNobodyOrOfAnotherAmount) {
   EXPECT_EQ(with_payment("c9.9 w1.d1.c3 1"),
             "nobody has made the payment c9.9 of 1 by w1.d1.c3 in w1.d2");
   EXPECT_EQ(with_payment("c1.2 w1.d1.c3 31"),
-            "the payment c1.2 of 31 by w1.d1.c3 in w1.d2 stands there, but payment(c1.2 of 30 by "
+            "the payment c1.2 of 31 by w1.d1.c3 in w1.d2 exists, but payment(c1.2 of 30 by "
             "w1.d1.c3 in w1.d2) was taken from w1.d1.c3");
 }
 

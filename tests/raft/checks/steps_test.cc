@@ -76,7 +76,7 @@ TEST(ConfigSteps, NoticesAChangeBeforeACommitInTheLeadersTerm) {
 TEST(ConfigSteps, NoticesWhoeverIsForgotten) {
   EXPECT_EQ(Change().to(kLearning).commit().to({.voters = ids({1, 2, 3})}).wrong(),
             "n1 goes on to configuration {n1 n2 n3} from {n1 n2 n3, learners n4}, and n4 is gone, "
-            "although nobody took it out");
+            "although it was not removed");
 }
 
 TEST(ConfigSteps, NoticesSeveralVotersAtOnce) {
