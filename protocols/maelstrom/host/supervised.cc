@@ -56,7 +56,7 @@ bool SupervisedProgram::is_wanted(const HostOptions& options) {
 }
 
 SupervisedProgram::SupervisedProgram(Env& env, const std::string& name, const HostOptions& options)
-    : env_(env), name_(name), options_(options), port_(env, name), input_arrived_(env.scheduler()) {
+    : name_(name), options_(options), port_(env, name), input_arrived_(env.scheduler()) {
   const wire::Supervision& settings = options.supervision;
   guest::RunState& run = *options.run_state;
   if (settings.crash_discards_files()) run.discard_files(name);

@@ -49,7 +49,6 @@ class SupervisedProgram {
   void check_for_missing_newline();
   void offer_for_reuse();
 
-  Env& env_;
   std::string name_;
   const HostOptions& options_;
   WorldPort port_;
