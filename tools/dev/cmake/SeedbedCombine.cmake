@@ -4,12 +4,12 @@
 include_guard(GLOBAL)
 set(combine_tests ${CMAKE_CURRENT_LIST_DIR}/combine_tests.cmake)
 
-# seedbed_combine(TARGET FILES files... [ALONE files...]): with SEEDBED_COMBINE the files of a
-# folder are compiled together, up to so many at once, which halves the time of a whole build. They
-# are named from the root of the repository, so that the compiler cache knows them again in another
-# clone.
+# seedbed_combine(TARGET FILES files... [ALONE files...] [ACROSS]): with SEEDBED_COMBINE the files
+# of a folder are compiled together, up to so many at once, which halves the time of a whole build.
+# They are named from the root of the repository, so that the compiler cache knows them again in
+# another clone. ACROSS also combines the files of different sub-folders.
 function(seedbed_combine target)
-  cmake_parse_arguments(ARG "" "" "FILES;ALONE" ${ARGN})
+  cmake_parse_arguments(ARG "ACROSS" "" "FILES;ALONE" ${ARGN})
   if(NOT SEEDBED_COMBINE)
     return()
   endif()
@@ -18,6 +18,9 @@ function(seedbed_combine target)
   foreach(file IN LISTS ARG_FILES)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${file})
     cmake_path(GET path PARENT_PATH folder)
+    if(ARG_ACROSS)
+      file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+    endif()
     if(NOT folder STREQUAL last_folder OR count EQUAL SEEDBED_COMBINE)
       math(EXPR number "${number} + 1")
       set(combined ${PROJECT_BINARY_DIR}/combined/${folder}/${number}.cc)

@@ -108,9 +108,9 @@ endfunction()
 # seedbed_library(NAME DEPENDS targets... [ALONE files...] [COLD|HOT]): every .cc and .proto of the
 # current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the
 # named targets. ALONE names files that cannot be combined with others. In a COLD library no run
-# spends its time; a HOT one handles every message.
+# spends its time; a HOT one handles every message. ACROSS: see seedbed_combine().
 function(seedbed_library name)
-  cmake_parse_arguments(ARG "COLD;HOT" "" "DEPENDS;ALONE" ${ARGN})
+  cmake_parse_arguments(ARG "COLD;HOT;ACROSS" "" "DEPENDS;ALONE" ${ARGN})
   seedbed_files(sources *.cc */*/*.cc)
   seedbed_files(headers *.h */*/*.h)
   seedbed_files(protos *.proto)
@@ -118,7 +118,10 @@ function(seedbed_library name)
   add_library(seedbed_${name} STATIC ${sources} ${headers})
   add_library(seedbed::${name} ALIAS seedbed_${name})
   set_target_properties(seedbed_${name} PROPERTIES EXPORT_NAME ${name})
-  seedbed_combine(seedbed_${name} FILES ${sources} ALONE ${ARG_ALONE})
+  if(ARG_ACROSS)
+    set(across ACROSS)
+  endif()
+  seedbed_combine(seedbed_${name} FILES ${sources} ALONE ${ARG_ALONE} ${across})
   if(protos)
     seedbed_protobuf(seedbed_${name} ${protos})
   endif()
