@@ -24,7 +24,7 @@ using State = Thread::State;
 // less, which the user's environment can cause; and still no thread can stop the clock.
 constexpr uint64_t kStepsPerSlice = 1000;
 constexpr Duration kSliceCost = std::chrono::milliseconds(1);
-// A thread may loop for ever while others serve. Its slices then cost more and more, so that the
+// A thread may loop forever while others serve. Its slices then cost more and more, so that the
 // run ends in a reasonable real time.
 constexpr int64_t kCheapSlices = 50;
 constexpr int64_t kMaxSliceFactor = 100;
@@ -33,7 +33,7 @@ constexpr uint64_t kFreeCallsAtStartup = 50'000;
 constexpr Duration kTimerSlack = std::chrono::microseconds(50);
 // A slice continues across sleeps that end this soon. Go's runtime takes one after each input.
 constexpr Duration kMaxRunAhead = std::chrono::microseconds(160);
-// Nobody announces a jump of the time of day, so a wait for it is reconsidered this often.
+// A jump of the time of day is not announced, so a wait for it is reconsidered this often.
 constexpr Duration kWallClockRecheck = std::chrono::milliseconds(50);
 
 bool is_due(const Kernel& kernel, const std::optional<Deadline>& deadline) {

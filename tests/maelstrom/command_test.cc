@@ -177,7 +177,7 @@ TEST_F(MaelstromTest, RepliesAndMessagesAreHeldToMaelstromsSchemas) {
   EXPECT_TRUE(has(extra.out, R"(expected: no field "message")"));
   const Ran astray = test("echo", R"(def echo(b): send("n9", type="hi"))");
   EXPECT_EQ(astray.code, 1);
-  EXPECT_TRUE(has(astray.out, R"(to "n9", which is no node)"));
+  EXPECT_TRUE(has(astray.out, R"(to "n9", which is not a node)"));
   EXPECT_EQ(
       test("echo", R"(def echo(b): return send("c0", type="hi") or {"echo": b["echo"]})").code, 0);
 }
@@ -225,7 +225,7 @@ TEST_F(MaelstromTest, AFolderNamedLatestIsLeftAlone) {
   shell.run("mkdir -p store/latest && echo mine >store/latest/notes");
   const Ran ran = test("echo", "");
   EXPECT_EQ(ran.code, 0);
-  EXPECT_TRUE(has(ran.err, "store/latest is no link"));
+  EXPECT_TRUE(has(ran.err, "store/latest is not a link"));
   EXPECT_EQ(stored("notes"), "mine\n");
   EXPECT_TRUE(has(shell.read("store/echo/latest/results.edn"), ":valid? true"));
 }

@@ -51,9 +51,9 @@ void Net::from_host(NodeId host, const std::string& src, const std::string& dest
                     std::string body) {
   if (exists(src) && exists(dest)) return send(src, dest, std::move(body));
   const bool src_is_wrong = !exists(src);
-  stop(fmt::format("{} sent {} {} {}, which is no node, service or client", directory_.name(host),
-                   excerpt(parse_object(body)), src_is_wrong ? "with the src" : "to",
-                   excerpt(src_is_wrong ? src : dest)));
+  stop(fmt::format("{} sent {} {} {}, which is not a node, service or client",
+                   directory_.name(host), excerpt(parse_object(body)),
+                   src_is_wrong ? "with the src" : "to", excerpt(src_is_wrong ? src : dest)));
 }
 
 void Net::stop(std::string failure) {

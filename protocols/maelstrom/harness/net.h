@@ -3,7 +3,7 @@
 //
 // Only messages between servers and services have latency. Nothing is lost but by a partition.
 // A server takes in 5,000 messages a second, or 20,000 from services, and further ones queue. Some
-// programs pass Maelstrom with messages that circulate for ever, because its pipes are no faster.
+// programs pass Maelstrom with messages that circulate forever, because its pipes are no faster.
 #pragma once
 
 #include <cstdint>

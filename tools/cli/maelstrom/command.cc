@@ -129,7 +129,8 @@ class SeededTest {
  private:
   void link(const std::filesystem::path& path) const {
     if (folder_.link_as(path)) return;
-    fmt::print(stderr, "seedbed: warning: {} is no link, so it is left as it is\n", path.string());
+    fmt::print(stderr, "seedbed: warning: {} is not a link, so it is left unchanged\n",
+               path.string());
   }
 
   void log(const std::string& line) {

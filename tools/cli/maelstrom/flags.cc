@@ -63,7 +63,7 @@ void add_maelstrom_flags(CLI::App& app, TestFlags& flags) {
   app.add_option("ARGUMENT", flags.node_arguments, "For the program; put -- before its options");
   add("-w,--workload", flags.workload, "NAME",
       fmt::format("{} [lin-kv]", fmt::join(harness::workload_names(), ", ")));
-  add("--node-count", flags.node_count, "N", "So many nodes, named from n0");
+  add("--node-count", flags.node_count, "N", "The number of nodes, named from n0");
   add("-n,--node", flags.node, "NAME", "A node; may be given several times [n1 to n5]")
       ->allow_extra_args(false)
       ->take_all();
@@ -72,7 +72,7 @@ void add_maelstrom_flags(CLI::App& app, TestFlags& flags) {
   add("--concurrency", flags.concurrency, "N", "Clients; 2n means two for each node [1n]");
   add("--time-limit", flags.time_limit, "SECONDS", "How long clients work, in virtual time [60]");
   add("--rate", flags.rate, "RATE", "Operations in a second, of all clients together [5]");
-  add("--test-count", flags.test_count, "N", "Run so many tests, until one is not valid [1]");
+  add("--test-count", flags.test_count, "N", "Run N tests, or until one is not valid [1]");
   add("--latency", flags.latency, "MILLIS", "The mean, between nodes and services [0]");
   add("--latency-dist", flags.latency_dist, "TYPE", "constant, uniform, exponential [constant]");
   add("--nemesis", flags.nemesis, "FAULTS", "partition, kill, pause; separated by commas");
@@ -155,7 +155,7 @@ void require_node_names(const std::vector<std::string>& nodes) {
                            name.find_first_not_of("0123456789", 1) == std::string::npos;
     // The name is also that of a log file.
     if (name.empty() || name.find_first_of("/ ") != std::string::npos)
-      throw ConfigError(fmt::format("'{}' is no name for a node: use letters and digits", name));
+      throw ConfigError(fmt::format("'{}' is not a valid node name: use letters and digits", name));
     if (is_client || !taken.insert(name).second)
       throw ConfigError(fmt::format("{} is the name of a client, a service or another node", name));
   }
