@@ -1,0 +1,1 @@
+seedbed_library(ring DEPENDS seedbed::core)
