@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocols/parts/calls/retries.h"
+#include "protocols/parts/idempotent/client_commands.h"
 #include "protocols/primary_backup/store.h"
 
 namespace seedbed::primary_backup {
@@ -13,33 +14,6 @@ constexpr Site kFirst("primary_backup.client.first_replica", ChoiceClass::kAmbie
 constexpr Site kAny("primary_backup.client.any_replica", ChoiceClass::kAmbient);
 constexpr Site kAgain("primary_backup.client.asks_the_silent", ChoiceClass::kAmbient);
 constexpr calls::Policy kRetryPolicy{.attempt_timeout = 200ms, .pause = 10ms};
-
-Command command_of(const Operation& what) {
-  Command command;
-  command.key = what.key;
-  command.value = what.argument;
-  if (what.function == kPut) {
-    command.function = Function::kPut;
-  } else if (what.function == kAppend) {
-    command.function = Function::kAppend;
-  } else if (what.function == kCas) {
-    command.function = Function::kCas;
-    command.expected = what.expected;
-  } else {
-    CHECK(what.function == kDelete);
-    command.function = Function::kDelete;
-  }
-  return command;
-}
-
-Response response_to(const wire::Write::Response& answer) {
-  switch (Status{static_cast<uint8_t>(answer.status())}) {
-    case Status::kDone: return Response::done();
-    case Status::kMismatch: return Response::mismatch();
-    case Status::kSuperseded: break;
-  }
-  return Response::info("superseded");
-}
 
 }  // namespace
 
@@ -59,16 +33,13 @@ Response PrimaryBackupClient::attempt(const Operation& what, uint64_t operation)
 }
 
 Response PrimaryBackupClient::write(const Operation& what, uint64_t operation) {
-  Command command = command_of(what);
-  command.client = number(env_.self());
-  command.sequence = operation;
   wire::Write::Request request;
-  request.set_command(encode(command));
+  request.set_command(encode(idempotent::command_of(what, env_.self(), operation)));
   for (calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_); retries.next();) {
     const auto answer = env_.call<wire::Write>(asked_.server(), request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       token_ = std::max(token_, answer->index());
-      return response_to(*answer);
+      return idempotent::response_to(static_cast<Status>(answer->status()));
     }
     const bool wait = answer && answer->reply() == wire::REPLY_NOT_NOW;
     if (wait || !asked_.redirect(NodeId{answer ? answer->primary() : 0})) retries.back_off();
@@ -87,6 +58,9 @@ Response PrimaryBackupClient::read(const std::string& key) {
     if (answer && answer->reply() == wire::REPLY_DONE) {
       token_ = std::max(token_, answer->index());
       return answer->found() ? Response::found(answer->value()) : Response::absent();
+    }
+    if (answer && answer->reply() == wire::REPLY_MOVED) {
+      return idempotent::response_to(Status::kWrongStore);
     }
     if (!answer) silent_ = asked_.index();
     const bool wait = answer && answer->reply() == wire::REPLY_NOT_NOW;

@@ -100,11 +100,15 @@ void Replica::serve() {
       [this](NodeId, const wire::Write::Request& request) { return on_write(request); });
   env_.serve<wire::Read>(
       [this](NodeId, const wire::Read::Request& request) { return on_read(request); });
+  serve_migration();
 }
 
 Result<wire::Write::Response> Replica::on_write(const wire::Write::Request& request) {
   const std::optional<Command> command = decode_command(request.command());
-  if (!command || command->function == Function::kNothing) return Error::kUnavailable;
+  if (!command || command->function == Function::kNothing ||
+      command->function == Function::kControl) {
+    return Error::kUnavailable;
+  }
   wire::Write::Response response;
   response.set_primary(number(primary_));
   if (role_ != Role::kPrimary) {
@@ -129,10 +133,14 @@ Result<wire::Write::Response> Replica::on_write(const wire::Write::Request& requ
     response.set_reply(wire::REPLY_NOT_NOW);
     return response;
   }
+  return replicate(*command);
+}
+
+Result<wire::Write::Response> Replica::replicate(const Command& command) {
   auto [promise, future] = Promise<wire::Write::Response>::make(env_.scheduler());
   waiting_.insert_or_assign(log_.last().index + 1,
                             Waiting{.epoch = promised_, .answer = std::move(promise)});
-  append(*command);
+  append(command);
   // Whoever may answer has looked again at the epoch. If it takes too long: silence.
   return future.await(options_.patience);
 }
@@ -169,7 +177,7 @@ bool Replica::may_answer_from_here(const wire::Read::Request& request) {
 
 wire::Read::Response Replica::look_up(const std::string& key) const {
   wire::Read::Response response;
-  response.set_reply(wire::REPLY_DONE);
+  response.set_reply(store_.table().serves(key) ? wire::REPLY_DONE : wire::REPLY_MOVED);
   response.set_epoch(number(promised_));
   response.set_index(store_.applied().index);
   if (const std::string* value = store_.value(key)) {

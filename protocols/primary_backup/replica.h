@@ -88,6 +88,8 @@ class Replica final : public Process {
   void serve();
   Result<wire::Write::Response> on_write(const wire::Write::Request& request);
   Result<wire::Read::Response> on_read(const wire::Read::Request& request);
+  // Blocks until the command is applied, or its outcome is unknown.
+  Result<wire::Write::Response> replicate(const Command& command);
   bool may_answer_from_here(const wire::Read::Request& request);
   wire::Read::Response look_up(const std::string& key) const;
   // Follows that epoch from now on, if it is a newer one; to be committed by the caller.
@@ -134,6 +136,9 @@ class Replica final : public Process {
   void keep_patience(Epoch epoch);
   bool leased() const;
   bool serving() const { return role_ == Role::kPrimary && store_.applied().index >= first_; }
+
+  // replica_migration.cc
+  void serve_migration();
 
   // promotion.cc
   void keep_watch();

@@ -3,7 +3,8 @@
 //   Store store(rules);
 //   Outcome outcome = store.apply({7, Epoch{2}}, command);      // the same on every replica
 //
-// The state is a map and the table of what was answered: protocols/parts/idempotent.
+// The state is a map and the table of what was answered: protocols/parts/idempotent. A migration
+// can move it to another store: protocols/parts/movable.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +13,10 @@
 #include <string_view>
 
 #include "protocols/parts/idempotent/store.h"
+#include "protocols/parts/movable/table.h"
 #include "protocols/primary_backup/rules.h"
 #include "protocols/primary_backup/types.h"
+#include "sim/core/hash.h"
 #include "sim/world/state_fields.h"
 
 namespace seedbed::primary_backup {
@@ -35,12 +38,13 @@ class Store {
   const EntryId& applied() const { return applied_; }
 
   // As idempotent::Store has them.
-  const std::string* value(const std::string& key) const { return state_.value(key); }
+  const std::string* value(const std::string& key) const { return table_.store().value(key); }
   std::optional<Status> answered(uint64_t client, uint64_t sequence) const {
-    return state_.answered(client, sequence);
+    return table_.store().answered(client, sequence);
   }
-  std::string data() const { return state_.data(); }
-  uint64_t hash() const { return state_.hash(); }
+  std::string data() const { return table_.data(); }
+  uint64_t hash() const { return hash_bytes(data()); }
+  const movable::Table& table() const { return table_; }
 
   // False, and nothing changes, if no store has made these bytes.
   bool restore(const EntryId& applied, std::string_view data);
@@ -51,7 +55,7 @@ class Store {
   void describe_change(const Command& command, StateFields& fields) const;
 
  private:
-  idempotent::Store state_;
+  movable::Table table_;
   EntryId applied_;
 };
 

@@ -12,14 +12,14 @@ std::string encode(const Command& command) { return WideCodec::encode(command); 
 std::optional<Command> decode_command(std::string_view bytes) {
   std::optional<Command> command = WideCodec::decode<Command>(bytes);
   if (command &&
-      (command->function < Function::kNothing || command->function > Function::kDelete)) {
+      (command->function < Function::kNothing || command->function > Function::kControl)) {
     return std::nullopt;
   }
   return command;
 }
 
 Outcome Store::apply(const Command& command) {
-  if (command.function == Function::kNothing) return {};
+  if (command.function == Function::kNothing || command.function == Function::kControl) return {};
   Answer& last = answers_[command.client];
   if (rules_.answers_from_table && last.sequence == command.sequence) {
     return {.status = last.status, .executed = false};
@@ -27,6 +27,19 @@ Outcome Store::apply(const Command& command) {
   if (last.sequence > command.sequence) return {.status = Status::kSuperseded, .executed = false};
   last = {.sequence = command.sequence, .status = execute(command)};
   return {.status = last.status, .executed = true};
+}
+
+void Store::install(const std::string& key, const std::optional<std::string>& value) {
+  if (value) {
+    values_[key] = *value;
+  } else {
+    values_.erase(key);
+  }
+}
+
+void Store::adopt(uint64_t client, const Answer& answer) {
+  Answer& last = answers_[client];
+  if (last.sequence < answer.sequence) last = answer;
 }
 
 Status Store::execute(const Command& command) {

@@ -23,6 +23,7 @@ enum class Function : uint8_t {
   kAppend,
   kCas,
   kDelete,
+  kControl,  // for the table around the store (protocols/parts/movable); `value` has its bytes
 };
 
 struct Command {
@@ -45,6 +46,9 @@ enum class Status : uint8_t {
   kDone = 1,
   kMismatch,    // kCas found another value
   kSuperseded,  // its client has asked for something else since; not executed now
+  // Refusals of the table around the store. The command was not executed.
+  kWrongStore,  // the key belongs to another store
+  kPaused,      // the key is about to move
 };
 
 struct Outcome {
@@ -70,6 +74,9 @@ class Store {
   explicit Store(const Rules& rules = {}) : rules_(rules) {}
 
   Outcome apply(const Command& command);
+  // Both take over state from another store. Of two answers to one client, the later one stays.
+  void install(const std::string& key, const std::optional<std::string>& value);
+  void adopt(uint64_t client, const Answer& answer);
 
   // Valid until the next change; null: the key has no value.
   const std::string* value(const std::string& key) const;

@@ -9,6 +9,7 @@ namespace seedbed::idempotent {
 std::string in_words(const Command& command) {
   switch (command.function) {
     case Function::kNothing: return "nothing";
+    case Function::kControl: return "a step of a migration";
     case Function::kPut: return fmt::format("put({},\"{}\")", command.key, command.value);
     case Function::kAppend: return fmt::format("append({},\"{}\")", command.key, command.value);
     case Function::kDelete: return fmt::format("delete({})", command.key);
