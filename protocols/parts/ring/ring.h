@@ -60,6 +60,7 @@ class Ring {
 
   bool empty() const { return members_.empty(); }
   bool contains(MemberId id) const;
+  uint32_t virtual_nodes() const { return virtual_nodes_; }
   const std::vector<Member>& members() const { return members_; }  // sorted by id
   const std::vector<Token>& tokens() const { return tokens_; }     // sorted
 

@@ -39,6 +39,8 @@ class SettledLog {
   std::optional<std::string> next() { return std::optional<std::string>(next_view()); }
   // The same without a copy; valid until follow().
   std::optional<std::string_view> next_view();
+  // The index of the command that was returned last.
+  LogIndex index() const { return told_; }
 
  private:
   struct Record {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocols/parts/calls/retries.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::raft {
 namespace {
@@ -45,6 +46,20 @@ std::optional<wire::ClientQuery::Response> Connection::query(const std::string& 
                                                              NodeTime deadline) {
   wire::ClientQuery::Request request;
   request.set_key(key);
+  return ask(request, anywhere, deadline);
+}
+
+std::optional<KvRows> Connection::scan(const std::string& first, uint32_t limit,
+                                       NodeTime deadline) {
+  wire::ClientQuery::Request request;
+  request.set_key(first);
+  request.set_scan_limit(limit);
+  const auto answer = ask(request, false, deadline);
+  return answer ? Codec::decode<KvRows>(answer->value()) : std::nullopt;
+}
+
+std::optional<wire::ClientQuery::Response> Connection::ask(
+    const wire::ClientQuery::Request& request, bool anywhere, NodeTime deadline) {
   if (anywhere) leader_.presume(env_.random(kAnyServer, leader_.size()));
   calls::Retries retries(env_, {.attempt_timeout = timeout_, .pause = kPause}, deadline);
   for (bool asks = timeout_ > Duration::zero(); asks; asks = retries.next()) {

@@ -8,6 +8,7 @@
 
 #include "protocols/parts/calls/leader.h"
 #include "protocols/raft/kv/command.h"
+#include "protocols/raft/kv/kv.h"
 #include "protocols/raft/raft.pb.h"
 #include "sim/world/env.h"
 
@@ -21,15 +22,20 @@ class Connection {
   // Which way the next query goes: that one, or one of all if they are mixed.
   wire::Reads way_of_query(wire::Reads reads);
 
-  // Both block, and ask at least once. Nothing if the time is over first.
+  // All block, and ask at least once. Nothing if the time is over first.
   //
   // Until the command has been executed.
   std::optional<wire::ClientCommand::Response> execute(const Command& command, NodeTime deadline);
   // Until the query has been answered. `anywhere`: by any server.
   std::optional<wire::ClientQuery::Response> query(const std::string& key, bool anywhere,
                                                    NodeTime deadline);
+  // Until the leader has answered with KvStateMachine::scan(). `limit` must not be 0.
+  std::optional<KvRows> scan(const std::string& first, uint32_t limit, NodeTime deadline);
 
  private:
+  std::optional<wire::ClientQuery::Response> ask(const wire::ClientQuery::Request& request,
+                                                 bool anywhere, NodeTime deadline);
+
   Env& env_;
   calls::PresumedLeader leader_;
   Duration timeout_;

@@ -242,6 +242,19 @@ std::optional<std::string> KvStateMachine::value(const std::string& key) const {
   return found->text;
 }
 
+KvRows KvStateMachine::scan(std::string_view first, size_t limit) const {
+  constexpr size_t kMaxBytes = 1 << 20;
+  KvRows rows;
+  size_t bytes = 0;
+  for (const auto& [key, value] : data_.in_order()) {
+    if (rows.size() == limit || bytes >= kMaxBytes) break;
+    if (key < first) continue;
+    rows.emplace_back(key, value->text);
+    bytes += key.size() + value->text.size();
+  }
+  return rows;
+}
+
 bool KvStateMachine::erase(const std::string& key) {
   const Value* value = data_.find(key);
   if (value == nullptr) return false;

@@ -23,6 +23,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "protocols/raft/core/types.h"
@@ -85,6 +86,8 @@ struct Applied {
   bool beyond = false;
 };
 
+using KvRows = std::vector<std::pair<std::string, std::string>>;  // keys and values
+
 class KvStateMachine {
  public:
   // `salt`: of its hash table, and nothing may depend on it.
@@ -127,6 +130,8 @@ class KvStateMachine {
 
   // For reading beside the log (tests, and read-only queries once there are any).
   std::optional<std::string> value(const std::string& key) const;
+  // The first rows from the key `first` on, in order: at most `limit`, and about 1 MiB.
+  KvRows scan(std::string_view first, size_t limit) const;
   // Those that have expired are forgotten when somebody asks for them, or opens another.
   uint64_t sessions() const { return sessions_.size(); }
 

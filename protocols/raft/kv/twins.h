@@ -35,6 +35,7 @@ class KvTwins {
   KvVersion version() const { return machine_.version(); }
   uint64_t state_hash() const { return machine_.state_hash(); }
   std::optional<std::string> value(const std::string& key) const { return machine_.value(key); }
+  KvRows scan(std::string_view first, size_t limit) const { return machine_.scan(first, limit); }
   void describe(StateFields& fields) const { machine_.describe(fields); }
   void describe_changes(const Entry& entry, StateFields& fields) const {
     machine_.describe_changes(entry, fields);

@@ -62,15 +62,17 @@ bool GroupMember::propose(std::string_view command) {
 }
 
 void GroupMember::confirm() {
-  for (;;) {
-    const ReadId query = ++last_query_;
-    unconfirmed_.insert(query);
-    if (raft_->query(env_.now(), query)) queue(Nudge());
-    while (unconfirmed_.contains(query)) {
-      if (!confirmed_.wait_for(options_.config.election_timeout)) break;
-    }
-    if (unconfirmed_.erase(query) == 0) return;
+  while (!try_confirm()) continue;
+}
+
+bool GroupMember::try_confirm() {
+  const ReadId query = ++last_query_;
+  unconfirmed_.insert(query);
+  if (raft_->query(env_.now(), query)) queue(Nudge());
+  while (unconfirmed_.contains(query)) {
+    if (!confirmed_.wait_for(options_.config.election_timeout)) break;
   }
+  return unconfirmed_.erase(query) == 0;
 }
 
 void GroupMember::take_in(Input& input) {

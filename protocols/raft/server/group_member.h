@@ -80,6 +80,9 @@ class GroupMember {
   // Blocks until it is certain that nobody else led when this was called. Never returns if this
   // member is deposed first.
   void confirm();
+  // The same with one query. Returns false if it is not answered within an election timeout. A
+  // service that outlives its term must check that it still leads afterwards.
+  bool try_confirm();
 
  private:
   struct Completed {

@@ -4,6 +4,7 @@
 
 #include "protocols/raft/server/convert.h"
 #include "protocols/raft/server/occasion_table.h"
+#include "sim/core/codec.h"
 
 namespace seedbed::raft {
 namespace {
@@ -155,7 +156,10 @@ Result<wire::ClientQuery::Response> Replica::serve_query(
     const wire::ClientQuery::Request& request) {
   auto [promise, future] = Promise<QueryAnswer>::make(env_.scheduler());
   const ReadId query = ++last_query_;
-  queries_.emplace(query, Query{.key = request.key(), .answer = std::move(promise), .index = {}});
+  queries_.emplace(query, Query{.key = request.key(),
+                                .scan_limit = request.scan_limit(),
+                                .answer = std::move(promise),
+                                .index = {}});
   if (!inbox_.emplace(Asked{.query = query})) {
     queries_.erase(query);
     return Error::kUnavailable;
@@ -469,7 +473,9 @@ void Replica::answer_queries() {
     if (!raft_->leads()) env_.reached("query answered by a follower");
     QueryAnswer found;
     found.set_reply(wire::REPLY_EXECUTED);
-    if (std::optional<std::string> value = machine_.value(query.key)) {
+    if (query.scan_limit > 0) {
+      found.set_value(Codec::encode(machine_.scan(query.key, query.scan_limit)));
+    } else if (std::optional<std::string> value = machine_.value(query.key)) {
       found.set_found(true);
       found.set_value(*std::move(value));
     }

@@ -77,6 +77,7 @@ class Replica final : public Process {
   // A query beside the log, which a client waits for.
   struct Query {
     std::string key;
+    uint32_t scan_limit = 0;
     Promise<QueryAnswer> answer;
     std::optional<LogIndex> index;  // from which on it may be answered, once that is known
   };

@@ -1,0 +1,16 @@
+// The checks of one replicated::StateMachine, whose members are the servers of the setup.
+#pragma once
+
+#include <vector>
+
+#include "sim/run/protocol.h"
+
+namespace seedbed::replicated {
+
+inline constexpr Duration kElectionTimeout = 150ms;
+
+// Raft's checks, and Coherent: members that have applied the same commands have the same state,
+// also after a snapshot. The group must have kElectionTimeout.
+const std::vector<CheckSpec>& state_machine_checks();
+
+}  // namespace seedbed::replicated

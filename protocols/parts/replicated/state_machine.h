@@ -1,0 +1,122 @@
+// StateMachine: a state that every member of a Raft group keeps by applying the group's commands
+// (Ongaro, "Consensus", 2014, chapter 6). Unlike a GroupServer it survives the loss of leadership,
+// so many of them can share a node.
+//
+//   StateMachine<Counter> counter(env, raft::group_options(setup, members, 150ms), Counter());
+//   env.serve<Add>([&](NodeId, const Add::Request& add) { return counter.execute(add.bytes()); });
+//   counter.run();                                            // Blocks for ever.
+//
+// A State has these members:
+//
+//   apply(std::string_view command)       deterministic; returns the outcome for the caller
+//   std::string bytes() const             encodes a snapshot
+//   bool restore(std::string_view bytes)  decodes one
+//   uint64_t fingerprint() const          hashes the state in memory, for the check Coherent
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "protocols/parts/replicated/replicated.pb.h"
+#include "protocols/raft/server/group_member.h"
+#include "sim/core/codec.h"
+#include "sim/core/future.h"
+
+namespace seedbed::replicated {
+
+template <class State>
+class StateMachine final : private raft::GroupService {
+ public:
+  using Outcome = decltype(std::declval<State&>().apply(std::string_view()));
+
+  // All members must begin with the same state.
+  StateMachine(Env& env, raft::GroupOptions options, State initial)
+      : env_(env),
+        report_every_(options.snapshot_entries),
+        state_(std::move(initial)),
+        elected_(env.scheduler()),
+        member_(env, std::move(options), *this) {}
+
+  // Blocks for ever.
+  void run() {
+    report_fingerprint();
+    member_.run();
+  }
+
+  // All that this member has applied. It may be out of date: see confirm().
+  const State& state() const { return state_; }
+  // True from the time when this member has applied all earlier terms until it is deposed.
+  bool leads() const { return term_.has_value(); }
+  NodeId presumed_leader() const { return member_.leader().value_or(kWorld); }
+  // Blocks until leads().
+  void await_leadership() {
+    while (!leads()) elected_.wait();
+  }
+
+  // Blocks until the command is applied. Fails with kUnavailable if it never will be, and with
+  // kTimeout if its fate is unknown.
+  Result<Outcome> execute(std::string_view command) {
+    constexpr Duration kLongestWait = 1s;
+    if (!leads() || !member_.propose(command)) return Error::kUnavailable;
+    auto [promise, future] = Promise<Outcome>::make(env_.scheduler());
+    proposed_.push_back(std::move(promise));
+    return future.await(kLongestWait);
+  }
+  // Blocks. If it returns true, state() has every command whose outcome any member had returned
+  // before the call (section 6.4).
+  bool confirm() {
+    const std::optional<raft::Term> term = term_;
+    return term && member_.try_confirm() && term_ == term;
+  }
+
+ private:
+  void apply(const raft::Entry& command) override {
+    Outcome outcome = state_.apply(std::string_view(command.data));
+    ++commands_;
+    if (report_every_ > 0 && commands_ % report_every_ == 0) report_fingerprint();
+    if (command.term != term_) return;
+    INVARIANT(!proposed_.empty(), "the leader did not propose entry {} of its term", command.index);
+    proposed_.front().resolve(std::move(outcome));
+    proposed_.pop_front();
+  }
+  std::string snapshot() const override {
+    report_fingerprint();
+    return Codec::encode(commands_, state_.bytes());
+  }
+  bool restore(std::string_view snapshot) override {
+    std::string_view bytes;
+    if (!Codec::decode_into(snapshot, commands_, bytes) || !state_.restore(bytes)) return false;
+    report_fingerprint();
+    return true;
+  }
+  void lead(raft::Term term) override {
+    term_ = term;
+    elected_.notify_all();
+  }
+  bool deposed(raft::Term /*term*/) override {
+    term_.reset();
+    for (Promise<Outcome>& promise : std::exchange(proposed_, {})) promise.resolve(Error::kTimeout);
+    return true;
+  }
+
+  void report_fingerprint() const {
+    wire::Fingerprint fingerprint;
+    fingerprint.set_commands(commands_);
+    fingerprint.set_hash(state_.fingerprint());
+    env_.probe(fingerprint);
+  }
+
+  Env& env_;
+  uint64_t report_every_;
+  State state_;
+  uint64_t commands_ = 0;                  // applied to `state_`
+  std::optional<raft::Term> term_;         // in which this member leads
+  std::deque<Promise<Outcome>> proposed_;  // in that term and not yet applied, in log order
+  Signal elected_;
+  raft::GroupMember member_;
+};
+
+}  // namespace seedbed::replicated
