@@ -6,19 +6,21 @@
 #include "protocols/crdt_counter/spec.h"
 #include "protocols/isolation/spec.h"
 #include "protocols/maelstrom/spec.h"
+#include "protocols/migration/spec.h"
 #include "protocols/outbox/spec.h"
 #include "protocols/primary_backup/spec.h"
 #include "protocols/raft/spec.h"
 #include "protocols/saga/spec.h"
+#include "protocols/sharding/spec.h"
 #include "protocols/two_phase_commit/spec.h"
 
 namespace seedbed {
 
 std::vector<ProtocolSpec> all_protocols() {
-  return {calvin::spec(),       choreography::spec(),    crdt::spec(),
-          crdt_counter::spec(), isolation::spec(),       maelstrom::spec(),
-          outbox::spec(),       primary_backup::spec(),  raft::spec(),
-          saga::spec(),         two_phase_commit::spec()};
+  return {calvin::spec(),          choreography::spec(), crdt::spec(),      crdt_counter::spec(),
+          isolation::spec(),       maelstrom::spec(),    migration::spec(), outbox::spec(),
+          primary_backup::spec(),  raft::spec(),         saga::spec(),      sharding::spec(),
+          two_phase_commit::spec()};
 }
 
 }  // namespace seedbed

@@ -1,1 +1,1 @@
-seedbed_test(parts DEPENDS seedbed::calls seedbed::replicated seedbed::run)
+seedbed_test(parts DEPENDS seedbed::calls seedbed::replicated seedbed::ring seedbed::run)

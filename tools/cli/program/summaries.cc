@@ -13,10 +13,12 @@ std::vector<ProtocolSummary> protocols_other_than(std::span<const ProtocolSpec> 
       {"crdt_counter", "replicated counters that merge without conflicts (CRDT)"},
       {"isolation", "transactions on one server, at four isolation levels"},
       {"maelstrom", "your own nodes, as programs in any language"},
+      {"migration", "moves a live store to another one, without downtime"},
       {"outbox", "stateless service with transactional outbox, queue, inbox"},
       {"primary_backup", "key-value store with primary, backups and failover"},
       {"raft", "consensus: a replicated log under a key-value store"},
       {"saga", "orders across four services, with compensation"},
+      {"sharding", "key-value store on many Raft groups, resharded under load"},
       {"two_phase_commit", "atomic commit across participants, with locks and logs"},
   };
   std::erase_if(others, [&](const ProtocolSummary& other) {

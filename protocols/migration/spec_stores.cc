@@ -1,0 +1,135 @@
+#include "protocols/migration/spec_stores.h"
+
+#include <utility>
+
+#include "protocols/migration/client.h"
+#include "protocols/migration/invariants.h"
+#include "protocols/migration/migration.pb.h"
+#include "protocols/migration/raft_target.h"
+#include "protocols/primary_backup/spec.h"
+#include "protocols/primary_backup/spec_options.h"
+#include "protocols/raft/server/replica.h"
+#include "protocols/raft/spec_group.h"
+#include "sim/run/standard_checks.h"
+
+namespace seedbed::migration {
+namespace {
+
+// Without the checks that read the clients' history, which here spans both stores.
+const ProtocolSpec& primary_backup_spec() {
+  static const ProtocolSpec kSpec = [] {
+    ProtocolSpec spec = judged_by(Evidence::kWorld, primary_backup::spec());
+    std::erase_if(spec.checks, [](const CheckSpec& check) { return check.name == "Durability"; });
+    return spec;
+  }();
+  return kSpec;
+}
+
+const std::vector<CheckSpec>& raft_checks() {
+  static const std::vector<CheckSpec> kChecks = raft::store_checks(
+      [](const Setup& store) { return raft::Groups{.members = {store.servers}}; });
+  return kChecks;
+}
+
+// `run` with other servers, and without its clients, options and views.
+Setup setup_within(const Setup& run, std::vector<NodeId> servers) {
+  return {.servers = std::move(servers),
+          .mutant = run.mutant,
+          .workload = run.workload,
+          .liveness_bound = run.liveness_bound,
+          .scenario = run.scenario};
+}
+
+struct PrimaryBackupPlace {
+  std::string name;
+  std::vector<NodeId> authority;  // their numbers are less than those of the replicas
+  std::vector<NodeId> replicas;
+  movable::Ranges owned;
+};
+
+class PrimaryBackupStore final : public Store {
+ public:
+  PrimaryBackupStore(const Setup& run, PrimaryBackupPlace place)
+      : place_(std::move(place)),
+        options_(primary_backup::default_options()),
+        setup_(setup_within(run, place_.authority)) {
+    options_.set_authority(static_cast<int32_t>(number(place_.authority.back())));
+    options_.set_checkpoint_every(run.options_as<wire::Options>().snapshot_entries());
+    setup_.servers.insert(setup_.servers.end(), place_.replicas.begin(), place_.replicas.end());
+    setup_.options = &options_;
+  }
+
+  Embedded system() const override { return {place_.name, setup_, &primary_backup_spec().checks}; }
+  std::unique_ptr<Process> make_process(Env& env) const override {
+    return primary_backup_spec().make_process(env, setup_);
+  }
+  std::unique_ptr<Client> make_client(Env& env) const override {
+    return primary_backup_spec().make_client(env, setup_);
+  }
+  std::unique_ptr<mover::ManagedStore> make_managed(Env& env) const override {
+    return std::make_unique<mover::ManagedTable>(env, place_.replicas);
+  }
+  std::unique_ptr<mover::StoreView> make_view() const override {
+    return make_primary_backup_view(place_.replicas, place_.owned);
+  }
+
+ private:
+  PrimaryBackupPlace place_;
+  primary_backup::wire::Options options_;
+  Setup setup_;
+};
+
+class RaftStore final : public Store {
+ public:
+  RaftStore(const Setup& run, std::vector<NodeId> members)
+      : setup_(setup_within(run, std::move(members))) {
+    options_.config.voters = setup_.servers;
+    options_.rules = raft::group_rules(run);
+    options_.snapshot_entries =
+        static_cast<uint64_t>(run.options_as<wire::Options>().snapshot_entries());
+  }
+
+  Embedded system() const override { return {"target", setup_, &raft_checks()}; }
+  std::unique_ptr<Process> make_process(Env& env) const override {
+    return std::make_unique<raft::Replica>(env, options_);
+  }
+  std::unique_ptr<Client> make_client(Env& env) const override {
+    return std::make_unique<RaftTargetClient>(env, setup_.servers);
+  }
+  std::unique_ptr<mover::ManagedStore> make_managed(Env& env) const override {
+    return std::make_unique<RaftTarget>(env, setup_.servers);
+  }
+  std::unique_ptr<mover::StoreView> make_view() const override {
+    return make_raft_view(setup_.servers);
+  }
+
+ private:
+  Setup setup_;
+  raft::ReplicaOptions options_;
+};
+
+}  // namespace
+
+Stores::Stores(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  const auto group = [&](auto first) {
+    return std::vector<NodeId>(first, first + options.replicas());
+  };
+  const std::vector<NodeId> authority = group(setup.servers.begin());
+  const std::vector<NodeId> second = group(setup.servers.begin() + options.replicas());
+  const std::vector<NodeId> last = group(setup.servers.end() - options.replicas());
+  source_ = std::make_unique<PrimaryBackupStore>(
+      setup, PrimaryBackupPlace{"source", authority, second, movable::everything()});
+  if (options.target() == wire::RAFT) {
+    target_ = std::make_unique<RaftStore>(setup, last);
+  } else {
+    target_ = std::make_unique<PrimaryBackupStore>(
+        setup, PrimaryBackupPlace{"target", authority, last, {}});
+  }
+}
+
+std::vector<CheckSpec> checks_of_stores() {
+  return join_checks({primary_backup_spec().checks, raft_checks()});
+}
+
+}  // namespace seedbed::migration

@@ -1,0 +1,49 @@
+// What a move promises. L1 to L7 are the invariants of live migration, of which L4 is the standard
+// check Linearizable. All judge the committed state of the stores (ledger.h).
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "protocols/parts/mover/checks/ledger.h"
+
+namespace seedbed::mover {
+
+using LedgerPtr = std::shared_ptr<Ledger>;
+
+// --- rows.cc ---
+
+// L1: an acknowledged write was committed. A store has the last written value of each key that it
+// owns, and a target that has caught up has it as of its cursor.
+std::unique_ptr<Checker> make_no_lost_write(LedgerPtr ledger);
+// L2: likewise, no store has a row for a key that was deleted or never written.
+std::unique_ptr<Checker> make_deleted_stays_deleted(LedgerPtr ledger);
+// L5: after each move and at the end, every key is at its owner with its last value, and nowhere
+// else.
+std::unique_ptr<Checker> make_final_state(LedgerPtr ledger);
+// L6: a cutover begins only if the target equals the source at a cut, and verification fails only
+// if it does not.
+std::unique_ptr<Checker> make_verified(LedgerPtr ledger);
+// No write is executed twice, by one store or by two.
+std::unique_ptr<Checker> make_executed_once(LedgerPtr ledger);
+
+// --- ownership.cc ---
+
+// L3: at most one store serves a key, and it takes writes only if the routing names it. Outside of
+// a move, the store that the routing names takes them.
+std::unique_ptr<Checker> make_one_owner(LedgerPtr ledger);
+// L7: the source gives up its keys only after the commit, and deletes them only once the target
+// serves them. The target deletes its copy only after a decision to roll back.
+std::unique_ptr<Checker> make_source_intact(LedgerPtr ledger);
+
+// --- completion.cc ---
+
+struct Schedule {
+  uint64_t changes = 0;  // that the operator wants
+  Duration interval{};   // before each
+  std::vector<NodeId> clients;
+};
+// After healing, the coordinator keeps making progress until all changes are settled.
+std::unique_ptr<Checker> make_completes(LedgerPtr ledger, Schedule schedule);
+
+}  // namespace seedbed::mover

@@ -1,0 +1,65 @@
+// StoreView: the committed state of one store, derived from its disks. Each kind of store has an
+// implementation.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "protocols/parts/movable/table.h"
+#include "sim/core/event.h"
+
+namespace seedbed::mover {
+
+using Rows = std::map<std::string, std::string>;
+
+// A client's write that a store has executed.
+struct Execution {
+  uint64_t client = 0;
+  uint64_t sequence = 0;
+  std::string key;
+};
+
+class StoreView {
+ public:
+  // Called after each committed entry that may have changed the store: with the write, or with
+  // nothing for a command of the coordinator.
+  using Applied = std::function<void(const std::optional<Execution>& write)>;
+
+  virtual ~StoreView() = default;
+
+  // As EventSink::needs(), for probes.
+  virtual bool needs(Topic topic) const = 0;
+  // Takes a `durable` or `probe` event of the store's component.
+  virtual void follow(const TraceEvent& event, const Applied& applied) = 0;
+  virtual const Rows& rows() const = 0;
+  virtual const movable::Ownership& ownership() const = 0;
+};
+
+// For a store that replicates a movable::Table.
+class TableView : public StoreView {
+ public:
+  explicit TableView(movable::Ranges owned) : table_(std::move(owned)) {}
+
+  const Rows& rows() const override { return table_.store().values(); }
+  const movable::Ownership& ownership() const override { return table_.ownership(); }
+
+ protected:
+  // Applies the bytes of the next committed command.
+  void apply(std::string_view bytes, const Applied& applied) {
+    const std::optional<idempotent::Command> command = idempotent::decode_command(bytes);
+    if (!command) return;
+    if (table_.apply(*command).executed) {
+      applied(Execution{command->client, command->sequence, command->key});
+    } else if (command->function == idempotent::Function::kControl) {
+      applied(std::nullopt);
+    }
+  }
+
+ private:
+  movable::Table table_;
+};
+
+}  // namespace seedbed::mover

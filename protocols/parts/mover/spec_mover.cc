@@ -1,0 +1,127 @@
+#include "protocols/parts/mover/spec_mover.h"
+
+#include <utility>
+
+#include "protocols/parts/mover/words.h"
+#include "protocols/parts/replicated/spec_state_machine.h"
+#include "protocols/raft/spec_group.h"
+#include "sim/run/standard_checks.h"
+
+namespace seedbed::mover {
+namespace {
+
+std::vector<CheckSpec> checks_of_moves(const Layout& layout) {
+  const auto check = [watch = layout.watch](std::string name, std::string promise, auto make) {
+    return CheckSpec{std::move(name), std::move(promise), Evidence::kWorld,
+                     [watch, make](const Setup& setup) { return make(ledger_of(setup, watch)); }};
+  };
+  return {
+      check("NoLostWrite", "L1: every acknowledged write is at its key's owner, also after a move",
+            make_no_lost_write),
+      check("DeletedStaysDeleted", "L2: a move does not bring back a deleted key",
+            make_deleted_stays_deleted),
+      check("SourceIntact", "L7: a store gives up its copy only after the move is decided",
+            make_source_intact),
+      check("OneOwner", "L3: each key has one owner, which pauses writes only for a cutover",
+            make_one_owner),
+      check("FinalState", "L5: after a move, each key is at its owner and nowhere else",
+            make_final_state),
+      check("Verified", "L6: verification passes exactly if both stores are equal at its cut",
+            make_verified),
+      check("ExecutedOnce", "a write that is retried across a move is executed at most once",
+            make_executed_once),
+      {"Completes", "once the faults are over, every change is completed or rolled back",
+       Evidence::kWorld,
+       [watch = layout.watch, schedule = layout.schedule](const Setup& setup) {
+         return make_completes(ledger_of(setup, watch), schedule(setup));
+       }},
+  };
+}
+
+std::vector<ProbeSpec> probes_of_moves() {
+  return {
+      {"config:mover.switched", "a move committed, and the routing changed"},
+      {"config:mover.resumed", "a new leader of the configuration group took over a move"},
+      {"config:mover.resumed_while_fenced", "a new leader took over a move in its cutover"},
+      {"config:mover.resumed_after_commit", "a new leader took over a move in its switch"},
+      {"config:mover.aborted", "the operator aborted a move"},
+      {"config:mover.row_damaged", "the copy damaged a row, as options.damaged_moves asks"},
+      {"config:mover.verification_failed", "a move was rolled back because the digests differed"},
+      {"config:mover.too_many_changes", "a move was rolled back because the source's log was full"},
+      {"config:mover.pause_too_long", "a move was rolled back because its cutover took too long"},
+      {"mover.redirected", "a store refused a key that had moved or was fenced"},
+  };
+}
+
+using EventText = std::function<std::string(const TraceEvent& event)>;
+
+// Asks `first` and then `second` about the event without its component.
+EventText either(const EventText& first, const EventText& second, bool names_component) {
+  return [=](const TraceEvent& event) {
+    const TraceEvent own = without_component(event);
+    std::string text = first(own);
+    if (!text.empty()) return text;
+    text = second(own);
+    if (text.empty() || !names_component) return text;
+    return std::string(event.name.substr(0, event.name.size() - own.name.size())) + text;
+  };
+}
+
+}  // namespace
+
+std::vector<OptionSpec> option_specs() {
+  constexpr int64_t kHourMs = 3'600'000;
+  constexpr int64_t kBillion = 1'000'000'000;
+  return {
+      {"replicas", "servers in each store and in the configuration group", 1, 9},
+      {"interval_ms", "how long the operator waits before each change, in ms", 0, kHourMs},
+      {"chunk_rows", "rows in one batch from the source to the target, at most", 1, 100'000},
+      {"throttle_ms", "pause after each chunk of the copy, in ms", 0, kHourMs},
+      {"max_captured", "changes that the source logs before it cancels a move", 1, kBillion},
+      {"max_pause_ms", "a cutover that takes longer is rolled back, in ms", 1, kHourMs},
+      {"roll_back_after", "the phase after which the operator aborts the first move"},
+      {"damaged_moves", "the first so many moves damage rows, for verification to find", 0, 1000},
+      {"crash_after_record", "the coordinator crashes after this record of its log; 0: never", 0,
+       kBillion},
+      {"snapshot_entries", "log entries between two snapshots", 1, kBillion},
+  };
+}
+
+raft::GroupOptions group_of(const Setup& setup, std::vector<NodeId> members,
+                            int32_t snapshot_entries) {
+  raft::GroupOptions group =
+      raft::group_options(setup, std::move(members), replicated::kElectionTimeout);
+  group.snapshot_entries = static_cast<uint64_t>(snapshot_entries);
+  return group;
+}
+
+std::vector<NodeId> config_members(const Setup& setup, int32_t replicas) {
+  return {setup.servers.begin(), setup.servers.begin() + replicas};
+}
+
+LedgerPtr ledger_of(const Setup& setup, const std::function<Watched(const Setup&)>& watch) {
+  return setup.views->get<Ledger>(std::function<Watched()>([&] { return watch(setup); }));
+}
+
+void describe(ProtocolSpec& spec, const Layout& layout, const std::vector<CheckSpec>& own) {
+  spec.workloads = {"register", "lookup", "append"};
+  spec.checks = join_checks({own, checks_of_moves(layout), checks_of_workloads(spec.workloads)});
+  add_assumption(spec.checks, Assumption::kDisksKeep);
+  add_assumption(spec.checks, Assumption::kServersUp, {"Progress", "Completes"});
+  // A bug in a store is reported before its symptoms.
+  spec.checks = join_checks({embedded_checks(layout.embedded_kinds, layout.embedded), spec.checks});
+  spec.guarantees = {
+      {Guarantee::kCoherence, {"Coherent", "OneOwner", "Verified", "FinalState"}, ""},
+      {Guarantee::kIsolation, {"Linearizable"}, ""},
+      {Guarantee::kDurability, {"NoLostWrite", "DeletedStaysDeleted", "SourceIntact"}, ""}};
+  spec.probes = probes_of_moves();
+  // Roles go by the position of a server.
+  spec.needs_server = [](const Setup&, NodeId) { return true; };
+  spec.content = either(content, spec.content, /*names_component=*/false);
+  spec.caption = either(caption, spec.caption, /*names_component=*/true);
+  spec.leads = [leads = spec.leads](const TraceEvent& event) {
+    return leads(without_component(event));
+  };
+}
+
+}  // namespace seedbed::mover

@@ -1,0 +1,72 @@
+// What the specs of systems on this part have in common: options, checks, probes and words.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "protocols/parts/mover/checks/invariants.h"
+#include "protocols/parts/mover/coordinator.h"
+#include "sim/run/components/embedded.h"
+#include "sim/run/protocol.h"
+
+namespace seedbed::mover {
+
+// A system's Options message has a field for each of these.
+std::vector<OptionSpec> option_specs();
+
+template <class Options>
+void set_defaults(Options& options) {
+  const MoveOptions move;
+  options.set_replicas(3);
+  options.set_interval_ms(1000);
+  options.set_chunk_rows(static_cast<int32_t>(move.chunk_rows));
+  options.set_throttle_ms(5);
+  options.set_max_captured(static_cast<int32_t>(move.max_captured));
+  options.set_max_pause_ms(static_cast<int32_t>(move.max_pause / 1ms));
+  options.set_snapshot_entries(100);
+}
+
+// A group of a replicated::StateMachine.
+raft::GroupOptions group_of(const Setup& setup, std::vector<NodeId> members,
+                            int32_t snapshot_entries);
+// The members of the configuration group: the first servers.
+std::vector<NodeId> config_members(const Setup& setup, int32_t replicas);
+
+// All but `ring`, `changes`, `plan` and `connect`.
+template <class Options>
+CoordinatorOptions coordinator_options(const Setup& setup, const Rules& rules) {
+  using std::chrono::milliseconds;
+  const auto& options = setup.options_as<Options>();
+  CoordinatorOptions all;
+  all.group =
+      group_of(setup, config_members(setup, options.replicas()), options.snapshot_entries());
+  all.interval = milliseconds(options.interval_ms());
+  all.move = {.chunk_rows = static_cast<uint64_t>(options.chunk_rows()),
+              .throttle = milliseconds(options.throttle_ms()),
+              .max_captured = static_cast<uint64_t>(options.max_captured()),
+              .max_pause = milliseconds(options.max_pause_ms()),
+              .roll_back_after = static_cast<Phase>(options.roll_back_after()),
+              .damaged_moves = static_cast<uint64_t>(options.damaged_moves()),
+              .rules = rules};
+  all.crash_after_record = static_cast<uint64_t>(options.crash_after_record());
+  return all;
+}
+
+// A system as its checks see it.
+struct Layout {
+  std::function<Watched(const Setup& setup)> watch;
+  std::function<Schedule(const Setup& setup)> schedule;
+  EmbeddedOf embedded;                    // the stores and the configuration group
+  std::vector<CheckSpec> embedded_kinds;  // all checks that one of them may have
+};
+
+// The ledger that the checks of a run share.
+LedgerPtr ledger_of(const Setup& setup, const std::function<Watched(const Setup&)>& watch);
+
+// Sets the workloads, checks, guarantees, probes and words of `spec`. `own` are checks of the
+// system. `content`, `caption` and `leads` must be set before, for events without their component.
+void describe(ProtocolSpec& spec, const Layout& layout, const std::vector<CheckSpec>& own = {});
+
+}  // namespace seedbed::mover

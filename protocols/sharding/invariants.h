@@ -1,0 +1,19 @@
+// What the checks of moves need to know about a shard, and the check that is sharding's own.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "protocols/parts/mover/checks/invariants.h"
+
+namespace seedbed::sharding {
+
+// The committed state of a shard that begins with the ranges `owned`.
+std::unique_ptr<mover::StoreView> make_shard_view(const std::vector<NodeId>& members,
+                                                  movable::Ranges owned);
+
+// A change moves keys only to the shard that it adds, or from the one that it removes. A move takes
+// exactly the keys that the two rings send along its route.
+std::unique_ptr<Checker> make_minimal_movement(mover::LedgerPtr ledger);
+
+}  // namespace seedbed::sharding
