@@ -7,6 +7,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/history/operation.h"
+#include "sim/run/defaults.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 
@@ -16,7 +17,10 @@ namespace {
 // Follows one run: which operation each event belongs to, and what became of it.
 class Follower final : public EventSink {
  public:
-  explicit Follower(Measures& measures) : measures_(measures) {}
+  Follower(const run::Scenario& data, Measures& measures)
+      : measures_(measures),
+        servers_(static_cast<uint64_t>(VALUE_OR_DEFAULT(data, servers))),
+        load_end_(kStart + 1ms * VALUE_OR_DEFAULT(data.faults(), end_ms)) {}
 
   void on_event(const TraceEvent& event) override {
     const RunArena::Outside outside;
@@ -39,6 +43,8 @@ class Follower final : public EventSink {
     OperationMeasures* measures = nullptr;
     Time at{};
     bool under_faults = false;
+    bool by_client = false;
+    bool ok = false;
     std::optional<Time> ended;
   };
   struct Interval {
@@ -58,7 +64,12 @@ class Follower final : public EventSink {
 
   uint64_t invoke(const TraceEvent& event) {
     OperationMeasures& measures = measures_.operations[std::string(event.name)];
-    asked_[event.id] = {.measures = &measures, .at = event.time, .under_faults = faults_ > 0};
+    const bool by_client = number(event.node) > servers_;
+    asked_[event.id] = {.measures = &measures,
+                        .at = event.time,
+                        .under_faults = faults_ > 0,
+                        .by_client = by_client};
+    if (by_client) ++measures_.of_clients.asked;
     clients_.try_emplace(event.node).first->second.ask(event.time);
     ++measures.asked;
     return event.id;
@@ -68,15 +79,17 @@ class Follower final : public EventSink {
   uint64_t end(const TraceEvent& event) {
     Asked& asked = asked_.at(event.id);
     asked.ended = event.time;
-    const bool ok = outcome_from(event.value) == Outcome::kOk;
+    asked.ok = outcome_from(event.value) == Outcome::kOk;
     WhoAsks& client = clients_.at(event.node);
     client.asking = false;
     client.last = event.time;
-    if (ok) {
-      waits_.push_back({.begin = *client.since, .end = event.time});
-      client.since.reset();
-    }
-    if (ok && !asked.under_faults) asked.measures->latencies.push_back(event.time - asked.at);
+    if (!asked.ok) return 0;
+    waits_.push_back({.begin = *client.since, .end = event.time});
+    client.since.reset();
+    const auto latencies = asked.under_faults ? &OperationMeasures::latencies_under_faults
+                                              : &OperationMeasures::latencies;
+    (asked.measures->*latencies).push_back(event.time - asked.at);
+    if (asked.by_client) (measures_.of_clients.*latencies).push_back(event.time - asked.at);
     return 0;
   }
 
@@ -85,7 +98,9 @@ class Follower final : public EventSink {
     if (asked == asked_.end()) return;
     const std::optional<Time>& ended = asked->second.ended;
     const bool late = ended && event.time - *ended > Measures::kPatience;
-    if (!late) ++asked->second.measures->messages;
+    if (late) return;
+    ++asked->second.measures->messages;
+    ++measures_.of_clients.messages;
   }
 
   void begin_fault(Time now) {
@@ -106,7 +121,24 @@ class Follower final : public EventSink {
     return sum;
   }
 
+  // Counts the operations invoked before `limit`, and the time that they span. Returns false if
+  // there are none.
+  bool count_load(Time limit, Time now) {
+    Interval load{.begin = kNever, .end = kStart};
+    for (const auto& [id, asked] : asked_) {
+      if (asked.at >= limit) continue;
+      load.begin = std::min(load.begin, asked.at);
+      load.end = std::max(load.end, asked.ended.value_or(now));
+      if (asked.ok) ++asked.measures->ok_under_load;
+      if (asked.ok && asked.by_client) ++measures_.of_clients.ok_under_load;
+    }
+    if (load.begin == kNever) return false;
+    measures_.load_time += load.end - load.begin;
+    return true;
+  }
+
   void finish(Time now) {
+    if (!count_load(load_end_, now)) count_load(kNever, now);
     const auto clients = static_cast<int64_t>(clients_.size());
     add({.begin = kStart, .end = now}, clients, &Service::time);
     for (const auto& [node, client] : clients_) {
@@ -125,6 +157,8 @@ class Follower final : public EventSink {
   }
 
   Measures& measures_;
+  uint64_t servers_;  // nodes 1 to this are servers
+  Time load_end_;
   std::vector<uint64_t> set_off_by_;  // by event: the operation that caused it; 0: none
   std::map<uint64_t, Asked> asked_;
   std::map<NodeId, WhoAsks> clients_;
@@ -158,7 +192,10 @@ class SpanFollower final : public EventSink {
 
 void count(const RunResult& result, Measures& measures) {
   ++measures.verdicts[static_cast<size_t>(result.verdict)];
+  measures.first_seeds.try_emplace(result.verdict, result.seed);
+  for (const auto& [probe, times] : result.probes) measures.probes[probe] += times;
   for (const CheckResult& check : result.checks) {
+    ++measures.checked[check.name];
     const bool found =
         check.status != CheckStatus::kPass && check.status != CheckStatus::kInconclusive;
     if (!found) continue;
@@ -180,7 +217,7 @@ Measures measure(const Scenario& scenario, const MeasureOptions& options) {
     if (options.interrupted && options.interrupted()) break;
     const uint64_t seed = options.first_seed + run;
     const Scenario resolved = resolve(scenario, seed);
-    Follower operations(measures);
+    Follower operations(resolved.data, measures);
     SpanFollower spans(resolved, measures);
     count(runner.run(resolved, seed, {.watchers = {&operations, &spans}}), measures);
     if (options.progress) options.progress(run + 1);

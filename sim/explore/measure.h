@@ -24,6 +24,8 @@ struct OperationMeasures {
   std::vector<Duration> latencies;  // of those that ended ok and were asked in peace
   // That operations set off, until kPatience after their end: directly or by what they caused.
   uint64_t messages = 0;
+  std::vector<Duration> latencies_under_faults = {};  // of the other operations that ended ok
+  uint64_t ok_under_load = 0;                         // ended ok within Measures::load_time
 };
 
 // A client is served unless it has asked for more than kPatience without an answer that is ok. By
@@ -50,6 +52,15 @@ struct Measures {
   Service in_peace;
   Service under_faults;                       // while a fault that lasts was on
   std::map<std::string, SpanMeasures> spans;  // by name
+  // All functions together. Operations that a server performs on another component are left out,
+  // but their messages count.
+  OperationMeasures of_clients = {};
+  // Summed over the runs: from the first invocation to the last return, among the
+  // operations invoked before faults.end_ms. Clients idle between that and their final operations.
+  Duration load_time{};
+  std::map<std::string, uint64_t> probes = {};   // how often each was reached, in all runs
+  std::map<std::string, uint64_t> checked = {};  // in how many runs each check took part
+  std::map<Verdict, uint64_t> first_seeds = {};  // the first seed that ended with each verdict
 
   uint64_t runs() const;
 };

@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "sim/core/check.h"
+#include "sim/explore/metric.h"
 #include "sim/run/scenario.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/catalogue.h"
@@ -89,6 +90,7 @@ Words column(std::string_view catalogue_name, const std::string& name, const Con
 // What the argument of an option can be; nothing: files, numbers, or whatever.
 Words values_of(const std::string& option, const Words& typed, const Context& context) {
   if (option == "--mutant") return mutants(typed, context);
+  if (option == "--measure") return metric_kinds();
   if (option == "--format" || option == "--to") return column("formats", "format", context);
   if (option == "--consistency") return column("levels", "level", context);
   if (option == "--model") return column("models", "model", context);
@@ -100,6 +102,7 @@ Words arguments_of(const std::string& verb, size_t position, const CLI::App& app
   if (verb == "run" || verb == "hunt" || verb == "compare") return scenarios(context);
   if (verb == "list" && position == 0) return catalogue_names();
   if (verb == "list") return column("protocols", "protocol", context);
+  if (verb == "analyze" && position == 0) return {"state", "access", "migration"};
   if (verb == "completion") return {"bash", "zsh", "fish"};
   if (verb == "help") return verb_names(app);
   if (verb != "replay" && verb != "shrink") return {};

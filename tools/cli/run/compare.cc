@@ -1,168 +1,29 @@
 // seedbed compare: the same seeds through several scenarios, beside each other.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include <algorithm>
 #include <memory>
-#include <optional>
 
 #include "sim/core/check.h"
 #include "sim/explore/measure.h"
-#include "sim/report/text.h"
+#include "sim/explore/sweep_axis.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/run/compare_sweep.h"
+#include "tools/cli/run/compare_tables.h"
 
 namespace seedbed {
 namespace {
-
-struct CompareArguments {
-  std::vector<std::string> scenarios;
-  std::string seeds = "100";
-  bool json = false;
-  SelectionArguments selection;
-};
-
-struct Compared {
-  std::string name;
-  Measures measures;
-};
-
-// Rows of cells, written as Markdown with columns of even width: a table on a terminal, too.
-class Table {
- public:
-  explicit Table(std::vector<std::string> head) { rows_.push_back(std::move(head)); }
-  void add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
-  bool empty() const { return rows_.size() == 1; }
-
-  std::string text() const {
-    std::vector<size_t> widths(rows_.front().size(), 0);
-    for (const auto& row : rows_) {
-      for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
-    }
-    std::string text;
-    for (size_t r = 0; r < rows_.size(); ++r) {
-      for (size_t i = 0; i < widths.size(); ++i) {
-        text += fmt::format("| {:<{}} ", rows_[r][i], widths[i]);
-      }
-      text += "|\n";
-      if (r != 0) continue;
-      for (const size_t width : widths) text += fmt::format("|{:-<{}}", "", width + 2);
-      text += "|\n";
-    }
-    return text;
-  }
-
- private:
-  std::vector<std::vector<std::string>> rows_;
-};
-
-std::string ms_text(const std::optional<Duration>& duration) {
-  if (!duration) return "-";
-  const auto us = std::chrono::duration_cast<std::chrono::microseconds>(*duration).count();
-  return us < 100'000 ? fmt::format("{}.{} ms", us / 1000, us % 1000 / 100)
-                      : fmt::format("{} ms", count_text(static_cast<uint64_t>(us / 1000)));
-}
-
-// The share of time in which clients were served.
-std::string served_text(const Service& service) {
-  if (service.time == Duration::zero()) return "-";
-  const int64_t tenths = (service.time - service.unserved) / (service.time / 1000);
-  return fmt::format("{}.{} %", tenths / 10, tenths % 10);
-}
-
-std::string tenths_text(uint64_t part, uint64_t whole) {
-  if (whole == 0) return "-";
-  return fmt::format("{}.{}", part / whole, part * 10 / whole % 10);
-}
-
-std::string verdicts_text(const Measures& measures) {
-  std::vector<std::string> parts;
-  for (int verdict = 0; verdict < kVerdicts; ++verdict) {
-    const uint64_t count = measures.verdicts[static_cast<size_t>(verdict)];
-    if (count == 0) continue;
-    parts.push_back(fmt::format("{} {}", to_string(static_cast<Verdict>(verdict)), count));
-  }
-  return fmt::format("{}", fmt::join(parts, ", "));
-}
-
-std::string broken_text(const Measures& measures) {
-  std::vector<std::string> parts;
-  for (const auto& [check, runs] : measures.broken) {
-    const auto weakness = measures.weaknesses.find(check);
-    parts.push_back(weakness == measures.weaknesses.end()
-                        ? fmt::format("{} {}", check, runs)
-                        : fmt::format("{} {} ({})", check, runs, weakness->second));
-  }
-  return parts.empty() ? "nothing" : fmt::format("{}", fmt::join(parts, ", "));
-}
-
-std::string tables(const std::vector<Compared>& all) {
-  Table verdicts({"scenario", "verdicts", "served in peace", "under faults",
-                  "broken promises, in how many runs"});
-  Table operations({"scenario", "operation", "asked", "median", "99 %", "messages each"});
-  Table spans({"scenario", "what went on", "how often", "median", "longest", "never ended"});
-  for (const auto& [name, measures] : all) {
-    verdicts.add({name, verdicts_text(measures), served_text(measures.in_peace),
-                  served_text(measures.under_faults), broken_text(measures)});
-    for (const auto& [function, one] : measures.operations) {
-      operations.add({name, function, count_text(one.asked), ms_text(percentile(one.latencies, 50)),
-                      ms_text(percentile(one.latencies, 99)),
-                      tenths_text(one.messages, one.asked)});
-    }
-    for (const auto& [what, one] : measures.spans) {
-      spans.add({name, what, count_text(one.lengths.size()), ms_text(percentile(one.lengths, 50)),
-                 ms_text(percentile(one.lengths, 100)), count_text(one.open)});
-    }
-  }
-  std::string text = verdicts.text() + '\n' + operations.text();
-  if (!spans.empty()) text += '\n' + spans.text();
-  return text;
-}
-
-Json nanoseconds_json(const std::vector<Duration>& values, uint64_t percent) {
-  const std::optional<Duration> value = percentile(values, percent);
-  return value ? Json(value->count()) : Json(nullptr);
-}
-
-Json json_of(const Service& service) {
-  return {{"time_ns", service.time.count()}, {"unserved_ns", service.unserved.count()}};
-}
-
-Json json_of(const Compared& compared) {
-  const Measures& measures = compared.measures;
-  Json json{{"scenario", compared.name}, {"runs", measures.runs()}};
-  for (int i = 0; i < kVerdicts; ++i) {
-    const std::string name(to_string(static_cast<Verdict>(i)));
-    json["verdicts"][name] = measures.verdicts[static_cast<size_t>(i)];
-  }
-  json["broken"] = measures.broken;
-  json["weaknesses"] = measures.weaknesses;
-  json["in_peace"] = json_of(measures.in_peace);
-  json["under_faults"] = json_of(measures.under_faults);
-  json["operations"] = Json::object();
-  for (const auto& [function, one] : measures.operations) {
-    json["operations"][function] = {{"asked", one.asked},
-                                    {"median_ns", nanoseconds_json(one.latencies, 50)},
-                                    {"p99_ns", nanoseconds_json(one.latencies, 99)},
-                                    {"messages", one.messages}};
-  }
-  json["spans"] = Json::object();
-  for (const auto& [what, one] : measures.spans) {
-    json["spans"][what] = {{"count", one.lengths.size()},
-                           {"median_ns", nanoseconds_json(one.lengths, 50)},
-                           {"longest_ns", nanoseconds_json(one.lengths, 100)},
-                           {"never_ended", one.open}};
-  }
-  return json;
-}
 
 int compare(const CompareArguments& arguments, const Context& context) {
   const SeedRange seeds = parse_seeds(arguments.seeds);
   if (seeds.count == 0) {
     throw ConfigError(fmt::format("--seeds {}: an empty range", arguments.seeds));
+  }
+  if (!arguments.sweeps.empty() || !arguments.measures.empty() || arguments.plot) {
+    return compare_sweep(arguments, seeds, context);
   }
   std::vector<Selection> selections;
   for (const std::string& wanted : arguments.scenarios) {
@@ -185,10 +46,10 @@ int compare(const CompareArguments& arguments, const Context& context) {
   if (context.terminal.moving_progress) fmt::print(stderr, "\r\x1b[K");
   if (arguments.json) {
     Json json = Json::array();
-    for (const Compared& one : all) json.push_back(json_of(one));
+    for (const Compared& one : all) json.push_back(comparison_json(one));
     fmt::print("{}", dump(json));
   } else {
-    fmt::print("{}", tables(all));
+    fmt::print("{}", comparison_tables(all));
   }
   return interrupted() ? kExitInterrupted : kExitExpected;
 }
@@ -201,11 +62,32 @@ void add_compare(CLI::App& app, const Context& context, Command* chosen) {
       add_verb(app, "compare", "Measure scenarios beside each other, with the same seeds",
                "  seedbed compare bank/locks bank/raft_cas bank/counters\n"
                "  seedbed compare two_phase_commit/coordinator_lost "
-               "two_phase_commit/coordinator_group_lost --seeds 1..500");
+               "two_phase_commit/coordinator_group_lost --seeds 1..500\n"
+               "  seedbed compare raft/calm --sweep network.latency_mean_us=1ms..9ms:2ms \\\n"
+               "    --sweep servers=3,5 --measure p99:put --measure messages --plot raft.svg");
   verb.add_option("SCENARIO", arguments->scenarios, "Paths, or names of `seedbed list scenarios`")
       ->required();
   verb.add_option("--seeds", arguments->seeds, "How many, or a range such as 1000..1999 [100]")
       ->type_name("N|A..B");
+  verb.add_option("--sweep", arguments->sweeps,
+                  fmt::format("Vary a field that --set takes: servers=3,5,7, or a range such as "
+                              "0..50, 0..50:10 or 1..64:x2. Fields move together as in "
+                              "a,b=1/2,3/4. Several sweeps make a grid of at most {} points; the "
+                              "first is the x axis",
+                              kMaxSweepPoints))
+      ->type_name("PATH=VALUES")
+      ->allow_extra_args(false);
+  verb.add_option("--measure", arguments->measures,
+                  "A column of the table and a panel of the plot; may be given several times. "
+                  "p50, p99 or any percentile of latency, throughput, ok and messages, each also "
+                  "with :FUNCTION; served; verdict:NAME; broken:CHECK; span:NAME; "
+                  "longest-span:NAME; probe:NAME per run; probe:NAME/FUNCTION per successful "
+                  "operation, and share:NAME/FUNCTION in percent [p50, p99, ok]")
+      ->type_name("WHAT")
+      ->allow_extra_args(false);
+  verb.add_option("--plot", arguments->plot,
+                  "Draw the measures; without --sweep, the scenarios are the x axis")
+      ->type_name("FILE.svg");
   arguments->selection.add_to(verb);
   verb.add_flag("--json", arguments->json, "One JSON array on stdout");
   verb.callback(
