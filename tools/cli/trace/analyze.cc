@@ -1,10 +1,12 @@
-// seedbed analyze: how the state of a run is spread and grows, and how it is accessed.
+// seedbed analyze: how the state of a run is spread and grows, how it is accessed, and what it cost to migrate.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <memory>
 
 #include "sim/report/access_profile.h"
+#include "sim/report/migration_chart.h"
+#include "sim/report/migration_profile.h"
 #include "sim/report/state_profile.h"
 #include "sim/report/text.h"
 #include "sim/trace/describe.h"
@@ -12,6 +14,7 @@
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/history_file.h"
 #include "tools/cli/common/json.h"
+#include "tools/cli/common/plot_file.h"
 
 namespace seedbed {
 namespace {
@@ -21,6 +24,7 @@ struct AnalyzeArguments {
   std::string file;
   std::optional<std::string> format;
   bool json = false;
+  std::optional<std::string> plot;
 };
 
 Json state_tables(const std::string& path) {
@@ -74,7 +78,48 @@ Json access_tables(const History& history) {
   return tables;
 }
 
+Json migration_tables(const MigrationProfile& profile) {
+  Json tables{{"periods", Json::array()}, {"migrations", Json::array()}, {"phases", Json::array()}};
+  if (profile.migrations.empty()) return tables;
+  const auto microseconds = [](const std::optional<Duration>& time) {
+    return time ? Json(*time / 1us) : Json();
+  };
+  for (const PeriodProfile& one : profile.periods) {
+    // Rounded down, so that only a period without failures has 100.
+    const uint64_t permille = one.ok * 1000 / std::max<uint64_t>(one.operations, 1);
+    tables["periods"].push_back(
+        {{"period", to_string(one.period)},
+         {"kind", one.writes ? "write" : "read"},
+         {"calls", one.operations},
+         {"ok", one.ok},
+         {"ok_percent", one.operations == 0 ? Json() : Json(static_cast<double>(permille) / 10)},
+         {"median_us", microseconds(one.median)},
+         {"p99_us", microseconds(one.p99)},
+         {"longest_us", microseconds(one.longest)}});
+  }
+  for (const OneMigration& one : profile.migrations) {
+    tables["migrations"].push_back(
+        {{"migration", one.name},
+         {"outcome", to_string(one.outcome)},
+         {"begin_us", microseconds(one.time.begin - kStart)},
+         {"length_us", microseconds(one.time.length())},
+         {"write_pause_us", microseconds(one.write_pause.value_or(TimeRange()).length())},
+         {"bytes_moved", one.bytes_moved},
+         {"rows_moved", one.rows_moved}});
+    for (const PhaseProfile& phase : one.phases) {
+      tables["phases"].push_back({{"migration", one.name},
+                                  {"phase", phase.name},
+                                  {"begin_us", microseconds(phase.time.begin - kStart)},
+                                  {"length_us", microseconds(phase.time.length())},
+                                  {"bytes_moved", phase.bytes_moved},
+                                  {"rows_moved", phase.rows_moved}});
+    }
+  }
+  return tables;
+}
+
 std::string figure_text(const Json& value) {
+  if (value.is_number_float()) return fmt::format("{:.1f}", value.get<double>());
   if (value.is_number_unsigned() || (value.is_number() && value >= 0))
     return count_text(value.get<uint64_t>());
   return value.is_string() && value != "" ? cut(plain(value.get<std::string>()), 24) : "-";
@@ -100,8 +145,44 @@ void add_figures(Page& page, const Json& rows, size_t most) {
     page.line(fmt::format("  and {} more: --json has all", count_text(rows.size() - most)));
 }
 
+int analyze_migration(const AnalyzeArguments& arguments, const Context& context) {
+  constexpr size_t kMaxRows = 40;
+  const HistoryFile file(arguments.file);
+  if (!file.is_trace()) {
+    throw ConfigError(file.name() + ": only a trace (run --trace) shows migrations");
+  }
+  TraceReader reader(file.bytes(), file.name());
+  const MigrationProfile profile = profile_migrations(reader);
+  const Json tables = migration_tables(profile);
+  if (profile.migrations.empty()) {
+    if (arguments.json) fmt::print("{}", dump(tables));
+    fmt::print(stderr,
+               "{}: {} has no migration: no process emitted the probe "
+               "seedbed.world.MigrationReport (docs/reference/migrations.md)\n",
+               context.program.name, plain(file.name()));
+    return kExitNothing;
+  }
+  const std::unique_ptr<OutputFile> plot = open_plot(arguments.plot);
+  Page page;
+  page.paragraph(0, fmt::format("{}, {}. An operation counts as during if it overlaps a migration. "
+                                "Latencies are of the operations that ended ok.",
+                                count_text(profile.migrations.size(), "migration"),
+                                count_text(profile.operations.size(), "operation")));
+  for (const Json& rows : tables) add_figures(page, rows, kMaxRows);
+  fmt::print("{}", arguments.json ? dump(tables) : page.take());
+  if (plot) {
+    const trace::Header& header = reader.header();
+    plot->write(to_svg(migration_chart(
+        profile, fmt::format("{}, seed {}", header.scenario_name(), header.seed()))));
+    plot->commit();
+  }
+  return kExitExpected;
+}
+
 int analyze(const AnalyzeArguments& arguments, const Context& context) {
   constexpr size_t kMostKeys = 12;
+  if (arguments.what == "migration") return analyze_migration(arguments, context);
+  if (arguments.plot) throw ConfigError("--plot: only `analyze migration` has a plot");
   Json tables;
   Page page;
   if (arguments.what == "state") {
@@ -129,16 +210,20 @@ int analyze(const AnalyzeArguments& arguments, const Context& context) {
 
 void add_analyze(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<AnalyzeArguments>();
-  CLI::App& verb = add_verb(app, "analyze", "Say where state lies and grows, or how it is accessed",
-                            "  seedbed analyze state run.seedtrace\n"
-                            "  seedbed analyze access history.edn --json");
-  verb.add_option("WHAT", arguments->what, "state, or access")
+  CLI::App& verb =
+      add_verb(app, "analyze", "Say where state lies, how it is accessed, or what a migration cost",
+               "  seedbed analyze state run.seedtrace\n"
+               "  seedbed analyze access history.edn --json\n"
+               "  seedbed analyze migration run.seedtrace --plot latency.svg");
+  verb.add_option("WHAT", arguments->what, "state, access or migration")
       ->required()
-      ->check(CLI::IsMember({"state", "access"}).description(""));
+      ->check(CLI::IsMember({"state", "access", "migration"}).description(""));
   verb.add_option("FILE", arguments->file, "A trace; for access also a history of another tool")
       ->required();
   verb.add_option("--format", arguments->format, "Of the history [detected from its content]")
       ->type_name("NAME");
+  verb.add_option("--plot", arguments->plot, "For migration: draw latency over time")
+      ->type_name("FILE.svg");
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return analyze(*arguments, context); }; });
