@@ -1,1 +1,2 @@
-seedbed_test(parts DEPENDS seedbed::calls seedbed::replicated seedbed::ring seedbed::run)
+seedbed_test(parts DEPENDS seedbed::calls seedbed::mvcc seedbed::ranges seedbed::replicated
+  seedbed::ring seedbed::run)

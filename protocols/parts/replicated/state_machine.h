@@ -15,6 +15,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,20 +51,34 @@ class StateMachine final : private raft::GroupService {
   const State& state() const { return state_; }
   // True from the time when this member has applied all earlier terms until it is deposed.
   bool leads() const { return term_.has_value(); }
+  // The term in which it leads().
+  std::optional<raft::Term> term() const { return term_; }
   NodeId presumed_leader() const { return member_.leader().value_or(kWorld); }
   // Blocks until leads().
   void await_leadership() {
     while (!leads()) elected_.wait();
   }
+  // Calls `changed` after each command and snapshot, and when this member is deposed. It must not
+  // block.
+  void on_change(std::function<void()> changed) { changed_ = std::move(changed); }
+  // Asks `successor` to take over (section 3.10). That may fail.
+  void transfer_leadership(NodeId successor) { member_.transfer_leadership(successor); }
 
+  // Appends the command to the log. Returns nothing if it will never be applied. The future fails
+  // with kTimeout if this member is deposed first; it need not be awaited.
+  std::optional<Future<Outcome>> propose(std::string_view command) {
+    if (!leads() || !member_.propose(command)) return std::nullopt;
+    auto [promise, future] = Promise<Outcome>::make(env_.scheduler());
+    proposed_.push_back(std::move(promise));
+    return std::move(future);
+  }
   // Blocks until the command is applied. Fails with kUnavailable if it never will be, and with
   // kTimeout if its fate is unknown.
   Result<Outcome> execute(std::string_view command) {
     constexpr Duration kLongestWait = 1s;
-    if (!leads() || !member_.propose(command)) return Error::kUnavailable;
-    auto [promise, future] = Promise<Outcome>::make(env_.scheduler());
-    proposed_.push_back(std::move(promise));
-    return future.await(kLongestWait);
+    std::optional<Future<Outcome>> outcome = propose(command);
+    if (!outcome) return Error::kUnavailable;
+    return outcome->await(kLongestWait);
   }
   // Blocks. If it returns true, state() has every command whose outcome any member had returned
   // before the call (section 6.4).
@@ -77,10 +92,13 @@ class StateMachine final : private raft::GroupService {
     Outcome outcome = state_.apply(std::string_view(command.data));
     ++commands_;
     if (report_every_ > 0 && commands_ % report_every_ == 0) report_fingerprint();
-    if (command.term != term_) return;
-    INVARIANT(!proposed_.empty(), "the leader did not propose entry {} of its term", command.index);
-    proposed_.front().resolve(std::move(outcome));
-    proposed_.pop_front();
+    if (command.term == term_) {
+      INVARIANT(!proposed_.empty(), "the leader did not propose entry {} of its term",
+                command.index);
+      proposed_.front().resolve(std::move(outcome));
+      proposed_.pop_front();
+    }
+    changed_();
   }
   std::string snapshot() const override {
     report_fingerprint();
@@ -90,6 +108,7 @@ class StateMachine final : private raft::GroupService {
     std::string_view bytes;
     if (!Codec::decode_into(snapshot, commands_, bytes) || !state_.restore(bytes)) return false;
     report_fingerprint();
+    changed_();
     return true;
   }
   void lead(raft::Term term) override {
@@ -99,6 +118,7 @@ class StateMachine final : private raft::GroupService {
   bool deposed(raft::Term /*term*/) override {
     term_.reset();
     for (Promise<Outcome>& promise : std::exchange(proposed_, {})) promise.resolve(Error::kTimeout);
+    changed_();
     return true;
   }
 
@@ -116,6 +136,7 @@ class StateMachine final : private raft::GroupService {
   std::optional<raft::Term> term_;         // in which this member leads
   std::deque<Promise<Outcome>> proposed_;  // in that term and not yet applied, in log order
   Signal elected_;
+  std::function<void()> changed_ = [] {};
   raft::GroupMember member_;
 };
 

@@ -61,6 +61,10 @@ bool GroupMember::propose(std::string_view command) {
   return true;
 }
 
+void GroupMember::transfer_leadership(NodeId successor) {
+  if (raft_ && raft_->transfer_leadership(env_.now(), successor)) queue(Nudge());
+}
+
 void GroupMember::confirm() {
   while (!try_confirm()) continue;
 }

@@ -75,6 +75,8 @@ class GroupMember {
   // Appends a command. False, and nothing will come of it, if this member does not lead, or has too
   // much before it.
   bool propose(std::string_view command);
+  // Hands the leadership over (section 3.10), if this member leads and `successor` is another voter.
+  void transfer_leadership(NodeId successor);
   // Who leads, as far as this member knows.
   std::optional<NodeId> leader() const { return raft_ ? raft_->leader() : std::nullopt; }
   // Blocks until it is certain that nobody else led when this was called. Never returns if this

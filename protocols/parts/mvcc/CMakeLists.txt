@@ -1,0 +1,1 @@
+seedbed_library(mvcc DEPENDS seedbed::core seedbed::world)

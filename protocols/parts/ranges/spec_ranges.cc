@@ -1,0 +1,71 @@
+#include "protocols/parts/ranges/spec_ranges.h"
+
+#include "protocols/parts/ranges/checks/invariants.h"
+#include "protocols/parts/replicated/spec_state_machine.h"
+#include "protocols/raft/spec.h"
+#include "protocols/raft/spec_group.h"
+#include "sim/run/components/embedded.h"
+
+namespace seedbed::ranges {
+
+raft::GroupOptions group_options(const Setup& setup, uint64_t snapshot_entries) {
+  raft::GroupOptions group = raft::group_options(setup, {}, replicated::kElectionTimeout);
+  group.snapshot_entries = snapshot_entries;
+  return group;
+}
+
+std::vector<CheckSpec> raft_checks(const LayoutOf& layout_of) {
+  const std::vector<CheckSpec>* checks = &replicated::state_machine_checks();
+  return embedded_checks(*checks, [layout_of, checks](const Setup& setup) {
+    const Layout layout = layout_of(setup);
+    std::vector<Embedded> groups;
+    for (RangeId id = 1; id <= layout.max_id(); ++id) {
+      groups.push_back({component_of(id), {.servers = layout.members_of(id)}, checks});
+    }
+    return groups;
+  });
+}
+
+LedgerPtr ledger_of(const Setup& setup, const Watch& watch) {
+  return setup.views->get<Ledger>(std::function<Watched()>([&] { return watch(setup); }));
+}
+
+std::vector<CheckSpec> timestamp_checks(
+    const Watch& watch, const std::function<std::string(const Setup&)>& weakness_of) {
+  return {
+      {"DisjointLeases", "the leases of a range overlap neither in true time nor in timestamps",
+       Evidence::kWorld,
+       [watch](const Setup& setup) { return make_disjoint_leases(ledger_of(setup, watch)); }},
+      {"SnapshotReads", "a read at a timestamp returns the newest version at or below it",
+       Evidence::kWorld,
+       [watch](const Setup& setup) { return make_snapshot_reads(ledger_of(setup, watch)); }},
+      {"ExternalConsistency",
+       "a transaction that begins after another was acknowledged has a later timestamp",
+       Evidence::kWorld,
+       [watch, weakness_of](const Setup& setup) {
+         return make_external_consistency(ledger_of(setup, watch),
+                                          weakness_of ? weakness_of(setup) : "");
+       }},
+  };
+}
+
+void set_words(ProtocolSpec& spec, const EventText& content, const EventText& caption) {
+  const ProtocolSpec group = raft::spec();
+  spec.content = [content, of_raft = group.content](const TraceEvent& event) {
+    const TraceEvent own = without_component(event);
+    const std::string text = content(own);
+    return text.empty() ? of_raft(own) : text;
+  };
+  spec.caption = [caption, of_raft = group.caption](const TraceEvent& event) {
+    const TraceEvent own = without_component(event);
+    std::string text = caption(own);
+    if (text.empty()) text = of_raft(own);
+    if (text.empty()) return text;
+    return std::string(event.name.substr(0, event.name.size() - own.name.size())) + text;
+  };
+  spec.leads = [leads = group.leads](const TraceEvent& event) {
+    return leads(without_component(event));
+  };
+}
+
+}  // namespace seedbed::ranges
