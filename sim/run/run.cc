@@ -13,6 +13,7 @@
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
 #include "sim/world/connection.pb.h"
+#include "sim/world/migration_report.pb.h"
 #include "sim/world/state_report.pb.h"
 
 namespace seedbed {
@@ -74,6 +75,7 @@ std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
   build_message_tables(run::Script());
   build_message_tables(connection::Segment());
   build_message_tables(world::StateReport());
+  build_message_tables(world::MigrationReport());
   Simulation simulation(resolved, seed, stacks_, {}, nullptr, false);
   simulation.execute();
   RunResult result;
