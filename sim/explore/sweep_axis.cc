@@ -183,9 +183,10 @@ std::string SweepAxis::label(size_t step) const {
 
 std::optional<std::vector<double>> SweepAxis::numbers() const {
   std::vector<double> result;
-  for (size_t step = 0; step < steps.size(); ++step) {
-    const std::optional<Billionths> value = decimal_in(label(step));
-    if (!value) return std::nullopt;
+  std::set<Billionths> seen;
+  for (const std::vector<std::string>& step : steps) {
+    const std::optional<Billionths> value = decimal_in(step.front());
+    if (!value || !seen.insert(*value).second) return std::nullopt;
     result.push_back(static_cast<double>(*value) / static_cast<double>(kBillion));
   }
   return result;

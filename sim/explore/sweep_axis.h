@@ -27,7 +27,7 @@ struct SweepAxis {
   std::string name() const;
   // The values of a step: "1/3", or just "2" if they are all the same.
   std::string label(size_t step) const;
-  // The labels as numbers; nothing if one of them is not a number.
+  // The value of the first field at each step; nothing unless these are distinct numbers.
   std::optional<std::vector<double>> numbers() const;
 };
 

@@ -83,6 +83,7 @@ std::vector<std::string> warnings_about(const SweepPoint& point, const Scenario&
                                         const std::vector<SweepAxis>& axes) {
   std::vector<std::string> warnings;
   for (const Doubt& doubt : doubts_about(point.scenario)) warnings.push_back(doubt.what);
+  for (const Doubt& doubt : doubts_about(original)) std::erase(warnings, doubt.what);
   const run::Network& network = point.scenario.data.network();
   for (const SweepAxis& axis : axes) {
     for (const std::string& path : axis.paths) {

@@ -25,7 +25,8 @@ struct SweepGrid {
   // The first axis varies fastest, then the last one, the one before it and so on, and the
   // scenario slowest. The points of one series of a plot are thus adjacent.
   std::vector<SweepPoint> points;
-  // What may keep the sweep from showing what the user means: a sentence each, none twice.
+  // What may keep the sweep from showing what the user means: a sentence each, none twice. The
+  // doubts about a scenario as it was given are not repeated.
   std::vector<std::string> warnings;
 };
 

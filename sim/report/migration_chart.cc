@@ -60,6 +60,22 @@ std::vector<std::vector<ChartPoint>> summary_points(const MigrationProfile& prof
   return series;
 }
 
+// Draws a ring around the slowest operation during a migration: among hundreds of small markers,
+// the few of a spike are easy to miss.
+void flag_slowest(ChartPanel& panel, const MigrationProfile& profile, bool writes) {
+  const TimedOperation* slowest = nullptr;
+  for (const TimedOperation& operation : profile.operations) {
+    if (operation.writes != writes || operation.period != MigrationPeriod::kDuring) continue;
+    if (slowest == nullptr || operation.time.length() > slowest->time.length())
+      slowest = &operation;
+  }
+  if (slowest == nullptr) return;
+  const size_t slowest_ok = panel.points.size() == 2 ? 0 : 2;
+  ChartPoint& point = panel.points[slowest->ok ? slowest_ok : 1].emplace_back(point_of(*slowest));
+  point.flagged = true;
+  panel.title += fmt::format(": up to {} during migration", length_text(slowest->time.length()));
+}
+
 void mark_migration(Chart& chart, const OneMigration& migration, size_t lane) {
   const std::string name = cut(plain(migration.name), 80);
   const std::string summary = fmt::format("{}: {}, {}", name, to_string(migration.outcome),
@@ -134,7 +150,8 @@ Chart migration_chart(const MigrationProfile& profile, const std::string& run) {
                     .unit = "ns",
                     .includes = {0, as_coordinate(end)}},
               .series = {"ended ok", "failed or unknown"},
-              .scatter = true};
+              .scatter = true,
+              .flag_meaning = "slowest during migration"};
   // The distance between two ticks is a round length.
   const Scale grid = linear_scale({.high = as_coordinate(end)}, "ns", kMaxTimeIntervals, 1);
   const Duration interval(static_cast<int64_t>(grid.ticks[1].value));
@@ -150,6 +167,7 @@ Chart migration_chart(const MigrationProfile& profile, const std::string& run) {
                             .unit = "ns",
                             .points = summarise ? summary_points(profile, writes, interval)
                                                 : single_points(profile, writes)});
+    flag_slowest(chart.panels.back(), profile, writes);
   }
   add_migration_notes(chart, profile.migrations);
   mark_migrations(chart, profile.migrations);

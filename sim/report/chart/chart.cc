@@ -39,9 +39,9 @@ constexpr std::array<std::string_view, 6> kDashes{"none", "7 4", "2 3", "9 3 2 3
 static_assert(kSeriesColours.size() * kMarkers.size() == kMaxChartSeries);
 constexpr double kScatterMarkerScale = 0.6;
 
-// Light, so that black labels can stand on them.
-constexpr std::array<std::string_view, 8> kBarColours{"#99c2ea", "#eedd88", "#7fd1b9", "#ffbbcc",
-                                                      "#c9d86b", "#f3b08f", "#c9b8e8", "#cccccc"};
+// Light, so that black labels can stand on them, and without the red of a strong band.
+constexpr std::array<std::string_view, 8> kBarColours{"#99c2ea", "#eedd88", "#7fd1b9", "#c9b8e8",
+                                                      "#f5b97a", "#cccccc", "#c9d86b", "#a5e5f5"};
 constexpr std::string_view kWeakBand = R"(fill="#0072b2" fill-opacity="0.09")";
 constexpr std::string_view kStrongBand = R"(fill="#cc0033" fill-opacity="0.3")";
 
@@ -234,7 +234,7 @@ class ChartWriter {
                     std::max(x_of(bar.to) - x_of(bar.from), 1.0),
                     kLaneHeight - 3};
       out_ += rectangle(box, bar_paint(bar.label), bar.tooltip);
-      if (svg_text_width(bar.label) + 4 <= box.width) {
+      if (svg_text_width(bar.label) <= box.width) {
         out_ += text_at({box.corner.x + box.width / 2, box.corner.y + 13}, bar.label,
                         R"(text-anchor="middle" pointer-events="none")");
       }

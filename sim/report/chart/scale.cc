@@ -81,7 +81,7 @@ Scale logarithmic_scale(ScaleRange range, std::string_view unit) {
   const int first = exponent_of(scale.range.low);
   const int last = exponent_of(scale.range.high);
   const int stride = 1 + (last - first) / 8;
-  const bool has_room = scale.range.high / scale.range.low <= 1000 * (1 + kRoundingError);
+  const bool has_room = scale.range.high / scale.range.low <= 10'000 * (1 + kRoundingError);
   for (int exponent = first; exponent <= last; exponent += stride) {
     for (const double factor : {1.0, 2.0, 5.0}) {
       const double value = factor * std::pow(10.0, exponent);

@@ -47,7 +47,12 @@ ChartXAxis sweep_x_axis(const SweepGrid& grid) {
   if (grid.axes.empty()) {
     x.categories = swept_scenario_names(grid);
   } else if (const auto numbers = grid.axes.front().numbers()) {
-    const FieldUnit unit = unit_of_field(grid.axes.front().paths.front());
+    const std::vector<std::string>& paths = grid.axes.front().paths;
+    const FieldUnit unit = unit_of_field(paths.front());
+    if (paths.size() > 1) {
+      x.title = fmt::format("{}, moving with {}", paths.front(),
+                            fmt::join(paths.begin() + 1, paths.end(), ", "));
+    }
     x.unit = unit.symbol;
     x.may_be_logarithmic = true;
     for (const double value : *numbers) x.includes.push_back(value * unit.factor);
@@ -123,7 +128,7 @@ Chart sweep_chart(const SweepResult& result) {
   Chart chart{.title = names.size() == 1 ? names.front() : count_text(names.size(), "scenario"),
               .x = sweep_x_axis(grid),
               .notes = sweep_notes(result)};
-  if (!grid.axes.empty()) chart.title += " by " + chart.x.title;
+  if (!grid.axes.empty()) chart.title += " by " + grid.axes.front().paths.front();
   for (size_t first = 0; first < grid.points.size(); first += length) {
     chart.series.push_back(grid.axes.empty() ? "" : point_name(grid, grid.points[first], 1));
   }

@@ -1,4 +1,5 @@
-// seedbed analyze: how the state of a run is spread and grows, how it is accessed, and what it cost to migrate.
+// seedbed analyze: how the state of a run is spread and grows, how it is accessed, and what it cost
+// to migrate.
 #include <fmt/format.h>
 
 #include <algorithm>
