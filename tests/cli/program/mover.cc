@@ -1,5 +1,6 @@
 // The command line with the protocol `mover`: a key-value server that reports a migration on a
-// fixed schedule, slows down while it copies, and holds writes back at cutover.
+// fixed schedule, slows down while it copies, and holds writes back at cutover. `front` is a proxy
+// for it.
 #include <functional>
 #include <map>
 #include <memory>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "sim/history/history.pb.h"
+#include "sim/run/components/component_client.h"
 #include "sim/world/migration_report.pb.h"
 #include "tests/cli/program/kv.h"
 #include "tools/cli/cli.h"
@@ -77,6 +79,26 @@ class Mover final : public Process {
   bool paused_ = false;
 };
 
+// Passes every operation on to the component that it uses.
+class Front final : public Process {
+ public:
+  Front(Env& env, const Setup& setup) : env_(env), store_(env, setup) {}
+
+  void start() override {
+    env_.serve<Access>([this](NodeId, const history::Entry& ask) -> Result<history::Operation> {
+      const Response response = store_.perform(operation_from(ask.function(), ask.operation()));
+      if (!response.ok()) return Error::kTimeout;
+      history::Operation answer;
+      store(response, &answer);
+      return answer;
+    });
+  }
+
+ private:
+  Env& env_;
+  ComponentClient store_;
+};
+
 // Reports each phase as a span.
 class PhaseSpans final : public EventSink {
  public:
@@ -108,10 +130,20 @@ ProtocolSpec mover_spec() {
   return spec;
 }
 
+ProtocolSpec front_spec() {
+  ProtocolSpec spec = kv::spec();
+  spec.name = "front";
+  spec.make_process = [](Env& env, const Setup& setup) {
+    return std::make_unique<Front>(env, setup);
+  };
+  return spec;
+}
+
 }  // namespace
 }  // namespace seedbed
 
 int main(int argc, char** argv) {
-  const std::vector<seedbed::ProtocolSpec> protocols{seedbed::mover_spec(), seedbed::kv::spec()};
+  const std::vector<seedbed::ProtocolSpec> protocols{seedbed::mover_spec(), seedbed::front_spec(),
+                                                     seedbed::kv::spec()};
   return seedbed::run_command_line(argc, argv, protocols, {.revision = "r1"});
 }
