@@ -10,8 +10,7 @@ namespace seedbed::migration {
 
 inline constexpr auto kMutants = std::to_array<PlantedBug<mover::Mutant>>({
     {mover::Mutant::kSwitchesBeforeFence, "migration.ch17-switch-before-fence",
-     "Clients are switched to the target before the source stops taking writes.",
-     "OneOwner, NoLostWrite, DeletedStaysDeleted",
+     "Clients are switched to the target before the source stops taking writes.", "OneOwner",
      "https://github.com/vitessio/vitess/issues/6951"},
     {mover::Mutant::kDrainsBeforeFence, "migration.tail-lost",
      "The last changes are replayed before the fence, so a write in between is lost.",

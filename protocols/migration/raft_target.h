@@ -15,7 +15,7 @@
 namespace seedbed::migration {
 
 // Clients must not use this key.
-inline constexpr std::string_view kMarkerKey = "\xff\xff/migration";
+inline constexpr std::string_view kMarkerKey = "__migration__";
 
 struct Marker {
   movable::Ownership ownership = {};

@@ -15,11 +15,14 @@
 namespace seedbed::migration {
 namespace {
 
-// Without the checks that read the clients' history, which here spans both stores.
+// Without the checks of clients' writes, which here span both stores: NoLostWrite and ExecutedOnce
+// take the place of Durability and ExactlyOnce.
 const ProtocolSpec& primary_backup_spec() {
   static const ProtocolSpec kSpec = [] {
     ProtocolSpec spec = judged_by(Evidence::kWorld, primary_backup::spec());
-    std::erase_if(spec.checks, [](const CheckSpec& check) { return check.name == "Durability"; });
+    std::erase_if(spec.checks, [](const CheckSpec& check) {
+      return check.name == "Durability" || check.name == "ExactlyOnce";
+    });
     return spec;
   }();
   return kSpec;

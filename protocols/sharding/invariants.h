@@ -1,6 +1,7 @@
-// What the checks of moves need to know about a shard, and the check that is sharding's own.
+// What the checks of moves need to know about a shard, and the checks that are sharding's own.
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <vector>
 
@@ -15,5 +16,10 @@ std::unique_ptr<mover::StoreView> make_shard_view(const std::vector<NodeId>& mem
 // A change moves keys only to the shard that it adds, or from the one that it removes. A move takes
 // exactly the keys that the two rings send along its route.
 std::unique_ptr<Checker> make_minimal_movement(mover::LedgerPtr ledger);
+
+// For one shard of so many members. A member answers a read only as the leader, and only after a
+// majority has acknowledged its term since the request arrived (Ongaro, "Consensus", 2014, section
+// 6.4).
+std::unique_ptr<Checker> make_reads_confirmed(size_t members);
 
 }  // namespace seedbed::sharding

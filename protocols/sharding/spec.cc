@@ -15,6 +15,7 @@
 #include "protocols/sharding/server.h"
 #include "protocols/sharding/shard.h"
 #include "protocols/sharding/words.h"
+#include "sim/run/standard_checks.h"
 
 namespace seedbed::sharding {
 namespace {
@@ -164,8 +165,19 @@ mover::Schedule schedule(const Setup& setup) {
           .clients = setup.clients};
 }
 
+const std::vector<CheckSpec>& checks_of_groups() {
+  static const std::vector<CheckSpec> kChecks =
+      join_checks({replicated::state_machine_checks(),
+                   {{"ReadsConfirmed",
+                     "a leader answers a read only after a majority has confirmed it as leader",
+                     Evidence::kWorld, [](const Setup& shard) {
+                       return make_reads_confirmed(shard.servers.size());
+                     }}}});
+  return kChecks;
+}
+
 std::vector<Embedded> groups_of(const Setup& setup) {
-  const auto* checks = &replicated::state_machine_checks();
+  const auto* checks = &checks_of_groups();
   std::vector<Embedded> groups{
       {std::string(mover::kConfigComponent), {.servers = config_members(setup)}, checks}};
   for (ShardId shard = 1; shard <= max_shard(setup); ++shard) {
@@ -199,7 +211,7 @@ ProtocolSpec spec() {
                   {.watch = watch,
                    .schedule = schedule,
                    .embedded = groups_of,
-                   .embedded_kinds = replicated::state_machine_checks()},
+                   .embedded_kinds = checks_of_groups()},
                   {minimal_movement});
   spec.probes.push_back({"sharding.shard_retired", "a node stopped a shard that had no keys left"});
   return spec;

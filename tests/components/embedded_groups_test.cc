@@ -65,7 +65,8 @@ TEST_P(EmbeddedGroups, ShowABugOfRaftUnderTheCheckThatNamesIt) {
 
 INSTANTIATE_TEST_SUITE_P(Protocols, EmbeddedGroups,
                          ::testing::Values("primary_backup/calm", "two_phase_commit/groups",
-                                           "saga/orchestrators", "calvin/calm"));
+                                           "saga/orchestrators", "calvin/calm", "sharding/calm",
+                                           "migration/calm"));
 
 TEST(ProtocolsWithoutGroups, LeaveOutTheChecksOfRaft) {
   for (const char* name : {"two_phase_commit/calm", "saga/calm"}) {

@@ -70,8 +70,8 @@ Ring ring_of(const std::vector<Member>& members, const std::vector<Token>& token
 }
 
 TEST(Ring, HasPositionsThatNeverChange) {
-  EXPECT_EQ(position_of("cart"), 1U);
-  EXPECT_EQ(hash_bytes(Ring(equal_members(3), 8).bytes()), 2U);
+  EXPECT_EQ(position_of("cart"), 8007585521224417395U);
+  EXPECT_EQ(hash_bytes(Ring(equal_members(3), 8).bytes()), 10193270307972415870U);
 }
 
 // The share of a member with V tokens has a relative standard deviation of 1 / sqrt(V), which is

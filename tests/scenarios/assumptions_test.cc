@@ -63,7 +63,8 @@ TEST_P(Assumptions, ExcuseWhateverRestsOnThem) {
 INSTANTIATE_TEST_SUITE_P(All, Assumptions,
                          ::testing::Values("crdt/counter", "crdt/escrow", "isolation/registers",
                                            "outbox/crashes", "primary_backup/failover",
-                                           "saga/crashes", "two_phase_commit/crashes"),
+                                           "saga/crashes", "sharding/crashes", "migration/crashes",
+                                           "two_phase_commit/crashes"),
                          [](const auto& info) {
                            std::string name = info.param;
                            std::replace(name.begin(), name.end(), '/', '_');

@@ -106,8 +106,8 @@ INSTANTIATE_TEST_SUITE_P(EveryProtocol, RecordedOptions,
                                            "saga/everything", "choreography/everything",
                                            "crdt/everything", "crdt/everything_escrow",
                                            "isolation/everything", "outbox/everything",
-                                           "primary_backup/everything",
-                                           "two_phase_commit/everything"),
+                                           "primary_backup/everything", "sharding/everything",
+                                           "migration/everything", "two_phase_commit/everything"),
                          [](const auto& info) {
                            std::string name = info.param;
                            return name.replace(name.find('/'), 1, "_");

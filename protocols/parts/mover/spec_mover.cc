@@ -10,24 +10,25 @@
 namespace seedbed::mover {
 namespace {
 
+// Causes come before their effects, since the first check that fails names the verdict.
 std::vector<CheckSpec> checks_of_moves(const Layout& layout) {
   const auto check = [watch = layout.watch](std::string name, std::string promise, auto make) {
     return CheckSpec{std::move(name), std::move(promise), Evidence::kWorld,
                      [watch, make](const Setup& setup) { return make(ledger_of(setup, watch)); }};
   };
   return {
-      check("NoLostWrite", "L1: every acknowledged write is at its key's owner, also after a move",
-            make_no_lost_write),
-      check("DeletedStaysDeleted", "L2: a move does not bring back a deleted key",
-            make_deleted_stays_deleted),
       check("SourceIntact", "L7: a store gives up its copy only after the move is decided",
             make_source_intact),
       check("OneOwner", "L3: each key has one owner, which pauses writes only for a cutover",
             make_one_owner),
-      check("FinalState", "L5: after a move, each key is at its owner and nowhere else",
-            make_final_state),
       check("Verified", "L6: verification passes exactly if both stores are equal at its cut",
             make_verified),
+      check("NoLostWrite", "L1: every acknowledged write is at its key's owner, also after a move",
+            make_no_lost_write),
+      check("DeletedStaysDeleted", "L2: a move does not bring back a deleted key",
+            make_deleted_stays_deleted),
+      check("FinalState", "L5: after a move, each key is at its owner and nowhere else",
+            make_final_state),
       check("ExecutedOnce", "a write that is retried across a move is executed at most once",
             make_executed_once),
       {"Completes", "once the faults are over, every change is completed or rolled back",

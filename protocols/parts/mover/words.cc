@@ -74,12 +74,6 @@ std::string in_words(const Ranges& ranges) {
   return fmt::format("{}.{} % of the ring", width / kPermille / 10, width / kPermille % 10);
 }
 
-std::string in_words(const movable::Cursor& cursor) {
-  if (!cursor.copied) return "the copy has not ended";
-  return fmt::format("it has replayed {} of the {} changes made during the copy", cursor.replayed,
-                     cursor.horizon);
-}
-
 std::string_view on_entering(movable::Stage stage) {
   constexpr auto kSteps = std::to_array<std::string_view>(
       {"has no part in", "begins to capture the changes of", "stops writes to the keys of",

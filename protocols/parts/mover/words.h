@@ -13,8 +13,7 @@ namespace seedbed::mover {
 
 std::string key_in_words(std::string_view key);
 std::string value_in_words(const std::string* value);  // null: "no value"
-std::string in_words(const Ranges& ranges);            // "12.5 % of the ring, from 3f20"
-std::string in_words(const movable::Cursor& cursor);
+std::string in_words(const Ranges& ranges);            // "12.5 % of the ring"
 // What a store does when it enters the stage, to be followed by "move 3".
 std::string_view on_entering(movable::Stage stage);
 // `after` is the state that the decision has led to.

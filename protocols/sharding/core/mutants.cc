@@ -14,7 +14,7 @@ constexpr auto kMutants = std::to_array<PlantedBug<Mutant>>({
      "A shard answers a stale router's read of a key that has moved away.", "Linearizable",
      "https://github.com/scylladb/scylladb/issues/18199"},
     {Mutant::kReadsUnconfirmed, "sharding.deposed-leader-reads",
-     "A shard's leader answers reads without confirming that it still leads.", "Linearizable",
+     "A shard's leader answers reads without confirming that it still leads.", "ReadsConfirmed",
      "Ongaro: Consensus, 2014, section 6.4"},
 });
 
@@ -29,7 +29,7 @@ constexpr auto kMutantsOfMoves = std::to_array<PlantedBug<mover::Mutant>>({
     {mover::Mutant::kRollsBackAfterCommit, "sharding.old-owner-reclaims",
      "A new coordinator rolls back a move that has committed, and the old shard takes writes "
      "again.",
-     "OneOwner, SourceIntact", "https://github.com/arangodb/arangodb/pull/12476"},
+     "SourceIntact", "https://github.com/arangodb/arangodb/pull/12476"},
     {mover::Mutant::kOmitsWrappedRange, "sharding.wrapped-range-stays",
      "A move leaves out the range after the last token, where the ring wraps around.",
      "MinimalMovement", "DeCandia et al.: Dynamo, SOSP 2007, section 4.2"},

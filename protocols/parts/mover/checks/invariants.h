@@ -33,7 +33,8 @@ std::unique_ptr<Checker> make_executed_once(LedgerPtr ledger);
 // a move, the store that the routing names takes them.
 std::unique_ptr<Checker> make_one_owner(LedgerPtr ledger);
 // L7: the source gives up its keys only after the commit, and deletes them only once the target
-// serves them. The target deletes its copy only after a decision to roll back.
+// serves them. The target deletes its copy only after a decision to roll back, which never follows
+// a commit.
 std::unique_ptr<Checker> make_source_intact(LedgerPtr ledger);
 
 // --- completion.cc ---

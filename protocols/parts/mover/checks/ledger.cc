@@ -128,6 +128,13 @@ LedgerCheck::LedgerCheck(std::string name, std::shared_ptr<Ledger> ledger)
   ledger_->add(this);
 }
 
+void LedgerCheck::violate_in_move(const TraceEvent& event, std::string message,
+                                  std::vector<Fact> facts, Contrast contrast) {
+  facts.push_back(ledger().last_record());
+  contrast.topics.push_back(fmt::format("move {}:", ledger().config().move().id));
+  violate(event, std::move(message), in_order(std::move(facts)), std::move(contrast));
+}
+
 void LedgerCheck::violate_by(const TraceEvent& event, std::string_view when, StoreId store,
                              const Difference& difference) {
   const WatchedStore& holder = ledger().store(store);
@@ -137,14 +144,14 @@ void LedgerCheck::violate_by(const TraceEvent& event, std::string_view when, Sto
       fmt::format("{} has {} for {}", holder.name, value_in_words(difference.found), key);
   const std::string expected =
       value_in_words(version != nullptr && version->value ? &*version->value : nullptr);
-  std::vector<Fact> facts{holder.changed, ledger().last_record(), fact(event, actual)};
+  std::vector<Fact> facts{holder.changed, fact(event, actual)};
   if (version != nullptr) facts.push_back(version->written);
-  violate(event, fmt::format("{}, {}, but the last write left {}", when, actual, expected),
-          in_order(std::move(facts)),
-          {.actual = actual,
-           .expected = expected,
-           .decided = version != nullptr ? std::optional(version->written) : std::nullopt,
-           .keys = {difference.key}});
+  violate_in_move(event, fmt::format("{}, {}, but the last write left {}", when, actual, expected),
+                  std::move(facts),
+                  {.actual = actual,
+                   .expected = expected,
+                   .decided = version != nullptr ? std::optional(version->written) : std::nullopt,
+                   .keys = {difference.key}});
 }
 
 }  // namespace seedbed::mover

@@ -123,6 +123,9 @@ class LedgerCheck : public Checker {
 
  protected:
   const Ledger& ledger() const { return *ledger_; }
+  // Like violate(), with the latest record as one more fact, and the latest move in the diagram.
+  void violate_in_move(const TraceEvent& event, std::string message, std::vector<Fact> facts,
+                       Contrast contrast = {});
   // Reports a row of the store that is not what was written. `when` begins the sentence.
   void violate_by(const TraceEvent& event, std::string_view when, StoreId store,
                   const Difference& difference);

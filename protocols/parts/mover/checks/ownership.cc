@@ -69,9 +69,8 @@ class OneOwner final : public LedgerCheck {
   }
 
   void report(const TraceEvent& event, StoreId store, StoreId other, std::string message) {
-    violate(event, std::move(message),
-            in_order({ledger().store(store).changed, ledger().store(other).changed,
-                      ledger().last_record()}));
+    violate_in_move(event, std::move(message),
+                    {ledger().store(store).changed, ledger().store(other).changed});
   }
 
   uint64_t routed_epoch_ = 0;
@@ -82,30 +81,39 @@ class SourceIntact final : public LedgerCheck {
  public:
   explicit SourceIntact(LedgerPtr ledger) : LedgerCheck("SourceIntact", std::move(ledger)) {}
 
+  void on_record(const TraceEvent& event, const Decision& decision) override {
+    const Move& move = ledger().config().move();
+    if (!std::holds_alternative<Enter>(decision)) return;
+    if (move.phase == Phase::kSwitch) commit_ = {move.id, ledger().last_record()};
+    if (move.phase != Phase::kRollback || commit_.first != move.id) return;
+    violate_in_move(event,
+                    fmt::format("move {} is rolled back, although it has committed", move.id),
+                    {commit_.second});
+  }
+
   void on_stage(const TraceEvent& event, StoreId store) override {
     using movable::Stage;
     evaluated();
     const Move& move = ledger().config().move();
     const Stage stage = ledger().ownership(store).stage;
     if (stage == Stage::kReleased && move.phase != Phase::kSwitch) {
-      report(event, store, "the move is not committed, and may still be rolled back");
+      report(event, store, "the move has not committed, and may still be rolled back");
     }
     if (stage == Stage::kDropped && ledger().ownership(move.route.target).stage != Stage::kActive) {
       report(event, store, "the target does not serve them yet");
     }
-    const std::vector<Route>& moved = ledger().config().routing().moved;
-    const bool is_committed = !moved.empty() && moved.back() == move.route;
-    if (stage == Stage::kDiscarded && (move.phase != Phase::kRollback || is_committed)) {
-      report(event, store, "the move may be committed");
+    if (stage == Stage::kDiscarded && move.phase != Phase::kRollback) {
+      report(event, store, "no rollback was decided");
     }
   }
 
  private:
   void report(const TraceEvent& event, StoreId store, std::string_view objection) {
     const Fact& step = ledger().store(store).changed;
-    violate(event, fmt::format("{}, but {}", step.text, objection),
-            in_order({ledger().last_record(), step}));
+    violate_in_move(event, fmt::format("{}, but {}", step.text, objection), {step});
   }
+
+  std::pair<movable::MoveId, Fact> commit_;  // the latest
 };
 
 }  // namespace

@@ -124,8 +124,9 @@ class FinalState final : public LedgerCheck {
         if (movable::contains(allowed, key)) continue;
         const std::string stray = fmt::format("{} has {} for {}", ledger().store(store).name,
                                               value_in_words(&value), key_in_words(key));
-        return violate(event, fmt::format("{}, {}, a key that it does not own", when, stray),
-                       in_order({ledger().store(store).changed, fact(event, stray)}));
+        return violate_in_move(event,
+                               fmt::format("{}, {}, a key that it does not own", when, stray),
+                               {ledger().store(store).changed, fact(event, stray)});
       }
     }
   }
@@ -146,29 +147,27 @@ class Verified final : public LedgerCheck {
  private:
   void judge_success(const TraceEvent& event) {
     const Move& move = ledger().config().move();
-    const std::optional<Cut> cut = cut_of_target(ledger());
-    if (!cut) {
-      const movable::Cursor& cursor = ledger().ownership(move.route.target).cursor;
-      return violate(
-          event,
-          fmt::format("the cutover of move {} begins, but the target is at no consistent "
-                      "cut: {}",
-                      move.id, in_words(cursor)),
-          in_order({ledger().store(move.route.target).changed, ledger().last_record()}));
+    const movable::Cursor& cursor = ledger().ownership(move.route.target).cursor;
+    // A target that has not caught up is compared with the earliest cut that it could reach.
+    const Cut cut{.move = move.id, .position = std::max(cursor.replayed, cursor.horizon)};
+    const std::string when = cursor.is_consistent()
+                                 ? "verification has passed, but " + when_at(cut)
+                                 : "the cutover begins before the target has caught up";
+    for (const Difference& difference : ledger().differences(move.route.target, move.ranges, cut)) {
+      return violate_by(event, when, move.route.target, difference);
     }
-    for (const Difference& difference :
-         ledger().differences(move.route.target, move.ranges, *cut)) {
-      return violate_by(event, "verification passed, but " + when_at(*cut), move.route.target,
-                        difference);
-    }
+    if (!cursor.is_consistent())
+      violate_in_move(event, when, {ledger().store(move.route.target).changed});
   }
 
   void judge_failure(const TraceEvent& event) {
+    const Move& move = ledger().config().move();
+    const std::optional<Cut> cut = cut_of_target(ledger());
+    // Since the cut, a deposed leader may have replayed a change over the damaged row.
     if (ledger().is_damaged()) return;
-    violate(event,
-            fmt::format("the verification of move {} failed, although no row was damaged",
-                        ledger().config().move().id),
-            {ledger().last_record()});
+    if (cut && !ledger().differences(move.route.target, move.ranges, *cut).empty()) return;
+    violate_in_move(
+        event, fmt::format("the verification of move {} fails, but no row differs", move.id), {});
   }
 };
 

@@ -91,7 +91,7 @@ std::string_view to_string(Phase phase) {
 
 std::string_view to_string(Failure failure) {
   constexpr auto kNames = std::to_array<std::string_view>(
-      {"nothing failed", "the operator aborted it", "the digests differ",
+      {"no reason is given", "the operator aborted it", "the digests differ",
        "the source captured too many changes", "the write pause took too long"});
   return kNames.at(static_cast<size_t>(failure));
 }

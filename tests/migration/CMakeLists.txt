@@ -1,0 +1,1 @@
+seedbed_test(migration DEPENDS seedbed::migration SLOW MigrationTest.*)

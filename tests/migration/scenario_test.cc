@@ -1,0 +1,131 @@
+// Migrations as the testbed runs them.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <memory>
+#include <string>
+
+#include "protocols/migration/spec.h"
+#include "protocols/primary_backup/spec.h"
+#include "protocols/raft/spec.h"
+#include "tests/storm.h"
+
+namespace seedbed::migration {
+namespace {
+
+constexpr std::string_view kShort = R"(
+  protocol: "migration"
+  options { [type.googleapis.com/seedbed.migration.wire.Options] {
+    interval_ms: 700 chunk_rows: 2 snapshot_entries: 8 } }
+  servers: 9
+  clients: 3
+  workload { kind: "append" operations: 90 keys: 8 think_ms { min: 0 max: 50 } }
+  faults { end_ms: 2500 }
+  limits { settle_ms: 2000 }
+)";
+
+// It also accepts the planted bugs of its stores.
+ProtocolSpec spec_with_bugs_of_stores() {
+  ProtocolSpec all = spec();
+  for (const ProtocolSpec& store : {primary_backup::spec(), raft::spec()}) {
+    all.mutants.insert(all.mutants.end(), store.mutants.begin(), store.mutants.end());
+  }
+  return all;
+}
+
+uint64_t times(const RunResult& result, std::string_view probe) {
+  for (const auto& [name, count] : result.probes) {
+    if (name == fmt::format("config:mover.{}", probe)) return count;
+  }
+  return 0;
+}
+
+class MigrationTest : public StormTest {
+ protected:
+  MigrationTest() : StormTest(spec_with_bugs_of_stores(), kShort) {}
+
+  RunResult passing(std::initializer_list<std::string> fields) {
+    RunResult result = runner.run(storm(fields), 1);
+    EXPECT_EQ(result.verdict, Verdict::kPass)
+        << fmt::to_string(fmt::join(fields, " ")) << result.reason;
+    return result;
+  }
+};
+
+// The log has Plan, Begin, six phases, the end of the move, and Settle.
+TEST_F(MigrationTest, TheCoordinatorResumesAfterACrashAtEveryRecord) {
+  for (const std::string target : {"options.target=RAFT", "options.target=PRIMARY_BACKUP"}) {
+    for (int record = 1; record <= 10; ++record) {
+      const RunResult result =
+          passing({target, fmt::format("options.crash_after_record={}", record)});
+      EXPECT_EQ(times(result, "switched"), 1U) << record;
+      EXPECT_EQ(times(result, "resumed"), record >= 2 && record <= 8 ? 1U : 0U) << record;
+    }
+  }
+}
+
+TEST_F(MigrationTest, ARollbackIsResumedAfterACrash) {
+  const RunResult result =
+      passing({"options.roll_back_after=CUTOVER", "options.crash_after_record=7"});
+  EXPECT_EQ(times(result, "aborted"), 1U);
+  EXPECT_EQ(times(result, "resumed"), 1U);
+  EXPECT_EQ(times(result, "switched"), 0U);
+}
+
+TEST_F(MigrationTest, RollsBackAfterEveryPhaseAndCanBeStartedAgain) {
+  for (const std::string phase : {"CAPTURE", "COPY", "CATCH_UP", "VERIFY", "CUTOVER"}) {
+    const std::string abort = "options.roll_back_after=" + phase;
+    const RunResult stays = passing({abort});
+    EXPECT_EQ(times(stays, "aborted"), 1U) << phase;
+    EXPECT_EQ(times(stays, "switched"), 0U) << phase;
+    EXPECT_EQ(times(passing({abort, "options.try_again=true"}), "switched"), 1U) << phase;
+  }
+}
+
+TEST_F(MigrationTest, VerificationFindsADamagedRowInEitherTarget) {
+  for (const std::string target : {"options.target=RAFT", "options.target=PRIMARY_BACKUP"}) {
+    const RunResult result =
+        passing({target, "options.damaged_moves=2", "options.interval_ms=1500"});
+    EXPECT_EQ(times(result, "verification_failed"), 2U);
+    EXPECT_EQ(times(result, "switched"), 1U);
+  }
+}
+
+TEST_F(MigrationTest, ACutoverThatIsAlwaysTooSlowIsReportedAsALoop) {
+  EXPECT_EQ(broken(storm({"options.max_pause_ms=1"}), "Completes", 1), 1U);
+}
+
+TEST_F(MigrationTest, ATargetThatNeverAnswersIsReportedAsAStall) {
+  struct Silent final : Process {
+    void start() override {}
+  };
+  ProtocolSpec without_target = spec();
+  without_target.make_process = [make = without_target.make_process](Env& env,
+                                                                     const seedbed::Setup& setup) {
+    return number(env.self()) > 6 ? std::make_unique<Silent>() : make(env, setup);
+  };
+  Scenario scenario = storm({"limits.settle_ms=4000"});
+  scenario.protocol = &without_target;
+  const RunResult result = runner.run(scenario, 1);
+  EXPECT_EQ(result.verdict, Verdict::kLiveness);
+  EXPECT_EQ(result.reason_check, "Completes");
+}
+
+TEST_F(MigrationTest, TheChecksOfEachStoreAreOn) {
+  const auto reason = [&](std::string_view mutant, std::string_view name) {
+    const RunResult result = runner.run(with(mutant, storm()), 1);
+    const auto check = std::find_if(result.checks.begin(), result.checks.end(),
+                                    [&](const CheckResult& one) { return one.name == name; });
+    return check == result.checks.end() ? "" : check->message;
+  };
+  EXPECT_TRUE(
+      reason("primary_backup.ch01-ignore-backups", "AppliedStays").starts_with("in source, "));
+  EXPECT_TRUE(reason("raft.b20-older-snapshot-kept", "SnapshotOK").starts_with("in target, "));
+}
+
+TEST_F(MigrationTest, TooFewServersAreRefused) { EXPECT_THROW(storm({"servers=5"}), ConfigError); }
+
+}  // namespace
+}  // namespace seedbed::migration

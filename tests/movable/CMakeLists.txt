@@ -1,0 +1,1 @@
+seedbed_test(movable DEPENDS seedbed::movable)

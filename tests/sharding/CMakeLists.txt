@@ -1,0 +1,1 @@
+seedbed_test(sharding DEPENDS seedbed::sharding SLOW ShardingTest.*)

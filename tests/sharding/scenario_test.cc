@@ -1,0 +1,88 @@
+// Resharding as the testbed runs it.
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "protocols/sharding/spec.h"
+#include "sim/check/payload.h"
+#include "sim/run/components/embedded.h"
+#include "sim/world/migration_report.pb.h"
+#include "tests/storm.h"
+
+namespace seedbed::sharding {
+namespace {
+
+constexpr std::string_view kShort = R"(
+  protocol: "sharding"
+  options { [type.googleapis.com/seedbed.sharding.wire.Options] {
+    interval_ms: 300 chunk_rows: 2 snapshot_entries: 8 changes: "split merge" } }
+  servers: 4
+  clients: 3
+  workload { kind: "append" operations: 90 keys: 12 think_ms { min: 0 max: 100 } }
+  faults { end_ms: 2500 }
+  limits { settle_ms: 2000 }
+)";
+
+uint64_t times(const RunResult& result, std::string_view probe) {
+  for (const auto& [name, count] : result.probes) {
+    if (name == probe) return count;
+  }
+  return 0;
+}
+
+class ShardingTest : public StormTest {
+ protected:
+  ShardingTest() : StormTest(spec(), kShort) {}
+};
+
+// Each of the two changes is one move, and has ten records.
+TEST_F(ShardingTest, TheCoordinatorResumesAfterACrashAtEveryRecord) {
+  for (int record = 1; record <= 20; ++record) {
+    const RunResult result =
+        runner.run(storm({fmt::format("options.crash_after_record={}", record)}), 1);
+    EXPECT_EQ(result.verdict, Verdict::kPass) << record << ": " << result.reason;
+    EXPECT_EQ(times(result, "config:mover.switched"), 2U) << record;
+  }
+}
+
+TEST_F(ShardingTest, AnAbortedShardIsRetired) {
+  const RunResult result =
+      runner.run(storm({"options.changes=add", "options.roll_back_after=CUTOVER"}), 1);
+  EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
+  EXPECT_EQ(times(result, "config:mover.switched"), 0U);
+  EXPECT_EQ(times(result, "sharding.shard_retired"), 3U);
+}
+
+TEST_F(ShardingTest, AFifthShardTakesAboutAFifthOfTheKeys) {
+  struct Rows final : EventSink {
+    void on_event(const TraceEvent& event) override {
+      const auto* report = payload_as<world::MigrationReport>(without_component(event));
+      if (report != nullptr) moved += report->rows_moved();
+    }
+    uint64_t moved = 0;
+  };
+  // The same writes each time, all before the change.
+  const auto rows_moved = [&](const std::string& shards, const std::string& changes) {
+    Rows rows;
+    const Scenario scenario =
+        storm({changes, shards, "options.virtual_nodes=64", "options.interval_ms=2500",
+               "options.chunk_rows=32", "workload.keys=400", "workload.operations=450",
+               "workload.think_ms=0..1"});
+    EXPECT_EQ(runner.run(scenario, 1, {.watchers = {&rows}}).verdict, Verdict::kPass);
+    return static_cast<double>(rows.moved);
+  };
+  const double half = rows_moved("options.shards=1", "options.changes=split");
+  ASSERT_GT(half, 50);
+  EXPECT_NEAR(rows_moved("options.shards=4", "options.changes=add") / (2 * half), 0.2, 0.08);
+}
+
+TEST_F(ShardingTest, ImpossibleChangesAreRefused) {
+  for (const std::string field :
+       {"options.changes=grow", "options.changes=remove merge", "options.replicas=5"}) {
+    EXPECT_THROW(storm({field}), ConfigError) << field;
+  }
+}
+
+}  // namespace
+}  // namespace seedbed::sharding
