@@ -57,6 +57,7 @@ std::optional<RaftTarget::Stored> RaftTarget::read_marker() {
 
 bool RaftTarget::commit(const Stored& expected, Steps steps) {
   steps.emplace_back(raft::Expect{std::string(kMarkerKey), expected});
+  mover::perhaps_stall(env_);
   const Result<raft::KvResult> result =
       commands_.execute(raft::Transaction{std::move(steps)}, env_.now() + kStoreTimeout);
   return result && result->status == raft::KvStatus::kOk;

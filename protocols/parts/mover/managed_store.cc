@@ -8,6 +8,11 @@
 
 namespace seedbed::mover {
 
+void perhaps_stall(Env& env) {
+  static constexpr Site kStall("mover.stall", ChoiceClass::kFault);
+  if (const uint64_t doublings = env.buggify(kStall, 7)) env.sleep(5ms * (1 << doublings));
+}
+
 ManagedTable::ManagedTable(Env& env, std::vector<NodeId> servers)
     : env_(env), leader_(std::move(servers)) {}
 

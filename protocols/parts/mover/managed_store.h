@@ -13,6 +13,10 @@ namespace seedbed::mover {
 // How long a router or the coordinator tries one store before it reconsiders.
 inline constexpr Duration kStoreTimeout = 400ms;
 
+// In some runs, now and then, blocks for up to 640 ms, as a pause of the garbage collector would.
+// The caller may have been deposed afterwards, and its next command be out of date.
+void perhaps_stall(Env& env);
+
 class ManagedStore {
  public:
   virtual ~ManagedStore() = default;

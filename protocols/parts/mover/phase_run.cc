@@ -12,7 +12,6 @@ namespace {
 using world::MigrationReport;
 
 constexpr Site kSingleRow("mover.single_row", ChoiceClass::kFault);
-constexpr Site kSlowStep("mover.slow_step", ChoiceClass::kFault);
 constexpr Duration kRetryPause = 10ms;
 
 Phase phase_after(Phase phase) {
@@ -171,14 +170,12 @@ std::optional<movable::Cursor> PhaseRun::transfer(Action read, const Cursor& fro
 std::optional<movable::Report> PhaseRun::call(ManagedStore& store, movable::Control control,
                                               Stage stage) {
   control.move = move_.id;
-  if (const uint64_t slow = env_.buggify(kSlowStep, 20)) {
-    env_.sleep(std::chrono::milliseconds(5 * slow));
-  }
   while (is_current_()) {
     if (env_.now() >= deadline_) {
       failure_ = Failure::kPauseTooLong;
       break;
     }
+    perhaps_stall(env_);
     std::optional<Report> report = store.send(control);
     const bool is_of_this_move = report && report->move == move_.id;
     if (is_of_this_move && has_reached(report->stage, stage)) return report;

@@ -119,6 +119,7 @@ void Config::take(const Begin& begin) {
 }
 
 void Config::take(const Enter& enter) {
+  INVARIANT(move_.phase != Phase::kIdle, "a phase is entered although no move is in progress");
   move_.phase = enter.phase;
   if (enter.phase == Phase::kRollback) move_.failure = enter.failure;
   if (enter.phase != Phase::kSwitch) return;
