@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <string>
 
 #include "protocols/sharding/spec.h"
@@ -75,6 +76,33 @@ TEST_F(ShardingTest, AFifthShardTakesAboutAFifthOfTheKeys) {
   const double half = rows_moved("options.shards=1", "options.changes=split");
   ASSERT_GT(half, 50);
   EXPECT_NEAR(rows_moved("options.shards=4", "options.changes=add") / (2 * half), 0.2, 0.08);
+}
+
+// Two of three servers lose their link for good. Every server is in every group.
+constexpr std::array kBridge = {
+    "servers=3", "options.throttle_ms=200", "options.chunk_rows=1", "limits.settle_ms=5000",
+    "faults={ begin_ms: 1000 end_ms: 1500 dose { fault: 'bridge_partition' odds_percent: 100 "
+    "for_good_percent: 100 } }"};
+
+TEST_F(ShardingTest, ACoordinatorThatCannotReachAShardHandsOver) {
+  Scenario scenario = storm();
+  for (const char* field : kBridge) set_field(scenario, field);
+  uint64_t rescued = 0;
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    const RunResult result = runner.run(scenario, seed);
+    EXPECT_EQ(times(result, "config:mover.switched"), 2U) << seed;
+    rescued += times(result, "config:mover.abdicated") > 0 ? 1 : 0;
+  }
+  EXPECT_GT(rescued, 0U);
+}
+
+TEST_F(ShardingTest, TheWeaknessDoesNotAbsorbARouterThatIsStuck) {
+  Scenario scenario = with(
+      "sharding.router-waits-for-redirect",
+      storm({"options.interval_ms=600", "workload.operations=12", "workload.keys=40",
+             "workload.think_ms=0..1", "options.changes=remove", "workload.final_operations=1"}));
+  for (const char* field : kBridge) set_field(scenario, field);
+  EXPECT_GT(broken(scenario, "Progress", 30), 0U);
 }
 
 TEST_F(ShardingTest, ImpossibleChangesAreRefused) {

@@ -1,6 +1,8 @@
 #include "protocols/parts/mover/coordinator.h"
 
+#include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "protocols/parts/mover/mover.pb.h"
 #include "sim/core/codec.h"
@@ -38,6 +40,8 @@ void Coordinator::coordinate() {
     if (config.changes() == options_.changes) return;
     if (std::optional<Decision> decision = decide(config)) {
       log({.number = config.records() + 1, .decision = *std::move(decision)});
+    } else if (config_.state().records() == config.records()) {
+      abdicate();
     }
   }
 }
@@ -52,6 +56,17 @@ void Coordinator::take_over() {
   if (!options_.move.rules.resumes(phase)) {
     log({.number = config_.state().records() + 1, .decision = Enter{.phase = Phase::kRollback}});
   }
+}
+
+// A store may be silent only because this server's links to it are cut. So the other members get
+// their turn, one after the other.
+void Coordinator::abdicate() {
+  std::vector<NodeId> others = options_.group.config.voters;
+  std::rotate(others.begin(), std::find(others.begin(), others.end(), env_.self()), others.end());
+  others.erase(others.begin());
+  if (!config_.leads() || others.empty()) return;
+  env_.reached("mover.abdicated");
+  config_.transfer_leadership(others[abdications_++ % others.size()]);
 }
 
 std::optional<Decision> Coordinator::decide(const Config& config) {

@@ -40,7 +40,8 @@ class Coordinator final : public Process {
  private:
   void coordinate();
   void take_over();
-  // Blocks. Nothing if this server was deposed meanwhile.
+  void abdicate();
+  // Blocks. Nothing if this server was deposed meanwhile, or a store stays silent.
   std::optional<Decision> decide(const Config& config);
   // Blocks.
   void log(const Record& record);
@@ -50,6 +51,7 @@ class Coordinator final : public Process {
   CoordinatorOptions options_;
   replicated::StateMachine<Config> config_;
   std::map<StoreId, std::unique_ptr<ManagedStore>> stores_;
+  size_t abdications_ = 0;
 };
 
 }  // namespace seedbed::mover

@@ -13,6 +13,7 @@ using world::MigrationReport;
 
 constexpr Site kSingleRow("mover.single_row", ChoiceClass::kFault);
 constexpr Duration kRetryPause = 10ms;
+constexpr int kMaxSilences = 3;  // of one command, each of about kStoreTimeout
 
 Phase phase_after(Phase phase) {
   if (phase == Phase::kCleanup || phase == Phase::kRollback) return Phase::kIdle;
@@ -170,7 +171,9 @@ std::optional<movable::Cursor> PhaseRun::transfer(Action read, const Cursor& fro
 std::optional<movable::Report> PhaseRun::call(ManagedStore& store, movable::Control control,
                                               Stage stage) {
   control.move = move_.id;
-  while (is_current_()) {
+  // In a cutover the deadline applies instead: another leader would begin its wait anew.
+  for (int silences = 0;
+       is_current_() && (silences < kMaxSilences || move_.phase == Phase::kCutover);) {
     if (env_.now() >= deadline_) {
       failure_ = Failure::kPauseTooLong;
       break;
@@ -183,6 +186,7 @@ std::optional<movable::Report> PhaseRun::call(ManagedStore& store, movable::Cont
       failure_ = Failure::kTooManyChanges;
       break;
     }
+    if (!report) ++silences;
     options_.rules.prepare_retry(control);
     env_.sleep(kRetryPause);
   }

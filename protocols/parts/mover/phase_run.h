@@ -39,7 +39,8 @@ class PhaseRun {
   PhaseRun(Env& env, const MoveOptions& options, const Move& move, Stores stores,
            std::function<bool()> is_current);
 
-  // Blocks. Returns what to log next, or nothing if the run is no longer current.
+  // Blocks. Returns what to log next, or nothing if the run is no longer current or a store stays
+  // silent.
   std::optional<Enter> run();
 
  private:
@@ -50,7 +51,7 @@ class PhaseRun {
   using Stage = movable::Stage;
 
   // All of these block. They return false or nothing if the phase cannot be finished: because of
-  // `failure_`, or because the run is no longer current.
+  // `failure_`, or for one of the reasons of run().
   bool perform(Step step);
   bool copy();
   bool catch_up();

@@ -31,12 +31,39 @@ std::vector<CheckSpec> checks_of_moves(const Layout& layout) {
             make_final_state),
       check("ExecutedOnce", "a write that is retried across a move is executed at most once",
             make_executed_once),
-      {"Completes", "once the faults are over, every change is completed or rolled back",
-       Evidence::kWorld,
-       [watch = layout.watch, schedule = layout.schedule](const Setup& setup) {
-         return make_completes(ledger_of(setup, watch), schedule(setup));
-       }},
   };
+}
+
+std::vector<CheckSpec> checks_of_liveness(const Layout& layout, const Leads& leads) {
+  const auto completes = [watch = layout.watch, schedule = layout.schedule,
+                          leads](const Setup& setup) {
+    const LedgerPtr ledger = ledger_of(setup, watch);
+    return excuse_unreachable_leader(make_completes(ledger, schedule(setup)), ledger, leads,
+                                     Stall::kOfMoves);
+  };
+  const auto progress = [watch = layout.watch, leads](const Setup& setup, const MakeChecker& make) {
+    return excuse_unreachable_leader(make(), ledger_of(setup, watch), leads, Stall::kOfClients);
+  };
+  std::vector<CheckSpec> checks{
+      {"Completes", "once the faults are over, every change is completed or rolled back",
+       Evidence::kWorld, completes},
+      standard_check("Progress", progress)};
+  add_assumption(checks, Assumption::kServersUp);
+  return checks;
+}
+
+std::vector<CheckSpec> checks_within_stores(const Layout& layout, const Leads& leads) {
+  std::vector<CheckSpec> checks = embedded_checks(layout.embedded_kinds, layout.embedded);
+  for (CheckSpec& check : checks) {
+    if (check.name != "ReplicasAgree") continue;
+    check.make = [make = check.make, watch = layout.watch, leads](const Setup& setup) {
+      std::unique_ptr<Checker> inner = make(setup);
+      if (inner == nullptr) return inner;
+      return excuse_unreachable_leader(std::move(inner), ledger_of(setup, watch), leads,
+                                       Stall::kOfBackups);
+    };
+  }
+  return checks;
 }
 
 std::vector<ProbeSpec> probes_of_moves() {
@@ -45,6 +72,7 @@ std::vector<ProbeSpec> probes_of_moves() {
       {"config:mover.resumed", "a new leader of the configuration group took over a move"},
       {"config:mover.resumed_while_fenced", "a new leader took over a move in its cutover"},
       {"config:mover.resumed_after_commit", "a new leader took over a move in its switch"},
+      {"config:mover.abdicated", "the coordinator handed over because a store was silent"},
       {"config:mover.aborted", "the operator aborted a move"},
       {"config:mover.row_damaged", "the copy damaged a row, as options.damaged_moves asks"},
       {"config:mover.verification_failed", "a move was rolled back because the digests differed"},
@@ -106,23 +134,29 @@ LedgerPtr ledger_of(const Setup& setup, const std::function<Watched(const Setup&
 
 void describe(ProtocolSpec& spec, const Layout& layout, const std::vector<CheckSpec>& own) {
   spec.workloads = {"register", "lookup", "append"};
-  spec.checks = join_checks({own, checks_of_moves(layout), checks_of_workloads(spec.workloads)});
+  spec.leads = [leads = spec.leads](const TraceEvent& event) {
+    return leads(without_component(event));
+  };
+  spec.checks = join_checks({own,
+                             checks_of_moves(layout),
+                             {standard_check("Linearizable")},
+                             checks_of_liveness(layout, spec.leads)});
   add_assumption(spec.checks, Assumption::kDisksKeep);
-  add_assumption(spec.checks, Assumption::kServersUp, {"Progress", "Completes"});
   // A bug in a store is reported before its symptoms.
-  spec.checks = join_checks({embedded_checks(layout.embedded_kinds, layout.embedded), spec.checks});
+  spec.checks = join_checks({checks_within_stores(layout, spec.leads), spec.checks});
   spec.guarantees = {
       {Guarantee::kCoherence, {"Coherent", "OneOwner", "Verified", "FinalState"}, ""},
       {Guarantee::kIsolation, {"Linearizable"}, ""},
       {Guarantee::kDurability, {"NoLostWrite", "DeletedStaysDeleted", "SourceIntact"}, ""}};
   spec.probes = probes_of_moves();
+  spec.weaknesses = {{std::string(kUnreachableLeader),
+                      "a leader that keeps its majority, but has lost other links for good, blocks "
+                      "those who cannot reach it",
+                      std::nullopt}};
   // Roles go by the position of a server.
   spec.needs_server = [](const Setup&, NodeId) { return true; };
   spec.content = either(content, spec.content, /*names_component=*/false);
   spec.caption = either(caption, spec.caption, /*names_component=*/true);
-  spec.leads = [leads = spec.leads](const TraceEvent& event) {
-    return leads(without_component(event));
-  };
 }
 
 }  // namespace seedbed::mover

@@ -3,7 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
 
 #include "protocols/parts/mover/checks/ledger.h"
 
@@ -46,5 +50,23 @@ struct Schedule {
 };
 // After healing, the coordinator keeps making progress until all changes are settled.
 std::unique_ptr<Checker> make_completes(LedgerPtr ledger, Schedule schedule);
+
+// --- weakness.cc ---
+
+inline constexpr std::string_view kUnreachableLeader = "MIG-W1";
+
+// As ProtocolSpec::leads.
+using Leads = std::function<std::optional<bool>(const TraceEvent& event)>;
+// Who is kept waiting.
+enum class Stall : uint8_t {
+  kOfMoves,    // by a leader of the configuration group or of a store of the unfinished move
+  kOfClients,  // by the leader of a store in the routing, or by a move that has paused writes
+  kOfBackups,  // by the leader of any store
+};
+
+// `inner` checks that something happens after healing. Its finding is excused as MIG-W1 if a leader
+// on which that depends has lost links for good, and still leads at the end.
+std::unique_ptr<Checker> excuse_unreachable_leader(std::unique_ptr<Checker> inner, LedgerPtr ledger,
+                                                   Leads leads, Stall stall);
 
 }  // namespace seedbed::mover

@@ -59,9 +59,8 @@ class OneOwner final : public LedgerCheck {
                       name_of(store), name_of(other), in_words(shared)));
     }
     const Move& move = ledger().config().move();
-    const bool may_pause = move.phase >= Phase::kCutover && move.phase != Phase::kCleanup;
     const Ranges unserved = movable::without(movable::without(routed, state.writable()),
-                                             may_pause ? move.ranges : Ranges());
+                                             move.may_pause_writes() ? move.ranges : Ranges());
     if (unserved.empty()) return;
     report(event, store, store,
            fmt::format("{} owns {} by the routing, but refuses writes there outside of a cutover",

@@ -75,6 +75,9 @@ struct Move {
   Ranges ranges = {};
   Phase phase = Phase::kIdle;
   Failure failure = Failure::kNone;
+
+  // True in the phases in which the source may be fenced while the target is not active.
+  bool may_pause_writes() const { return phase >= Phase::kCutover && phase != Phase::kCleanup; }
 };
 
 struct Plan {
