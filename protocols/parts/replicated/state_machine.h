@@ -91,7 +91,8 @@ class StateMachine final : private raft::GroupService {
   void apply(const raft::Entry& command) override {
     Outcome outcome = state_.apply(std::string_view(command.data));
     ++commands_;
-    if (report_every_ > 0 && commands_ % report_every_ == 0) report_fingerprint();
+    logged_bytes_ += std::string_view(command.data).size();
+    if (report_every_ > 0 && commands_ % report_every_ == 0 && is_small()) report_fingerprint();
     if (command.term == term_) {
       INVARIANT(!proposed_.empty(), "the leader did not propose entry {} of its term",
                 command.index);
@@ -100,9 +101,15 @@ class StateMachine final : private raft::GroupService {
     }
     changed_();
   }
+  // A large state waits until the log is as large: else the work would grow with the square of it.
+  bool wants_snapshot() const override { return is_small() || logged_bytes_ >= snapshot_bytes_; }
+  bool is_small() const { return snapshot_bytes_ < (32 << 10); }
   std::string snapshot() const override {
     report_fingerprint();
-    return Codec::encode(commands_, state_.bytes());
+    std::string bytes = Codec::encode(commands_, state_.bytes());
+    snapshot_bytes_ = bytes.size();
+    logged_bytes_ = 0;
+    return bytes;
   }
   bool restore(std::string_view snapshot) override {
     std::string_view bytes;
@@ -133,6 +140,8 @@ class StateMachine final : private raft::GroupService {
   uint64_t report_every_;
   State state_;
   uint64_t commands_ = 0;                  // applied to `state_`
+  mutable size_t snapshot_bytes_ = 0;      // of the last snapshot that this member took
+  mutable size_t logged_bytes_ = 0;        // of the commands since
   std::optional<raft::Term> term_;         // in which this member leads
   std::deque<Promise<Outcome>> proposed_;  // in that term and not yet applied, in log order
   Signal elected_;

@@ -135,7 +135,7 @@ void GroupMember::apply(const Entry& entry) {
 void GroupMember::compact() {
   const LogIndex uncovered = raft_->last_applied() - raft_->snapshot().last.index;
   if (options_.snapshot_entries == 0 || uncovered < options_.snapshot_entries) return;
-  if (storage_.saving() || !raft_->may_compact()) return;
+  if (storage_.saving() || !raft_->may_compact() || !service_.wants_snapshot()) return;
   const Snapshot& snapshot = raft_->compact(service_.snapshot());
   storage_.save(snapshot, raft_->log().base(), [this, last = snapshot.last](bool kept) {
     if (!kept) return;

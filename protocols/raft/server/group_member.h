@@ -38,6 +38,8 @@ class GroupService {
   // What all that was applied amounts to, as bytes; and back. False: the bytes are none of that.
   virtual std::string snapshot() const = 0;
   virtual bool restore(std::string_view state) = 0;
+  // False postpones a snapshot that GroupOptions::snapshot_entries makes due.
+  virtual bool wants_snapshot() const { return true; }
   // What snapshot() gave stands on this member's disk.
   virtual void kept(std::string_view state);
   // This member leads from now on, until it is deposed. All that anybody was told is applied.
@@ -75,7 +77,8 @@ class GroupMember {
   // Appends a command. False, and nothing will come of it, if this member does not lead, or has too
   // much before it.
   bool propose(std::string_view command);
-  // Hands the leadership over (section 3.10), if this member leads and `successor` is another voter.
+  // Hands the leadership over (section 3.10), if this member leads and `successor` is another
+  // voter.
   void transfer_leadership(NodeId successor);
   // Who leads, as far as this member knows.
   std::optional<NodeId> leader() const { return raft_ ? raft_->leader() : std::nullopt; }
