@@ -144,7 +144,7 @@ INSTANTIATE_TEST_SUITE_P(All, Solutions, ::testing::ValuesIn(solution_files()),
 TEST(Catalogue, EveryMistakeOfAnExerciseHasAWrongSolution) {
   const Shell shell;
   const nlohmann::json exercises = shell.run(program("seedbed") + " learn list --json").json();
-  EXPECT_GE(exercises.size(), 15U);
+  EXPECT_GE(exercises.size(), 16U);
   const std::regex named("mistake \\{\\s+name: \"(.*)\"");
   for (const auto& row : exercises) {
     const std::string name = row["exercise"];
