@@ -4,6 +4,7 @@
 #include "protocols/choreography/spec.h"
 #include "protocols/crdt/spec.h"
 #include "protocols/crdt_counter/spec.h"
+#include "protocols/dynamo/spec.h"
 #include "protocols/isolation/spec.h"
 #include "protocols/maelstrom/spec.h"
 #include "protocols/migration/spec.h"
@@ -17,10 +18,10 @@
 namespace seedbed {
 
 std::vector<ProtocolSpec> all_protocols() {
-  return {calvin::spec(),          choreography::spec(), crdt::spec(),      crdt_counter::spec(),
-          isolation::spec(),       maelstrom::spec(),    migration::spec(), outbox::spec(),
-          primary_backup::spec(),  raft::spec(),         saga::spec(),      sharding::spec(),
-          two_phase_commit::spec()};
+  return {calvin::spec(),   choreography::spec(),    crdt::spec(),      crdt_counter::spec(),
+          dynamo::spec(),   isolation::spec(),       maelstrom::spec(), migration::spec(),
+          outbox::spec(),   primary_backup::spec(),  raft::spec(),      saga::spec(),
+          sharding::spec(), two_phase_commit::spec()};
 }
 
 }  // namespace seedbed

@@ -1,0 +1,306 @@
+// The checks of what clients see: D7, outcomes, and the merging of siblings.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "protocols/crdt/core/carts.h"
+#include "protocols/crdt/core/objects.h"
+#include "protocols/crdt/core/value_text.h"
+#include "protocols/dynamo/checks/checks.h"
+#include "protocols/dynamo/client_values.h"
+#include "sim/check/payload.h"
+#include "sim/check/text.h"
+#include "sim/history/history.pb.h"
+
+namespace seedbed::dynamo {
+namespace {
+
+// True if R + W > N. The n of a request selects a prefix of the preference list.
+bool quorums_overlap(const Read& read, const Write& write) {
+  return read.quorum.r() + write.quorum.w() > std::max(read.quorum.n(), write.quorum.n());
+}
+
+bool was_acknowledged_before(const Write& write, const Read& read) {
+  return write.outcome == Outcome::kOk && write.returned.event < read.sent.event;
+}
+
+std::vector<Fact> facts_of_read(const Read& read) {
+  return {read.sent.fact("asks for " + in_quotes(read.key->name)),
+          read.received.fact("receives " + describe(read.siblings))};
+}
+
+// The round that answered `read`, if it merged the responses of R distinct servers; else null.
+const Round* complete_round(const TrueHistory& history, const Read& read) {
+  const auto round = history.rounds().find({read.coordinator, read.round});
+  const bool is_complete =
+      round != history.rounds().end() && round->second.responders >= read.quorum.r();
+  return is_complete ? &round->second : nullptr;
+}
+
+// DYN-W2 excuses a stale read only if both quorums were complete, and one of them was sloppy and
+// had a fallback in it. Quorums of different rings need not overlap, so the promise ends with the
+// first join or leave.
+class FreshReads final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step& step) override {
+    if (step.received == nullptr) return;
+    const Read& read = *step.received;
+    evaluated();
+    if (history().ring_has_changed() || history().missed_write(read) == nullptr) return;
+    for (const Write& write : read.key->writes) {
+      if (!was_acknowledged_before(write, read) || !quorums_overlap(read, write)) continue;
+      if (history().cover_or_reaped(read.siblings, write) != nullptr) continue;
+      const bool is_excused = used_fallback(read, write);
+      if (is_excused && !wants_weakness()) continue;
+      report(event, read.key->name,
+             {.message = fmt::format(
+                  "{}'s {} get of {} with R = {} misses {}, acknowledged earlier with W = {} of {}",
+                  client_name(event.node), read.quorum.sloppy() ? "sloppy" : "strict",
+                  in_quotes(read.key->name), read.quorum.r(), describe(write), write.quorum.w(),
+                  write.quorum.n()),
+              .actual = describe(read.siblings),
+              .expected = describe(write) + ", or a write that follows it",
+              .facts = facts_of(write) + facts_of_read(read),
+              .weakness = is_excused ? "DYN-W2" : ""});
+    }
+  }
+
+  bool used_fallback(const Read& read, const Write& write) const {
+    const Round* round = complete_round(history(), read);
+    if (round == nullptr || write.copies < write.quorum.w()) return false;
+    return (read.quorum.sloppy() && round->owner_responders < read.quorum.r()) ||
+           (write.quorum.sloppy() && write.owner_copies < write.quorum.w());
+  }
+};
+
+// DYN-W1 excuses a read that misses what an earlier read returned only if that write was not yet
+// acknowledged, and none of R servers that responded had it. Acknowledged writes are the business
+// of FreshReads.
+class MonotonicReads final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step& step) override {
+    if (step.received == nullptr) return;
+    const Read& read = *step.received;
+    evaluated();
+    for (const Write* write : read.siblings) first_read_.try_emplace(write->id, read.received);
+    if (history().ring_has_changed()) return;
+    for (const Write* write : read.returned_before) {
+      if (was_acknowledged_before(*write, read) || !quorums_overlap(read, *write)) continue;
+      if (history().cover_or_reaped(read.siblings, *write) != nullptr) continue;
+      const bool is_excused = responders_lacked(read, *write);
+      if (is_excused && !wants_weakness()) continue;
+      report(
+          event, read.key->name,
+          {.message =
+               fmt::format("{}'s get of {} misses {}, which an earlier get had returned",
+                           client_name(event.node), in_quotes(read.key->name), describe(*write)),
+           .actual = describe(read.siblings),
+           .expected = describe(*write) + ", or a write that follows it",
+           .facts = facts_of(*write) + first_read_[write->id].fact("receives " + describe(*write)) +
+                    facts_of_read(read),
+           .weakness = is_excused ? "DYN-W1" : ""});
+    }
+  }
+
+  bool responders_lacked(const Read& read, const Write& write) const {
+    const Round* round = complete_round(history(), read);
+    if (round == nullptr) return false;
+    const auto lacked = [&](const auto& entry) {
+      const auto& [server, fetch] = entry;
+      if (fetch.replies.empty()) return false;
+      const Write* held = history().cover(TrueHistory::held(*read.key, server), write);
+      return held == nullptr ||
+             read.key->disks.at(server).since.at(held->index).event > read.sent.event;
+    };
+    return std::count_if(round->fetches.begin(), round->fetches.end(), lacked) >= read.quorum.r();
+  }
+
+  std::map<RequestId, Moment> first_read_;  // by write
+};
+
+class FailedWritesAbsent final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step& step) override {
+    if (step.returned_write != nullptr) check_write(event, *step.returned_write);
+    for (const DiskChange& change : step.changes) {
+      if (change.created != nullptr) check_write(event, *change.created);
+    }
+  }
+
+  void check_write(const TraceEvent& event, const Write& write) {
+    evaluated();
+    if (write.outcome != Outcome::kFail || !write.created) return;
+    report(event, write.key->name,
+           {.message =
+                fmt::format("{} of {} is reported as failed, but {} has stored it", describe(write),
+                            in_quotes(write.key->name), server_name(write.created.node)),
+            .actual = "fail",
+            .expected = "info: a later read can return the write",
+            .facts = facts_of(write) + write.returned.fact("reports the write as failed")});
+  }
+};
+
+class ClientsMerge final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step& step) override {
+    if (step.received != nullptr) check_values(event, *step.received);
+    if (step.sent_write != nullptr) check_update(event, *step.sent_write);
+    if (event.kind == EventKind::kReturn && outcome_from(event.value) == Outcome::kOk) {
+      check_result(event, history().operation_of(event.node));
+    }
+  }
+
+  void complain(const TraceEvent& event, std::string_view verb, const std::string& actual,
+                std::string expected) {
+    const ClientOperation& operation = history().operation_of(event.node);
+    const bool has_read = operation.read != nullptr && operation.read->received;
+    const std::string action = fmt::format("{} {}", verb, actual);
+    report(event, operation.what.key,
+           {.message = fmt::format("{} {} for {}", client_name(event.node), action,
+                                   to_string(operation.what)),
+            .actual = actual,
+            .expected = std::move(expected),
+            .facts = (has_read ? facts_of_read(*operation.read) : std::vector<Fact>()) +
+                     fact(event, action)});
+  }
+
+  void check_values(const TraceEvent& event, const Read& read) {
+    evaluated();
+    std::vector<std::string> written;
+    for (const Write* write : read.siblings) {
+      if (write->value) written.push_back(*write->value);
+    }
+    if (written == read.values) return;
+    complain(event, "receives", in_quotes(crdt::text_of_set(read.values)), describe(read.siblings));
+  }
+
+  void check_update(const TraceEvent& event, const Write& write) {
+    evaluated();
+    const ClientOperation& operation = history().operation_of(event.node);
+    const Operation& what = operation.what;
+    const bool has_read = operation.read != nullptr && operation.read->received;
+    if (has_read == (what.function == kBlindPut) ||
+        !is_update_of(what, has_read ? operation.read->values : std::vector<std::string>(),
+                      write)) {
+      complain(event, "sends", describe(write), "that change, applied to all siblings of a get");
+    }
+  }
+
+  bool is_update_of(const Operation& what, const std::vector<std::string>& siblings,
+                    const Write& write) {
+    if (inputs().values == Values::kPlain) {
+      return what.function == kDelete ? !write.value : write.value == what.argument;
+    }
+    if (inputs().values == Values::kCrdt) {
+      return write.value && is_crdt_update(siblings, write);
+    }
+    if (!write.value) return what.function == "checkout";
+    crdt::Cart written = crdt::cart_from(*write.value);
+    const crdt::Cart read = crdt::cart_from(crdt::to_text(crdt::united(siblings)));
+    return std::all_of(read.begin(), read.end(), [&](const auto& entry) {
+      return written[entry.first] >= entry.second || entry.first == crdt::last_field(what.key);
+    });
+  }
+
+  // The state has all updates of the siblings, and one that no stored state has had.
+  bool is_crdt_update(const std::vector<std::string>& siblings, const Write& write) {
+    const VersionVector& written = crdt_updates_[write.id] = join_of({*write.value}).seen();
+    const auto has_it = [&](const Write& other) {
+      return other.created && crdt_updates_[other.id].contains(written);
+    };
+    return written.contains(join_of(siblings).seen()) &&
+           std::none_of(write.key->writes.begin(), write.key->writes.end(), has_it);
+  }
+
+  void check_result(const TraceEvent& event, const ClientOperation& operation) {
+    evaluated();
+    const Operation& what = operation.what;
+    if (what.function != kGet && what.function != kRead) {
+      if (operation.write != nullptr && operation.write->acknowledged) return;
+      return complain(event, "reports", "success", "info, as no server has acknowledged a write");
+    }
+    if (operation.read == nullptr || !operation.read->received) {
+      return complain(event, "reports", "success", "fail, as no server has answered the get");
+    }
+    std::vector<std::string> values = operation.read->values;
+    std::sort(values.begin(), values.end());
+    std::optional<std::string> expected;
+    if (inputs().values == Values::kCrdt) {
+      expected = value_of(join_of(operation.read->values), what.key);
+    } else if (!values.empty()) {
+      expected = values.size() == 1 ? values.front() : crdt::text_of_set(values);
+    }
+    const auto actual = response_from(Outcome::kOk, *payload_if<history::Operation>(event)).output;
+    if (actual == expected) return;
+    complain(event, "returns", actual ? in_quotes(*actual) : "nothing",
+             expected ? in_quotes(*expected) : "nothing");
+  }
+
+  std::map<RequestId, VersionVector> crdt_updates_;  // the updates in the state of each write
+};
+
+class ReadProbes final : public EventSink {
+ public:
+  ReadProbes(std::shared_ptr<TrueHistory> history, std::function<void(std::string_view)> reached)
+      : history_(std::move(history)), reached_(std::move(reached)) {}
+
+  EventKinds interests() const override { return TrueHistory::interests(); }
+  bool needs(Topic topic) const override { return TrueHistory::needs(topic); }
+
+  void on_event(const TraceEvent& event) override {
+    history_->follow(event);
+    if (event.kind != EventKind::kReturn || outcome_from(event.value) != Outcome::kOk) return;
+    const ClientOperation& operation = history_->operation_of(event.node);
+    if (operation.write != nullptr || operation.read == nullptr) return;
+    const Read& read = *operation.read;
+    if (history_->missed_write(read) != nullptr) reached_("dynamo.stale_read");
+    if (read.values.size() > 1) reached_("dynamo.siblings_read");
+    const auto had_no_quorum = [&](const Write* write) {
+      return write->returned && write->returned.event < read.sent.event && !write->acknowledged;
+    };
+    if (std::any_of(read.siblings.begin(), read.siblings.end(), had_no_quorum)) reached_("DYN-W3");
+  }
+
+ private:
+  std::shared_ptr<TrueHistory> history_;
+  std::function<void(std::string_view)> reached_;
+};
+
+}  // namespace
+
+std::unique_ptr<EventSink> make_read_probes(std::shared_ptr<TrueHistory> history,
+                                            std::function<void(std::string_view)> reached) {
+  return std::make_unique<ReadProbes>(std::move(history), std::move(reached));
+}
+
+std::unique_ptr<Checker> make_fresh_reads(std::string name, CheckInputs inputs) {
+  return std::make_unique<FreshReads>(std::move(name), std::move(inputs));
+}
+
+std::unique_ptr<Checker> make_monotonic_reads(std::string name, CheckInputs inputs) {
+  return std::make_unique<MonotonicReads>(std::move(name), std::move(inputs));
+}
+
+std::unique_ptr<Checker> make_failed_writes_absent(std::string name, CheckInputs inputs) {
+  return std::make_unique<FailedWritesAbsent>(std::move(name), std::move(inputs));
+}
+
+std::unique_ptr<Checker> make_clients_merge(std::string name, CheckInputs inputs) {
+  return std::make_unique<ClientsMerge>(std::move(name), std::move(inputs));
+}
+
+}  // namespace seedbed::dynamo

@@ -1,0 +1,223 @@
+// The checks of the servers that take part in a request: D1, the quorums, and read repair.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "protocols/dynamo/checks/checks.h"
+#include "sim/check/payload.h"
+#include "sim/check/text.h"
+
+namespace seedbed::dynamo {
+namespace {
+
+class PreferenceLists final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step&) override {
+    if (event.kind != EventKind::kSend) return;
+    if (const auto* fetch = payload_as<wire::Fetch::Request>(event)) {
+      const Read* read = history().find_read(id_from(fetch->id()));
+      if (read == nullptr) return;
+      check_call(event, *read->key, read->quorum, NodeId{fetch->owner()},
+                 asked_[{event.node, {}, fetch->round()}]);
+    } else if (const auto* store = payload_as<wire::Store::Request>(event)) {
+      const Write* write = history().find_write(id_from(store->id()));
+      if (write == nullptr) return;
+      check_call(event, *write->key, write->quorum, NodeId{store->owner()},
+                 asked_[{event.node, write->id, 0}]);
+    }
+  }
+
+  void check_call(const TraceEvent& event, const KeyHistory& key, const wire::Quorum& quorum,
+                  NodeId owner, std::vector<NodeId>& asked) {
+    evaluated();
+    // The request may have begun under any ring that its coordinator has had.
+    const std::vector<Counters>& memberships = history().memberships(event.node);
+    const bool fits = std::any_of(memberships.rbegin(), memberships.rend(), [&](const auto& one) {
+      const std::vector<NodeId> owners =
+          preferred_servers(history().ring(one), key.name, quorum.n());
+      return includes(owners, owner) &&
+             (owner == event.peer || (quorum.sloppy() && !includes(owners, event.peer)));
+    });
+    const bool is_repeated = includes(asked, event.peer);
+    asked.push_back(event.peer);
+    if (fits && !is_repeated) return;
+    const std::string call =
+        fmt::format("asks {} {}", server_name(event.peer),
+                    is_repeated           ? "twice"
+                    : owner == event.peer ? "as an owner"
+                                          : "in place of " + server_name(owner));
+    std::string owners;
+    for (const NodeId server :
+         preferred_servers(history().ring(memberships.back()), key.name, quorum.n())) {
+      owners += " " + server_name(server);
+    }
+    report(event, key.name,
+           {.message = fmt::format("{} {} for a {} request about {}", server_name(event.node), call,
+                                   quorum.sloppy() ? "sloppy" : "strict", in_quotes(key.name)),
+            .actual = call,
+            .expected = "distinct servers, for the owners" + owners,
+            .facts = {fact(event, call)}});
+  }
+
+  // The servers that a coordinator has asked, for a write or for a round of a read.
+  std::map<std::tuple<NodeId, RequestId, uint64_t>, std::vector<NodeId>> asked_;
+};
+
+class WriteQuorum final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step& step) override {
+    const Write* write = step.acknowledged;
+    if (write == nullptr) return;
+    evaluated();
+    const bool owners_only = !write->quorum.sloppy() && !history().ring_has_changed();
+    const size_t copies = owners_only ? write->owner_copies : write->copies;
+    if (copies >= write->quorum.w()) return;
+    const std::string actual =
+        fmt::format("{} durable {}{}", copies, copies == 1 ? "copy" : "copies",
+                    owners_only ? " on owners" : "");
+    report(event, write->key->name,
+           {.message = fmt::format("{} acknowledges {} of {} with {}", server_name(event.node),
+                                   describe(*write), in_quotes(write->key->name), actual),
+            .actual = actual,
+            .expected = fmt::format("W = {}", write->quorum.w()),
+            .facts = facts_of(*write)});
+  }
+};
+
+class ReadQuorum final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step& step) override {
+    if (step.answered != nullptr) check_answer(event, *step.answered);
+    if (event.kind != EventKind::kSend) return;
+    if (const auto* reply = payload_as<wire::Fetch::Response>(event)) check_reply(event, *reply);
+  }
+
+  void check_answer(const TraceEvent& event, const Round& round) {
+    evaluated();
+    const Read& read = *round.read;
+    const bool owners_only = !read.quorum.sloppy() && !history().ring_has_changed();
+    const size_t responders = owners_only ? round.owner_responders : round.responders;
+    if (responders >= read.quorum.r()) return;
+    std::vector<Fact> facts{read.sent.fact("asks for " + in_quotes(read.key->name))};
+    for (const auto& [server, fetch] : round.fetches) {
+      for (const Round::Reply& reply : fetch.replies) {
+        facts.push_back(reply.received.fact(
+            fmt::format("receives {} from {}", describe(reply.versions), server_name(server))));
+      }
+    }
+    const std::string actual =
+        fmt::format("the responses of {} {}{}", responders, owners_only ? "owner" : "server",
+                    responders == 1 ? "" : "s");
+    report(event, read.key->name,
+           {.message = fmt::format("{} answers a get of {} with {}, which covers only {}",
+                                   server_name(event.node), in_quotes(read.key->name),
+                                   describe(round.siblings), actual),
+            .actual = actual,
+            .expected = fmt::format("R = {}", read.quorum.r()),
+            .facts = facts + fact(event, "returns " + describe(round.siblings))});
+  }
+
+  // A reply has all that the disk held when the request was sent, and nothing that is not durable.
+  void check_reply(const TraceEvent& event, const wire::Fetch::Response& reply) {
+    const auto round = history().rounds().find({event.peer, reply.round()});
+    if (round == history().rounds().end() || round->second.read == nullptr) return;
+    const auto fetch = round->second.fetches.find(event.node);
+    if (fetch == round->second.fetches.end()) return;
+    const KeyHistory& key = *round->second.read->key;
+    const Writes versions = history().writes_of(key, reply.versions());
+    const auto complain = [&](const Write& write, std::string_view flaw) {
+      report(event, key.name,
+             {.message = fmt::format("{} responds to a read of {} {} {}", server_name(event.node),
+                                     in_quotes(key.name), flaw, describe(write)),
+              .actual = describe(versions),
+              .expected = describe(TrueHistory::held(key, event.node)) + ", as on its disk",
+              .facts = facts_of(write) + fact(event, "responds with " + describe(versions))});
+    };
+    for (const Write* write : versions) {
+      if (!history().has_held(event.node, *write)) complain(*write, "before its disk has");
+    }
+    for (const Write* write : TrueHistory::held(key, event.node)) {
+      if (key.disks.at(event.node).since.at(write->index).event < fetch->second.sent.event &&
+          history().cover_or_reaped(versions, *write) == nullptr) {
+        complain(*write, "without");
+      }
+    }
+  }
+};
+
+class ReadRepair final : public HistoryCheck {
+ public:
+  using HistoryCheck::HistoryCheck;
+
+ private:
+  void check(const TraceEvent& event, const Step&) override {
+    if (event.kind == EventKind::kCrash || event.kind == EventKind::kOutside) {
+      stopped_[event.node] = event.index;
+    }
+    if (event.kind != EventKind::kEnd) return;
+    // Repairs follow the last response, and are sent one after the other.
+    const Duration allowed = history().cluster().timeout() * (4 + history().cluster().n());
+    for (const auto& [id, round] : history().rounds()) {
+      if (!round.answered) continue;
+      evaluated();
+      if (stopped_[id.first] > round.answered.event || event.time < round.answered.time + allowed) {
+        continue;
+      }
+      for (const auto& [server, fetch] : round.fetches) check_owner(event, round, server, fetch);
+    }
+  }
+
+  void check_owner(const TraceEvent& event, const Round& round, NodeId server,
+                   const Round::Fetch& fetch) {
+    if (!fetch.to_owner || fetch.replies.empty() || includes(round.repaired, server)) return;
+    const Round::Reply& reply = fetch.replies.front();
+    // The coordinator's clock may have timed a slow reply out.
+    if (reply.received.time - fetch.sent.time > history().cluster().timeout() / 2) return;
+    for (const Write* write : round.siblings) {
+      if (history().cover_or_reaped(reply.versions, *write) != nullptr) continue;
+      return report(
+          event, write->key->name,
+          {.message = fmt::format("{} has read that {} lacks {} of {}, and never repairs it",
+                                  server_name(round.answered.node), server_name(server),
+                                  describe(*write), in_quotes(write->key->name)),
+           .actual = "no read repair",
+           .expected = fmt::format("{} is sent to {}", describe(*write), server_name(server)),
+           .facts = {reply.received.fact(fmt::format(
+                         "receives {} from {}", describe(reply.versions), server_name(server))),
+                     round.answered.fact("returns " + describe(round.siblings))}});
+    }
+  }
+
+  std::map<NodeId, EventIndex> stopped_;  // the last time that each node crashed or was lost
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_preference_lists(std::string name, CheckInputs inputs) {
+  return std::make_unique<PreferenceLists>(std::move(name), std::move(inputs));
+}
+
+std::unique_ptr<Checker> make_write_quorum(std::string name, CheckInputs inputs) {
+  return std::make_unique<WriteQuorum>(std::move(name), std::move(inputs));
+}
+
+std::unique_ptr<Checker> make_read_quorum(std::string name, CheckInputs inputs) {
+  return std::make_unique<ReadQuorum>(std::move(name), std::move(inputs));
+}
+
+std::unique_ptr<Checker> make_read_repair(std::string name, CheckInputs inputs) {
+  return std::make_unique<ReadRepair>(std::move(name), std::move(inputs));
+}
+
+}  // namespace seedbed::dynamo

@@ -1,0 +1,41 @@
+// Reaper: removes the tombstones of deleted keys, without relying on clocks or message delays.
+//
+// A deleted value may survive on an owner, in a hint on any server, or in a delayed message. So
+// removal takes two rounds over all servers:
+//
+//   Certify  Each server stores the tombstones as a death certificate, which deletes the old values
+//            that it holds or receives. It responds with a new generation.
+//   Reap     Once all have responded, each server stores their generations as fences, and removes
+//            tombstones and certificate. From now on it rejects versions of earlier generations.
+//
+// Only a key without live siblings is reaped: a tombstone that travelled without its siblings would
+// put their dots into a reader's context. Death certificates are from Demers et al., "Epidemic
+// Algorithms for Replicated Database Maintenance", PODC 1987.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "protocols/dynamo/peers.h"
+#include "protocols/dynamo/replica.h"
+
+namespace seedbed::dynamo {
+
+class Reaper {
+ public:
+  Reaper(Env& env, Replica& replica, Peers& peers) : env_(env), replica_(replica), peers_(peers) {}
+
+  // Blocks. Reaps the deleted keys of which this server is the first owner, and finishes rounds
+  // that have left a certificate here.
+  void reap();
+
+ private:
+  wire::Certify::Request due_tombstones();
+
+  Env& env_;
+  Replica& replica_;
+  Peers& peers_;
+  std::map<std::string, int> certificate_ages_;  // in calls of reap()
+};
+
+}  // namespace seedbed::dynamo
