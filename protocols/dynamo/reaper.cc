@@ -14,29 +14,29 @@ constexpr int kAbandonedAge = 3;
 
 }  // namespace
 
-wire::Certify::Request Reaper::due_tombstones() {
-  wire::Certify::Request request;
+std::vector<wire::Object> Reaper::due_tombstones() {
+  std::vector<wire::Object> due;
   for (const auto& [key, object] : replica_.state().objects) {
     if (is_deleted(object.versions) && replica_.owners(key).front() == env_.self()) {
-      *request.add_tombstones() = object_record(key, {object.versions});
+      due.push_back(object_record(key, {object.versions}));
     }
   }
   std::map<std::string, int> ages;
   for (const auto& [key, tombstones] : replica_.state().certificates) {
     ages[key] = certificate_ages_[key] % kAbandonedAge + 1;
-    if (ages[key] == kAbandonedAge) *request.add_tombstones() = object_record(key, {tombstones});
+    if (ages[key] == kAbandonedAge) due.push_back(object_record(key, {tombstones}));
   }
   certificate_ages_ = std::move(ages);
-  return request;
+  return due;
 }
 
 void Reaper::reap() {
   const std::vector<NodeId>& servers = replica_.cluster().servers;
   const Rules& rules = replica_.rules();
   if (!rules.may_reap(servers.size() - peers_.suspected().size(), servers.size())) return;
-  const wire::Certify::Request certify = due_tombstones();
-  if (certify.tombstones().empty()) return;
-  replica_.await_durable();
+  const std::vector<wire::Object> due = due_tombstones();
+  if (due.empty()) return;
+  const wire::Certify::Request certify = replica_.offer(due);
 
   // A failed call counts as an answer, so that gather() waits for all calls.
   const auto responses =
@@ -45,7 +45,7 @@ void Reaper::reap() {
       });
   wire::Reap::Request request;
   for (const auto& response : *responses) {
-    if (response) *request.add_fences() = response->generation();
+    if (response && response->has_generation()) *request.add_fences() = response->generation();
   }
   if (!rules.may_reap(static_cast<size_t>(request.fences_size()), servers.size())) return;
   *request.mutable_tombstones() = certify.tombstones();

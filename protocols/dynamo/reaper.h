@@ -15,6 +15,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "protocols/dynamo/peers.h"
 #include "protocols/dynamo/replica.h"
@@ -30,7 +31,7 @@ class Reaper {
   void reap();
 
  private:
-  wire::Certify::Request due_tombstones();
+  std::vector<wire::Object> due_tombstones();
 
   Env& env_;
   Replica& replica_;

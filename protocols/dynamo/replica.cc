@@ -130,6 +130,14 @@ wire::Store::Request Replica::offer(const std::string& key, wire::Store::Purpose
   return request;
 }
 
+wire::Certify::Request Replica::offer(const std::vector<wire::Object>& tombstones) {
+  wire::Certify::Request request;
+  request.mutable_tombstones()->Add(tombstones.begin(), tombstones.end());
+  store({{env_.self(), generation()}}, request.mutable_generations());
+  machine_.await();
+  return request;
+}
+
 void Replica::drop(const std::string& key) {
   INVARIANT(!includes(owners(key), env_.self()), "an owner drops {}", value_text(key));
   log_object(kObjectRecord, object_record(key, {}));
@@ -144,28 +152,30 @@ wire::Fetch::Response Replica::on_fetch(const wire::Fetch::Request& request) {
   return response;
 }
 
-bool Replica::accepts(const wire::Store::Request& request) {
-  for (const wire::Counter& source : request.generations()) {
+bool Replica::is_fenced(const WireCounters& generations) {
+  for (const wire::Counter& source : generations) {
     if (rules_.is_fenced(source.value(), counter_of(state().fences, NodeId{source.node()}))) {
       env_.reached("dynamo.fenced");
-      return false;
+      return true;
     }
   }
-  // Two servers with different rings could otherwise hand a key to each other, and both drop it.
-  return request.purpose() != wire::Store::HANDOFF || includes(owners(request.key()), env_.self());
+  return false;
 }
 
 wire::Store::Response Replica::on_store(const wire::Store::Request& request) {
   wire::Store::Response response;
-  if (!accepts(request)) return response;
+  if (is_fenced(request.generations())) return response;
   const std::string& key = request.key();
+  const bool is_owner = includes(owners(key), env_.self());
+  // Two servers with different rings could otherwise hand a key to each other, and both drop it.
+  if (request.purpose() == wire::Store::HANDOFF && !is_owner) return response;
   const Versions received = versions_from(request.versions());
   Object object{
       .versions = rules_.merges(request.purpose()) ? siblings_with(key, received) : received,
       .hints = state().object(key).hints};
   const NodeId owner{request.owner()};
   if (request.purpose() == wire::Store::WRITE && owner != env_.self() &&
-      !includes(object.hints, owner) && !includes(owners(key), env_.self())) {
+      !includes(object.hints, owner) && !is_owner) {
     object.hints.insert(std::upper_bound(object.hints.begin(), object.hints.end(), owner), owner);
     env_.reached("dynamo.hint_stored");
   }
@@ -176,6 +186,8 @@ wire::Store::Response Replica::on_store(const wire::Store::Request& request) {
 }
 
 wire::Certify::Response Replica::on_certify(const wire::Certify::Request& request) {
+  wire::Certify::Response response;
+  if (is_fenced(request.generations())) return response;
   for (const wire::Object& deleted : request.tombstones()) {
     const std::string& key = deleted.key();
     const Versions tombstones = versions_from(deleted.versions());
@@ -190,7 +202,6 @@ wire::Certify::Response Replica::on_certify(const wire::Certify::Request& reques
     }
   }
   ++certifications_;
-  wire::Certify::Response response;
   response.mutable_generation()->set_node(number(env_.self()));
   response.mutable_generation()->set_value(generation());
   machine_.await();

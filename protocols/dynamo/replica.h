@@ -29,8 +29,6 @@ class Replica {
   const Cluster& cluster() const { return cluster_; }
   const Rules& rules() const { return rules_; }
   const State& state() const { return machine_.state(); }
-  // Blocks until state() is durable.
-  void await_durable() { machine_.await(); }
 
   // --- The ring ---
 
@@ -54,6 +52,8 @@ class Replica {
   void create_version(const wire::Put::Request& request, VersionVector context);
   // Blocks. Returns a request with the siblings of `key`, once they are durable.
   wire::Store::Request offer(const std::string& key, wire::Store::Purpose purpose);
+  // Blocks. Returns a request with `tombstones`, once they are durable.
+  wire::Certify::Request offer(const std::vector<wire::Object>& tombstones);
   // Deletes the object `key` after a handoff.
   void drop(const std::string& key);
 
@@ -68,7 +68,7 @@ class Replica {
   // each restart. A fence rejects the versions that were read before a certificate (reaper.h).
   uint64_t generation() const;
   Versions siblings_with(const std::string& key, const Versions& received) const;
-  bool accepts(const wire::Store::Request& request);
+  bool is_fenced(const WireCounters& generations);
   Dot next_dot(const std::string& key);
   void log_object(RecordType type, const wire::Object& record);
   void index(const std::string& key);

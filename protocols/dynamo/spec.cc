@@ -106,10 +106,13 @@ std::optional<Objection> objection_to(const Setup& setup) {
 }
 
 // Any number of servers may be down for a while. One may be lost for good if every quorum can do
-// without it, and if tombstones are kept: their removal needs all servers.
+// without it, if clients have the time to find that out, and if tombstones are kept: their removal
+// needs all servers.
 Tolerance tolerance_of(const Setup& setup) {
   const wire::Options& options = options_in(setup);
-  const bool spares_one = options.reap_ms() == 0 && !options.mixed_quorums() &&
+  const Duration client_timeout = std::chrono::milliseconds(options.timeout_ms()) * kClientTimeouts;
+  const bool spares_one = setup.liveness_bound >= 4 * client_timeout && options.reap_ms() == 0 &&
+                          !options.mixed_quorums() &&
                           std::max(options.r(), options.w()) < options.n();
   return {.servers_down = static_cast<uint32_t>(setup.servers.size()),
           .servers_lost = spares_one ? 1 : 0,
