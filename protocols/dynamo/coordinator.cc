@@ -113,7 +113,7 @@ bool Coordinator::fetch(Read& read, NodeId owner, NodeId server) {
 void Coordinator::repair(const Read& read) {
   const Versions siblings = newest(read.received, replica_.cluster().options.conflicts());
   for (const auto& [owner, digest] : read.digests) {
-    if (digest == digest_of(siblings)) continue;
+    if (!replica_.rules().needs_repair(digest, digest_of(siblings))) continue;
     wire::Store::Request request;
     request.set_purpose(wire::Store::READ_REPAIR);
     request.set_key(read.request.key());

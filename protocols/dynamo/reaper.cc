@@ -43,11 +43,14 @@ void Reaper::reap() {
       calls::gather(env_, "certify", servers, servers.size(), [this, certify](NodeId server) {
         return std::optional(peers_.call<wire::Certify>(server, certify));
       });
-  wire::Reap::Request request;
+  Counters fences;
   for (const auto& response : *responses) {
-    if (response && response->has_generation()) *request.add_fences() = response->generation();
+    if (!response || !response->has_generation()) continue;
+    fences[NodeId{response->generation().node()}] = response->generation().value();
   }
-  if (!rules.may_reap(static_cast<size_t>(request.fences_size()), servers.size())) return;
+  if (!rules.may_reap(fences.size(), servers.size())) return;
+  wire::Reap::Request request;
+  store(fences, request.mutable_fences());
   *request.mutable_tombstones() = certify.tombstones();
   env_.reached("dynamo.tombstone_reaped");
   (void)calls::gather(env_, "reap", servers, servers.size(), [this, request](NodeId server) {

@@ -105,15 +105,28 @@ std::optional<Objection> objection_to(const Setup& setup) {
   return std::nullopt;
 }
 
+// True if an operator may remove servers. A swarm does so unless a dose leaves the fault out.
+bool may_remove_servers(const run::Scenario& scenario) {
+  bool is_left_out = false;
+  for (const run::Dose& dose : scenario.faults().dose()) {
+    if (dose.fault() != "remove_server") continue;
+    if (VALUE_OR_DEFAULT(dose, slots) > 0) return true;
+    is_left_out = true;
+  }
+  return !is_left_out && (scenario.swarm() || scenario.swarm_all());
+}
+
 // Any number of servers may be down for a while. One may be lost for good if every quorum can do
-// without it, if clients have the time to find that out, and if tombstones are kept: their removal
-// needs all servers.
+// without it or replace it, if clients have the time to find that out, and if tombstones are kept:
+// their removal needs all servers.
 Tolerance tolerance_of(const Setup& setup) {
   const wire::Options& options = options_in(setup);
+  const bool has_fallback = !options.strict() && setup.servers.size() > servers_needed(options) &&
+                            !may_remove_servers(scenario_in(setup));
   const Duration client_timeout = std::chrono::milliseconds(options.timeout_ms()) * kClientTimeouts;
-  const bool spares_one = setup.liveness_bound >= 4 * client_timeout && options.reap_ms() == 0 &&
-                          !options.mixed_quorums() &&
-                          std::max(options.r(), options.w()) < options.n();
+  const bool spares_one = (has_fallback || std::max(options.r(), options.w()) < options.n()) &&
+                          !options.mixed_quorums() && options.reap_ms() == 0 &&
+                          setup.liveness_bound >= 4 * client_timeout;
   return {.servers_down = static_cast<uint32_t>(setup.servers.size()),
           .servers_lost = spares_one ? 1 : 0,
           .survives_power_loss = true,

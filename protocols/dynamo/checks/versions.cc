@@ -204,6 +204,7 @@ class DeletedStaysDeleted final : public HistoryCheck {
       for (const Write* reaped : change.reaped) {
         if (reaped->value) report_reaped_value(event, *reaped);
       }
+      check_certificate(event, *change.key);
       if (change.key->reaped_at.empty()) continue;
       for (const auto& [server, holding] : change.key->disks) {
         if (!change.is_reap && server != change.node) continue;
@@ -214,11 +215,31 @@ class DeletedStaysDeleted final : public HistoryCheck {
     }
   }
 
+  // A certificate is a promise that the server will never again hold what it deletes.
+  void check_certificate(const TraceEvent& event, const KeyHistory& key) {
+    for (const Version& certified : history().disk(event.node).certificate(key.name)) {
+      const Write* tombstone = history().find_write(certified.write);
+      for (const Write* write : TrueHistory::held(key, event.node)) {
+        if (tombstone == nullptr || !is_deleted_by(*write, *tombstone)) continue;
+        report(event, key.name,
+               {.message = fmt::format("{} stores {} of {} despite its certificate of {}",
+                                       server_name(event.node), describe(*write),
+                                       in_quotes(key.name), describe(*tombstone)),
+                .actual = "the deleted value",
+                .expected = "no copy of a value whose deletion the server has certified",
+                .facts = facts_of(*tombstone) + fact(event, "stores " + describe(*write))});
+      }
+    }
+  }
+
+  bool is_deleted_by(const Write& write, const Write& tombstone) const {
+    return write.value && tombstone.follows(write) && history().covers(tombstone, write);
+  }
+
   void check_held(const TraceEvent& event, const Write& write, const Moment& since) {
-    if (!write.value) return;
     for (const auto& [index, reaped] : write.key->reaped_at) {
       const Write& tombstone = write.key->writes[index];
-      if (!tombstone.follows(write) || !history().covers(tombstone, write)) continue;
+      if (!is_deleted_by(write, tombstone)) continue;
       const Fact removal = reaped.fact("removes the tombstone of " + describe(tombstone));
       const Fact storing = since.fact("stores " + describe(write));
       const bool came_back = reaped.event < since.event;

@@ -37,6 +37,7 @@ void store(const Counters& counters, WireCounters* messages) {
 
 Counters counters_from(const WireCounters& messages) {
   Counters counters;
+  counters.reserve(messages.size());
   for (const wire::Counter& message : messages) counters[NodeId{message.node()}] = message.value();
   return counters;
 }

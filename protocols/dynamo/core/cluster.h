@@ -8,8 +8,8 @@
 #pragma once
 
 #include <algorithm>
+#include <boost/container/flat_map.hpp>
 #include <cstdint>
-#include <map>
 #include <string_view>
 #include <vector>
 
@@ -22,7 +22,7 @@
 namespace seedbed::dynamo {
 
 // A number that only grows, for each node. An absent node counts as 0.
-using Counters = std::map<NodeId, uint64_t>;
+using Counters = boost::container::flat_map<NodeId, uint64_t>;
 using WireCounters = google::protobuf::RepeatedPtrField<wire::Counter>;
 
 uint64_t counter_of(const Counters& counters, NodeId node);

@@ -22,6 +22,7 @@ enum class Mutant {
   kIgnoresR,
   kAcknowledgesBeforeSync,
   kRepairOverwrites,
+  kRepairSkipsMissingKeys,
   kDropsUndeliveredHint,
   kForgetsHintsAtRestart,
   kReapsAfterGracePeriod,

@@ -52,6 +52,11 @@ wire::Status Rules::status_without_quorum() const {
 
 bool Rules::acknowledges_only_durable() const { return mutant_ != Mutant::kAcknowledgesBeforeSync; }
 
+bool Rules::needs_repair(uint64_t digest, uint64_t newest) const {
+  return digest != newest &&
+         (mutant_ != Mutant::kRepairSkipsMissingKeys || digest != digest_of({}));
+}
+
 bool Rules::merges(wire::Store::Purpose purpose) const {
   return mutant_ != Mutant::kRepairOverwrites || purpose != wire::Store::READ_REPAIR;
 }

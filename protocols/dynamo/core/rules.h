@@ -38,6 +38,8 @@ class Rules {
   // The status of a write with fewer than W acknowledgements. Replicas may hold it (DYN-W3).
   wire::Status status_without_quorum() const;
   bool acknowledges_only_durable() const;
+  // True if a read that found the digest `newest` repairs an owner that responded with `digest`.
+  bool needs_repair(uint64_t digest, uint64_t newest) const;
   // True if received versions are merged with those that the replica holds.
   bool merges(wire::Store::Purpose purpose) const;
 

@@ -1,0 +1,1 @@
+seedbed_test(dynamo DEPENDS seedbed::dynamo)
