@@ -181,7 +181,7 @@ std::vector<CheckSpec> checks() {
                  make_fresh_reads, Evidence::kClients),
       check_spec("MonotonicReads", "with R + W > N, a read has what earlier reads returned",
                  make_monotonic_reads, Evidence::kClients),
-      check_spec("ClientsMerge", "results and updates take in all siblings that the client read",
+      check_spec("ClientsMerge", "a result or an update merges all siblings, and is written once",
                  make_clients_merge, Evidence::kClients),
       check_spec("ReadRepair", "a read repairs the owners that it finds stale", make_read_repair),
       check_spec("Converged", "D2: after the faults, exactly a key's owners hold it, and agree",

@@ -138,10 +138,11 @@ TEST_F(DynamoRuns, StrictQuorumsStoreNoHintsAndReadNothingStale) {
 }
 
 TEST_F(DynamoRuns, TenOfAHundredServersJoinAndTenLeave) {
-  const RunResult result = runner.run(load("hundred_nodes"), 2);
+  const RunResult result = runner.run(load("hundred_nodes", {"workload.kind=key_value"}), 2);
   EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
   EXPECT_EQ(count_of(result, "dynamo.joined"), 10u);
   EXPECT_EQ(count_of(result, "dynamo.left"), 10u);
+  EXPECT_GT(count_of(result, "dynamo.tombstone_reaped"), 0u);
 }
 
 TEST_F(DynamoRuns, AntiEntropyRefillsAWipedDisk) {

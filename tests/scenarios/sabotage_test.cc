@@ -59,6 +59,7 @@ TEST_P(SabotagedScenario, NoticesWhatLosesPromises) {
 INSTANTIATE_TEST_SUITE_P(
     All, SabotagedScenario,
     ::testing::Values(Mixed{"crdt_counter", "crdt/swarm"}, Mixed{"crdt", "crdt/swarm_objects"},
+                      Mixed{"dynamo", "dynamo/everything"},
                       Mixed{"isolation", "isolation/everything"},
                       Mixed{"outbox", "outbox/everything"},
                       Mixed{"primary_backup", "primary_backup/everything"},

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "protocols/crdt/core/carts.h"
 #include "protocols/crdt/core/objects.h"
@@ -158,6 +159,7 @@ class ClientsMerge final : public HistoryCheck {
  private:
   void check(const TraceEvent& event, const Step& step) override {
     if (step.received != nullptr) check_values(event, *step.received);
+    if (event.kind == EventKind::kInvoke) last_writes_.erase(event.node);
     if (step.sent_write != nullptr) check_update(event, *step.sent_write);
     if (event.kind == EventKind::kReturn && outcome_from(event.value) == Outcome::kOk) {
       check_result(event, history().operation_of(event.node));
@@ -192,6 +194,10 @@ class ClientsMerge final : public HistoryCheck {
     evaluated();
     const ClientOperation& operation = history().operation_of(event.node);
     const Operation& what = operation.what;
+    const Write* earlier = std::exchange(last_writes_[event.node], &write);
+    if (earlier != nullptr && earlier->created) {
+      return complain(event, "sends", "a second put", "only " + describe(*earlier));
+    }
     const bool has_read = operation.read != nullptr && operation.read->received;
     if (has_read == (what.function == kBlindPut) ||
         !is_update_of(what, has_read ? operation.read->values : std::vector<std::string>(),
@@ -250,6 +256,7 @@ class ClientsMerge final : public HistoryCheck {
              expected ? in_quotes(*expected) : "nothing");
   }
 
+  std::map<NodeId, const Write*> last_writes_;       // of each client's current operation
   std::map<RequestId, VersionVector> crdt_updates_;  // the updates in the state of each write
 };
 
