@@ -9,8 +9,7 @@
 //            tombstones and certificate. From now on it rejects versions of earlier generations.
 //
 // Only a key without live siblings is reaped: a tombstone that travelled without its siblings would
-// put their dots into a reader's context. Death certificates are from Demers et al., "Epidemic
-// Algorithms for Replicated Database Maintenance", PODC 1987.
+// put their dots into a reader's context.
 #pragma once
 
 #include <map>
