@@ -10,6 +10,7 @@
 #include "protocols/migration/spec.h"
 #include "protocols/primary_backup/spec.h"
 #include "protocols/raft/spec.h"
+#include "tests/regressions/repository.h"
 #include "tests/storm.h"
 
 namespace seedbed::migration {
@@ -111,6 +112,13 @@ TEST_F(MigrationTest, ATargetThatNeverAnswersIsReportedAsAStall) {
   const RunResult result = runner.run(scenario, 1);
   EXPECT_EQ(result.verdict, Verdict::kLiveness);
   EXPECT_EQ(result.reason_check, "Completes");
+}
+
+// One client reaches only followers of the target. They answer its reads, but none of its writes.
+TEST_F(MigrationTest, AClientThatCannotReachTheLeaderShowsTheWeakness) {
+  const std::string path = repository() + "/scenarios/migration/unreachable_leader.textproto";
+  const Scenario scenario = parse_scenario(read_whole(path), "unreachable_leader", path, protocols);
+  EXPECT_EQ(runner.run(scenario, 7'000'313).verdict, Verdict::kExpectedWeakness);
 }
 
 TEST_F(MigrationTest, TheChecksOfEachStoreAreOn) {

@@ -11,6 +11,7 @@
 #include "protocols/parts/mover/coordinator.h"
 #include "protocols/parts/mover/words.h"
 #include "sim/core/component_event.h"
+#include "sim/core/limits.h"
 
 namespace seedbed::mover {
 namespace {
@@ -29,7 +30,8 @@ class UnreachableLeader final : public LedgerCheck {
         .with(EventKind::kProbe)
         .with(EventKind::kReached)
         .with(EventKind::kCrash)
-        .with(EventKind::kOutside);
+        .with(EventKind::kOutside)
+        .with(EventKind::kEnd);
   }
   bool needs(Topic /*topic*/) const override { return true; }
 
@@ -39,6 +41,9 @@ class UnreachableLeader final : public LedgerCheck {
     // A leader that is cut off from its own group steps down, and is forgotten below.
     if (event.kind == EventKind::kOutside && event.name == "cut off") {
       cut_off_[event.node] = fact(event, "has lost links to other servers for good");
+    }
+    if (event.kind == EventKind::kEnd && event.value == static_cast<uint64_t>(RunEnd::kTimeLimit)) {
+      timed_out_ = event.index;
     }
     if (event.kind == EventKind::kCrash) {
       std::erase_if(leaders_, [&](const auto& leader) { return leader.second == event.node; });
@@ -58,6 +63,13 @@ class UnreachableLeader final : public LedgerCheck {
     inner_->finish();
     CheckResult found = inner_->result();
     evaluated(found.evaluated);
+    // A follower may have answered one read of a client whose writes never get through.
+    if (found.status == CheckStatus::kPass && stall_ == Stall::kOfClients &&
+        timed_out_ != kNoEvent && unreachable_leader() != nullptr) {
+      found.status = CheckStatus::kLiveness;
+      found.message = "the clients had not finished when the time was over";
+      found.event = timed_out_;
+    }
     if (found.status == CheckStatus::kPass) return;
     const Leader* leader =
         found.status != CheckStatus::kInconclusive ? unreachable_leader() : nullptr;
@@ -98,6 +110,7 @@ class UnreachableLeader final : public LedgerCheck {
   EventKinds wanted_;  // by `inner_`
   Leads leads_;
   Stall stall_;
+  EventIndex timed_out_ = kNoEvent;  // the end of a run that was cut off
   std::set<Leader> leaders_;
   std::map<NodeId, Fact> cut_off_;
 };
