@@ -13,15 +13,17 @@
 #include "protocols/raft/spec.h"
 #include "protocols/saga/spec.h"
 #include "protocols/sharding/spec.h"
+#include "protocols/spanner/spec.h"
 #include "protocols/two_phase_commit/spec.h"
 
 namespace seedbed {
 
 std::vector<ProtocolSpec> all_protocols() {
-  return {calvin::spec(),   choreography::spec(),    crdt::spec(),      crdt_counter::spec(),
-          dynamo::spec(),   isolation::spec(),       maelstrom::spec(), migration::spec(),
-          outbox::spec(),   primary_backup::spec(),  raft::spec(),      saga::spec(),
-          sharding::spec(), two_phase_commit::spec()};
+  return {calvin::spec(),         choreography::spec(), crdt::spec(),
+          crdt_counter::spec(),   dynamo::spec(),       isolation::spec(),
+          maelstrom::spec(),      migration::spec(),    outbox::spec(),
+          primary_backup::spec(), raft::spec(),         saga::spec(),
+          sharding::spec(),       spanner::spec(),      two_phase_commit::spec()};
 }
 
 }  // namespace seedbed

@@ -187,6 +187,7 @@ Findings check_pure_cores(const std::vector<SourceFile>& tree) {
     for (const SourceFile* implementation : implementations[file.path]) add(*implementation);
     for (const Include& include : includes(code_only(file.text))) {
       if (!include.quoted || include.name.starts_with("sim/core/")) continue;
+      if (include.name == "sim/world/wall_time.h") continue;  // types only, without a clock
       const bool schema = include.name.ends_with(".pb.h");
       if (schema && include.name.starts_with(protocol_folder(file.path))) continue;
       if (schema || !include.name.starts_with("protocols/")) {

@@ -93,9 +93,9 @@ class LeasedGroup {
   }
 
   // Blocks. Stops serving, releases the lease, and hands the Raft leadership to `successor`, which
-  // then acquires the next lease without waiting. `highest` is at or above every timestamp that this
-  // replica has served. `before_release` may block. If the transfer fails, this replica acquires a
-  // new lease.
+  // then acquires the next lease without waiting. `highest` is at or above every timestamp that
+  // this replica has served. `before_release` may block. If the transfer fails, this replica
+  // acquires a new lease.
   void transfer(NodeId successor, mvcc::Timestamp highest,
                 const std::function<void()>& before_release = {}) {
     if (!holds_lease() || is_transferring_) return;
@@ -135,9 +135,7 @@ class LeasedGroup {
       machine_.await_leadership();
       const std::optional<Lease> change = next_lease();
       const bool holds = change && machine_.execute(entry_of(*change)) && holds_lease();
-      if (!holds) env_.sleep(kPollInterval);
-      const NodeTime due = env_.now() + options_.rules.duration() / kExtensionsPerLease;
-      while (holds && holds_lease() && env_.now() < due) lost_.wait_for(due - env_.now());
+      lost_.wait_for(holds ? options_.rules.duration() / kExtensionsPerLease : kPollInterval);
     }
   }
 

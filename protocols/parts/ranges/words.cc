@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <optional>
 
 #include "protocols/parts/ranges/layout.h"
+#include "sim/core/stored_values.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::ranges {
@@ -22,6 +24,9 @@ std::string value_in_words(const mvcc::Value& value) {
   // Appends differ at their ends.
   constexpr size_t kTail = 30;
   if (!value) return "no value";
+  // Eight bytes that are no plain text are a number.
+  const std::optional<int64_t> amount = decode_number(*value);
+  if (amount && in_quotes(*value).size() > value->size() + 2) return std::to_string(*amount);
   if (value->size() <= kTail) return in_quotes(*value);
   return "..." + in_quotes(std::string_view(*value).substr(value->size() - kTail));
 }

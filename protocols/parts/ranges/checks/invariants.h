@@ -12,8 +12,8 @@ namespace seedbed::ranges {
 // versions. That includes the versions that are committed after the read.
 std::unique_ptr<Checker> make_snapshot_reads(LedgerPtr ledger);
 
-// DisjointLeases: a replica serves only while its lease is the latest one, and only timestamps below
-// its expiration. The next lease starts above all of them.
+// DisjointLeases: a replica serves only while its lease is the latest one, and only timestamps
+// below its expiration. The next lease starts above all of them.
 std::unique_ptr<Checker> make_disjoint_leases(LedgerPtr ledger);
 
 // ExternalConsistency: a transaction that begins after a writing one was acknowledged has a later

@@ -1,0 +1,1 @@
+seedbed_test(spanner DEPENDS seedbed::spanner SLOW ScenarioTest.*)
