@@ -44,8 +44,10 @@ class ExternalConsistency final : public LedgerCheck {
     });
     if (end == writers.begin()) return nullptr;
     const Writer& highest = *std::prev(end);
-    const bool is_in_order = later.written.empty() ? highest.timestamp <= later.timestamp
-                                                   : highest.timestamp < later.timestamp;
+    // Without commit wait, a writer may also commit at the timestamp of a version that it read.
+    const bool may_tie = later.written.empty() || later.is_ordered_by_key;
+    const bool is_in_order =
+        may_tie ? highest.timestamp <= later.timestamp : highest.timestamp < later.timestamp;
     return is_in_order ? nullptr : &highest;
   }
 
