@@ -10,4 +10,4 @@ seedbed_library(registry
   DEPENDS seedbed::run seedbed::calvin seedbed::choreography seedbed::crdt seedbed::crdt_counter
           seedbed::dynamo seedbed::isolation seedbed::outbox seedbed::primary_backup seedbed::raft
           seedbed::saga seedbed::two_phase_commit seedbed::maelstrom
-          seedbed::migration seedbed::sharding seedbed::spanner)
+          seedbed::cockroach seedbed::migration seedbed::sharding seedbed::spanner)

@@ -2,6 +2,7 @@
 
 #include "protocols/calvin/spec.h"
 #include "protocols/choreography/spec.h"
+#include "protocols/cockroach/spec.h"
 #include "protocols/crdt/spec.h"
 #include "protocols/crdt_counter/spec.h"
 #include "protocols/dynamo/spec.h"
@@ -19,11 +20,11 @@
 namespace seedbed {
 
 std::vector<ProtocolSpec> all_protocols() {
-  return {calvin::spec(),         choreography::spec(), crdt::spec(),
-          crdt_counter::spec(),   dynamo::spec(),       isolation::spec(),
-          maelstrom::spec(),      migration::spec(),    outbox::spec(),
-          primary_backup::spec(), raft::spec(),         saga::spec(),
-          sharding::spec(),       spanner::spec(),      two_phase_commit::spec()};
+  return {
+      calvin::spec(),       choreography::spec(), cockroach::spec(),      crdt::spec(),
+      crdt_counter::spec(), dynamo::spec(),       isolation::spec(),      maelstrom::spec(),
+      migration::spec(),    outbox::spec(),       primary_backup::spec(), raft::spec(),
+      saga::spec(),         sharding::spec(),     spanner::spec(),        two_phase_commit::spec()};
 }
 
 }  // namespace seedbed

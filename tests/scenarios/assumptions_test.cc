@@ -61,10 +61,10 @@ TEST_P(Assumptions, ExcuseWhateverRestsOnThem) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Assumptions,
-                         ::testing::Values("crdt/counter", "crdt/escrow", "dynamo/crashes",
-                                           "isolation/registers", "outbox/crashes",
-                                           "primary_backup/failover", "saga/crashes",
-                                           "sharding/crashes", "migration/crashes",
+                         ::testing::Values("crdt/counter", "crdt/escrow", "cockroach/crashes",
+                                           "dynamo/crashes", "isolation/registers",
+                                           "outbox/crashes", "primary_backup/failover",
+                                           "saga/crashes", "sharding/crashes", "migration/crashes",
                                            "two_phase_commit/crashes"),
                          [](const auto& info) {
                            std::string name = info.param;

@@ -105,10 +105,10 @@ INSTANTIATE_TEST_SUITE_P(EveryProtocol, RecordedOptions,
                          ::testing::Values("raft/everything", "calvin/everything",
                                            "saga/everything", "choreography/everything",
                                            "crdt/everything", "crdt/everything_escrow",
-                                           "dynamo/everything", "isolation/everything",
-                                           "outbox/everything", "primary_backup/everything",
-                                           "sharding/everything", "migration/everything",
-                                           "two_phase_commit/everything"),
+                                           "cockroach/everything", "dynamo/everything",
+                                           "isolation/everything", "outbox/everything",
+                                           "primary_backup/everything", "sharding/everything",
+                                           "migration/everything", "two_phase_commit/everything"),
                          [](const auto& info) {
                            std::string name = info.param;
                            return name.replace(name.find('/'), 1, "_");

@@ -9,6 +9,7 @@ std::vector<ProtocolSummary> protocols_other_than(std::span<const ProtocolSpec> 
   std::vector<ProtocolSummary> others{
       {"calvin", "deterministic transactions, ordered before they run"},
       {"choreography", "orders across four services, driven by events"},
+      {"cockroach", "serializable transactions on hybrid logical clocks"},
       {"crdt", "sets, maps, registers and counters that merge (CRDT)"},
       {"crdt_counter", "replicated counters that merge without conflicts (CRDT)"},
       {"dynamo", "leaderless key-value store: sloppy quorums and siblings"},

@@ -1,0 +1,25 @@
+// The invariants of cockroach beyond those of its ranges (protocols/parts/ranges/checks). The
+// ledger's interpreter must be a TxnView.
+#pragma once
+
+#include <memory>
+
+#include "protocols/parts/ranges/checks/ledger.h"
+
+namespace seedbed::cockroach {
+
+// CommitCondition: a transaction is acknowledged or committed only if all its writes have intents
+// at or below its timestamp. From then on it cannot abort, and its timestamp cannot change.
+std::unique_ptr<Checker> make_commit_condition(ranges::LedgerPtr ledger);
+
+// AbortStands: a transaction that was reported as aborted never commits.
+std::unique_ptr<Checker> make_abort_stands(ranges::LedgerPtr ledger);
+
+// ClosedTimestamp: a range's closed timestamp never falls, and no intent is laid at or below it.
+std::unique_ptr<Checker> make_closed_timestamp(ranges::LedgerPtr ledger);
+
+// RecordsEnd: once the faults are over, no record stays PENDING or STAGING, and unchanged, for
+// longer than `bound`. So an implicit commit becomes explicit.
+std::unique_ptr<Checker> make_records_end(ranges::LedgerPtr ledger, Duration bound);
+
+}  // namespace seedbed::cockroach

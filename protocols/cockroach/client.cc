@@ -1,0 +1,139 @@
+#include "protocols/cockroach/client.h"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "protocols/cockroach/cockroach.pb.h"
+#include "protocols/parts/ranges/convert.h"
+#include "sim/workload/transactional_client.h"
+
+namespace seedbed::cockroach {
+namespace {
+
+constexpr Site kGateway("cockroach.client.gateway", ChoiceClass::kAmbient);
+constexpr Duration kGatewayTimeout = 150ms;
+constexpr Duration kPauseAfterRefusal = 10ms;
+constexpr int kMaxSilentAttempts = 2;  // in a row, before the gateway is given up
+constexpr Duration kSuspicion = 1s;    // for so long a silent gateway is avoided
+
+class GatewayTransaction final : public Transaction {
+ public:
+  GatewayTransaction(Env& env, const wire::TxnId& id, NodeTime deadline)
+      : env_(env), deadline_(deadline) {
+    *next_.mutable_txn() = id;
+  }
+
+  Result<std::vector<Value>> read(const std::vector<std::string>& keys,
+                                  Intent /*intent*/) override {
+    std::set<std::string> unwritten;
+    for (const std::string& key : keys) {
+      if (!written_.contains(key) && unwritten.insert(key).second) next_.add_reads(key);
+    }
+    std::map<std::string, Value> found;
+    if (!unwritten.empty()) {
+      const wire::Statement::Response answer = execute();
+      if (answer.outcome() != wire::Statement::DONE) return Error::kUnavailable;
+      for (const auto& row : answer.rows()) found[row.key()] = ranges::value_of(row);
+    }
+    std::vector<Value> values;
+    values.reserve(keys.size());
+    for (const std::string& key : keys) {
+      values.push_back(unwritten.contains(key) ? found[key] : written_[key]);
+    }
+    return values;
+  }
+
+  void write(std::string key, Value value) override {
+    ranges::to_wire(key, value, next_.add_writes());
+    written_.insert_or_assign(std::move(key), std::move(value));
+  }
+
+  Commit commit() override {
+    next_.set_commit(true);
+    const wire::Statement::Outcome outcome = execute().outcome();
+    if (outcome == wire::Statement::COMMITTED) return Commit::kDone;
+    return outcome == wire::Statement::ABORTED ? Commit::kAborted : Commit::kUnknown;
+  }
+
+ private:
+  // Blocks. Sends the next statement until it has ended. The outcome is RUNNING if it has not.
+  wire::Statement::Response execute() {
+    next_.set_number(next_.number() + 1);
+    const wire::Statement::Request request = next_;
+    next_.clear_writes();
+    next_.clear_reads();
+    const NodeId gateway{request.txn().gateway()};
+    for (int silent = 0; silent < kMaxSilentAttempts && env_.now() < deadline_;) {
+      auto answer = env_.call<wire::Statement>(gateway, request, kGatewayTimeout);
+      if (answer && answer->outcome() != wire::Statement::RUNNING) return *std::move(answer);
+      silent = answer ? 0 : silent + 1;
+    }
+    return {};
+  }
+
+  Env& env_;
+  NodeTime deadline_;
+  wire::Statement::Request next_;
+  std::map<std::string, Value> written_;
+};
+
+class GatewayClient final : public TransactionalClient {
+ public:
+  GatewayClient(Env& env, const ClientOptions& options, bool follower_reads)
+      : TransactionalClient(env, {.marks = options.idempotency_keys}), gateways_(options.gateways) {
+    request_.set_follower_read(follower_reads);
+  }
+
+ private:
+  std::unique_ptr<Transaction> begin(NodeTime deadline) override {
+    while (env().now() < deadline) {
+      const NodeId gateway = pick_gateway();
+      const auto answer = env().call<wire::Begin>(gateway, request_, kGatewayTimeout);
+      if (answer) return std::make_unique<GatewayTransaction>(env(), answer->txn(), deadline);
+      suspected_until_[gateway] = env().now() + kSuspicion;
+      if (answer.error() == Error::kUnavailable) env().sleep(kPauseAfterRefusal);
+    }
+    return nullptr;
+  }
+
+  NodeId pick_gateway() {
+    std::erase_if(suspected_until_,
+                  [now = env().now()](const auto& entry) { return entry.second <= now; });
+    if (suspected_until_.size() == gateways_.size()) suspected_until_.clear();
+    std::vector<NodeId> healthy = gateways_;
+    std::erase_if(healthy, [this](NodeId gateway) { return suspected_until_.contains(gateway); });
+    return healthy[env().random(kGateway, healthy.size())];
+  }
+
+  std::vector<NodeId> gateways_;
+  wire::Begin::Request request_;
+  std::map<NodeId, NodeTime> suspected_until_;
+};
+
+class FollowerReadClient final : public Client {
+ public:
+  FollowerReadClient(Env& env, const ClientOptions& options)
+      : present_(env, options, /*follower_reads=*/false),
+        past_(env, options, /*follower_reads=*/true) {}
+
+  Response attempt(const Operation& what, uint64_t operation) override {
+    return (changes_something(what) ? present_ : past_).attempt(what, operation);
+  }
+  bool retries_are_safe() const override { return present_.retries_are_safe(); }
+
+ private:
+  GatewayClient present_;
+  GatewayClient past_;
+};
+
+}  // namespace
+
+std::unique_ptr<Client> make_client(Env& env, const ClientOptions& options) {
+  if (options.follower_reads) return std::make_unique<FollowerReadClient>(env, options);
+  return std::make_unique<GatewayClient>(env, options, /*follower_reads=*/false);
+}
+
+}  // namespace seedbed::cockroach

@@ -1,0 +1,123 @@
+#include "protocols/cockroach/server/gateway.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocols/cockroach/server/txn_id.h"
+#include "protocols/parts/ranges/convert.h"
+
+namespace seedbed::cockroach {
+namespace {
+
+using wire::Statement;
+
+constexpr Duration kStatementTimeout = 1s;
+// A client hears after this time that its statement is still running.
+constexpr Duration kLongestSilence = 100ms;
+// A transaction whose client is silent for so long is rolled back and forgotten.
+constexpr Duration kIdleTimeout = 500ms;
+
+constexpr Site kHighPriority("cockroach.high_priority", ChoiceClass::kAmbient);
+
+Statement::Outcome wire_outcome(TxnOutcome outcome) {
+  if (outcome == TxnOutcome::kCommitted) return Statement::COMMITTED;
+  return outcome == TxnOutcome::kAborted ? Statement::ABORTED : Statement::AMBIGUOUS;
+}
+
+}  // namespace
+
+void Gateway::run() {
+  Env& env = node_.env;
+  env.serve<wire::Begin>([this](NodeId, const auto& request) { return begin(request); });
+  env.serve<Statement>([this](NodeId, const auto& request) { return handle(request); });
+  for (;;) {
+    env.sleep(kIdleTimeout / 2);
+    std::erase_if(sessions_, [now = env.now()](const auto& entry) {
+      Session& session = *entry.second;
+      if (session.is_running() || now < session.last_used + kIdleTimeout) return false;
+      session.txn->rollback();
+      return true;
+    });
+  }
+}
+
+wire::Begin::Response Gateway::begin(const wire::Begin::Request& request) {
+  Env& env = node_.env;
+  const TxnId id{
+      .gateway = env.self(), .incarnation = number(env.incarnation()), .sequence = ++begun_};
+  TxnKind kind = TxnKind::kNormal;
+  if (request.follower_read()) {
+    kind = TxnKind::kFollowerRead;
+  } else if (env.random(kHighPriority, 100) < node_.settings.high_priority_percent) {
+    kind = TxnKind::kHighPriority;
+  }
+  const auto txn = std::make_shared<TxnCoordinator>(node_, id, kind);
+  sessions_[id] = std::make_shared<Session>(env.scheduler(), txn);
+  sessions_[id]->last_used = env.now();
+
+  wire::Begin::Response response;
+  to_wire(id, response.mutable_txn());
+  response.set_follower_read(request.follower_read());
+  ranges::to_wire(txn->timestamp(), response.mutable_timestamp());
+  ranges::to_wire(txn->uncertainty_limit(), response.mutable_uncertainty_limit());
+  return response;
+}
+
+Statement::Response Gateway::handle(const Statement::Request& request) {
+  Env& env = node_.env;
+  Statement::Response response;
+  *response.mutable_txn() = request.txn();
+  const auto found = sessions_.find(from_wire(request.txn()));
+  if (found == sessions_.end()) {
+    // An earlier copy of the request may have been executed before the session was lost.
+    response.set_outcome(Statement::AMBIGUOUS);
+    return response;
+  }
+  const std::shared_ptr<Session> session = found->second;
+  session->last_used = env.now();
+  if (request.number() == session->statement + 1 && !session->is_running()) {
+    ++session->statement;
+    session->answer.reset();
+    env.spawn("statement", [this, session, request] {
+      session->answer = execute(*session->txn, request);
+      session->last_used = node_.env.now();
+      session->answered.notify_all();
+    });
+  }
+  if (session->is_running()) session->answered.wait_for(kLongestSilence);
+  const std::optional<Statement::Response>& answer = session->answer;
+  return answer && request.number() == session->statement ? *answer : response;
+}
+
+Statement::Response Gateway::execute(TxnCoordinator& txn, const Statement::Request& request) {
+  INVARIANT(txn.is_open(), "a client has sent a statement after the end of its transaction");
+  const NodeTime deadline = node_.env.now() + kStatementTimeout;
+  TxnCoordinator::Rows writes;
+  for (const auto& row : request.writes()) {
+    writes[ranges::stored_key(row.key())] = ranges::value_of(row);
+  }
+  std::vector<std::string> keys;
+  for (const std::string& key : request.reads()) keys.push_back(ranges::stored_key(key));
+
+  Statement::Response response;
+  *response.mutable_txn() = request.txn();
+  response.set_outcome(Statement::ABORTED);
+  if (request.commit()) {
+    response.set_outcome(wire_outcome(txn.commit(writes, deadline)));
+  } else if (txn.write(writes, deadline)) {
+    if (const std::optional<TxnCoordinator::Rows> rows = txn.read(keys, deadline)) {
+      response.set_outcome(Statement::DONE);
+      for (const auto& [key, value] : *rows) {
+        ranges::to_wire(std::string(ranges::client_key(key)), value, response.add_rows());
+      }
+    }
+  }
+  if (response.outcome() == Statement::ABORTED) {
+    response.set_error(static_cast<uint32_t>(txn.error()));
+  }
+  ranges::to_wire(txn.timestamp(), response.mutable_timestamp());
+  return response;
+}
+
+}  // namespace seedbed::cockroach

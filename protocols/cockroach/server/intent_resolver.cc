@@ -1,0 +1,57 @@
+#include "protocols/cockroach/server/intent_resolver.h"
+
+#include <utility>
+
+namespace seedbed::cockroach {
+namespace {
+
+constexpr Duration kBackgroundTimeout = 1s;
+
+constexpr Site kSlowRecovery("cockroach.slow_recovery", ChoiceClass::kFault);
+
+}  // namespace
+
+BatchResponse push_transaction(Node& node, const TxnMeta& pusher, PushTxn push, NodeTime deadline) {
+  const Header header{.txn = pusher};
+  // Nobody waits for a transaction that has written nothing.
+  if (!pusher.anchor.empty()) {
+    BatchResponse own = node.sender.send({header, {QueryTxn{pusher.anchor}}}, deadline);
+    if (own.is_finalized()) return {.error = KvError::kTransactionAborted};
+    push.dependents = std::move(own.dependents);
+  }
+  return node.sender.send({header, {std::move(push)}}, deadline);
+}
+
+void recover_transaction(Node& node, const TxnRecord& staging) {
+  const NodeTime deadline = node.env.now() + kBackgroundTimeout;
+  Batch queries{.header = {.txn = staging.txn}, .requests = {}};
+  for (const SequencedWrite& write : staging.in_flight_writes) {
+    queries.requests.emplace_back(QueryIntent{.key = write.key, .sequence = write.sequence});
+  }
+  const BatchResponse found = node.sender.send(queries, deadline);
+  const bool is_prevented =
+      found.error == KvError::kIntentMissing || found.write_timestamp > staging.txn.write_timestamp;
+  if (!is_prevented && !found.ok()) return;
+  if (node.env.buggify(kSlowRecovery)) node.env.sleep(kQueueInterval);
+  // An intent is also missing once it has been resolved. But then the record is finalized already.
+  const RecoverTxn recover{.key = staging.txn.anchor, .implicitly_committed = !is_prevented};
+  if (!node.sender.send({queries.header, {recover}}, deadline).ok()) return;
+  if (is_prevented) {
+    node.env.reached("cockroach.recovery_prevented_write");
+  } else {
+    node.env.reached("cockroach.recovery_committed");
+  }
+}
+
+bool resolve_intents(Node& node, const TxnRecord& finalized, const std::vector<std::string>& keys) {
+  Batch batch{.header = {.txn = finalized.txn}, .requests = {}};
+  for (const std::string& key : keys) {
+    batch.requests.emplace_back(ResolveIntent{.key = key,
+                                              .txn = finalized.txn.id,
+                                              .status = finalized.status,
+                                              .timestamp = finalized.txn.write_timestamp});
+  }
+  return node.sender.send(batch, node.env.now() + kBackgroundTimeout).ok();
+}
+
+}  // namespace seedbed::cockroach

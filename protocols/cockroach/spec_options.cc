@@ -1,0 +1,159 @@
+#include "protocols/cockroach/spec_options.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+#include "protocols/parts/ranges/spec_ranges.h"
+#include "sim/fault/catalogue.h"
+#include "sim/run/defaults.h"
+
+namespace seedbed::cockroach {
+namespace {
+
+using std::chrono::milliseconds;
+
+// How far the scenario's clocks can be apart without a fault: their offsets at the start, and what
+// two of them drift in opposite directions during the longest possible run.
+milliseconds clock_spread(const Setup& setup) {
+  if (setup.scenario == nullptr) return 0ms;
+  const run::Scenario& scenario = *setup.scenario;
+  const run::Limits& limits = scenario.limits();
+  constexpr int64_t kGraceMs = 1000;  // that a run gets beyond its limits
+  const int64_t run_ms = int64_t{VALUE_OR_DEFAULT(scenario.faults(), end_ms)} +
+                         std::max(VALUE_OR_DEFAULT(limits, progress_ms), limits.finish_ms()) +
+                         VALUE_OR_DEFAULT(limits, settle_ms) + kGraceMs;
+  const Duration drift(2 * run_ms * scenario.clocks().max_drift_ppm());  // ms * ppm = ns
+  return milliseconds(scenario.clocks().max_offset_ms()) + std::chrono::ceil<milliseconds>(drift);
+}
+
+milliseconds max_offset(const Setup& setup) {
+  const wire::Options& options = options_of(setup);
+  return options.has_max_offset_ms() ? milliseconds(options.max_offset_ms()) : clock_spread(setup);
+}
+
+// How many faults may set a wall clock wrong at the same time.
+int64_t clock_fault_slots(const Setup& setup) {
+  if (setup.scenario == nullptr) return 0;
+  int64_t slots = 0;
+  for (const run::Dose& dose : setup.scenario->faults().dose()) {
+    const FaultInfo* fault = find_fault(dose.fault());
+    if (fault != nullptr &&
+        (fault->cost == Cost::kClockError || fault->cost == Cost::kClockStands)) {
+      slots += VALUE_OR_DEFAULT(dose, slots);
+    }
+  }
+  return slots;
+}
+
+}  // namespace
+
+const wire::Options& default_options() {
+  static const wire::Options kDefaults = [] {
+    wire::Options options;
+    options.set_ranges(3);
+    options.set_replicas(3);
+    options.set_lease_ms(400);
+    options.set_heartbeat_ms(60);
+    options.set_pipelined_writes(true);
+    options.set_parallel_commits(true);
+    options.set_closed_lag_ms(500);
+    options.set_gc_ttl_ms(2000);
+    options.set_transfer_interval_ms(500);
+    options.set_split_after_ms(1000);
+    options.set_idempotency_keys(true);
+    options.set_snapshot_entries(200);
+    return options;
+  }();
+  return kDefaults;
+}
+
+std::vector<OptionSpec> option_specs() {
+  constexpr int64_t kHourMs = 3'600'000;
+  return {
+      {"ranges", "ranges at the start", 1, ranges::Layout::kMaxFirstRanges},
+      {"replicas", "servers in each range's Raft group", 1, 9},
+      {"max_offset_ms", "the maximum clock offset, in ms; unset: as the scenario's clocks need", 0,
+       kHourMs},
+      {"lease_ms", "how long a lease lasts before its stasis period, in ms", 50, kHourMs},
+      {"heartbeat_ms", "between a transaction's heartbeats, in ms; it expires after five", 5,
+       kHourMs},
+      {"pipelined_writes", "a write is acknowledged before it is replicated, and proven later"},
+      {"parallel_commits", "a commit stages its record in parallel with its last writes"},
+      {"follower_reads", "read-only transactions read in the past, on the nearest replica"},
+      {"closed_lag_ms", "how far the closed timestamp trails the clock, in ms", 0, kHourMs},
+      {"gc_ttl_ms", "how long old versions and transaction records are kept, in ms", 100, kHourMs},
+      {"high_priority_percent", "transactions that push others instead of waiting", 0, 100},
+      {"transfers", "how many of a range's leases, from the first, are transferred", 0, 1'000'000},
+      {"transfer_interval_ms", "mean time until such a lease is transferred, in ms", 100, kHourMs},
+      {"splits", "how many ranges are split off each of the first ones", 0, 8},
+      {"split_after_ms", "how old a range is before it splits, in ms", 0, kHourMs},
+      {"idempotency_keys", "clients record each operation, and retry after an ambiguous commit"},
+      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000'000},
+  };
+}
+
+std::optional<Objection> objects_to(const Setup& setup) {
+  const wire::Options& options = options_of(setup);
+  if (std::cmp_less(setup.servers.size(), options.replicas())) {
+    return Objection{"options.replicas",
+                     fmt::format("options.replicas = {} needs as many servers, but there are {}",
+                                 options.replicas(), setup.servers.size())};
+  }
+  if (clock_spread(setup) > max_offset(setup)) {
+    return Objection{
+        "options.max_offset_ms",
+        fmt::format("options.max_offset_ms = {} is less than the {} ms by which the scenario's "
+                    "clocks can differ, drift included: raise it, or leave it unset. To break the "
+                    "bound on purpose, use a clock_jump and faults.bounds.clock_error_ms",
+                    options.max_offset_ms(), clock_spread(setup).count())};
+  }
+  const auto lag = std::chrono::ceil<milliseconds>(settings_of(setup).follower_read_lag());
+  if (options.follower_reads() && options.gc_ttl_ms() <= lag.count()) {
+    return Objection{"options.gc_ttl_ms",
+                     fmt::format("options.gc_ttl_ms = {} collects what follower reads need, which "
+                                 "are {} ms old: raise it, or lower options.closed_lag_ms",
+                                 options.gc_ttl_ms(), lag.count())};
+  }
+  return std::nullopt;
+}
+
+ranges::Layout layout_of(const Setup& setup) {
+  const wire::Options& options = options_of(setup);
+  return {.servers = setup.servers,
+          .replicas = static_cast<size_t>(options.replicas()),
+          .first_ranges = static_cast<uint32_t>(options.ranges()),
+          .splits = static_cast<uint32_t>(options.splits())};
+}
+
+Settings settings_of(const Setup& setup) {
+  const wire::Options& options = options_of(setup);
+  return {.layout = layout_of(setup),
+          .group = ranges::group_options(setup, static_cast<uint64_t>(options.snapshot_entries())),
+          .rules = Rules(find_planted(mutants(), setup.mutant).value_or(Mutant::kNone)),
+          .max_offset = max_offset(setup),
+          .lease = milliseconds(options.lease_ms()),
+          .heartbeat = milliseconds(options.heartbeat_ms()),
+          .closed_lag = milliseconds(options.closed_lag_ms()),
+          .gc_ttl = milliseconds(options.gc_ttl_ms()),
+          .transfer_interval = milliseconds(options.transfer_interval_ms()),
+          .split_after = milliseconds(options.split_after_ms()),
+          .transfers = static_cast<uint64_t>(options.transfers()),
+          .high_priority_percent = static_cast<uint64_t>(options.high_priority_percent()),
+          .pipelined_writes = options.pipelined_writes(),
+          .parallel_commits = options.parallel_commits(),
+          .follower_reads = options.follower_reads()};
+}
+
+// Any servers may share a range. No fault may change a clock's rate: nothing would set it right.
+Tolerance survives(const Setup& setup) {
+  const Duration slack = max_offset(setup) - clock_spread(setup);
+  return {.servers_down = static_cast<uint32_t>(options_of(setup).replicas() - 1) / 2,
+          .survives_power_loss = true,
+          .clock_error = slack / std::max<int64_t>(clock_fault_slots(setup), 1)};
+}
+
+}  // namespace seedbed::cockroach

@@ -1,0 +1,1 @@
+seedbed_test(cockroach DEPENDS seedbed::cockroach)
