@@ -65,7 +65,7 @@ INSTANTIATE_TEST_SUITE_P(All, Assumptions,
                                            "dynamo/crashes", "isolation/registers",
                                            "outbox/crashes", "primary_backup/failover",
                                            "saga/crashes", "sharding/crashes", "migration/crashes",
-                                           "two_phase_commit/crashes"),
+                                           "spanner/crashes", "two_phase_commit/crashes"),
                          [](const auto& info) {
                            std::string name = info.param;
                            std::replace(name.begin(), name.end(), '/', '_');

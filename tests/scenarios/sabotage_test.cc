@@ -64,6 +64,7 @@ INSTANTIATE_TEST_SUITE_P(
                       Mixed{"outbox", "outbox/everything"},
                       Mixed{"primary_backup", "primary_backup/everything"},
                       Mixed{"raft", "raft/everything"}, Mixed{"saga", "saga/everything"},
+                      Mixed{"spanner", "spanner/everything"},
                       Mixed{"two_phase_commit", "two_phase_commit/everything"}),
     [](const auto& info) { return info.param.protocol; });
 
