@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
+#include <utility>
 
 #include "protocols/parts/ranges/layout.h"
 #include "sim/core/stored_values.h"
@@ -57,6 +58,12 @@ std::string against_true_time(mvcc::Timestamp timestamp, Time now) {
   const Duration ahead = timestamp.time() - true_timestamp(now).time();
   return fmt::format("{}, {} {} true time", in_words(timestamp), in_words(std::chrono::abs(ahead)),
                      ahead < 0ns ? "behind" : "ahead of");
+}
+
+Contrast contrast_of(const Fact& wrong, std::string expected, const Fact& cause) {
+  return {.actual = wrong.text,
+          .expected = std::move(expected),
+          .decided = cause.event != kNoEvent ? cause : wrong};
 }
 
 std::vector<Fact> in_order(std::vector<Fact> facts) {

@@ -36,12 +36,12 @@ class MonotonicCheck final : public RecordCheck {
       evaluated();
       const ranges::Lease& lease = ledger().lease(logged.group);
       if (*assigned <= floor && highest != highest_.end()) {
-        violate(event,
-                fmt::format("{} after {}", logged.fact().text, in_words(highest->second.record)),
-                {highest->second.fact(), logged.fact()});
+        report(
+            event, fmt::format("{} after {}", logged.fact().text, in_words(highest->second.record)),
+            logged.fact(), "a timestamp above " + ranges::in_words(floor), highest->second.fact());
       } else if (*assigned < lease.start || *assigned >= lease.expiration) {
-        violate(event, fmt::format("{}, outside {}", logged.fact().text, ranges::in_words(lease)),
-                ranges::in_order({ledger().lease_fact(logged.group), logged.fact()}));
+        report(event, fmt::format("{}, outside {}", logged.fact().text, ranges::in_words(lease)),
+               logged.fact(), "a timestamp within the lease", ledger().lease_fact(logged.group));
       }
     }
     if (safe_after(logged.record) > floor) highest_.insert_or_assign(logged.group, logged);
@@ -66,11 +66,12 @@ class SafeTimeCheck final : public RecordCheck {
       const auto& prepare = std::get<Prepare>(logged.record);
       for (const auto& row : response->rows()) {
         if (prepare.timestamp > read.timestamp || !prepare.writes.contains(row.key())) continue;
-        violate(event,
-                fmt::format("{}, although {} is prepared at {} and may still write {} below that",
-                            describe(read).text, name_of(id), ranges::in_words(prepare.timestamp),
-                            ranges::key_in_words(row.key())),
-                {logged.fact(), describe(read)});
+        report(event,
+               fmt::format("{}, although {} is prepared at {} and may still write {} below that",
+                           describe(read).text, name_of(id), ranges::in_words(prepare.timestamp),
+                           ranges::key_in_words(row.key())),
+               describe(read), "no answer until the outcome of " + name_of(id) + " is applied",
+               logged.fact());
       }
     }
   }
@@ -94,8 +95,8 @@ class SafeTimeCheck final : public RecordCheck {
     evaluated();
     const Served& read = highest_[logged.group];
     if (*assigned > read.timestamp) return;
-    violate(event, fmt::format("{}, and then {}", describe(read).text, logged.fact().text),
-            ranges::in_order({describe(read), logged.fact()}));
+    report(event, fmt::format("{}, and then {}", describe(read).text, logged.fact().text),
+           logged.fact(), "a timestamp above " + ranges::in_words(read.timestamp), describe(read));
   }
 
   std::map<GroupId, Served> highest_;
@@ -130,19 +131,22 @@ class AdvancesCheck final : public RecordCheck {
   }
 
   void judge(const TraceEvent& end, GroupId group) {
-    const std::string when = fmt::format("{} ms after healing, {}", (end.time - *healed_) / 1ms,
-                                         ranges::component_of(group));
+    const auto fail = [&](const std::string& what, std::string expected, const Fact& cause) {
+      const Fact stuck = fact(end, fmt::format("{} {}", ranges::component_of(group), what));
+      conclude(CheckStatus::kLiveness,
+               fmt::format("{} ms after healing, {}", (end.time - *healed_) / 1ms, stuck.text),
+               ranges::in_order({cause}), end.index,
+               ranges::contrast_of(stuck, std::move(expected), cause));
+    };
     for (const auto& [id, logged] : view().in_doubt(group)) {
       if (end.time - logged.when.time <= bound_) continue;
-      conclude(CheckStatus::kLiveness, fmt::format("{} still has {} prepared", when, name_of(id)),
-               {logged.fact()}, end.index);
+      fail(fmt::format("still has {} prepared", name_of(id)), "its outcome in the log",
+           logged.fact());
     }
     const Timestamp t_safe = t_safe_paxos_[group];
     if (t_safe + bound_ >= ranges::true_timestamp(end.time)) return;
-    conclude(
-        CheckStatus::kLiveness,
-        fmt::format("{} has a t_safe of {}", when, ranges::against_true_time(t_safe, end.time)),
-        ranges::in_order({ledger().lease_fact(group)}), end.index);
+    fail("has its t_safe at " + ranges::against_true_time(t_safe, end.time),
+         fmt::format("at most {} ms behind true time", bound_ / 1ms), ledger().lease_fact(group));
   }
 
   Duration bound_;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "protocols/parts/ranges/words.h"
 #include "protocols/spanner/words.h"
 #include "sim/check/payload.h"
 #include "sim/core/codec.h"
@@ -33,6 +34,12 @@ Fact Logged::fact() const {
   Fact logged = when;
   logged.text = fmt::format("{} logs {}", ranges::component_of(group), in_words(record));
   return logged;
+}
+
+void RecordCheck::report(const TraceEvent& event, std::string message, const Fact& wrong,
+                         std::string expected, const Fact& cause) {
+  violate(event, std::move(message), ranges::in_order({cause, wrong}),
+          ranges::contrast_of(wrong, std::move(expected), cause));
 }
 
 bool TransactionView::needs(Topic topic) const {

@@ -74,6 +74,9 @@ class RecordCheck : public ranges::LedgerCheck {
 
  protected:
   virtual void on_record(const TraceEvent& event, const Logged& logged) = 0;
+  // Reports that `wrong` contradicts `cause`, which need not be set.
+  void report(const TraceEvent& event, std::string message, const Fact& wrong, std::string expected,
+              const Fact& cause = {});
   TransactionView& view() const { return static_cast<TransactionView&>(ledger().interpreter()); }
 };
 

@@ -24,20 +24,25 @@ class PatientCheck : public RecordCheck {
   using RecordCheck::RecordCheck;
 
   void finish() override {
-    if (facts_.empty()) return;
-    conclude(CheckStatus::kViolation, facts_.back().text, ranges::in_order(facts_),
-             facts_.back().event);
+    if (wrong_.event == kNoEvent) return;
+    conclude(CheckStatus::kViolation, wrong_.text, ranges::in_order({cause_, wrong_}), wrong_.event,
+             ranges::contrast_of(wrong_, expected_, cause_));
   }
 
  protected:
   void on_record(const TraceEvent&, const Logged&) override {}
   // `what` is the message of the finding.
-  void note(const TraceEvent& event, std::string what, Fact cause = {}) {
-    if (facts_.empty()) facts_ = {std::move(cause), fact(event, std::move(what))};
+  void note(const TraceEvent& event, std::string what, std::string expected, Fact cause = {}) {
+    if (wrong_.event != kNoEvent) return;
+    wrong_ = fact(event, std::move(what));
+    expected_ = std::move(expected);
+    cause_ = std::move(cause);
   }
 
  private:
-  std::vector<Fact> facts_;
+  Fact wrong_;
+  std::string expected_;
+  Fact cause_;
 };
 
 // An interval is most likely to be wrong just before a poll and just after it.
@@ -63,7 +68,8 @@ class TrueTimeCheck final : public PatientCheck {
          fmt::format("{} it polls the time masters, TT.now() of n{} is [{}, {}], but the true "
                      "time is {}",
                      when, number(event.node), ranges::in_words(earliest), ranges::in_words(latest),
-                     ranges::in_words(truth)));
+                     ranges::in_words(truth)),
+         "an interval that contains " + ranges::in_words(truth));
   }
 };
 
@@ -108,14 +114,16 @@ class CommitWaitCheck final : public PatientCheck {
     note(event,
          fmt::format("{}, although its client asked to commit only at true time {}",
                      logged.fact().text, ranges::in_words(true_timestamp(asked.time))),
-         asked);
+         "a timestamp that is not in the past", asked);
   }
 
   void judge_reply(const TraceEvent& event, Timestamp s, std::string_view whom) {
     evaluated();
     if (s < true_timestamp(event.time)) return;
-    note(event, fmt::format("n{} tells {} of a commit at {}", number(event.node), whom,
-                            against_true_time(s, event.time)));
+    note(event,
+         fmt::format("n{} tells {} of a commit at {}", number(event.node), whom,
+                     against_true_time(s, event.time)),
+         "no answer before true time " + ranges::in_words(s));
   }
 
   void judge_read(const TraceEvent& event, const std::string& key, Timestamp t) {
@@ -129,7 +137,7 @@ class CommitWaitCheck final : public PatientCheck {
         fmt::format("n{} shows a reader what {} wrote to {} at {}", number(event.node),
                     committed.text, ranges::key_in_words(key), against_true_time(s, event.time));
     committed.text += " commits at " + against_true_time(s, committed.time);
-    note(event, shown, committed);
+    note(event, shown, "no answer before true time " + ranges::in_words(s), committed);
   }
 
   std::map<std::string, Newest, std::less<>> newest_;
@@ -181,7 +189,7 @@ class FreshReadsCheck final : public PatientCheck {
          fmt::format("{} began at true time {} and read {} at {}, so it missed a commit at {}",
                      key.reader.transaction, ranges::in_words(start), ranges::key_in_words(name),
                      ranges::in_words(key.reader.s_read), ranges::in_words(*missed)),
-         began);
+         "an s_read of at least " + ranges::in_words(*missed), began);
   }
 
   std::map<std::string, Key> keys_;
@@ -195,7 +203,8 @@ class LeaseBoundsCheck final : public ranges::LedgerCheck {
   void on_serve(const TraceEvent& event, GroupId group, Timestamp) override {
     evaluated();
     if (true_timestamp(event.time) < ledger().lease(group).expiration) return;
-    report(event, group, fmt::format("n{} serves a read as the leader", number(event.node)));
+    report(event, group, fmt::format("n{} serves a read as the leader", number(event.node)),
+           "only before");
   }
 
   void on_lease(const TraceEvent& event, GroupId group, const ranges::Lease& next) override {
@@ -203,16 +212,21 @@ class LeaseBoundsCheck final : public ranges::LedgerCheck {
     if (next.sequence == last.sequence) return;
     evaluated();
     if (true_timestamp(event.time).next() >= last.expiration) return;
-    report(event, group, fmt::format("n{} acquires the next lease", number(next.holder)));
+    report(event, group, fmt::format("n{} acquires the next lease", number(next.holder)),
+           "only after");
   }
 
  private:
-  void report(const TraceEvent& event, GroupId group, const std::string& what) {
+  void report(const TraceEvent& event, GroupId group, const std::string& what,
+              std::string_view when) {
+    const std::string expected =
+        fmt::format("{} true time {}", when, ranges::in_words(ledger().lease(group).expiration));
     violate(event,
             fmt::format("{} of {} at true time {}, but the group has {}", what,
                         ranges::component_of(group), ranges::in_words(true_timestamp(event.time)),
                         ranges::in_words(ledger().lease(group))),
-            ranges::in_order({ledger().lease_fact(group), fact(event, what)}));
+            ranges::in_order({ledger().lease_fact(group), fact(event, what)}),
+            ranges::contrast_of(fact(event, what), expected, ledger().lease_fact(group)));
   }
 };
 

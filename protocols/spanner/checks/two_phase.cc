@@ -39,10 +39,11 @@ class TwoPhaseLockingCheck final : public RecordCheck {
       const std::string* key = conflict(logged.group, *earlier, *later);
       if (key == nullptr) key = conflict(logged.group, *later, *earlier);
       if (key == nullptr) continue;
-      violate(event,
-              fmt::format("{}, although {} is prepared there and needs a conflicting lock on {}",
-                          logged.fact().text, name_of(other), ranges::key_in_words(*key)),
-              {prepared.fact(), logged.fact()});
+      report(event,
+             fmt::format("{}, although {} is prepared there and needs a conflicting lock on {}",
+                         logged.fact().text, name_of(other), ranges::key_in_words(*key)),
+             logged.fact(), "no record until " + name_of(other) + " has released its locks",
+             prepared.fact());
     }
   }
 
@@ -71,7 +72,7 @@ class AtomicCheck final : public RecordCheck {
     const Outcome told =
         finished->has_timestamp() ? Outcome(from_wire(finished->timestamp())) : std::nullopt;
     if (!is_decided(id, told)) {
-      report(event, id, fact(event, "the client learns of " + in_words(Decide{id, told})));
+      report_outcome(event, id, fact(event, "the client learns of " + in_words(Decide{id, told})));
     }
   }
 
@@ -79,7 +80,7 @@ class AtomicCheck final : public RecordCheck {
   void on_record(const TraceEvent& event, const Logged& logged) override {
     if (const auto* resolve = std::get_if<Resolve>(&logged.record)) {
       if (is_decided(resolve->id, resolve->outcome) || is_presumed(logged.group, *resolve)) return;
-      report(event, resolve->id, logged.fact());
+      report_outcome(event, resolve->id, logged.fact());
     } else if (const auto* marks = std::get_if<Watermarks>(&logged.record)) {
       watermarks_[logged.group] = *marks;
     } else if (const auto* prepare = std::get_if<Prepare>(&logged.record)) {
@@ -107,13 +108,13 @@ class AtomicCheck final : public RecordCheck {
                resolve.id);
   }
 
-  void report(const TraceEvent& event, const TxnId& id, const Fact& wrong) {
+  void report_outcome(const TraceEvent& event, const TxnId& id, const Fact& wrong) {
     const Requested* request = view().requested(id);
     const Fact decided = request != nullptr && request->decision
                              ? request->decision->fact()
                              : Fact{.text = "its coordinator has logged no outcome"};
-    violate(event, fmt::format("{}, but {}", wrong.text, decided.text),
-            ranges::in_order({decided, wrong}));
+    report(event, fmt::format("{}, but {}", wrong.text, decided.text), wrong,
+           "the outcome in the coordinator's log", decided);
   }
 
   // A group logs its share of the client's writes, once.
@@ -135,7 +136,8 @@ class AtomicCheck final : public RecordCheck {
       if (share == writes) return;
       wrong = "with other writes than the client asked for";
     }
-    violate(event, fmt::format("{}, {}", logged.fact().text, wrong), {logged.fact()});
+    report(event, fmt::format("{}, {}", logged.fact().text, wrong), logged.fact(),
+           "one record with the client's writes, while the client waits for it");
   }
 
   void judge_votes(const TraceEvent& event, const Logged& logged) {
@@ -149,15 +151,16 @@ class AtomicCheck final : public RecordCheck {
     for (const GroupId group : participants) {
       const auto prepared = view().in_doubt(group).find(decide.id);
       if (prepared == view().in_doubt(group).end()) {
-        violate(event,
-                fmt::format("{}, although it is not prepared at {}", logged.fact().text,
-                            ranges::component_of(group)),
-                {logged.fact()});
+        report(event,
+               fmt::format("{}, although it is not prepared at {}", logged.fact().text,
+                           ranges::component_of(group)),
+               logged.fact(), "no commit before all participants have prepared");
       } else if (*decide.outcome < request->prepared_at.at(group)) {
-        violate(event,
-                fmt::format("{}, which is below {} in {}", logged.fact().text,
-                            in_words(prepared->second.record), ranges::component_of(group)),
-                {prepared->second.fact(), logged.fact()});
+        report(event,
+               fmt::format("{}, which is below {} in {}", logged.fact().text,
+                           in_words(prepared->second.record), ranges::component_of(group)),
+               logged.fact(), "at least " + ranges::in_words(request->prepared_at.at(group)),
+               prepared->second.fact());
       }
     }
   }

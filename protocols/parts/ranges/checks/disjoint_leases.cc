@@ -22,10 +22,7 @@ class DisjointLeases final : public LedgerCheck {
       const Fact serves = describe(range, served);
       return violate(event,
                      fmt::format("{}, but the latest lease is {}", serves.text, in_words(lease)),
-                     in_order({leased, serves}),
-                     {.actual = serves.text,
-                      .expected = "a refusal",
-                      .decided = leased.event != kNoEvent ? std::optional(leased) : std::nullopt});
+                     in_order({leased, serves}), contrast_of(serves, "a refusal", leased));
     }
     if (timestamp > highest_[range].timestamp) highest_[range] = served;
   }
@@ -38,8 +35,10 @@ class DisjointLeases final : public LedgerCheck {
     const Fact serves = describe(range, highest);
     const Fact leased =
         fact(event, fmt::format("{} commits {}", component_of(range), in_words(next)));
-    violate(event, fmt::format("{}, and then {}", serves.text, leased.text),
-            in_order({serves, leased}));
+    violate(
+        event, fmt::format("{}, and then {}", serves.text, leased.text), in_order({serves, leased}),
+        contrast_of(leased, "a boundary between the leases above " + in_words(highest.timestamp),
+                    serves));
   }
 
  private:

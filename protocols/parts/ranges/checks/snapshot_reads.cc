@@ -27,7 +27,10 @@ class SnapshotReads final : public LedgerCheck {
           fmt::format("{} and {} both write {} at {}", below.write.transaction, write.transaction,
                       key_in_words(write.key), in_words(write.timestamp)),
           {written(write.key, below.write), written(write.key, step)},
-          {.actual = "", .expected = "", .decided = {}, .keys = keys_of(write.key)});
+          {.actual = written(write.key, step).text,
+           .expected = "another timestamp",
+           .decided = written(write.key, below.write),
+           .keys = keys_of(write.key)});
     }
     if (below.highest_read && below.highest_read->timestamp >= write.timestamp) {
       report(event, write.key, *below.highest_read, step);
