@@ -50,7 +50,9 @@ class MinimalMovement final : public mover::LedgerCheck {
                                  "added or removed",
                                  mover::in_words(routing().ranges_of(route)), name_of(route.source),
                                  name_of(route.target)),
-                     {ledger().last_record()});
+                     {ledger().last_record()},
+                     {.actual = "keys move between two shards that stay",
+                      .expected = "they move only to an added shard, or from a removed one"});
     }
   }
 
@@ -66,11 +68,13 @@ class MinimalMovement final : public mover::LedgerCheck {
     }
     due = movable::common(movable::joined(due, {}), movable::joined(gained, {}));
     if (begin.ranges == due) return;
-    violate(event,
-            fmt::format("a move takes {} from {} to {}, but the owner of {} changes that way",
-                        mover::in_words(begin.ranges), name_of(begin.route.source),
-                        name_of(begin.route.target), mover::in_words(due)),
-            {ledger().last_record()});
+    violate(
+        event,
+        fmt::format("a move takes {} from {} to {}, but the owner of {} changes that way",
+                    mover::in_words(begin.ranges), name_of(begin.route.source),
+                    name_of(begin.route.target), mover::in_words(due)),
+        {ledger().last_record()},
+        {.actual = "a move of " + mover::in_words(begin.ranges), .expected = mover::in_words(due)});
   }
 
   const std::string& name_of(mover::StoreId shard) const { return ledger().store(shard).name; }

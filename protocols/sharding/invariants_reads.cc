@@ -75,7 +75,9 @@ class ReadsConfirmed final : public Checker {
             fmt::format("n{} answers a read of c{} although only {} of the {} members needed have "
                         "confirmed since then that it leads",
                         number(event.node), number(event.peer), confirmations, majority_),
-            {arrived, fact(event, "answers it")});
+            {arrived, fact(event, "answers it")},
+            {.actual = fmt::format("an answer after {} confirmations", confirmations),
+             .expected = fmt::format("{} first", majority_)});
   }
 
   size_t majority_;

@@ -33,7 +33,9 @@ class SameFingerprints final : public Checker {
     violate(event,
             fmt::format("after {} commands, the state of n{} differs from the one that n{} had",
                         now->commands(), number(event.node), number(first.fact.node)),
-            {describe(first), describe(seen)});
+            {describe(first), describe(seen)},
+            {.actual = fmt::format("state {:016x}", seen.hash),
+             .expected = fmt::format("state {:016x}", first.hash)});
   }
 
  private:

@@ -71,7 +71,9 @@ class Completes final : public LedgerCheck {
       facts.push_back(ledger().store(move.route.source).changed);
       facts.push_back(ledger().store(move.route.target).changed);
     }
-    conclude(CheckStatus::kLiveness, std::move(message), in_order(std::move(facts)), event.index);
+    conclude(
+        CheckStatus::kLiveness, std::move(message), in_order(std::move(facts)), event.index,
+        {.actual = "an unfinished change", .expected = "its completion or rollback after healing"});
   }
 
   Schedule schedule_;  // without the clients that are cut off for good

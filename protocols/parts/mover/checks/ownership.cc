@@ -26,7 +26,8 @@ class OneOwner final : public LedgerCheck {
             fmt::format("{} executes a write to {}, which is fenced or belongs to {}",
                         name_of(store), key_in_words(write.key), name_of(owner)),
             in_order({ledger().store(store).changed, ledger().last_record(),
-                      ledger().versions(write.key).back().written}));
+                      ledger().versions(write.key).back().written}),
+            {.actual = name_of(store) + " executes the write", .expected = "a refusal"});
   }
 
  private:
@@ -48,7 +49,9 @@ class OneOwner final : public LedgerCheck {
       return report(
           event, store, owner,
           fmt::format("{} accepts writes to {}, but the routing of epoch {} sends them to {}",
-                      name_of(store), in_words(stray), routing().epoch, name_of(owner)));
+                      name_of(store), in_words(stray), routing().epoch, name_of(owner)),
+          {.actual = fmt::format("{} accepts writes to {}", name_of(store), in_words(stray)),
+           .expected = fmt::format("only {} does", name_of(owner))});
     }
     for (StoreId other = 1; other <= ledger().stores(); ++other) {
       const Ranges shared = movable::common(state.owned, ledger().ownership(other).owned);
@@ -56,7 +59,9 @@ class OneOwner final : public LedgerCheck {
       return report(
           event, store, other,
           fmt::format("{} and {} both serve {}, so a read at one can miss a write at the other",
-                      name_of(store), name_of(other), in_words(shared)));
+                      name_of(store), name_of(other), in_words(shared)),
+          {.actual = fmt::format("{} and {} serve the same keys", name_of(store), name_of(other)),
+           .expected = "the source gives them up before the target serves them"});
     }
     const Move& move = ledger().config().move();
     const Ranges unserved = movable::without(movable::without(routed, state.writable()),
@@ -64,12 +69,16 @@ class OneOwner final : public LedgerCheck {
     if (unserved.empty()) return;
     report(event, store, store,
            fmt::format("{} owns {} by the routing, but refuses writes there outside of a cutover",
-                       name_of(store), in_words(unserved)));
+                       name_of(store), in_words(unserved)),
+           {.actual = fmt::format("no store takes writes to {}", in_words(unserved)),
+            .expected = name_of(store) + " does"});
   }
 
-  void report(const TraceEvent& event, StoreId store, StoreId other, std::string message) {
+  void report(const TraceEvent& event, StoreId store, StoreId other, std::string message,
+              Contrast contrast) {
     violate_in_move(event, std::move(message),
-                    {ledger().store(store).changed, ledger().store(other).changed});
+                    {ledger().store(store).changed, ledger().store(other).changed},
+                    std::move(contrast));
   }
 
   uint64_t routed_epoch_ = 0;
@@ -85,9 +94,10 @@ class SourceIntact final : public LedgerCheck {
     if (!std::holds_alternative<Enter>(decision)) return;
     if (move.phase == Phase::kSwitch) commit_ = {move.id, ledger().last_record()};
     if (move.phase != Phase::kRollback || commit_.first != move.id) return;
-    violate_in_move(event,
-                    fmt::format("move {} is rolled back, although it has committed", move.id),
-                    {commit_.second});
+    violate_in_move(
+        event, fmt::format("move {} is rolled back, although it has committed", move.id),
+        {commit_.second},
+        {.actual = "a rollback after the commit", .expected = "the switch, and then the cleanup"});
   }
 
   void on_stage(const TraceEvent& event, StoreId store) override {
@@ -109,7 +119,9 @@ class SourceIntact final : public LedgerCheck {
  private:
   void report(const TraceEvent& event, StoreId store, std::string_view objection) {
     const Fact& step = ledger().store(store).changed;
-    violate_in_move(event, fmt::format("{}, but {}", step.text, objection), {step});
+    violate_in_move(event, fmt::format("{}, but {}", step.text, objection), {step},
+                    {.actual = step.text,
+                     .expected = "it keeps its rows and keys until the move allows otherwise"});
   }
 
   std::pair<movable::MoveId, Fact> commit_;  // the latest

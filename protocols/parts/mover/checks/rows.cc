@@ -86,7 +86,9 @@ class NoLostWrite final : public RowsAgree {
     violate(event,
             fmt::format("write {} of c{} was acknowledged, but no store has committed it", sequence,
                         number(event.node)),
-            {fact(event, fmt::format("is told that its {} is done", event.name))});
+            {fact(event, fmt::format("is told that its {} is done", event.name))},
+            {.actual = "an acknowledgement of a write that no log has committed",
+             .expected = "the commit first"});
   }
 
  private:
@@ -126,7 +128,8 @@ class FinalState final : public LedgerCheck {
                                               value_in_words(&value), key_in_words(key));
         return violate_in_move(event,
                                fmt::format("{}, {}, a key that it does not own", when, stray),
-                               {ledger().store(store).changed, fact(event, stray)});
+                               {ledger().store(store).changed, fact(event, stray)},
+                               {.actual = stray, .expected = "no such row"});
       }
     }
   }
@@ -157,7 +160,9 @@ class Verified final : public LedgerCheck {
       return violate_by(event, when, move.route.target, difference);
     }
     if (!cursor.is_consistent())
-      violate_in_move(event, when, {ledger().store(move.route.target).changed});
+      violate_in_move(event, when, {ledger().store(move.route.target).changed},
+                      {.actual = "a cutover with a target that is at no consistent cut",
+                       .expected = "catch-up and verification first"});
   }
 
   void judge_failure(const TraceEvent& event) {
@@ -167,7 +172,8 @@ class Verified final : public LedgerCheck {
     if (ledger().is_damaged()) return;
     if (cut && !ledger().differences(move.route.target, move.ranges, *cut).empty()) return;
     violate_in_move(
-        event, fmt::format("the verification of move {} fails, but no row differs", move.id), {});
+        event, fmt::format("the verification of move {} fails, but no row differs", move.id), {},
+        {.actual = "a failed verification", .expected = "success, since the stores are equal"});
   }
 };
 
@@ -186,7 +192,8 @@ class ExecutedOnce final : public LedgerCheck {
         fmt::format("{} executes write {} of c{} to {} a second time", ledger().store(store).name,
                     write.sequence, write.client, key_in_words(write.key)),
         in_order({versions[std::min(first->second, index)].written, ledger().store(store).changed,
-                  versions.back().written}));
+                  versions.back().written}),
+        {.actual = "two executions of one write", .expected = "the answer of the first execution"});
   }
 
  private:
