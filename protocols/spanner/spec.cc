@@ -227,9 +227,8 @@ std::vector<ProbeSpec> probes() {
 }  // namespace
 
 ProtocolSpec spec() {
-  ProtocolSpec spec{
-      .name = "spanner",
-      .summary = "transactions over Raft groups, ordered by TrueTime and commit wait"};
+  ProtocolSpec spec{.name = "spanner",
+                    .summary = "transactions ordered by TrueTime and commit wait"};
   spec.default_options = &default_options();
   spec.options = option_specs();
   spec.objects_to = objects_to;

@@ -44,6 +44,8 @@ std::vector<std::string> assignments_for(const ProtocolSpec& protocol) {
   const google::protobuf::Descriptor& type = *options_of(protocol).GetDescriptor();
   for (int i = 0; i < type.field_count(); ++i) {
     const std::string& name = type.field(i)->name();
+    // A text has no range; the tests of its protocol try its values.
+    if (type.field(i)->cpp_type() == google::protobuf::FieldDescriptor::CPPTYPE_STRING) continue;
     std::vector<std::string> values = values_of_type(*type.field(i));
     if (const OptionSpec* range = declared_range(protocol, name)) {
       const auto count = static_cast<uint64_t>(range->max - range->min) + 1;

@@ -101,13 +101,19 @@ void warn(const Catalogue& catalogue, const Context& context) {
 
 // The protocols, and how much there is of everything else: one screen.
 int list_everything(const ListArguments& arguments, const Context& context) {
+  constexpr size_t kMostSummaries = 11;  // of protocols, to keep to one screen
   Json overview = Json::object();
   Page page;
   for (const std::string& name : catalogue_names()) {
     const Catalogue listed = catalogue(name, context, arguments.directory);
     warn(listed, context);
     overview[name] = listed.rows.size();
-    if (name == "protocols") {
+    if (name == "protocols" && listed.rows.size() > kMostSummaries) {
+      std::vector<std::string> names;
+      for (const Json& row : listed.rows) names.push_back(row["protocol"]);
+      page.hanging(fmt::format("  {:<10} {:>4}  ", name, names.size()),
+                   fmt::format("{}", fmt::join(names, ", ")));
+    } else if (name == "protocols") {
       page.append(table(listed, context));
       page.blank();
     } else if (name != "options") {  // the last line names them, to keep to one screen
@@ -117,7 +123,7 @@ int list_everything(const ListArguments& arguments, const Context& context) {
     }
   }
   const std::string& program = context.program.name;
-  page.line(fmt::format("More: {} list scenarios, {} list options raft", program, program));
+  page.line(fmt::format("More: {} list protocols, {} list options raft", program, program));
   fmt::print("{}", arguments.json ? dump(overview) : page.take());
   return kExitExpected;
 }

@@ -12,7 +12,17 @@
 #include <fstream>
 #include <sstream>
 
-#include "protocols/registry.h"
+#include "protocols/calvin/spec.h"
+#include "protocols/choreography/spec.h"
+#include "protocols/crdt/spec.h"
+#include "protocols/crdt_counter/spec.h"
+#include "protocols/isolation/spec.h"
+#include "protocols/maelstrom/spec.h"
+#include "protocols/outbox/spec.h"
+#include "protocols/primary_backup/spec.h"
+#include "protocols/raft/spec.h"
+#include "protocols/saga/spec.h"
+#include "protocols/two_phase_commit/spec.h"
 #include "sim/check/linear/linearizability.h"
 #include "sim/run/run.h"
 #include "tests/bench/echo_world.h"
@@ -38,10 +48,19 @@ uint64_t search() {
   return history.size();
 }
 
+// Making these is part of every count in the table. A fixed list keeps the counts comparable when
+// protocols are added.
+std::vector<ProtocolSpec> counted_protocols() {
+  return {calvin::spec(),       choreography::spec(),    crdt::spec(),
+          crdt_counter::spec(), isolation::spec(),       maelstrom::spec(),
+          outbox::spec(),       primary_backup::spec(),  raft::spec(),
+          saga::spec(),         two_phase_commit::spec()};
+}
+
 // The first run is a rehearsal, and so counted twice.
 uint64_t run(std::string name) {
   constexpr uint64_t kSeeds = 4;
-  std::vector<ProtocolSpec> protocols = all_protocols();
+  std::vector<ProtocolSpec> protocols = counted_protocols();
   if (const size_t colon = name.find(":unchecked"); colon != std::string::npos) {
     name.resize(colon);
     for (ProtocolSpec& protocol : protocols) protocol.checks.clear();

@@ -21,7 +21,7 @@ std::vector<ProtocolSummary> protocols_other_than(std::span<const ProtocolSpec> 
       {"raft", "consensus: a replicated log under a key-value store"},
       {"saga", "orders across four services, with compensation"},
       {"sharding", "key-value store on many Raft groups, resharded under load"},
-      {"spanner", "transactions over Raft groups, ordered by TrueTime and commit wait"},
+      {"spanner", "transactions ordered by TrueTime and commit wait"},
       {"two_phase_commit", "atomic commit across participants, with locks and logs"},
   };
   std::erase_if(others, [&](const ProtocolSummary& other) {
