@@ -145,8 +145,9 @@ bool Config::restore(std::string_view bytes) {
   move_ = {};
   if (!Codec::decode_into(bytes, records_, changes_, routing_bytes, move_)) return false;
   std::optional<Routing> routing = Routing::from_bytes(routing_bytes);
-  if (routing) routing_ = *std::move(routing);
-  return routing.has_value();
+  if (!routing) return false;
+  routing_ = *std::move(routing);
+  return true;
 }
 
 uint64_t Config::fingerprint() const {
