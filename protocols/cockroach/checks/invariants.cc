@@ -11,11 +11,11 @@
 #include "protocols/cockroach/checks/txn_view.h"
 #include "protocols/cockroach/words.h"
 #include "protocols/parts/ranges/words.h"
+#include "sim/check/facts.h"
 
 namespace seedbed::cockroach {
 namespace {
 
-using ranges::in_order;
 using ranges::key_in_words;
 
 Fact saying(Fact where, std::string text) {

@@ -41,9 +41,6 @@ class HistoryCheck : public Checker {
 
   const CheckInputs& inputs() const { return inputs_; }
   const TrueHistory& history() const { return *inputs_.history; }
-  bool last_writer_wins() const {
-    return history().cluster().options.conflicts() == wire::LAST_WRITER;
-  }
 
   // Something wrong with one key. The last of the facts is the one that decided it.
   struct Finding {

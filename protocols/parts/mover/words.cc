@@ -106,15 +106,6 @@ std::string in_words(const Decision& decision, const Config& after,
   }
 }
 
-std::vector<Fact> in_order(std::vector<Fact> facts) {
-  std::erase_if(facts, [](const Fact& one) { return one.event == kNoEvent; });
-  std::stable_sort(facts.begin(), facts.end(),
-                   [](const Fact& one, const Fact& other) { return one.event < other.event; });
-  const auto same = [](const Fact& one, const Fact& other) { return one.text == other.text; };
-  facts.erase(std::unique(facts.begin(), facts.end(), same), facts.end());
-  return facts;
-}
-
 std::string content(const TraceEvent& event) {
   using movable::wire::Manage;
   if (const auto* request = payload_as<Manage::Request>(event)) {

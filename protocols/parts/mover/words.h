@@ -4,10 +4,9 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "protocols/parts/mover/core/config.h"
-#include "sim/check/checker.h"
+#include "sim/core/event.h"
 
 namespace seedbed::mover {
 
@@ -19,9 +18,6 @@ std::string_view on_entering(movable::Stage stage);
 // `after` is the state that the decision has led to.
 std::string in_words(const Decision& decision, const Config& after,
                      const std::function<std::string(StoreId)>& name_of);
-
-// The facts that were set, in order of time, each once.
-std::vector<Fact> in_order(std::vector<Fact> facts);
 
 // For ProtocolSpec, of an event without its component. Empty unless the event is of this part.
 std::string content(const TraceEvent& event);

@@ -66,11 +66,4 @@ Contrast contrast_of(const Fact& wrong, std::string expected, const Fact& cause)
           .decided = cause.event != kNoEvent ? cause : wrong};
 }
 
-std::vector<Fact> in_order(std::vector<Fact> facts) {
-  std::erase_if(facts, [](const Fact& one) { return one.event == kNoEvent; });
-  std::stable_sort(facts.begin(), facts.end(),
-                   [](const Fact& one, const Fact& other) { return one.event < other.event; });
-  return facts;
-}
-
 }  // namespace seedbed::ranges

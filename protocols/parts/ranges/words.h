@@ -28,7 +28,4 @@ inline mvcc::Timestamp true_timestamp(Time now) {
 // For a finding in which `wrong` contradicts `cause`. `cause` need not be set.
 Contrast contrast_of(const Fact& wrong, std::string expected, const Fact& cause = {});
 
-// The facts that were set, in order of time.
-std::vector<Fact> in_order(std::vector<Fact> facts);
-
 }  // namespace seedbed::ranges

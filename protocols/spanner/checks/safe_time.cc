@@ -10,6 +10,7 @@
 #include "protocols/spanner/checks/invariants.h"
 #include "protocols/spanner/checks/transactions.h"
 #include "protocols/spanner/words.h"
+#include "sim/check/facts.h"
 #include "sim/check/payload.h"
 
 namespace seedbed::spanner {
@@ -135,7 +136,7 @@ class AdvancesCheck final : public RecordCheck {
       const Fact stuck = fact(end, fmt::format("{} {}", ranges::component_of(group), what));
       conclude(CheckStatus::kLiveness,
                fmt::format("{} ms after healing, {}", (end.time - *healed_) / 1ms, stuck.text),
-               ranges::in_order({cause}), end.index,
+               in_order({cause}), end.index,
                ranges::contrast_of(stuck, std::move(expected), cause));
     };
     for (const auto& [id, logged] : view().in_doubt(group)) {

@@ -6,6 +6,7 @@
 
 #include "protocols/parts/ranges/words.h"
 #include "protocols/spanner/words.h"
+#include "sim/check/facts.h"
 #include "sim/check/payload.h"
 #include "sim/core/codec.h"
 
@@ -38,7 +39,7 @@ Fact Logged::fact() const {
 
 void RecordCheck::report(const TraceEvent& event, std::string message, const Fact& wrong,
                          std::string expected, const Fact& cause) {
-  violate(event, std::move(message), ranges::in_order({cause, wrong}),
+  violate(event, std::move(message), in_order({cause, wrong}),
           ranges::contrast_of(wrong, std::move(expected), cause));
 }
 

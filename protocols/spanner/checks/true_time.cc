@@ -10,6 +10,7 @@
 #include "protocols/spanner/checks/invariants.h"
 #include "protocols/spanner/checks/transactions.h"
 #include "protocols/spanner/words.h"
+#include "sim/check/facts.h"
 #include "sim/check/payload.h"
 
 namespace seedbed::spanner {
@@ -25,7 +26,7 @@ class PatientCheck : public RecordCheck {
 
   void finish() override {
     if (wrong_.event == kNoEvent) return;
-    conclude(CheckStatus::kViolation, wrong_.text, ranges::in_order({cause_, wrong_}), wrong_.event,
+    conclude(CheckStatus::kViolation, wrong_.text, in_order({cause_, wrong_}), wrong_.event,
              ranges::contrast_of(wrong_, expected_, cause_));
   }
 
@@ -225,7 +226,7 @@ class LeaseBoundsCheck final : public ranges::LedgerCheck {
             fmt::format("{} of {} at true time {}, but the group has {}", what,
                         ranges::component_of(group), ranges::in_words(true_timestamp(event.time)),
                         ranges::in_words(ledger().lease(group))),
-            ranges::in_order({ledger().lease_fact(group), fact(event, what)}),
+            in_order({ledger().lease_fact(group), fact(event, what)}),
             ranges::contrast_of(fact(event, what), expected, ledger().lease_fact(group)));
   }
 };

@@ -6,6 +6,7 @@
 
 #include "protocols/parts/mover/checks/invariants.h"
 #include "protocols/parts/mover/words.h"
+#include "sim/check/facts.h"
 
 namespace seedbed::mover {
 namespace {

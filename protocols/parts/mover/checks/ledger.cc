@@ -8,6 +8,7 @@
 
 #include "protocols/parts/mover/coordinator.h"
 #include "protocols/parts/mover/words.h"
+#include "sim/check/facts.h"
 #include "sim/core/codec.h"
 #include "sim/core/component_event.h"
 
@@ -132,7 +133,11 @@ void LedgerCheck::violate_in_move(const TraceEvent& event, std::string message,
                                   std::vector<Fact> facts, Contrast contrast) {
   facts.push_back(ledger().last_record());
   contrast.topics.push_back(fmt::format("move {}:", ledger().config().move().id));
-  violate(event, std::move(message), in_order(std::move(facts)), std::move(contrast));
+  facts = in_order(std::move(facts));
+  // Both stores of a finding may be the same one.
+  const auto same = [](const Fact& one, const Fact& other) { return one.text == other.text; };
+  facts.erase(std::unique(facts.begin(), facts.end(), same), facts.end());
+  violate(event, std::move(message), std::move(facts), std::move(contrast));
 }
 
 void LedgerCheck::violate_by(const TraceEvent& event, std::string_view when, StoreId store,

@@ -8,6 +8,7 @@
 
 #include "protocols/parts/mover/checks/invariants.h"
 #include "protocols/parts/mover/words.h"
+#include "sim/check/facts.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::mover {

@@ -10,6 +10,7 @@
 #include "protocols/parts/mover/checks/invariants.h"
 #include "protocols/parts/mover/coordinator.h"
 #include "protocols/parts/mover/words.h"
+#include "sim/check/facts.h"
 #include "sim/core/component_event.h"
 #include "sim/core/limits.h"
 

@@ -8,6 +8,7 @@
 
 #include "protocols/parts/ranges/checks/invariants.h"
 #include "protocols/parts/ranges/words.h"
+#include "sim/check/facts.h"
 
 namespace seedbed::ranges {
 namespace {
