@@ -17,7 +17,7 @@ std::unique_ptr<mover::StoreView> make_shard_view(const std::vector<NodeId>& mem
 // exactly the keys that the two rings send along its route.
 std::unique_ptr<Checker> make_minimal_movement(mover::LedgerPtr ledger);
 
-// For one shard of so many members. A member answers a read only as the leader, and only after a
+// For one shard of that size. A member answers a read only as the leader, and only after a
 // majority has acknowledged its term since the request arrived (Ongaro, "Consensus", 2014, section
 // 6.4).
 std::unique_ptr<Checker> make_reads_confirmed(size_t members);

@@ -44,7 +44,7 @@ class Leader {
   // The replica has just acquired the lease.
   explicit Leader(const Context& context);
 
-  // False for ever once the lease is lost or given up.
+  // Permanently false once the lease is lost or given up.
   bool is_current() const;
   // True if the lease is certainly valid now, and `t` is not above its interval (section 4.1.1).
   bool covers(Timestamp t = {}) const { return is_current() && context_.group.serves(t); }

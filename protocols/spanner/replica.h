@@ -38,7 +38,7 @@ class Replica final : public Process {
   wire::SnapshotRead::Response snapshot_read(const wire::SnapshotRead::Request& request);
   void ask_for_min_next_ts(Timestamp t);
 
-  // All three block for ever.
+  // None of the three returns.
   void advance_idle_safe_time();
   void expire_transactions();
   void abdicate_on_order();

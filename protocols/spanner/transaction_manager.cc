@@ -258,7 +258,7 @@ wire::Vote::Response TransactionManager::vote(const wire::Vote::Request& request
   return respond_with_outcome<wire::Vote::Response>(id);
 }
 
-// An abort is logged when somebody asks for it: otherwise a later leader could still commit.
+// An abort is logged when a request learns of it: otherwise a later leader could still commit.
 template <class Response>
 Response TransactionManager::respond_with_outcome(const TxnId& id) {
   const NodeTime deadline = context_.env.now() + kLongestAnswer;

@@ -17,7 +17,7 @@
 
 namespace seedbed::spanner {
 
-// Of that many masters, so many may lie.
+// The greatest number of liars that Marzullo's algorithm can outvote.
 inline size_t tolerated_liars(size_t masters) { return (masters - 1) / 2; }
 
 // A variant of Marzullo's algorithm: the smallest interval around every instant that all but

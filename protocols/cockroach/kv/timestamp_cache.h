@@ -1,6 +1,6 @@
 // TimestampCache: the highest timestamp at which each key has been read. A write goes above it, so
 // that no read becomes wrong afterwards. The cache lives in the leaseholder's memory only; its
-// low-water mark stands in for all reads that it has forgotten, or that others have served.
+// low-water mark covers the reads that it has evicted, and those of earlier leaseholders.
 //
 //   cache.add("k", t, reader);
 //   cache.lowest_write("k", writer);       // t.next()

@@ -18,7 +18,7 @@ class Gateway {
  public:
   explicit Gateway(Node& node) : node_(node) {}
 
-  // Blocks for ever.
+  // Never returns.
   void run();
 
  private:

@@ -13,7 +13,7 @@ constexpr Site kSlowRecovery("cockroach.slow_recovery", ChoiceClass::kFault);
 
 BatchResponse push_transaction(Node& node, const TxnMeta& pusher, PushTxn push, NodeTime deadline) {
   const Header header{.txn = pusher};
-  // Nobody waits for a transaction that has written nothing.
+  // A transaction without writes has no waiters.
   if (!pusher.anchor.empty()) {
     BatchResponse own = node.sender.send({header, {QueryTxn{pusher.anchor}}}, deadline);
     if (own.is_finalized()) return {.error = KvError::kTransactionAborted};

@@ -72,7 +72,7 @@ class Replica final : public Process {
 
   // --- replica_queues.cc ---
 
-  void run_queues();  // Blocks for ever.
+  void run_queues();  // Never returns.
   void expire_abandoned_records();
   void collect_garbage();
   void split();

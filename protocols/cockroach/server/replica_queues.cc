@@ -42,7 +42,7 @@ void Replica::run_queues() {
   }
 }
 
-// A transaction whose coordinator is gone ends even if nobody meets one of its intents.
+// A transaction whose coordinator is gone ends even if no request meets its intents.
 void Replica::expire_abandoned_records() {
   const Timestamp now = node_.clock.now();
   for (const auto& [id, record] : state().records()) {

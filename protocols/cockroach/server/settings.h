@@ -25,7 +25,7 @@ struct Settings {
   Duration gc_ttl{};
   Duration transfer_interval{};
   Duration split_after{};
-  uint64_t transfers = 0;  // only the first so many leases of a range are transferred
+  uint64_t transfers = 0;  // the maximum number of lease transfers of a range
   uint64_t high_priority_percent = 0;
   bool pipelined_writes = true;
   bool parallel_commits = true;

@@ -24,7 +24,7 @@ struct MoveOptions {
   Duration max_pause = 1s;          // a cutover that takes longer is rolled back
   // The operator aborts the first move after this phase.
   Phase roll_back_after = Phase::kIdle;
-  uint64_t damaged_moves = 0;  // the first so many moves damage a row of each chunk
+  uint64_t damaged_moves = 0;  // moves up to this id damage a row of each chunk
   Rules rules;
 };
 

@@ -109,7 +109,7 @@ std::vector<OptionSpec> option_specs() {
       {"max_captured", "changes that the source logs before it cancels a move", 1, kBillion},
       {"max_pause_ms", "a cutover that takes longer is rolled back, in ms", 1, kHourMs},
       {"roll_back_after", "the phase after which the operator aborts the first move"},
-      {"damaged_moves", "the first so many moves damage rows, for verification to find", 0, 1000},
+      {"damaged_moves", "moves up to this number damage rows, to test verification", 0, 1000},
       {"crash_after_record", "the coordinator crashes after this record of its log; 0: never", 0,
        kBillion},
       {"snapshot_entries", "log entries between two snapshots", 1, kBillion},

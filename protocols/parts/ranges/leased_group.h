@@ -5,7 +5,7 @@
 //   env.serve<Get>([&](NodeId, const Get::Request& get) {
 //     return group.serves(timestamp_of(get)) ? answer(group.state(), get) : refusal();
 //   });
-//   group.run();                                              // Blocks for ever.
+//   group.run();                                              // Never returns.
 //
 // A State is as for a StateMachine, except that it has apply(command, const Lease&). The outcome
 // must have a default constructor.
@@ -58,7 +58,7 @@ class LeasedGroup {
     machine_.on_change([this] { notice_change(); });
   }
 
-  // Blocks for ever.
+  // Never returns.
   void run() {
     env_.spawn("lease", [this] { keep_lease(); });
     machine_.run();
@@ -127,7 +127,7 @@ class LeasedGroup {
     uint64_t fingerprint() const { return quick_hash(Codec::encode(lease), state.fingerprint()); }
   };
 
-  // Blocks for ever.
+  // Never returns.
   void keep_lease() {
     constexpr Duration kPollInterval = 10ms;
     constexpr int kExtensionsPerLease = 3;

@@ -1,10 +1,10 @@
 // StateMachine: a state that every member of a Raft group keeps by applying the group's commands
 // (Ongaro, "Consensus", 2014, chapter 6). Unlike a GroupServer it survives the loss of leadership,
-// so many of them can share a node.
+// so a node can host several groups.
 //
 //   StateMachine<Counter> counter(env, raft::group_options(setup, members, 150ms), Counter());
 //   env.serve<Add>([&](NodeId, const Add::Request& add) { return counter.execute(add.bytes()); });
-//   counter.run();                                            // Blocks for ever.
+//   counter.run();                                            // Never returns.
 //
 // A State has these members:
 //
@@ -41,7 +41,7 @@ class StateMachine final : private raft::GroupService {
         elected_(env.scheduler()),
         member_(env, std::move(options), *this) {}
 
-  // Blocks for ever.
+  // Never returns.
   void run() {
     report_fingerprint();
     member_.run();

@@ -16,7 +16,7 @@
 
 namespace seedbed {
 
-// So many series differ in colour, marker or both.
+// The number of distinct pairs of a colour and a marker.
 inline constexpr size_t kMaxChartSeries = 42;
 
 struct ChartPoint {

@@ -13,7 +13,7 @@ namespace {
 
 // One step may have to wait for an election in the configuration group, and a failover in a store.
 constexpr Duration kLongestStep = 3s;
-// Without faults, damage and writes, nothing explains a rollback. So many in a row are a loop.
+// Without faults, damage and writes, nothing explains a rollback. This many in a row are a loop.
 constexpr int kRollbackLoop = 3;
 
 class Completes final : public LedgerCheck {

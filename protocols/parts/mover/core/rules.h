@@ -58,7 +58,7 @@ class Rules {
   void prepare_retry(movable::Control& control) const;
   // True if verification brings the target to the source's cut before it compares.
   bool verifies_at_one_cut() const;
-  // True if a router fetches the routing when a store is silent. A removed store redirects nobody.
+  // True if a router fetches the routing when a store is silent. A removed store cannot redirect.
   bool refreshes_after_silence() const;
 
  private:
