@@ -50,8 +50,9 @@ Server::Server(Env& env, ServerOptions options, std::unique_ptr<journal::DiskJou
 void Server::start() {
   if (!log_.recover([this](const auto& contents) { return rebuild(contents); })) return;
   log_.report_state([this](StateFields& fields) { describe(fields); });
-  env_.serve<wire::Begin>(
-      [this](NodeId, const wire::Begin::Request& request) { return on_begin(request); });
+  env_.serve<wire::Begin>([this](NodeId client, const wire::Begin::Request& request) {
+    return on_begin(client, request);
+  });
   env_.serve<wire::Read>(
       [this](NodeId, const wire::Read::Request& request) { return on_read(request); });
   env_.serve<wire::Commit>(
@@ -95,12 +96,24 @@ bool Server::is_open(const wire::TxnId& id) const {
 
 // --- Reading ---
 
-Result<wire::Begin::Response> Server::on_begin(const wire::Begin::Request& request) {
-  open_[++named_] = {.since = request.since(), .footprint = {}, .heard = env_.now()};
+Result<wire::Begin::Response> Server::on_begin(NodeId client, const wire::Begin::Request& request) {
+  if (options_.level == Level::kLocks) abort_abandoned(client, request.since());
+  open_[++named_] = {
+      .client = client, .since = request.since(), .footprint = {}, .heard = env_.now()};
   wire::Begin::Response response;
   response.mutable_id()->set_life(number(env_.incarnation()));
   response.mutable_id()->set_n(named_);
   return response;
+}
+
+// A client that begins a younger transaction has given up its older ones. Left open, they would win
+// their locks by age and hold them until they are idle, so that the next clients give up too.
+void Server::abort_abandoned(NodeId client, int64_t since) {
+  std::vector<uint64_t> abandoned;
+  for (const auto& [n, open] : open_) {
+    if (open.client == client && open.since < since) abandoned.push_back(n);
+  }
+  for (const uint64_t n : abandoned) end(n);
 }
 
 Result<wire::Read::Response> Server::on_read(const wire::Read::Request& request) {

@@ -42,6 +42,7 @@ class Server final : public Process {
 
  private:
   struct Open {
+    NodeId client{};
     int64_t since = 0;  // decides who is older
     Footprint footprint;
     bool busy = false;  // with a request; copies of it are not answered
@@ -53,7 +54,8 @@ class Server final : public Process {
   bool rebuild(const journal::JournalContents& contents);
   // For the check Recovered.
   void describe(StateFields& fields) const;
-  Result<wire::Begin::Response> on_begin(const wire::Begin::Request& request);
+  Result<wire::Begin::Response> on_begin(NodeId client, const wire::Begin::Request& request);
+  void abort_abandoned(NodeId client, int64_t since);
   // These block.
   Result<wire::Read::Response> on_read(const wire::Read::Request& request);
   Result<wire::Commit::Response> on_commit(const wire::Commit::Request& request);

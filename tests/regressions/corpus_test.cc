@@ -61,6 +61,15 @@ TEST(Corpus, ExcusesAFinalStateByADiskThatWasLostAfterTheOperation) {
   EXPECT_EQ(check->status, CheckStatus::kAssumptionBroken);
 }
 
+// Clients time out while they wait for locks. Their abandoned transactions must not get those locks
+// and make the next attempts time out too.
+TEST(Corpus, ClientsMakeProgressAfterTheyAbandonedTransactionsThatWaitedForLocks) {
+  const std::string path = repository() + "/tests/regressions/abandoned_locks.repro";
+  Runner runner;
+  const RunResult result = replay(runner, parse_reproducer(read_whole(path), path, protocols()));
+  EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
+}
+
 TEST(Corpus, HasEveryPlantedBug) {
   std::set<std::string> kept;
   for (const Reproducer& reproducer : corpus()) {
