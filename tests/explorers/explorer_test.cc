@@ -9,15 +9,18 @@
 #include <set>
 
 #include "sim/explore/explorers/coverage.h"
+#include "sim/explore/explorers/dense_run.h"
 #include "sim/explore/explorers/time_shares.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/phases.h"
 #include "tests/explorers/shipped.h"
 
 namespace seedbed {
 namespace {
 
-constexpr std::array kGuidedStrategies{Strategy::kPct, Strategy::kPos, Strategy::kBranch,
+constexpr std::array kGuidedStrategies{Strategy::kDense,       Strategy::kPct,
+                                       Strategy::kPos,         Strategy::kBranch,
                                        Strategy::kCrashPoints, Strategy::kMutate};
 
 // The first finding of `check` within that many trials.
@@ -58,11 +61,13 @@ TEST(Explorers, FindNothingInCorrectCode) {
        {"raft/flapping", "raft/ring_partitions", "dynamo/everything", "isolation/hasty"}) {
     const Scenario scenario = shipped_scenario(name);
     Runner runner;
-    Explorer explorer(runner, scenario, Strategy::kMutate);
-    for (uint64_t seed = 1; seed <= 100; ++seed) {
-      explorer.plan(seed);
-      const TrialResult tried = explorer.run();
-      EXPECT_FALSE(tried.finding.has_value()) << name << ": " << tried.result.reason;
+    for (const Strategy strategy : {Strategy::kDense, Strategy::kMutate}) {
+      Explorer explorer(runner, scenario, strategy);
+      for (uint64_t seed = 1; seed <= 100; ++seed) {
+        explorer.plan(seed);
+        const TrialResult tried = explorer.run();
+        EXPECT_FALSE(tried.finding.has_value()) << name << ": " << tried.result.reason;
+      }
     }
   }
 }
@@ -120,6 +125,43 @@ TEST(Explorers, UseOnlyTheFaultsAndDurationsOfTheScenario) {
     }
   }
   EXPECT_GT(of_rules, 40U);
+}
+
+TEST(Explorers, AutoBeginsWithAShortDenseRunOnASmallCluster) {
+  const Scenario scenario = shipped_scenario("raft/partitions");
+  Runner runner;
+  int small = 0;
+  int shorter = 0;
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    Explorer explorer(runner, scenario, Strategy::kAuto);
+    const Trial& first = explorer.plan(seed);
+    ASSERT_EQ(first.strategy, Strategy::kDense);
+    small += first.trunk->script.absent().empty() ? 0 : 1;
+    shorter += faults_end(first.trunk->scenario.data) < faults_end(scenario.data) ? 1 : 0;
+  }
+  EXPECT_GT(small, 10);
+  EXPECT_GT(shorter, 10);
+}
+
+TEST(DenseRuns, RaiseOnlyWhatTheScenarioHasAndProtocolsMustSurvive) {
+  const Scenario given = parse_scenario(R"(
+    protocol: "raft"
+    network { loss_permille { max: 10 min: 10 } duplicate_permille { max: 100 min: 100 }
+              reorder_permille {} }
+    disk { sync_error_ppm { max: 50 min: 50 } lose_unsynced_percent: 0 }
+    faults { dose { fault: "crash" slots: 2 } dose { fault: "pause" slots: 0 }
+             dose { fault: "partial_partition" for_good_percent: 100 } })",
+                                        "given", "given", shipped_protocols());
+  const run::Scenario dense =
+      with_more_lost_writes(with_higher_rates(with_more_slots(given, 3), 4)).data;
+  EXPECT_EQ(dense.faults().dose(0).slots(), 6);
+  EXPECT_EQ(dense.faults().dose(1).slots(), 0);
+  EXPECT_EQ(VALUE_OR_DEFAULT(dense.faults().dose(2), slots), 1);
+  EXPECT_EQ(dense.network().loss_permille().max(), 40);
+  EXPECT_EQ(dense.network().duplicate_permille().max(), 250);
+  EXPECT_EQ(dense.network().reorder_permille().max(), 0);
+  EXPECT_EQ(dense.disk().sync_error_ppm().max(), 50);
+  EXPECT_EQ(dense.disk().lose_unsynced_percent(), 0);
 }
 
 TEST(Explorers, MakeTheSameTrialsFromTheSameSeeds) {
@@ -203,7 +245,7 @@ TEST(TimeSharesOfAuto, GoToTheStrategyThatGainsAndStarveNone) {
   const auto trials_if_gaining = [](Strategy gainer) {
     TimeShares shares;
     std::array<int, kStrategies - 1> trials{};
-    for (int i = 0; i < 2000; ++i) {
+    for (int i = 0; i < 20'000; ++i) {
       const Strategy strategy = shares.next();
       ++trials.at(static_cast<size_t>(strategy));
       shares.account(strategy, strategy == gainer ? 10 : 1, 10'000);
@@ -213,7 +255,7 @@ TEST(TimeSharesOfAuto, GoToTheStrategyThatGainsAndStarveNone) {
   const auto pct = static_cast<size_t>(Strategy::kPct);
   EXPECT_GT(trials_if_gaining(Strategy::kPct).at(pct),
             4 * trials_if_gaining(Strategy::kBranch).at(pct));
-  for (const int trials : trials_if_gaining(Strategy::kPct)) EXPECT_GT(trials, 20);
+  for (const int trials : trials_if_gaining(Strategy::kPct)) EXPECT_GT(trials, 200);
 }
 
 }  // namespace

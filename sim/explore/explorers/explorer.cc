@@ -11,13 +11,14 @@ namespace seedbed {
 namespace {
 
 constexpr std::array<std::string_view, kStrategies> kStrategyNames{
-    "uniform", "pct", "pos", "branch", "crash-points", "mutate", "auto"};
+    "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto"};
 
 // What it costs to start, restore and judge a run, in events.
 constexpr double kCostOfATrial = 2000;
-// How many times as long an event takes if steps are watched, and if the nodes are programs.
+// How many times as long an event takes if steps are watched.
 constexpr double kCostOfWatching = 1.4;
-constexpr double kCostOfPrograms = 300;
+
+double cost_of(uint64_t events) { return kCostOfATrial + static_cast<double>(events); }
 
 class BothWatchers final : public StepWatcher {
  public:
@@ -77,15 +78,27 @@ class Explorer::State {
   }
 
   TrialResult run() {
-    return trial_->strategy == Strategy::kUniform ? run_uniform() : run_guided();
+    if (trial_->strategy == Strategy::kUniform) return run_uniform();
+    return trial_->strategy == Strategy::kDense ? run_dense() : run_guided();
   }
 
  private:
-  // Its steps are not watched, so that it is as fast as in a uniform hunt.
-  TrialResult run_uniform() {
-    TrialResult tried{.result = runner_.run(scenario_, seed_)};
+  TrialResult run_uniform() { return account_unwatched({.result = runner_.run(scenario_, seed_)}); }
+
+  // With all servers, a dense trial is the run of its seed, which is a tenth faster than a script.
+  TrialResult run_dense() {
+    const Trunk& trunk = *trial_->trunk;
+    TrialResult tried{.result = trunk.script.absent().empty()
+                                    ? runner_.run(trunk.scenario, trunk.seed)
+                                    : brancher_.run(trial_->trunk, trial_->branches)};
+    confirmation_.confirm(*trial_, tried);
+    return account_unwatched(std::move(tried));
+  }
+
+  // Uniform and dense trials learn nothing from steps, so they save the time of watching them.
+  TrialResult account_unwatched(TrialResult tried) {
     Harvest harvest = coverage_.end_run(nullptr, tried.result);
-    shares_.account(Strategy::kUniform, harvest.gain, cost_of(tried.result.events));
+    shares_.account(trial_->strategy, harvest.gain, cost_of(tried.result.events));
     tried.rare_features = std::move(harvest.rare_features);
     return tried;
   }
@@ -104,11 +117,6 @@ class Explorer::State {
     shares_.account(trial_->strategy, harvest.gain, cost);
     tried.rare_features = std::move(harvest.rare_features);
     return tried;
-  }
-
-  double cost_of(uint64_t events) const {
-    const double cost = kCostOfATrial + static_cast<double>(events);
-    return scenario_.protocol->runs_commands ? kCostOfPrograms * cost : cost;
   }
 
   RunResult run_watched() {

@@ -22,6 +22,7 @@ namespace seedbed {
 
 enum class Strategy : uint8_t {
   kUniform,      // each seed draws its own faults
+  kDense,        // the same, with several times as many faults
   kPct,          // a priority for each link, disk and process, with a few change points
   kPos,          // a priority for each message, disk operation and wake-up
   kBranch,       // continues from the moments at which runs reached something new
@@ -29,9 +30,9 @@ enum class Strategy : uint8_t {
   kMutate,       // changes the faults of the runs that came closest
   kAuto,         // divides the time among the others by what they find
 };
-inline constexpr size_t kStrategies = 7;
+inline constexpr size_t kStrategies = 8;
 
-// "uniform", "pct", "pos", "branch", "crash-points", "mutate", "auto".
+// "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto".
 std::string_view to_string(Strategy strategy);
 std::optional<Strategy> strategy_named(std::string_view name);
 

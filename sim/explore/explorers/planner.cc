@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/explore/explorers/dense_run.h"
 #include "sim/explore/explorers/short_run.h"
 #include "sim/explore/explorers/tactics.h"
 #include "sim/run/plan/phases.h"
@@ -21,6 +22,7 @@ constexpr size_t kMinParents = 8;
 constexpr size_t kMaxParents = 48;
 constexpr int kParentCandidates = 5;
 constexpr size_t kMaxAsserted = 16;
+constexpr uint64_t kFirstShortTrials = 6;
 
 Time end_of_faults(const Trunk& trunk) { return kStart + faults_end(trunk.scenario.data); }
 
@@ -56,6 +58,20 @@ const run::FaultDraws& last_draws(const Trial& trial) {
   return found->draws();
 }
 
+// A trial without branches. Most are short and small, and some have more operations on fewer keys.
+// The others keep the scenario's size, for the bugs that need it.
+Trial reduced(Scenario resolved, uint64_t seed, TrialDice& dice) {
+  const bool has_fewer_keys = dice.percent(35);
+  if (has_fewer_keys) resolved = with_fewer_keys(std::move(resolved), dice.one_of({1, 2, 2, 3}));
+  run::Script script;
+  if (dice.percent(70)) script = without_spare_servers(resolved);
+  const int32_t divisor = dice.one_of({1, 2, 2, 4});
+  const int32_t haste = std::min(divisor, dice.one_of({1, 2}));
+  return {
+      .trunk = make_trunk(shortened(std::move(resolved), divisor, haste), seed, std::move(script)),
+      .has_more_contention = has_fewer_keys || haste > 1};
+}
+
 }  // namespace
 
 Trial Planner::plan(Strategy strategy, uint64_t seed) {
@@ -63,6 +79,7 @@ Trial Planner::plan(Strategy strategy, uint64_t seed) {
   TrialDice dice(seed);
   Trial trial;
   switch (strategy) {
+    case Strategy::kDense: trial = dense(dice); break;
     case Strategy::kPct: trial = prioritised(run::Branch::PCT, dice); break;
     case Strategy::kPos: trial = prioritised(run::Branch::POS, dice); break;
     case Strategy::kBranch: trial = from_rare_moment(dice); break;
@@ -91,20 +108,24 @@ void Planner::learn(const std::shared_ptr<const Trial>& trial, const RunResult& 
   if (parents_.size() > kMaxParents) parents_.pop_front();
 }
 
-// Most trunks are short and small, and some have more operations on fewer keys. The others keep
-// the scenario's size, for the bugs that need it.
+// The first trials are short and small, so that an easy bug shows soon and in a small run. Most of
+// the later ones keep the scenario's size, at which harder bugs show more often per core-second.
+// Beyond these factors, clients get so little done that bugs show less often again.
+Trial Planner::dense(TrialDice& dice) {
+  const uint64_t seed = dice.short_seed();
+  Scenario resolved = with_more_slots(resolve(scenario_, seed), dice.one_of({2, 3, 4}));
+  resolved = with_higher_rates(std::move(resolved), dice.one_of({1, 4, 4}));
+  if (dice.percent(50)) resolved = with_more_lost_writes(std::move(resolved));
+  const bool is_short = ++dense_trials_ <= kFirstShortTrials || dice.percent(20);
+  Trial trial = is_short ? reduced(std::move(resolved), seed, dice)
+                         : Trial{.trunk = make_trunk(std::move(resolved), seed)};
+  trial.branches = {fresh_branch(trial.trunk->scenario, kStart, seed)};
+  return trial;
+}
+
 Trial Planner::new_trunk(TrialDice& dice) const {
   const uint64_t seed = dice.short_seed();
-  Scenario resolved = resolve(scenario_, seed);
-  const bool has_fewer_keys = dice.percent(35);
-  if (has_fewer_keys) resolved = with_fewer_keys(std::move(resolved), dice.one_of({1, 2, 2, 3}));
-  run::Script script;
-  if (dice.percent(70)) script = without_spare_servers(resolved);
-  const int32_t divisor = dice.one_of({1, 2, 2, 4});
-  const int32_t haste = std::min(divisor, dice.one_of({1, 2}));
-  return {
-      .trunk = make_trunk(shortened(std::move(resolved), divisor, haste), seed, std::move(script)),
-      .has_more_contention = has_fewer_keys || haste > 1};
+  return reduced(resolve(scenario_, seed), seed, dice);
 }
 
 // PCT changes the priorities at a few points of the run (Burckhardt et al., ASPLOS 2010). POS

@@ -22,7 +22,7 @@ class Planner {
   Trial plan(Strategy strategy, uint64_t seed);
   // A watcher that needs the steps of the trial that was planned last; as a rule null.
   StepWatcher* surveyor() { return is_surveying_ ? &crash_points_ : nullptr; }
-  // Call it after each trial that is not uniform. `yield` is its gain for each event.
+  // Call it after each trial whose steps were watched. `yield` is its gain for each event.
   void learn(const std::shared_ptr<const Trial>& trial, const RunResult& result, double yield);
 
  private:
@@ -31,6 +31,7 @@ class Planner {
     double yield = 0;
   };
 
+  Trial dense(TrialDice& dice);
   Trial prioritised(run::Branch::Priorities priorities, TrialDice& dice) const;
   Trial from_rare_moment(TrialDice& dice);
   Trial at_crash_point(TrialDice& dice);
@@ -44,6 +45,7 @@ class Planner {
 
   const Scenario& scenario_;
   Coverage& coverage_;
+  uint64_t dense_trials_ = 0;
   CrashPointQueue crash_points_;
   bool is_surveying_ = false;
   std::deque<Parent> parents_;  // the latest short runs, the oldest first

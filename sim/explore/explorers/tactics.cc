@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/explore/explorers/dense_run.h"
 #include "sim/run/defaults.h"
 #include "sim/run/rates.h"
 #include "sim/world/sites.h"
@@ -14,20 +15,13 @@
 namespace seedbed {
 namespace {
 
-// The rates that protocols must survive however often they strike.
-constexpr std::array kFocusSites{sites::kLoss,  sites::kDuplicate, sites::kReorder,
-                                 sites::kTail,  sites::kLate,      sites::kLateDuplicate,
-                                 sites::kReset, sites::kSlowSync};
-
 constexpr uint64_t kChasePercent = 50;
 
 // The prefixes of the sites at which a focus has an effect in this scenario.
 std::vector<std::string> focus_sites(const Scenario& scenario) {
   std::vector<std::string> prefixes;
   for (const RateSetting& rate : rate_settings(scenario.data)) {
-    const auto is_its_site = [&](const Site& site) { return site.name() == rate.fault->site; };
-    if (rate.range->max() > 0 && std::any_of(kFocusSites.begin(), kFocusSites.end(), is_its_site))
-      prefixes.emplace_back(rate.fault->site);
+    if (may_raise(rate)) prefixes.emplace_back(rate.fault->site);
   }
   if (scenario.data.faults().buggify_permille().max() > 0)
     prefixes.push_back(scenario.protocol->name + ".");

@@ -11,15 +11,21 @@ constexpr double kMemory = 0.9;
 
 using Shares = std::array<double, kStrategies - 1>;  // in the order of Strategy
 
-// Uniform seeds find the easy bugs soonest, and little that is new after some thousand runs. So
-// they begin with more than half of the time, and mutation takes over from them.
-Shares fixed_shares(double spent) {
-  constexpr double kHalfLife = 20e6;  // about five core-seconds
-  const double early = 0.5 / (1 + spent / kHalfLife);
-  return {0.1 + early, 0.02, 0.02, 0.03, 0.02, 0.66 - early};
+constexpr Shares kOpening{0.10, 0.80, 0, 0, 0, 0, 0.10};
+constexpr Shares kFixed{0.05, 0.10, 0.02, 0.02, 0.03, 0.02, 0.61};
+
+// The part of the time that is divided as in kOpening. Independent runs find the easy bugs soonest,
+// and little that is new after about a thousand runs.
+double opening_part(double spent) {
+  constexpr double kHalfOver = 12e6;
+  return 1 / (1 + (spent / kHalfOver) * (spent / kHalfOver));
 }
 
 }  // namespace
+
+TimeShares::TimeShares() {
+  for (size_t i = 0; i < accounts_.size(); ++i) accounts_.at(i).credit = kOpening.at(i);
+}
 
 Strategy TimeShares::next() const {
   const auto* const most =
@@ -30,7 +36,6 @@ Strategy TimeShares::next() const {
 
 void TimeShares::account(Strategy strategy, double gain, double cost) {
   spent_ += cost;
-  const Shares fixed = fixed_shares(spent_);
   Account& spender = accounts_.at(static_cast<size_t>(strategy));
   spender.recent_gain = spender.recent_gain * kMemory + gain;
   spender.recent_cost = spender.recent_cost * kMemory + cost;
@@ -41,10 +46,12 @@ void TimeShares::account(Strategy strategy, double gain, double cost) {
   };
   double yields = 0;
   for (const Account& account : accounts_) yields += yield_of(account);
-  const double free_share = 1 - std::accumulate(fixed.begin(), fixed.end(), 0.0);
+  const double free_share = 1 - std::accumulate(kFixed.begin(), kFixed.end(), 0.0);
+  const double opening = opening_part(spent_);
   for (size_t i = 0; i < accounts_.size(); ++i) {
     const double earned = yields == 0 ? 0 : free_share * yield_of(accounts_.at(i)) / yields;
-    accounts_.at(i).credit += cost * (fixed.at(i) + earned);
+    const double share = opening * kOpening.at(i) + (1 - opening) * (kFixed.at(i) + earned);
+    accounts_.at(i).credit += cost * share;
   }
 }
 

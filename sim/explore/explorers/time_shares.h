@@ -1,6 +1,7 @@
-// TimeShares: divides the time of `auto` among the strategies. Each has a fixed part, so that none
-// starves, and the rest goes by what each has recently gained for its cost. Costs are counted in
-// events, so that a hunt makes the same trials on every machine.
+// TimeShares: divides the time of `auto` among the strategies. A hunt opens with dense trials,
+// while there is little to learn from. Later each strategy has a fixed part, so that none starves,
+// and the rest goes by what each has recently gained for its cost. Costs are counted in events, so
+// that a hunt makes the same trials on every machine.
 #pragma once
 
 #include <array>
@@ -12,6 +13,8 @@ namespace seedbed {
 
 class TimeShares {
  public:
+  TimeShares();
+
   // The strategy that is furthest behind its share. Never kAuto.
   Strategy next() const;
   void account(Strategy strategy, double gain, double cost);

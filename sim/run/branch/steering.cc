@@ -129,6 +129,7 @@ EventKinds Steering::interests() const { return StepTracker::interests().with(Ev
 
 void Steering::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kHeal) choices_.set_policy(nullptr);
+  if (watcher_ == nullptr && rules_.empty()) return;
   if (!contains(injector_.topology().servers, event.node)) return;
   const std::optional<NodeStep> step = steps_.step_of(event);
   if (!step) return;

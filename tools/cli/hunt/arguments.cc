@@ -55,8 +55,8 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
                   "without --seeds: fresh seeds until then")
       ->type_name("D");
   verb.add_option("--explorer", arguments.explorer,
-                  "Who chooses the runs: uniform, pct, pos, branch, crash-points,\n"
-                  "mutate, or auto for all of them by what pays [uniform]")
+                  "Who chooses the runs: uniform, dense, pct, pos, branch,\n"
+                  "crash-points, mutate, or auto for all of them [uniform]")
       ->type_name("NAME");
   verb.add_option("--shard", arguments.shard,
                   "Run the K-th of N parts of the seeds, counting from 1;\n"
@@ -105,7 +105,8 @@ Strategy explorer_of(const HuntArguments& arguments) {
   const std::optional<Strategy> explorer = strategy_named(name);
   if (!explorer) {
     throw ConfigError(fmt::format(
-        "--explorer {}: expected uniform, pct, pos, branch, crash-points, mutate or auto", name));
+        "--explorer {}: expected uniform, dense, pct, pos, branch, crash-points, mutate or auto",
+        name));
   }
   if (*explorer == Strategy::kUniform) return *explorer;
   for (const auto& [other, given] :
