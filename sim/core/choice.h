@@ -96,6 +96,8 @@ class ChoicePolicy {
   virtual uint64_t ambient(const Site& site, Scope scope, uint64_t bits) const = 0;
   // The odds to use for a fault whose own `odds` are not nil.
   virtual Ratio odds(const Site& site, Scope scope, Ratio odds) const = 0;
+  // The priority of a thread for one of its steps. The lowest runs first.
+  virtual uint64_t thread_priority(Scope thread, uint64_t step) const = 0;
 };
 
 class Choices {
@@ -151,6 +153,10 @@ class Choices {
   void draw_faults(uint64_t seed);
   // `policy` must outlive its use; null removes it.
   void set_policy(const ChoicePolicy* policy) { policy_ = policy; }
+  // As in ChoicePolicy; 0 without one.
+  uint64_t thread_priority(Scope thread, uint64_t step) const {
+    return policy_ == nullptr ? 0 : policy_->thread_priority(thread, step);
+  }
 
   // Is anything replayed, overridden, quietened or logged? If not, a fault whose odds are nil need
   // not be drawn.

@@ -131,6 +131,8 @@ struct Thread {
   Tracee tracee;
   State state = State::kReady;
   uint64_t ticket = 0;  // orders the runnable threads, and those that wait for a futex
+  uint64_t steps = 0;
+  uint64_t yields = 0;  // by sched_yield(2), at the end of a busy slice, or by a thread switch
   std::string name;
   Wait wait;
   std::optional<FutexWait> futex;

@@ -25,8 +25,11 @@ class Port {
   virtual Duration wall_time() = 0;
   // 64 random bits. The supervisor derives entropy and addresses from them.
   virtual uint64_t random_bits() = 0;
-  // Chooses which of `runnable` threads (at least two) runs next. Thread 0 is the one that ran
-  // last, or else the one that has been runnable longest.
+  // The priority of a thread that has taken `steps` steps, and has given way to others `yields`
+  // times. The lowest runs first.
+  virtual uint64_t priority(int /*thread*/, uint64_t /*yields*/, uint64_t /*steps*/) { return 0; }
+  // Chooses which of `runnable` threads (at least two) runs next. They are in order of priority.
+  // Among equal ones, the one that ran last is first, then the one that has been runnable longest.
   virtual size_t choose_thread(size_t runnable) = 0;
   virtual void report(Limitation limitation, std::string_view detail) = 0;
 };

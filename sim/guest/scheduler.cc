@@ -4,6 +4,7 @@
 #include "sim/guest/scheduler.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -107,10 +108,15 @@ Thread* choose_thread(Kernel& kernel) {
     runnable = runnable_threads(kernel);
   }
   if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.front();
-  std::sort(runnable.begin(), runnable.end(), [&](const Thread* a, const Thread* b) {
-    return std::pair(a != kernel.current, a->ticket) < std::pair(b != kernel.current, b->ticket);
-  });
-  return runnable.at(kernel.port->choose_thread(runnable.size()));
+  const auto rank = [&](const Thread* thread) {
+    return std::tuple(kernel.port->priority(thread->id, thread->yields, thread->steps),
+                      thread != kernel.current, thread->ticket);
+  };
+  std::sort(runnable.begin(), runnable.end(),
+            [&](const Thread* a, const Thread* b) { return rank(a) < rank(b); });
+  const size_t chosen = kernel.port->choose_thread(runnable.size());
+  if (chosen != 0) ++runnable.front()->yields;
+  return runnable.at(chosen);
 }
 
 bool must_stop(const Kernel& kernel) { return kernel.stops_at_line && kernel.output->first_line(); }
@@ -119,6 +125,7 @@ void take_step(Kernel& kernel, Thread& thread) {
   if (kernel.current != nullptr && kernel.current != &thread && !kernel.current->futex)
     kernel.current->ticket = ++kernel.next_ticket;
   kernel.current = &thread;
+  ++thread.steps;
   const bool was_parked = thread.spin_period > 0;
   if (thread.state == State::kAtCall) handle_call(kernel, thread);
   if (thread.state == State::kReady && !must_stop(kernel)) run_until_call(kernel, thread);
@@ -156,6 +163,7 @@ void end_busy_slice(Kernel& kernel) {
   unpark_threads(kernel);
   Thread* const last = std::exchange(kernel.current, nullptr);
   if (last == nullptr || last->state == State::kFinished) return;
+  ++last->yields;
   if (!last->futex) last->ticket = ++kernel.next_ticket;
   if (kernel.burst_real_time > real_time_limit(kernel))
     fail_as_hung(kernel, *last, "a loop that never waits");

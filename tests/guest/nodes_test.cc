@@ -134,6 +134,33 @@ def handle(m, body):
   EXPECT_TRUE(contains(replayed.out, "the same run, event by event"));
 }
 
+// Without priorities, `late` gets its turn as soon as one of the other two threads waits.
+TEST_F(Nodes, PrioritiesKeepAThreadWaitingWhileTwoOthersTakeTurns) {
+  node("unique-ids", R"(ids = iter(range(1, 999))
+def bounce(source, target):
+  for _ in range(12): os.read(source, 1); os.write(target, b"x")
+def handle(m, body):
+  (a, to_a), (b, to_b), (c, to_c) = pipes = os.pipe(), os.pipe(), os.pipe()
+  order = []
+  def late(): os.read(c, 1); order.append("late")
+  threads = [threading.Thread(target=late), threading.Thread(target=bounce, args=(a, to_b))]
+  for thread in threads: thread.start()
+  time.sleep(0.001)
+  os.write(to_c, b"x"); os.write(to_a, b"x")
+  bounce(b, to_a)
+  order.append("main")
+  for thread in threads: thread.join()
+  for pipe in pipes: os.close(pipe[0]); os.close(pipe[1])
+  reply(m, id=next(ids) if order[0] == "late" else 0))",
+       "servers: 1 clients: 1 faults { end_ms: 1000 }");
+  const std::string hunt = "hunt s.textproto --seeds 6 --workers 1 --record found --explorer ";
+  EXPECT_EQ(seedbed(hunt + "uniform").code, 0);
+  ASSERT_EQ(seedbed(hunt + "pct --fail-fast").code, 1);
+  const Ran replayed = seedbed("replay found/*.repro");
+  EXPECT_EQ(replayed.code, 1);
+  EXPECT_TRUE(contains(replayed.out, "the same run, event by event"));
+}
+
 TEST_F(Nodes, FilesArePrivateSurviveCrashesAndCanBeKept) {
   node("unique-ids", kCounterInAFile, kCrashes);
   shell.write("count", "host ");

@@ -26,6 +26,13 @@ WorldPort::WorldPort(Env& env, const std::string& node, const char* protocol)
 
 uint64_t WorldPort::random_bits() { return env_.random(kProgramEntropy, ~uint64_t{0}); }
 
+// A thread gets another priority whenever it gives way, so that one that spins starves no other.
+uint64_t WorldPort::priority(int thread, uint64_t yields, uint64_t steps) {
+  if (!odds_ || odds_->never()) return 0;
+  const Scope scope{mix(mix(scope_.hash, static_cast<uint64_t>(thread)), yields)};
+  return env_.scheduler().choices().thread_priority(scope, steps);
+}
+
 size_t WorldPort::choose_thread(size_t runnable) {
   if (!odds_) return 0;
   const uint64_t others = runnable - 1;

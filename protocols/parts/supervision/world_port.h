@@ -30,6 +30,7 @@ class WorldPort final : public guest::Port {
   Duration monotonic_time() override { return env_.now().time_since_epoch(); }
   Duration wall_time() override { return env_.wall_now().time_since_epoch(); }
   uint64_t random_bits() override;
+  uint64_t priority(int thread, uint64_t yields, uint64_t steps) override;
   size_t choose_thread(size_t runnable) override;
   void report(guest::Limitation limitation, std::string_view detail) override;
 

@@ -91,6 +91,7 @@ Outcome sys_futex(const Call& call) {
 
 Outcome sys_sched_yield(const Call& call) {
   call.kernel.current = nullptr;
+  ++call.thread.yields;
   call.thread.ticket = ++call.kernel.next_ticket;
   return call.fruitless(0);
 }

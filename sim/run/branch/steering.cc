@@ -129,7 +129,6 @@ EventKinds Steering::interests() const { return StepTracker::interests().with(Ev
 
 void Steering::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kHeal) choices_.set_policy(nullptr);
-  if (watcher_ == nullptr && rules_.empty()) return;
   if (!contains(injector_.topology().servers, event.node)) return;
   const std::optional<NodeStep> step = steps_.step_of(event);
   if (!step) return;
@@ -202,6 +201,12 @@ Ratio Steering::odds(const Site& site, Scope scope, Ratio odds) const {
     if (focus.scopes.holds(scramble(mix(fault_seed_ ^ site.hash(), scope.hash)))) return focus.odds;
   }
   return odds;
+}
+
+uint64_t Steering::thread_priority(Scope thread, uint64_t step) const {
+  if (priorities_ == run::Branch::NONE) return 0;
+  const uint64_t of_thread = mix(priority_seed_, thread.hash);
+  return scramble(priorities_ == run::Branch::POS ? mix(of_thread, step) : of_thread);
 }
 
 bool draws_faults(const run::Script& script) {

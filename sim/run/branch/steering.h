@@ -1,5 +1,5 @@
 // Steering: carries out the branches of a script (script.proto) inside a run. It reseeds the
-// choices, orders messages by priorities, and adds the faults that a branch draws.
+// choices, orders messages and threads by priorities, and adds the faults that a branch draws.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +49,7 @@ class Steering final : public EventSink, private ChoicePolicy {
 
   uint64_t ambient(const Site& site, Scope scope, uint64_t bits) const override;
   Ratio odds(const Site& site, Scope scope, Ratio odds) const override;
+  uint64_t thread_priority(Scope thread, uint64_t step) const override;
 
   void draw_faults(const run::FaultDraws& draws, Time from);
   void draw_doses(const run::FaultDraws& draws, Time from);
