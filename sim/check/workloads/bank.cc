@@ -274,13 +274,18 @@ void ConservationChecker::judge(const History& history) {
   const Transfers pairs = transfers(history);
   std::optional<TransfersByAccount> accounts;                 // made for the first violation
   std::map<std::vector<std::string>, Deviations> deviations;  // by the accounts of a read
+  // Most reads are of the same accounts as the read before.
+  const std::vector<std::string>* last_asked = nullptr;
+  bool keeps_its_sum = false;
   for (const Entry& entry : history.entries()) {
     if (!shows_balances(entry)) continue;
     const std::vector<std::string>& asked = entry.operation.accounts;
-    const bool pays = std::any_of(asked.begin(), asked.end(), [&](const std::string& account) {
-      return paying.contains(account);
-    });
-    if (pays || !closed(asked, pairs)) continue;
+    if (last_asked == nullptr || *last_asked != asked) {
+      const auto pays = [&](const std::string& account) { return paying.contains(account); };
+      keeps_its_sum = std::none_of(asked.begin(), asked.end(), pays) && closed(asked, pairs);
+      last_asked = &asked;
+    }
+    if (!keeps_its_sum) continue;
     evaluated();
     int64_t opening = 0;
     for (const std::string& account : asked) opening += opening_balance(account);
