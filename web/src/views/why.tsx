@@ -131,7 +131,7 @@ function NearestPass({ session, why }: Props) {
     <section class="card">
       <h2>The nearest run that passes</h2>
       <p>
-        {pass.change}.{" "}
+        It is the run {pass.change}.{" "}
         <MomentLink session={session} event={pass.event || eventAt(session.model, pass.time_ms)}>
           The two runs part at {seconds(pass.time_ms)}
         </MomentLink>
