@@ -145,7 +145,7 @@ TEST(Explorers, AutoBeginsWithAShortDenseRunOnASmallCluster) {
 
 TEST(DenseRuns, RaiseOnlyWhatTheScenarioHasAndProtocolsMustSurvive) {
   const Scenario given = parse_scenario(R"(
-    protocol: "raft"
+    protocol: "raft" workload { kind: "register" }
     network { loss_permille { max: 10 min: 10 } duplicate_permille { max: 100 min: 100 }
               reorder_permille {} }
     disk { sync_error_ppm { max: 50 min: 50 } lose_unsynced_percent: 0 }

@@ -117,7 +117,7 @@ TEST(Guided, OptionsWithoutMeaningAreRefused) {
   const Shell shell;
   shell.write("file", "");
   for (const auto& [options, cause] :
-       {std::pair{"best", "expected uniform, pct"},
+       {std::pair{"best", "expected uniform, dense, pct"},
         {"auto --extremes", "--explorer auto and --extremes do not go together"},
         {"auto --sabotage", "--explorer auto and --sabotage do not go together"},
         {"auto --crash-points", "--explorer auto and --crash-points do not go together"},

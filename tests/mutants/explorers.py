@@ -65,7 +65,7 @@ class Hunt:
     def ranges(self) -> int:
         if self.clients_only:
             return 1
-        return 5 if self.bug.is_slow else 1
+        return 10 if self.bug.is_slow else 1
 
     def limit(self) -> int:
         """The core-seconds of one range, at most."""

@@ -1,5 +1,5 @@
-// Dense runs: the faults of a scenario, several times as often. Most bugs that uniform seeds miss
-// need two faults that overlap, or one fault at the right moment.
+// Dense runs: the faults of a scenario, several times as often. They favour the bugs that need two
+// faults to overlap, or one fault at the right moment, over those that need many operations.
 #pragma once
 
 #include <cstdint>

@@ -110,7 +110,6 @@ void Planner::learn(const std::shared_ptr<const Trial>& trial, const RunResult& 
 
 // The first trials are short and small, so that an easy bug shows soon and in a small run. Most of
 // the later ones keep the scenario's size, at which harder bugs show more often per core-second.
-// Beyond these factors, clients get so little done that bugs show less often again.
 Trial Planner::dense(TrialDice& dice) {
   const uint64_t seed = dice.short_seed();
   Scenario resolved = with_more_slots(resolve(scenario_, seed), dice.one_of({2, 3, 4}));
@@ -144,12 +143,11 @@ Trial Planner::prioritised(run::Branch::Priorities priorities, TrialDice& dice) 
     branch.set_seed(dice.short_seed());
   }
   for (run::Branch& branch : trial.branches) branch.set_priorities(priorities);
-  // The threads of a program have no identity in a choice. So PCT keeps one running except at a few
-  // change points, and POS draws anew at each system call.
+  // A thread switch changes the priority of the thread that it preempts, so there should be few.
   run::Focus& threads = *trial.branches.front().mutable_draws()->add_focus();
   threads.set_site("thread.switch");
   threads.set_scopes_percent(100);
-  threads.set_odds_permille(priorities == run::Branch::PCT ? 2 : 500);
+  threads.set_odds_permille(2);
   draw_end(trial, end, dice);
   return trial;
 }

@@ -11,8 +11,10 @@ constexpr double kMemory = 0.9;
 
 using Shares = std::array<double, kStrategies - 1>;  // in the order of Strategy
 
-constexpr Shares kOpening{0.10, 0.80, 0, 0, 0, 0, 0.10};
-constexpr Shares kFixed{0.05, 0.10, 0.02, 0.02, 0.03, 0.02, 0.61};
+// Dense runs show some bugs several times sooner than uniform ones, and others several times later.
+// With more than half of the time for uniform runs, no easy bug takes twice as long.
+constexpr Shares kOpening{0.60, 0.30, 0, 0, 0, 0, 0.10};
+constexpr Shares kFixed{0.10, 0.08, 0.02, 0.02, 0.03, 0.02, 0.58};
 
 // The part of the time that is divided as in kOpening. Independent runs find the easy bugs soonest,
 // and little that is new after about a thousand runs.
@@ -23,9 +25,8 @@ double opening_part(double spent) {
 
 }  // namespace
 
-TimeShares::TimeShares() {
-  for (size_t i = 0; i < accounts_.size(); ++i) accounts_.at(i).credit = kOpening.at(i);
-}
+// The first trial is a dense one, as that is short.
+TimeShares::TimeShares() { accounts_.at(static_cast<size_t>(Strategy::kDense)).credit = 1; }
 
 Strategy TimeShares::next() const {
   const auto* const most =

@@ -1,7 +1,7 @@
-// TimeShares: divides the time of `auto` among the strategies. A hunt opens with dense trials,
-// while there is little to learn from. Later each strategy has a fixed part, so that none starves,
-// and the rest goes by what each has recently gained for its cost. Costs are counted in events, so
-// that a hunt makes the same trials on every machine.
+// TimeShares: divides the time of `auto` among the strategies. A hunt opens with uniform and dense
+// trials, while there is little to learn from. Later each strategy has a fixed part, so that none
+// starves, and the rest goes by what each has recently gained for its cost. Costs are counted in
+// events, so that a hunt makes the same trials on every machine.
 #pragma once
 
 #include <array>
