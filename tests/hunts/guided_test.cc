@@ -62,6 +62,14 @@ TEST(Guided, AFindingIsAReproducerThatReplaysAndShrinks) {
   EXPECT_EQ(shell.run(command).code, 1);
 }
 
+TEST(Guided, TheReproducerOfAScenarioFileIsNoHiddenFile) {
+  const Shell shell;
+  shell.write("s.textproto", "protocol: \"kv\" workload { kind: \"register\" }");
+  const std::string hunt = "seedbed hunt ./s.textproto --explorer auto --seeds 20 --record found";
+  ASSERT_EQ(shell.run(hunt + " --mutant kv.assertion").code, 1);
+  EXPECT_EQ(shell.run("seedbed replay found/s.textproto-*.repro").code, 1);
+}
+
 TEST(Guided, ATrialThatCrashesOrHangsLeavesAReproducer) {
   const Shell shell;
   const auto crashed = shell.run(kGuided + "pct --seeds 8 --mutant kv.segfault").json();
@@ -139,6 +147,24 @@ TEST(Estimate, BoundsTheFailureRateOnlyIfNothingFailed) {
   EXPECT_EQ(shell.run(kGuided + "uniform --seeds 90 --store s").json()["estimate"], estimate);
   const auto failing = shell.run(kGuided + "uniform --seeds 40 --mutant kv.forgetful").json();
   EXPECT_TRUE(failing["estimate"].at("failure_rate_below").is_null());
+}
+
+// The command of results/mutants.md. A change to the explorers may need other seeds in both places.
+TEST(ClientsOnly, AGuidedHuntShowsFigure8ToAClientBesideTheAssertions) {
+  RecordProperty(kCountsFor, "raft");
+  const Shell shell;
+  const auto hunt = shell
+                        .run(program("seedbed_with_raft") +
+                             " hunt raft/flapping --set options.snapshot_entries=1 "
+                             "--set workload.keys=2 --mutant raft.b01-commit-old-term "
+                             "--clients-only --explorer auto --seeds 10001..10300 --workers 1 "
+                             "--json")
+                        .json();
+  ASSERT_EQ(hunt["groups"].size(), 2u);
+  EXPECT_EQ(hunt["groups"][0]["check"], "assertion");
+  EXPECT_EQ(hunt["groups"][1]["check"], "Linearizable");
+  const Ran replayed = shell.run(hunt["groups"][1]["reproduce"].get<std::string>() + " --json");
+  EXPECT_EQ(replayed.json()["check"], "Linearizable");
 }
 
 TEST(ClientsOnly, EveryCommandShowsTheCheckThatTheHuntReported) {

@@ -37,6 +37,8 @@ std::string file_name(const Reproducer& reproducer, uint64_t seed) {
       [](unsigned char c) { return std::isalnum(c) == 0 && c != ':' && c != '.'; }, '_');
   std::string name = fmt::format("{}-{}-{}", reproducer.scenario.name, check, seed_text(seed));
   std::replace(name.begin(), name.end(), '/', '-');
+  // The name of "./s.textproto" would hide the file from shells and from uploads of artifacts.
+  name.erase(0, name.find_first_not_of(".-"));
   return name + std::string(kReproducerSuffix);
 }
 

@@ -314,7 +314,9 @@ std::vector<Group> groups_of(const Hunt& hunt) {
     };
     const auto first = std::find_if(hunt.selections.begin(), hunt.selections.end(), same);
     kinship.code.push_back(static_cast<size_t>(first - hunt.selections.begin()));
-    kinship.one_bug.push_back(!selection.scenario.mutant.empty());
+    // With --clients-only, an assertion that broke first must not hide what clients saw.
+    kinship.one_bug.push_back(!selection.scenario.mutant.empty() &&
+                              !is_clients_only(selection.scenario));
   }
   return group_findings(hunt.result.findings, kinship);
 }
