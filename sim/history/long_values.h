@@ -17,9 +17,9 @@ namespace seedbed {
 // of `value` around the first difference instead.
 std::string in_quotes_beside(std::string_view value, std::string_view other);
 
-// Looks for a value of `suspect` and a different value of `entries` that in_quotes() shows alike.
-// Returns a clause that begins with "; " and shows both around their first difference, or an empty
-// string if there is no such pair.
+// Looks for a value of `suspect` and a different value of `entries` that in_quotes() shows alike,
+// or else for long ones that begin alike and then diverge. Returns a clause that begins with "; "
+// and shows both around their first difference, or an empty string if there is no such pair.
 std::string hidden_difference(const Entry& suspect, std::span<const Entry* const> entries);
 
 }  // namespace seedbed

@@ -123,6 +123,27 @@ TEST(Linearizability, KnowsWhatAppendsCanAndCannotBringAbout) {
             "completed at 0.030s, put(x,\"a\") by c1 had completed at 0.010s");
 }
 
+TEST(Linearizability, ShowsWhereTwoLongAnswersDiverge) {
+  const std::string before(40, 'a');
+  const std::string after(40, 'z');
+  const auto message_if_read_later = [&](const std::string& value) {
+    Script script;
+    script.ok(1, put(before), done(), 0, 10);
+    script.open(2, Operation::append("x", "lost"), 20);
+    script.open(3, Operation::append("x", after), 20);
+    script.ok(4, get(), found(before + "lost" + after), 30, 40);
+    script.ok(5, get(), found(value), 50, 60);
+    const CheckOutcome outcome = judge(script);
+    EXPECT_EQ(outcome.status, CheckStatus::kViolation);
+    return outcome.message;
+  };
+  const std::string diverged = message_if_read_later(before + after);
+  EXPECT_NE(diverged.find("begin alike differ after 40 bytes"), std::string::npos) << diverged;
+  EXPECT_NE(diverged.find("alostz"), std::string::npos) << diverged;
+  // The sizes already show that a stale answer is only shorter.
+  EXPECT_EQ(message_if_read_later(before + "lost").find("differ after"), std::string::npos);
+}
+
 TEST(Linearizability, NamesTwoSuccessesOfOneCompareAndSwap) {
   Script script;
   script.ok(1, put("3"), done(), 0, 10);
