@@ -70,6 +70,17 @@ TEST(Corpus, ClientsMakeProgressAfterTheyAbandonedTransactionsThatWaitedForLocks
   EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
 }
 
+// A Raft server installs a snapshot that was taken while a joint configuration removes a server.
+TEST(Corpus, ASnapshotOfAJointConfigurationBringsNoServerBack) {
+  const std::string path = repository() + "/tests/regressions/joint_snapshot.repro";
+  Runner runner;
+  const RunResult result = replay(runner, parse_reproducer(read_whole(path), path, protocols()));
+  const auto check = std::find_if(result.checks.begin(), result.checks.end(),
+                                  [](const auto& one) { return one.name == "ConfigRollback"; });
+  ASSERT_NE(check, result.checks.end());
+  EXPECT_EQ(check->status, CheckStatus::kPass) << check->message;
+}
+
 TEST(Corpus, HasEveryPlantedBug) {
   std::set<std::string> kept;
   for (const Reproducer& reproducer : corpus()) {

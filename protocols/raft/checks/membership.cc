@@ -176,7 +176,11 @@ class ConfigRollback final : public Checker {
   // Of a configuration that is committed, like the one before it.
   void judge_members(const TraceEvent& event, EntryId at) {
     const Configuration& now = configurations_.committed(at.index);
-    for (const NodeId gone : configurations_.committed(at.index - 1).removed) {
+    const Configuration& before = configurations_.committed(at.index - 1);
+    // A snapshot repeats its configuration at its own index. If that is a joint one, the server
+    // that it removes is still an outgoing voter.
+    if (now == before) return;
+    for (const NodeId gone : before.removed) {
       if (!now.is_member(gone)) continue;
       say(event, at, now, fmt::format("but n{} was taken out before", number(gone)));
     }
