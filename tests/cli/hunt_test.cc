@@ -120,6 +120,17 @@ TEST(Hunt, WritesJUnit) {
   EXPECT_EQ(shell.run("seedbed hunt kv/calm --seeds 3 --junit no/report.xml").code, 4);
 }
 
+TEST(Hunt, ShowsAViolationBeforeALargerGroupOfInconclusiveRuns) {
+  const Shell shell;
+  shell.write("cut.textproto",
+              "protocol: 'kv' workload { kind: 'register' } limits { events: 100 }");
+  const std::string hunt =
+      "seedbed hunt cut.textproto kv/faults --seeds 20 --mutant kv.late-assertion";
+  ASSERT_EQ(shell.run(hunt + " --json").json()["groups"][0]["verdict"], "inconclusive");
+  const std::string report = shell.run(hunt).out;
+  EXPECT_LT(report.find("\n  violation  "), report.find("\n  inconclusive  ")) << report;
+}
+
 TEST(Hunt, MeasuresSeedsToDetection) {
   const Shell shell;
   const std::string line = "seedbed hunt kv/faults --detections 5 --seeds 50 --store s ";

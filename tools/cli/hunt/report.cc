@@ -122,7 +122,10 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
 // As many as a screen has room for.
 void add_findings(Page& page, const Hunt& hunt) {
   constexpr size_t kMostLines = 20;
-  const std::vector<Group> groups = groups_of(hunt);
+  std::vector<Group> groups = groups_of(hunt);
+  // Inconclusive runs must not push a rare violation off the screen.
+  std::stable_partition(groups.begin(), groups.end(),
+                        [](const Group& group) { return tells_of_a_bug(*group.first); });
   size_t shown = 0;
   for (size_t lines = 0; shown < groups.size(); ++shown) {
     Page one;
