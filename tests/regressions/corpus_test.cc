@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <set>
+#include <string_view>
 
 #include "sim/explore/reproducer/regress.h"
 #include "sim/explore/reproducer/shrink.h"
@@ -50,35 +52,38 @@ TEST(Corpus, StillShowsWhatItWasKeptFor) {
   }
 }
 
+// Replays a reproducer of this folder. These have no planted bug, and once failed all the same.
+RunResult replay_kept(const std::string& name) {
+  const std::string path = repository() + "/tests/regressions/" + name;
+  Runner runner;
+  return replay(runner, parse_reproducer(read_whole(path), path, protocols()));
+}
+
+// Nothing if the run has no such check.
+std::optional<CheckStatus> status_of(const RunResult& result, std::string_view name) {
+  for (const CheckResult& check : result.checks) {
+    if (check.name == name) return check.status;
+  }
+  return std::nullopt;
+}
+
 // A replica that keeps its name loses its disk, long after an article was removed from a cart.
 TEST(Corpus, ExcusesAFinalStateByADiskThatWasLostAfterTheOperation) {
-  const std::string path = repository() + "/tests/regressions/cart_after_wipe.repro";
-  Runner runner;
-  const RunResult result = replay(runner, parse_reproducer(read_whole(path), path, protocols()));
-  const auto check = std::find_if(result.checks.begin(), result.checks.end(),
-                                  [](const auto& one) { return one.name == "NothingComesBack"; });
-  ASSERT_NE(check, result.checks.end());
-  EXPECT_EQ(check->status, CheckStatus::kAssumptionBroken);
+  const RunResult result = replay_kept("cart_after_wipe.repro");
+  EXPECT_EQ(status_of(result, "NothingComesBack"), CheckStatus::kAssumptionBroken);
 }
 
 // Clients time out while they wait for locks. Their abandoned transactions must not get those locks
 // and make the next attempts time out too.
 TEST(Corpus, ClientsMakeProgressAfterTheyAbandonedTransactionsThatWaitedForLocks) {
-  const std::string path = repository() + "/tests/regressions/abandoned_locks.repro";
-  Runner runner;
-  const RunResult result = replay(runner, parse_reproducer(read_whole(path), path, protocols()));
+  const RunResult result = replay_kept("abandoned_locks.repro");
   EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
 }
 
 // A Raft server installs a snapshot that was taken while a joint configuration removes a server.
 TEST(Corpus, ASnapshotOfAJointConfigurationBringsNoServerBack) {
-  const std::string path = repository() + "/tests/regressions/joint_snapshot.repro";
-  Runner runner;
-  const RunResult result = replay(runner, parse_reproducer(read_whole(path), path, protocols()));
-  const auto check = std::find_if(result.checks.begin(), result.checks.end(),
-                                  [](const auto& one) { return one.name == "ConfigRollback"; });
-  ASSERT_NE(check, result.checks.end());
-  EXPECT_EQ(check->status, CheckStatus::kPass) << check->message;
+  const RunResult result = replay_kept("joint_snapshot.repro");
+  EXPECT_EQ(status_of(result, "ConfigRollback"), CheckStatus::kPass) << result.reason;
 }
 
 TEST(Corpus, HasEveryPlantedBug) {
