@@ -13,7 +13,8 @@ namespace seedbed {
 namespace {
 
 // A Maelstrom node for `echo`, with a second thread. With an argument, it cooperates. It forgets to
-// echo from its fourth request on.
+// echo from its fourth request on. It flushes inside wait_for_line(), because a cooperative program
+// may be stopped before the write of its `done` has returned.
 constexpr const char* kEchoNode = R"(#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,12 +23,12 @@ constexpr const char* kEchoNode = R"(#include <pthread.h>
 int echo_count;
 char line[4096];
 void* idle(void* unused) { for (;;) pause(); }
-int wait_for_line(void) { return fgets(line, sizeof line, stdin) != NULL; }
+int wait_for_line(void) { fflush(stdout); return fgets(line, sizeof line, stdin) != NULL; }
 const char* after(const char* key) { return strstr(line, key) + strlen(key); }
 int main(int cooperates, char** unused) {
   pthread_t thread;
   pthread_create(&thread, NULL, idle, NULL);
-  for (--cooperates; wait_for_line(); fflush(stdout)) {
+  for (--cooperates; wait_for_line();) {
     const char* src = after("\"src\":\"");
     printf("{\"dest\":\"%.*s\",\"body\":{\"in_reply_to\":%ld,", (int)strcspn(src, "\""), src,
            atol(after("\"msg_id\":")));
