@@ -31,6 +31,7 @@ struct ChildLimits {
       std::chrono::seconds(5);             // the first may take four times as long
   size_t memory_bytes = size_t{1} << 30;   // resident, with all that it has started
   size_t output_bytes = size_t{16} << 20;  // on stdout and stderr, in one step
+  std::chrono::milliseconds real_step = std::chrono::seconds(150);  // see ChildStarved
 
   bool operator==(const ChildLimits&) const = default;
 };
@@ -43,6 +44,13 @@ class ChildFailure : public std::runtime_error {
 
 // It polls, or wakes up by itself, so watching it never shows that it is done.
 class ChildNeverIdle : public ChildFailure {
+ public:
+  using ChildFailure::ChildFailure;
+};
+
+// A step has lasted ChildLimits::real_step, and is still within its limit of processor time. This
+// says nothing about the program: the machine is too busy.
+class ChildStarved : public ChildFailure {
  public:
   using ChildFailure::ChildFailure;
 };

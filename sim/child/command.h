@@ -13,6 +13,9 @@ namespace seedbed {
 struct ChildCommand {
   std::string line;
   std::string directory;  // in which it starts; empty: the current one
+  // Changes to Seedbed's environment, in order: "NAME=VALUE" sets a variable, "NAME+=FOLDER"
+  // appends to a list such as PATH, and "NAME" removes a variable.
+  std::vector<std::string> environment = {};
 
   bool operator==(const ChildCommand&) const = default;
 };

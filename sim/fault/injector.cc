@@ -26,7 +26,7 @@ Injector::~Injector() {
 }
 
 void Injector::arm(Time end_of_faults) {
-  if (end_of_faults != kNever) world_.scheduler().schedule(healing_, end_of_faults);
+  if (end_of_faults != kNever) world_.scheduler().schedule(healing_, end_of_faults + delay_);
   armed_ = true;
   for (const auto& active : active_) schedule(*active);
 }
@@ -34,8 +34,8 @@ void Injector::arm(Time end_of_faults) {
 void Injector::schedule(Active& active) {
   const Trigger& begin = active.fault.begin;
   if (!begin.by_time() || active.over) return;
-  if (begin.at >= world_.scheduler().now()) {
-    world_.scheduler().schedule(active, begin.at);
+  if (begin.at + delay_ >= world_.scheduler().now()) {
+    world_.scheduler().schedule(active, begin.at + delay_);
   } else {  // it was due while the servers were being set up
     ++suppressed_;
     active.over = true;
@@ -61,6 +61,7 @@ void Injector::withdraw_waiting() {
 }
 
 void Injector::cut_short(uint32_t id, Time end, Duration at_least) {
+  end += delay_;
   for (size_t i = 0; i < active_.size(); ++i) {
     Active& active = *active_[i];
     Fault& fault = active.fault;

@@ -42,6 +42,9 @@ class Injector final : public EventSink {
 
   // Schedules the plan and, if there is one, its end. Call once, before the run.
   void arm(Time end_of_faults = kNever);
+  // All times of the plan, and those that arm() and cut_short() get, mean `delay` later. Call it
+  // before arm().
+  void delay_by(Duration delay) { delay_ = delay; }
 
   // Adds a fault to the plan during the run; needs InjectorOptions::takes_more. A fault whose
   // trigger has passed never begins.
@@ -143,6 +146,7 @@ class Injector final : public EventSink {
   std::set<Assumption> broken_;
   std::optional<NodeId> leader_;
   Healing healing_{*this};
+  Duration delay_{};
   bool armed_ = false;
   bool healed_ = false;
   std::vector<NodeId> clients_outside_;

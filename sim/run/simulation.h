@@ -24,6 +24,7 @@
 
 namespace seedbed {
 
+class SetupPhase;
 class Steering;
 class StepWatcher;
 class Tallies;
@@ -48,7 +49,8 @@ class Simulation {
   // The parts of execute(), for a caller that branches (sim/run/branch/brancher.h): start(), then
   // any number of run_until() and follow(), then finish(). The script must have a branch.
   void start();
-  // Runs what is due before `time`. False if the run has ended.
+  // Runs what is due before `time`, which counts as the times of faults do (plan/setup_phase.h).
+  // False if the run has ended.
   bool run_until(Time time);
   // Call it right after run_until() with the time of the branch.
   void follow(const run::Branch& branch);
@@ -75,6 +77,7 @@ class Simulation {
   void add_services();
   void add_checkers(const std::vector<EventSink*>& watchers);
   void add_faults(const FaultPlan& more);
+  void arm_after_setup();
   void direct();
   Tally count_faults() const;
   bool clients_are_done(bool but_outside) const;
@@ -87,6 +90,7 @@ class Simulation {
   Scheduler scheduler_;
   World world_;
   Setup setup_;
+  std::shared_ptr<SetupPhase> setup_phase_;  // null if nothing is set up
   std::vector<std::unique_ptr<Checker>> checkers_;
   std::unique_ptr<EventSink> coverage_;
   std::unique_ptr<Tallies> tallies_;

@@ -67,6 +67,8 @@ struct RunResult {
   std::vector<std::string> fault_lines;  // the plan, a line each
   std::vector<std::string> stale;        // lines of the script that nothing asked for
   std::vector<std::string> drawn;        // the configuration that the seed drew: "servers=5"
+  Tally gap_signs;                       // what checks have counted for gaps_in() (gaps.h)
+  std::vector<std::string> warnings;     // the gaps of this run, each with its cause and remedy
 };
 
 // Appends the results and the goals of a checker that has finished.
