@@ -1,6 +1,6 @@
 find_package(nlohmann_json REQUIRED)
 seedbed_library(maelstrom
   DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::world seedbed::history
-          seedbed::check seedbed::workload seedbed::run seedbed::programs seedbed::supervision
+          seedbed::check seedbed::workload seedbed::run seedbed::programs
   COLD)
 target_link_libraries(seedbed_maelstrom PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)

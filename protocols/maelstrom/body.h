@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/parts/programs/json.h"
 #include "sim/core/ids.h"
+#include "sim/programs/records/json.h"
 
 namespace seedbed::maelstrom {
 

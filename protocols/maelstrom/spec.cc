@@ -9,8 +9,8 @@
 #include "protocols/maelstrom/spec_host.h"
 #include "protocols/maelstrom/words.h"
 #include "protocols/maelstrom/workloads/kind.h"
-#include "protocols/parts/programs/checks/checks.h"
 #include "sim/check/isolation/isolation_level.h"
+#include "sim/programs/checks/checks.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/scenario.pb.h"
 
@@ -147,9 +147,7 @@ std::vector<CheckSpec> checks() {
   }
   // An assertion or a checker that fails says more than the checks of the workload, and less than a
   // program that has died.
-  const std::vector<CheckSpec> of_records = programs::checks_of_records([](const Setup& setup) {
-    return std::chrono::milliseconds(setup.options_as<wire::Options>().step_limit_ms());
-  });
+  const std::vector<CheckSpec> of_records = programs::checks_of_records(limits_of);
   specs.insert(specs.begin() + std::ssize(checks_of_conduct()), of_records.begin(),
                of_records.end());
   specs.push_back(programs::check_of_work());

@@ -4,8 +4,9 @@
 
 #include "protocols/maelstrom/workloads/built_in.h"
 #include "protocols/maelstrom/workloads/kind.h"
-#include "protocols/parts/supervision/settings.h"
 #include "sim/guest/run_state.h"
+#include "sim/programs/node/node_options.h"
+#include "sim/programs/node/supervision.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/scenario.pb.h"
@@ -73,13 +74,13 @@ void set_host_defaults(wire::Options& defaults) {
   defaults.set_step_limit_ms(5000);
   defaults.set_memory_limit_mib(1024);
   defaults.set_messages_per_second(20'000);
-  *defaults.mutable_supervision() = supervision::default_settings();
+  *defaults.mutable_supervision() = programs::default_supervision();
 }
 
 std::vector<OptionSpec> host_option_specs() {
   constexpr int64_t kLarge = 100'000'000;
   return {
-      {"step_limit_ms", "real time for one step of a node", 1, kLarge},
+      {"step_limit_ms", "processor time for one step of a node", 1, kLarge},
       {"memory_limit_mib", "resident memory of a node with its child processes", 1, kLarge},
       {"messages_per_second", "messages from one node, in virtual time", 1, kLarge},
       {"command_records", "which records count of the nodes that run the scenario's command"},
@@ -89,7 +90,11 @@ std::vector<OptionSpec> host_option_specs() {
 
 std::optional<Objection> objection_to_host(const Setup& setup) {
   if (auto objection = objection_to_fields_of_servers(*setup.scenario)) return objection;
-  return supervision::objection_to(setup.options_as<wire::Options>().supervision());
+  return programs::objection_to_supervision(setup.options_as<wire::Options>().supervision());
+}
+
+ChildLimits limits_of(const Setup& setup) {
+  return programs::limits_of(setup.options_as<wire::Options>(), *setup.scenario);
 }
 
 std::vector<ProbeSpec> host_probes() {
@@ -113,7 +118,7 @@ std::vector<ProbeSpec> host_probes() {
        "A node may have had a timer pending, which virtual time does not fire at this level. A "
        "check that this could break is inconclusive instead of violated.",
        true}};
-  const std::vector<ProbeSpec> shared = supervision::probes("maelstrom");
+  const std::vector<ProbeSpec> shared = programs::supervision_probes("maelstrom");
   probes.insert(probes.end(), shared.begin(), shared.end());
   return probes;
 }
@@ -122,8 +127,7 @@ HostOptions host_options(const Setup& setup, const Directory& directory) {
   const auto& options = setup.options_as<wire::Options>();
   const Kind& kind = kind_named(setup.workload);
   return {.command = child_command(setup, nullptr),
-          .limits = {.step = std::chrono::milliseconds(options.step_limit_ms()),
-                     .memory_bytes = static_cast<size_t>(options.memory_limit_mib()) << 20},
+          .limits = limits_of(setup),
           .real_time = setup.scenario->real_time(),
           .show_stderr = options.show_stderr(),
           .messages_per_second = static_cast<uint64_t>(options.messages_per_second()),

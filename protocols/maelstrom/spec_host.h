@@ -17,6 +17,8 @@ void set_host_defaults(wire::Options& defaults);
 std::vector<OptionSpec> host_option_specs();
 std::optional<Objection> objection_to_host(const Setup& setup);
 
+ChildLimits limits_of(const Setup& setup);
+
 // The probes by which hosts report how they run their programs.
 std::vector<ProbeSpec> host_probes();
 

@@ -3,8 +3,8 @@
 #include "protocols/maelstrom/body.h"
 #include "protocols/maelstrom/host/disk_service.h"
 #include "protocols/maelstrom/maelstrom.pb.h"
-#include "protocols/parts/programs/words.h"
 #include "sim/check/payload.h"
+#include "sim/programs/records/words.h"
 
 namespace seedbed::maelstrom {
 namespace {

@@ -2,31 +2,37 @@
 
 #include <algorithm>
 
-#include "protocols/parts/programs/checks/checks.h"
-#include "protocols/parts/programs/words.h"
-#include "protocols/parts/supervision/settings.h"
 #include "protocols/servers/checks/commands.h"
 #include "protocols/servers/checks/lost_writes.h"
-#include "protocols/servers/checks/program_runs.h"
 #include "protocols/servers/composer/composer.h"
 #include "protocols/servers/composer/words.h"
-#include "protocols/servers/host/hosts.h"
-#include "protocols/servers/network/words.h"
 #include "protocols/servers/servers.pb.h"
 #include "protocols/servers/spec_rules.h"
 #include "sim/check/payload.h"
+#include "sim/programs/checks/checks.h"
+#include "sim/programs/network/words.h"
+#include "sim/programs/node/socket_hosts.h"
+#include "sim/programs/node/supervision.h"
+#include "sim/programs/records/words.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::servers {
 namespace {
 
+using programs::SharedRun;
+using programs::Version;
+
+constexpr programs::Dialect kDialect =
+    programs::dialect_of<wire::Breakdown, wire::Breakdown::FAILED, wire::Breakdown::BAD_RECORD,
+                         wire::Breakdown::NOT_TESTED, wire::Breakdown::NOT_TESTED>("servers");
+
 const wire::Options& default_options() {
   static const wire::Options options = [] {
     wire::Options defaults;
     defaults.set_step_limit_ms(20'000);
     defaults.set_memory_limit_mib(2048);
-    *defaults.mutable_supervision() = supervision::default_settings();
+    *defaults.mutable_supervision() = programs::default_supervision();
     return defaults;
   }();
   return options;
@@ -39,16 +45,34 @@ std::vector<OptionSpec> option_specs() {
       {"restart_on_exit", "a server that fails is started again, and that is no finding"},
       {"lost_writes", "a documented loss of acknowledged writes: see docs/reference/servers.md"},
       {"data", "the file system under /data: see docs/reference/data_directory.md"},
-      {"step_limit_ms", "real time for which a node may compute without waiting", 1, kLarge},
+      {"step_limit_ms", "processor time for which a node may compute without waiting", 1, kLarge},
       {"memory_limit_mib", "resident memory of all processes of a node", 1, kLarge},
       {"supervision", "how programs run in virtual time: see docs/reference/programs.md"},
   };
 }
 
+ChildLimits limits_of(const Setup& setup) {
+  return programs::limits_of(setup.options_as<wire::Options>(), *setup.scenario);
+}
+
+programs::DataOptions data_options(const wire::DataDirectory& wanted) {
+  programs::DataOptions data{.file_sync_saves_name = wanted.file_sync_saves_name()};
+  if (wanted.has_capacity_mib()) data.capacity_bytes = uint64_t{wanted.capacity_mib()} << 20;
+  for (const wire::DataImage& image : wanted.image())
+    data.image_commands[image.role()] = image.command();
+  return data;
+}
+
 std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
-  Scheduler* const scheduler = &env.scheduler();
-  return setup.views->get<SharedRun>(scheduler, setup.views->get<SetupPhase>(scheduler),
-                                     setup.options_as<wire::Options>().show_stderr());
+  const auto& options = setup.options_as<wire::Options>();
+  return setup.views->get<SharedRun>(
+      &env.scheduler(), setup,
+      programs::NodeOptions{.dialect = kDialect,
+                            .limits = limits_of(setup),
+                            .supervision = options.supervision(),
+                            .shows_logs = options.show_stderr(),
+                            .restarts_on_exit = options.restart_on_exit(),
+                            .data = data_options(options.data())});
 }
 
 auto server_of(Version version) {
@@ -67,11 +91,12 @@ bool needs_server(const Setup& setup, NodeId server) {
 }
 
 std::vector<CheckSpec> checks() {
-  std::vector<CheckSpec> specs = programs::checks_of_records();
+  std::vector<CheckSpec> specs = programs::checks_of_records(limits_of);
   for (CheckSpec& check : specs) {
     if (check.name == "History") check.make = make_history_check_with_losses;
   }
-  specs.insert(specs.begin(), check_of_programs());
+  specs.insert(specs.begin(),
+               programs::check_of_programs(kDialect, programs::BadOutputIs::kReported));
   specs.push_back({"Progress", "once the faults are over, every client is served again",
                    Evidence::kClients, programs::make_progress_check});
   specs.push_back(programs::check_of_work());
@@ -121,11 +146,11 @@ ProtocolSpec spec() {
   spec.weaknesses = {
       {kLostWritesWeakness,
        "acknowledged writes are lost around a fault, as options.lost_writes declares"}};
-  spec.probes = supervision::probes("servers");
+  spec.probes = programs::supervision_probes("servers");
   spec.probes.push_back({"servers.fail_stop", "a server failed, and was started again"});
   spec.caption = caption;
-  spec.message_name = name_of_packet;
-  spec.content = content_of_packet;
+  spec.message_name = programs::name_of_packet;
+  spec.content = programs::content_of_packet;
   return spec;
 }
 

@@ -5,19 +5,10 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
-#include "sim/child/command.h"
 #include "sim/guest/stream.h"
 
 namespace seedbed::guest {
-
-struct CommandOptions {
-  ChildCommand command;
-  // Changes to Seedbed's environment, in order: "NAME=VALUE" sets a variable, "NAME+=FOLDER"
-  // appends to a list such as PATH, and "NAME" removes a variable.
-  std::vector<std::string> environment = {};
-};
 
 struct Command {
   // True once all its processes have ended. A daemon outlives its first process.

@@ -13,7 +13,7 @@ namespace seedbed::guest {
 std::string start_directory(const ChildCommand& command);
 
 // Searches PATH for `name`, unless it has a slash. Returns `name` if there is no such program.
-// `changes` are those of CommandOptions::environment.
+// `changes` are those of ChildCommand::environment.
 std::string find_executable(const std::string& name, const std::string& directory,
                             const std::vector<std::string>& changes = {});
 

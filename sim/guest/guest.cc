@@ -95,13 +95,13 @@ Guest::~Guest() {
   release_supervisor();
 }
 
-std::shared_ptr<Command> Guest::start(const CommandOptions& options, Port& port) {
+std::shared_ptr<Command> Guest::start(const ChildCommand& line, Port& port) {
   const ChildDoor door;
   kernel_->port = &port;
   kernel_->synchronize_clock();
   std::erase_if(kernel_->commands, [](const auto& command) { return command->has_ended(); });
   auto command = std::make_shared<Command>();
-  start_command(*kernel_, options, command);
+  start_command(*kernel_, line, command);
   return kernel_->commands.emplace_back(std::move(command));
 }
 

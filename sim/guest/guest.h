@@ -31,7 +31,6 @@ class CallLog;
 class DataDirectory;
 class FileTree;
 struct Command;
-struct CommandOptions;
 struct Kernel;
 namespace net {
 class NetworkStack;
@@ -67,7 +66,7 @@ class Guest {
 
   // Starts a command beside those that run already (command.h); it runs with the next run(). The
   // end of a command is no failure. Throws ChildFailure if it cannot be started.
-  std::shared_ptr<Command> start(const CommandOptions& options, Port& port);
+  std::shared_ptr<Command> start(const ChildCommand& line, Port& port);
   // Sends a signal to all processes of `command`.
   void send_signal(const Command& command, int number);
 

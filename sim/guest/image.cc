@@ -142,20 +142,20 @@ int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const
 void start_program(Kernel& kernel) {
   const auto command = std::make_shared<Command>(
       Command{.input = kernel.input, .output = kernel.output, .errors = kernel.errors});
-  start_command(kernel, {.command = kernel.options.command}, command);
+  start_command(kernel, kernel.options.command, command);
   kernel.first_process = command->first_process;
 }
 
-void start_command(Kernel& kernel, const CommandOptions& options,
+void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command) {
-  Launch how{.arguments = words_of(options.command),
+  Launch how{.arguments = words_of(line),
              .vdso = kernel.vdso.descriptor(),
              .traps_file_mappings = kernel.options.data != nullptr};
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
-    how.directory = start_directory(options.command);
-    how.executable = find_executable(how.arguments.front(), how.directory, options.environment);
-    how.environment = program_environment(how.directory, kernel.random_bits(), options.environment);
+    how.directory = start_directory(line);
+    how.executable = find_executable(how.arguments.front(), how.directory, line.environment);
+    how.environment = program_environment(how.directory, kernel.random_bits(), line.environment);
     pin_supervisor();
     const Tracee tracee = launch(how);
     Process& process = add_first_process(kernel, command, tracee.id(), how.directory);
@@ -166,7 +166,7 @@ void start_command(Kernel& kernel, const CommandOptions& options,
     const int64_t result = load_image(kernel, thread, tracee.registers().call(), file);
     if (result < 0) throw std::system_error(static_cast<int>(-result), std::generic_category());
   } catch (const std::system_error& error) {
-    const std::string complaint = complaint_about(options.command);
+    const std::string complaint = complaint_about(line);
     throw ChildFailure("could not be started: " + (complaint.empty() ? error.what() : complaint));
   }
 }

@@ -12,7 +12,7 @@ namespace seedbed::guest {
 // Starts the command of `kernel` as its first process. Throws ChildFailure.
 void start_program(Kernel& kernel);
 // Starts a process with the streams of `command`. Throws ChildFailure.
-void start_command(Kernel& kernel, const CommandOptions& options,
+void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command);
 
 // Makes `thread` execute `call`, an execve of `file`. Returns a negative errno, or 0 if the thread

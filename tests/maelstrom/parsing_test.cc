@@ -1,7 +1,8 @@
 #include <gtest/gtest.h>
 
-#include "protocols/maelstrom/host/program.h"
+#include "protocols/maelstrom/body.h"
 #include "sim/core/hash.h"
+#include "sim/programs/channels/messages.h"
 
 namespace seedbed::maelstrom {
 namespace {
@@ -15,8 +16,8 @@ TEST(Parsing, DamagedLinesAreReadOrRefused) {
     line[mix(seed, 1) % line.size()] = static_cast<char>(mix(seed, 2));
     line.erase(mix(seed, 3) % line.size(), seed % 3);
     try {
-      EXPECT_TRUE(parse_output(line).body.is_object());
-    } catch (const BadOutput&) {
+      EXPECT_TRUE(programs::parse_output(line).body.is_object());
+    } catch (const programs::BadOutput&) {
       ++refused;
     }
   }

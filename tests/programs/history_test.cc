@@ -1,8 +1,8 @@
 // The built-in checks of recorded operations.
 #include <string>
 
-#include "protocols/parts/programs/values.h"
 #include "sim/core/hash.h"
+#include "sim/programs/records/values.h"
 #include "tests/programs/project.h"
 
 namespace seedbed::programs {

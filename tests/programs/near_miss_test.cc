@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "protocols/maelstrom/spec.h"
-#include "protocols/parts/programs/antithesis.h"
-#include "protocols/parts/programs/distance.h"
 #include "sim/core/asides.h"
 #include "sim/core/hash.h"
+#include "sim/programs/records/antithesis.h"
+#include "sim/programs/records/distance.h"
 #include "sim/run/run.h"
 #include "tests/programs/project.h"
 

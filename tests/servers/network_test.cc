@@ -7,16 +7,17 @@
 #include <functional>
 #include <map>
 
-#include "protocols/servers/network/node_network.h"
-#include "protocols/servers/network/words.h"
 #include "sim/core/hash.h"
 #include "sim/guest/net/socket.h"
+#include "sim/programs/network/node_network.h"
+#include "sim/programs/network/words.h"
 #include "sim/world/socket_owner.h"
 #include "sim/world/world.h"
 
 namespace seedbed::servers {
 namespace {
 
+using namespace programs;
 using namespace std::chrono_literals;
 namespace net = guest::net;
 using SocketPtr = std::shared_ptr<net::Socket>;

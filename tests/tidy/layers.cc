@@ -37,6 +37,11 @@ std::vector<Layer> layers_of_sim() {
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
         "sim/workload/"},
        {"fmt/", "google/protobuf/"}},
+      // Runs the programs of users, for any protocol.
+      {"sim/programs/",
+       {"sim/core/", "sim/child/", "sim/guest/", "sim/world/", "sim/fault/", "sim/history/",
+        "sim/check/", "sim/workload/", "sim/run/"},
+       {"fmt/", "google/protobuf/", "nlohmann/", "sys/"}},
       // Env on a real machine: sockets, files, clocks and server processes.
       {"sim/real/",
        {"sim/core/", "sim/child/", "sim/world/", "sim/fault/", "sim/history/", "sim/check/",
@@ -59,20 +64,14 @@ std::vector<Layer> layers_above_sim() {
       {"protocols/registry.", {"sim/", "protocols/"}, {"fmt/"}},
       // Its nodes are the user's. All of it is test bed: hosts, workloads and their checks.
       {"protocols/maelstrom/",
-       {"sim/child/", "sim/guest/", "sim/check/", "sim/history/", "sim/run/",
+       {"sim/child/", "sim/guest/", "sim/check/", "sim/history/", "sim/run/", "sim/programs/",
         "sim/workload/odd_data.h"},
        {"fmt/", "nlohmann/"}},
       // The same for servers that open their own sockets and files.
       {"protocols/servers/",
        {"sim/child/", "sim/guest/", "sim/check/", "sim/fault/catalogue.h", "sim/history/",
-        "sim/run/", "sim/workload/"},
+        "sim/programs/", "sim/run/", "sim/workload/"},
        {"fmt/", "google/protobuf/", "nlohmann/"}},
-      // What both need to put a program under the supervisor.
-      {"protocols/parts/supervision/", {"sim/guest/", "sim/run/protocol.h"}, {"fmt/"}},
-      // What the user's programs record, and its checks.
-      {"protocols/parts/programs/",
-       {"sim/child/", "sim/check/", "sim/guest/", "sim/history/", "sim/run/", "sim/workload/"},
-       {"fmt/", "nlohmann/"}},
       // What users copy into programs of their own.
       {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/"}},
       // The one door to libsodium.

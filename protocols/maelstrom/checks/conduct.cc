@@ -6,9 +6,10 @@
 #include <utility>
 
 #include "protocols/maelstrom/checks/judge.h"
-#include "protocols/parts/programs/checks/checks.h"
+#include "protocols/maelstrom/host/dialect.h"
 #include "sim/check/replicas/progress.h"
 #include "sim/core/limits.h"
+#include "sim/programs/checks/checks.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/scenario.pb.h"
 
@@ -19,20 +20,6 @@ Judge::Breach breach_of(const Observed& run, const Misdeed& misdeed) {
   return {run.directory().name(misdeed.fact.node) + " " + misdeed.fact.text,
           {misdeed.fact},
           misdeed.due};
-}
-
-void program_runs(const Observed& run, Judge& judge) {
-  judge.evaluated(run.starts());
-  for (const Misdeed& misdeed : run.misdeeds()) {
-    if (misdeed.kind == wire::Breakdown::MISSPOKE) continue;
-    Judge::Breach breach = breach_of(run, misdeed);
-    breach.facts.front().text = "cannot continue";
-    if (misdeed.kind == wire::Breakdown::HAS_TIMERS) {
-      breach.message += ": it polls or has timers of its own, so run it with --real-time";
-      breach.status = CheckStatus::kInconclusive;
-    }
-    return judge.find(std::move(breach));
-  }
 }
 
 void speaks_protocol(const Observed& run, Judge& judge) {
@@ -163,7 +150,7 @@ std::unique_ptr<Checker> excuse_pending_timers(std::unique_ptr<Checker> checker,
 }
 
 std::vector<CheckSpec> checks_of_conduct() {
-  return {check("ProgramRuns", "a program does not die, hang or flood", program_runs),
+  return {programs::check_of_programs(kDialect, programs::BadOutputIs::kLeftOut),
           check("SpeaksProtocol",
                 "a program prints only messages, and its replies have the fields that the workload "
                 "asks for",

@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/maelstrom/host/program.h"
 #include "sim/core/hash.h"
+#include "sim/programs/channels/messages.h"
 
 namespace seedbed::maelstrom {
 namespace {
+
+using programs::BadOutput;
 
 constexpr size_t kChecksumWidth = 9;  // including the space after it
 constexpr uint64_t kWholeFile = uint64_t{1} << 32;

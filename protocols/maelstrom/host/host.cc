@@ -4,48 +4,46 @@
 
 #include <algorithm>
 
-#include "protocols/maelstrom/host/supervised.h"
-#include "protocols/parts/programs/recorder.h"
-#include "protocols/parts/programs/turns.h"
+#include "protocols/maelstrom/host/dialect.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/child/stderr_tap.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
+#include "sim/guest/guest.h"
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/node/world_port.h"
+#include "sim/programs/records/recorder.h"
 
 namespace seedbed::maelstrom {
 namespace {
 
+using programs::Breakdown;
+using programs::parse_duration;
+
 constexpr Site kProgramSeed("maelstrom.seed", ChoiceClass::kAmbient);
 constexpr uint64_t kBriefingId = 2;  // its msg_id; that of `init` is 1
 constexpr uint64_t kTurnIds = 1000;  // the msg_id of a turn is its number above this
-constexpr Duration kRealTimeTick = 1ms;
 constexpr Duration kTimeToInitialise = 10s;
 constexpr size_t kStderrKept = 16 << 10;
 constexpr size_t kBytesPerSecond = size_t{64} << 20;
 
-// What keeps the supervisor from running, here or where the run was recorded; empty if nothing
-// does.
-const std::string& obstacle(const HostOptions& options) {
-  const std::string& recorded = options.supervision.obstacle();
-  return recorded.empty() ? guest::support().obstacle : recorded;
+programs::RunnerOptions runner_options(const HostOptions& options, const std::string& name) {
+  return {.name = name,
+          .probe_prefix = kDialect.name,
+          .command = options.command,
+          .limits = options.limits,
+          .real_time = options.real_time,
+          .may_cooperate = !options.bare_envelope,
+          .is_set_up = options.is_set_up,
+          .supervision = options.supervision,
+          .run_state = options.run_state};
 }
 
 }  // namespace
 
 void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due) {
-  wire::Breakdown breakdown;
-  breakdown.set_kind(kind);
-  breakdown.set_what(what);
-  breakdown.set_due(due);
-  // Bypasses Env, which drops probes once a crash has been triggered in this step.
-  const MessageType& type = message_type<wire::Breakdown>();
-  env.scheduler().stream().emit({.kind = EventKind::kProbe,
-                                 .node = env.self(),
-                                 .id = number(env.incarnation()),
-                                 .value = type.hash,
-                                 .name = type.name,
-                                 .payload = &breakdown});
-  env.scheduler().stop(RunEnd::kStopped);
+  // The two enums list the same kinds in the same order.
+  programs::break_down(env, kDialect, {static_cast<Breakdown::Kind>(kind), what, due});
 }
 
 Host::Host(Env& env, Directory directory, HostOptions options)
@@ -53,6 +51,7 @@ Host::Host(Env& env, Directory directory, HostOptions options)
       directory_(std::move(directory)),
       options_(std::move(options)),
       name_(directory_.name(env.self())),
+      runner_options_(runner_options(options_, name_)),
       alarms_(env, [this](Json reply) { receive("sim", std::move(reply)); }),
       disk_(env, [this](Json reply) { receive("disk", std::move(reply)); }),
       recorder_(std::make_unique<programs::Recorder>(env, options_.records_operations)),
@@ -73,9 +72,9 @@ void Host::start() {
     receive(message.client().empty() ? directory_.name(from) : message.client(), std::move(body));
   });
   try {
-    start_program();
+    runner_ = start_runner(env_, runner_options_);
   } catch (const ChildFailure& failure) {
-    return fail(wire::Breakdown::FAILED, failure.what(), "");
+    return fail(programs::breakdown_of(failure));
   }
   Json init{
       {"type", "init"}, {"msg_id", 1}, {"node_id", name_}, {"node_ids", directory_.servers()}};
@@ -93,32 +92,19 @@ void Host::start() {
   report_level();
   if (!options_.router) env_.spawn("patience", [this] { await_setup(); });
   while (options_.real_time) {
-    env_.sleep(kRealTimeTick);
-    take_step("in real time", [&] { return program_->pass(kRealTimeTick); });
+    env_.sleep(programs::kRealTimeTick);
+    take_step("in real time", [&] { return runner_->advance(); });
   }
-  while (level() == Level::kSupervised)
-    take_step(occasion_, [&] { return supervised_->advance(); });
-}
-
-void Host::start_program() {
-  if (SupervisedProgram::is_wanted(options_) && obstacle(options_).empty()) {
-    supervised_ = std::make_unique<SupervisedProgram>(env_, name_, options_);
-  } else {
-    guest::release_supervisor();
-    program_.emplace(options_.command, options_.limits, options_.real_time);
-  }
+  while (level() == Level::kSupervised) take_step(occasion_, [&] { return runner_->advance(); });
 }
 
 std::vector<pid_t> Host::freeze() {
   if (!is_running()) return {};
-  supervised_ != nullptr ? supervised_->forbid_reuse() : program_->forbid_reuse();
-  return supervised_ != nullptr ? supervised_->freeze() : program_->freeze();
+  runner_->forbid_reuse();
+  return runner_->freeze();
 }
 
-std::optional<Level> Host::level() const {
-  if (supervised_ != nullptr) return supervised_->level();
-  return program_ ? program_->level() : std::nullopt;
-}
+std::optional<Level> Host::level() const { return is_running() ? runner_->level() : std::nullopt; }
 
 void Host::report_level() {
   if (level() == Level::kCooperative) env_.reached("maelstrom.cooperative");
@@ -130,38 +116,28 @@ void Host::report_level() {
   }
   const bool needs_supervisor = level() == Level::kUnmodified ||
                                 options_.supervision.level() == wire::Supervision::SUPERVISED;
-  if (program_ && needs_supervisor && SupervisedProgram::is_wanted(options_))
-    supervision::reach_with_detail(env_, "maelstrom.no_supervisor", obstacle(options_));
+  if (!runner_->is_under_supervisor() && needs_supervisor && wants_supervisor(runner_options_)) {
+    programs::reach_with_detail(env_, "maelstrom.no_supervisor",
+                                obstacle_to_supervisor(runner_options_));
+  }
 }
 
 // The timers of a watched program do not follow virtual time, so the checks must know of them.
 void Host::look_for_timers() {
   if (may_have_timer_ || level() != Level::kUnmodified ||
-      options_.supervision.level() == wire::Supervision::LEGACY || !program_->may_have_timer())
+      options_.supervision.level() == wire::Supervision::LEGACY || !runner_->may_have_timer())
     return;
   may_have_timer_ = true;
   env_.reached("maelstrom.pending_timer");
 }
 
-std::vector<Output> Host::step(const Json& message, NodeId sender) {
-  if (supervised_ == nullptr) return program_->step(message);
-  if (steps_ > 1) return supervised_->step(message, sender);
-  if (auto outputs = supervised_->greet(message)) return *std::move(outputs);
-  supervised_.reset();
-  program_.emplace(options_.command, options_.limits, options_.real_time);
-  return program_->step(message);
-}
-
-std::string Host::take_stderr() {
-  if (supervised_ != nullptr) return supervised_->take_stderr();
-  return program_ ? program_->take_stderr() : "";
-}
+std::string Host::take_stderr() { return is_running() ? runner_->take_stderr() : ""; }
 
 // Ends the run unless the program answers `init`, and then the briefing, in time.
 void Host::await_setup() {
   const auto give_up = [&](const std::string& type) {
-    fail(may_have_timer_ ? wire::Breakdown::HAS_TIMERS : wire::Breakdown::MISSPOKE,
-         "never answered " + type, (type + "_ok").c_str());
+    fail({may_have_timer_ ? Breakdown::Kind::kHasTimers : Breakdown::Kind::kBadOutput,
+          "never answered " + type, type + "_ok"});
   };
   // A supervised program answers a little later, and after a pause it first needs its turn.
   const int sleeps = level() == Level::kSupervised ? 100 : 1;
@@ -198,7 +174,10 @@ void Host::deliver(const std::string& src, Json body, std::optional<uint64_t> id
     message["wall_ms"] = env_.wall_now().time_since_epoch() / 1ms;
   }
   message["body"] = std::move(body);
-  take_step(occasion, [&] { return step(message, directory_.find(src).value_or(kWorld)); });
+  take_step(occasion, [&] {
+    return steps_ == 1 ? greet(runner_, message, runner_options_)
+                       : runner_->step(message, directory_.find(src).value_or(kWorld));
+  });
 }
 
 void Host::take_step(const std::string& occasion,
@@ -214,20 +193,19 @@ void Host::take_step(const std::string& occasion,
     return;
   } catch (const BadOutput& bad) {
     show(take_stderr());
-    fail(wire::Breakdown::MISSPOKE, bad.what(), bad.due());
+    fail({Breakdown::Kind::kBadOutput, bad.what(), bad.due()});
   } catch (const programs::BadRecord& bad) {
-    fail(wire::Breakdown::MISSPOKE, bad.what(), bad.due());
-  } catch (const ChildNeverIdle& never_idle) {
-    fail(wire::Breakdown::HAS_TIMERS, never_idle.what(), "");
+    fail({Breakdown::Kind::kBadOutput, bad.what(), bad.due()});
   } catch (const ChildFailure& failure) {
-    const std::string errors = take_stderr();
-    show(errors);
-    fail(wire::Breakdown::FAILED,
-         fmt::format("{} {}{}", failure.what(), occasion, stderr_summary(recent_stderr_ + errors)),
-         "");
+    Breakdown breakdown = programs::breakdown_of(failure);
+    if (breakdown.kind == Breakdown::Kind::kFailed) {
+      const std::string errors = take_stderr();
+      show(errors);
+      breakdown.what += fmt::format(" {}{}", occasion, stderr_summary(recent_stderr_ + errors));
+    }
+    fail(std::move(breakdown));
   }
-  program_.reset();
-  supervised_.reset();
+  runner_.reset();
 }
 
 void Host::begin_to_serve() {
@@ -260,18 +238,17 @@ bool Host::take_turn(const programs::Turn& turn) {
 }
 
 void Host::take_recorded_lines() {
-  const std::string lines =
-      supervised_ != nullptr ? supervised_->take_records() : program_->take_records();
+  const std::string lines = runner_->take_records();
   if (options_.router || recorder_->take_lines(lines) == 0 || steps_ > 1) return;
   // The program may have recorded these before it forked, so a reused process would not repeat
   // them.
-  supervised_ != nullptr ? supervised_->forbid_reuse() : program_->forbid_reuse();
+  runner_->forbid_reuse();
 }
 
-void Host::fail(wire::Breakdown::Kind kind, const std::string& what, const char* due) {
-  if (options_.role.empty()) return break_down(env_, kind, what, due);
-  break_down(env_, kind, fmt::format("({}, `{}`) {}", options_.role, options_.command.line, what),
-             due);
+void Host::fail(Breakdown breakdown) {
+  if (!options_.role.empty())
+    breakdown.what.insert(0, fmt::format("({}, `{}`) ", options_.role, options_.command.line));
+  programs::break_down(env_, kDialect, breakdown);
 }
 
 void Host::route(Output output) {

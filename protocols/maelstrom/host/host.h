@@ -19,24 +19,23 @@
 #include "protocols/maelstrom/directory.h"
 #include "protocols/maelstrom/host/alarms.h"
 #include "protocols/maelstrom/host/disk_service.h"
-#include "protocols/maelstrom/host/program.h"
 #include "protocols/maelstrom/maelstrom.pb.h"
 #include "sim/child/node_programs.h"
+#include "sim/programs/runner/runner.h"
 #include "sim/run/protocol.h"
 #include "sim/world/process.h"
 
-namespace seedbed::guest {
-class RunState;
-}
-
 namespace seedbed::programs {
 class Recorder;
+struct Breakdown;
 struct Turn;
 }  // namespace seedbed::programs
 
 namespace seedbed::maelstrom {
 
-class SupervisedProgram;
+using programs::BadOutput;
+using programs::Level;
+using programs::Output;
 
 struct HostOptions {
   ChildCommand command;
@@ -68,6 +67,7 @@ struct HostOptions {
   bool records_operations = false;                  // the scenario has no built-in workload
   std::optional<ClientTask> client = std::nullopt;  // set if the node is a client
   wire::Records records = wire::ALL;                // those of the node's records that count
+  bool is_set_up = false;  // the node has private files that the program needs
 };
 
 class Host final : public Process {
@@ -77,14 +77,12 @@ class Host final : public Process {
   void start() override;
 
  private:
-  void start_program();
   std::vector<pid_t> freeze();
   void report_level();
   void look_for_timers();
-  bool is_running() const { return program_ || supervised_ != nullptr; }
+  bool is_running() const { return runner_ != nullptr; }
   std::optional<Level> level() const;
   std::string take_stderr();
-  std::vector<Output> step(const Json& message, NodeId sender);
   void receive(const std::string& src, Json body);
   void deliver(const std::string& src, Json body, std::optional<uint64_t> id = std::nullopt);
   void take_step(const std::string& occasion, const std::function<std::vector<Output>()>& step);
@@ -99,17 +97,16 @@ class Host final : public Process {
   void begin_to_serve();
   void take_recorded_lines();
   bool take_turn(const programs::Turn& turn);
-  void fail(wire::Breakdown::Kind kind, const std::string& what, const char* due);
+  void fail(programs::Breakdown breakdown);
 
   Env& env_;
   Directory directory_;
   HostOptions options_;
   std::string name_;
-  // At most one of these is set, and none after a breakdown.
-  std::optional<Program> program_;
-  std::unique_ptr<SupervisedProgram> supervised_;
-  std::string occasion_;         // the last input, for the report of a failure
-  std::string recent_stderr_;    // of a supervised program, since that input
+  programs::RunnerOptions runner_options_;
+  std::unique_ptr<programs::ProgramRunner> runner_;  // null after a breakdown
+  std::string occasion_;                             // the last input, for the report of a failure
+  std::string recent_stderr_;                        // of a supervised program, since that input
   bool may_have_timer_ = false;  // a watched program was seen to wait for a time
   Alarms alarms_;
   DiskService disk_;

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/parts/programs/checks/checks.h"
-#include "protocols/parts/programs/checks/records_view.h"
-#include "protocols/parts/programs/values.h"
 #include "protocols/servers/servers.pb.h"
+#include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/records_view.h"
+#include "sim/programs/records/values.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/scenario.pb.h"
 

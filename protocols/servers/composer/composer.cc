@@ -13,16 +13,16 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/parts/programs/json.h"
-#include "protocols/parts/programs/turns.h"
-#include "protocols/parts/programs/values.h"
 #include "protocols/servers/composer/composer.pb.h"
 #include "protocols/servers/composer/schedule.h"
 #include "protocols/servers/composer/template_links.h"
 #include "protocols/servers/composer/words.h"
-#include "protocols/servers/host/machine.h"
-#include "protocols/servers/host/node_setup.h"
 #include "sim/guest/trace/tracee.h"
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/node/machine.h"
+#include "sim/programs/node/node_setup.h"
+#include "sim/programs/records/json.h"
+#include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/workload/client_process.h"
@@ -31,10 +31,19 @@
 namespace seedbed::servers {
 namespace {
 
+using programs::Job;
+using programs::Machine;
+using programs::SharedRun;
 using CommandKind = TestCommand::Kind;
 
 // The last command starts this long after the faults end, so that it never races with the healing.
 constexpr Duration kAfterHealing = 1ms;
+
+// Outlives the composer's crashes.
+struct ComposerState {
+  bool has_started_work = false;  // a driver, or an anytime_ command of a template without one
+  size_t unended = 0;             // commands that run, or that a crash has killed
+};
 
 struct Execution {
   const TestCommand* command = nullptr;
@@ -68,7 +77,7 @@ class Composer final : public Process {
       : env_(env),
         machine_(env, setup, std::move(run)),
         task_(std::move(task)),
-        state_(machine_.shared().composer) {}
+        state_(*setup.views->get<ComposerState>()) {}
 
   void start() override {
     if (task_.progress.done) return;
@@ -109,7 +118,8 @@ class Composer final : public Process {
     } catch (const guest::CallError&) {
       failure = "/opt/antithesis cannot be made, because the host's /opt is in the way";
     }
-    machine_.break_down(wire::Breakdown::NOT_TESTED, "cannot run its template: " + failure);
+    machine_.break_down(
+        {programs::Breakdown::Kind::kNotTested, "cannot run its template: " + failure});
   }
 
   // The role's own command plays the part of a container's entrypoint.
@@ -130,11 +140,9 @@ class Composer final : public Process {
   // Awaits setup_complete and runs the first_ command. Returns false if that command fails.
   bool finish_setup() {
     const auto require = [&](const Job& job, std::string_view lack, const auto& condition) {
-      if (machine_.wait_until(condition, task_.plan.faults_end - env_.now())) return;
-      machine_.break_down(wire::Breakdown::FAILED,
-                          fmt::format("`{}` {}{}", job.options.line, lack, job.describe_output()),
-                          fmt::format("a set-up that is over before faults.end_ms = {}",
-                                      task_.plan.faults_end.time_since_epoch() / 1ms));
+      if (machine_.wait_until(condition, time_left_for_setup(machine_))) return;
+      fail_as_late(machine_,
+                   fmt::format("`{}` {}{}", job.options.line, lack, job.describe_output()));
     };
     if (entrypoint_ != nullptr) {
       require(*entrypoint_, "neither recorded setup_complete nor exited",
@@ -285,7 +293,7 @@ class Composer final : public Process {
   Env& env_;
   Machine machine_;
   ClientTask task_;
-  SharedRun::ComposerState& state_;
+  ComposerState& state_;
   std::unique_ptr<Schedule> schedule_;
   std::shared_ptr<Job> entrypoint_;
   bool setup_is_complete_ = false;

@@ -5,12 +5,13 @@
 #include <memory>
 #include <optional>
 
-#include "protocols/servers/host/shared_run.h"
+#include "sim/programs/node/shared_run.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::servers {
 
-std::unique_ptr<Process> make_composer(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run,
+std::unique_ptr<Process> make_composer(Env& env, const Setup& setup,
+                                       std::shared_ptr<programs::SharedRun> run,
                                        const ClientTask& task);
 
 // The first mistake in the composer's role.

@@ -1,0 +1,13 @@
+// The names under which traces of this protocol hold the events of sim/programs.
+#pragma once
+
+#include "protocols/maelstrom/maelstrom.pb.h"
+#include "sim/programs/node/breakdown.h"
+
+namespace seedbed::maelstrom {
+
+inline constexpr programs::Dialect kDialect =
+    programs::dialect_of<wire::Breakdown, wire::Breakdown::FAILED, wire::Breakdown::MISSPOKE,
+                         wire::Breakdown::HAS_TIMERS, wire::Breakdown::NOT_TESTED>("maelstrom");
+
+}  // namespace seedbed::maelstrom

@@ -1,0 +1,22 @@
+find_package(nlohmann_json REQUIRED)
+seedbed_library(programs
+  DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::world seedbed::fault
+          seedbed::history seedbed::formats seedbed::check seedbed::workload seedbed::run
+  COLD)
+target_link_libraries(seedbed_programs PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+
+# Every node finds the Python library in /proc/seedbed, so its text is compiled in.
+foreach(module seedbed seedbed_client)
+  set(file ${PROJECT_SOURCE_DIR}/nodes/python/${module}.py)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+  file(READ ${file} text_of_${module})
+endforeach()
+configure_file(node/python_library.cc.in python_library.cc @ONLY)
+target_sources(seedbed_programs PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/python_library.cc)
+
+# A released target, whose contents are now part of this one.
+add_library(seedbed_supervision INTERFACE)
+add_library(seedbed::supervision ALIAS seedbed_supervision)
+set_target_properties(seedbed_supervision PROPERTIES EXPORT_NAME supervision)
+target_link_libraries(seedbed_supervision INTERFACE seedbed::programs)
+set_property(GLOBAL APPEND PROPERTY SEEDBED_LIBRARIES seedbed_supervision)

@@ -1,0 +1,101 @@
+// Progress: once the faults are over, clients finish their turns, and the system serves them.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/records_view.h"
+#include "sim/run/plan/phases.h"
+#include "sim/workload/sites.h"
+
+namespace seedbed::programs {
+namespace {
+
+class TurnsProgress final : public RecordsCheck {
+ public:
+  explicit TurnsProgress(const Setup& setup)
+      : RecordsCheck("Progress", setup),
+        finals_begin_(kStart + faults_end(*setup.scenario) + setup.liveness_bound / 2) {
+    for (const NodeId client : setup.clients) unfinished_[client] = std::nullopt;
+  }
+
+  EventKinds interests() const override {
+    return RecordsView::interests().with(EventKind::kChoice).with(EventKind::kOutside);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    RecordsCheck::on_event(event);
+    if (event.kind == EventKind::kOutside) outside_.push_back(event.node);
+    if (event.kind != EventKind::kChoice) return;
+    if (event.name == sites::kTurnEvent) {
+      unfinished_[event.node] = fact(event, fmt::format("begins turn {}", event.id));
+    } else if (event.name == kTurnEndEvent) {
+      unfinished_[event.node].reset();
+    } else if (event.name == kClientDoneEvent) {
+      unfinished_.erase(event.node);
+    }
+  }
+
+  void finish() override {
+    evaluated(run().setup().clients.size());
+    if (run().end == RunEnd::kCompleted) return judge_final_operations();
+    if (run().end != RunEnd::kTimeLimit && run().end != RunEnd::kIdle) return;
+    for (const auto& [client, turn] : unfinished_) {
+      if (is_outside(client)) continue;
+      const std::string name = run().name_with_role(client);
+      if (!turn) return conclude(CheckStatus::kLiveness, name + " did not finish its turns");
+      return conclude(
+          CheckStatus::kLiveness, name + " never finished a turn", {*turn}, turn->event,
+          {.expected = "a reply to each `turn`, and a timeout on each request within it; "
+                       "long turns need a larger limits.finish_ms"});
+    }
+  }
+
+ private:
+  bool is_outside(NodeId node) const {
+    return std::find(outside_.begin(), outside_.end(), node) != outside_.end();
+  }
+
+  void judge_final_operations() {
+    struct Finals {
+      const RecordedOperation* last = nullptr;
+      bool any_known = false;
+    };
+    std::map<NodeId, Finals> by_node;
+    bool any_ok = false;
+    for (const RecordedOperation& operation : run().operations) {
+      if (operation.invoked.time < finals_begin_ || is_outside(operation.invoked.node)) continue;
+      // The end of the run has cut off the last operation of a client with a loop of its own.
+      if (!operation.ended && run().last.time - operation.invoked.time < 1s) continue;
+      Finals& finals = by_node[operation.invoked.node];
+      finals.last = &operation;
+      finals.any_known |= operation.outcome != Outcome::kInfo;
+      any_ok |= operation.outcome == Outcome::kOk;
+    }
+    for (const auto& [node, finals] : by_node) {
+      if (any_ok && finals.any_known) continue;
+      const Fact& last = finals.last->ended ? *finals.last->ended : finals.last->invoked;
+      return conclude(
+          CheckStatus::kLiveness,
+          fmt::format("long after the faults were over, no operation of {} ended ok",
+                      any_ok ? run().name_with_role(node) : "any client"),
+          {last}, last.event,
+          {.expected = "an answer; record a regular refusal, such as an empty queue, as ok"});
+    }
+  }
+
+  Time finals_begin_;
+  // The clients that are not done, each with the beginning of its open turn.
+  std::map<NodeId, std::optional<Fact>> unfinished_;
+  std::vector<NodeId> outside_;  // cut off permanently
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_progress_check(const Setup& setup) {
+  return setup.clients.empty() ? nullptr : std::make_unique<TurnsProgress>(setup);
+}
+
+}  // namespace seedbed::programs

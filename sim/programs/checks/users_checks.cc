@@ -1,0 +1,182 @@
+// Runs the scenario's checkers after a run, and makes a check of each name that they report.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <stdexcept>
+
+#include "sim/child/child.h"
+#include "sim/child/stderr_summary.h"
+#include "sim/guest/guest.h"
+#include "sim/programs/checks/checker_input.h"
+#include "sim/programs/checks/checks.h"
+#include "sim/programs/records/values.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr size_t kMaxChecks = 10'000;
+constexpr size_t kMaxMessageBytes = 2000;
+constexpr size_t kMaxFacts = 20;
+constexpr const char* kDefaultCheck = "Checker";
+constexpr const char* kReportForm =
+    R"(one JSON object, such as {"findings": [{"check": "a", "message": "b", "events": [48]}]})";
+
+// A checker's output is not as specified. what() is a verb phrase.
+class BadReport : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+// The facts that a finding may cite, by their event numbers.
+std::map<uint64_t, const Fact*> citable_facts(const RecordsView& run) {
+  std::map<uint64_t, const Fact*> facts;
+  const auto add = [&](const Fact& fact) { facts[number(fact.event)] = &fact; };
+  for (const RecordedOperation& operation : run.operations) {
+    add(operation.invoked);
+    if (operation.ended) add(*operation.ended);
+  }
+  for (const RecordedObservation& observation : run.observations) add(observation.fact);
+  for (const RecordedFault& fault : run.faults) {
+    add(fault.begin);
+    if (fault.end) add(*fault.end);
+  }
+  return facts;
+}
+
+class UsersChecks final : public RecordsCheck {
+ public:
+  UsersChecks(const Setup& setup, const ChildLimits& limits)
+      : RecordsCheck(std::string(kCheckerRuns), setup), limits_(limits) {}
+
+  void finish() override {
+    if (run().end == RunEnd::kStopped)
+      return;  // the history of a program that broke down is cut off
+    const std::string input = checker_input(run());
+    citable_ = citable_facts(run());
+    for (const run::CheckerProgram& checker : run().setup().scenario->checker()) {
+      evaluated();
+      if (!consult(command_of(checker), input)) return;
+    }
+  }
+
+  std::vector<CheckResult> results() const override {
+    if (run().end == RunEnd::kStopped) return {};
+    std::vector<CheckResult> all{result()};
+    all.insert(all.end(), checks_.begin(), checks_.end());
+    return all;
+  }
+
+ private:
+  // Returns false if the checker has failed.
+  bool consult(const ProgramCommand& command, const std::string& input) {
+    std::optional<Child> child;
+    const auto fail = [&](const std::string& what, const char* due,
+                          CheckStatus status = CheckStatus::kViolation) {
+      conclude(status,
+               fmt::format("the checker `{}` {}{}", command.line, what,
+                           child ? stderr_summary(child->take_errors()) : ""),
+               {}, kNoEvent, {.expected = due});
+      checks_.clear();
+      return false;
+    };
+    try {
+      guest::release_supervisor();
+      child.emplace(ChildCommand{command.line, command.directory}, limits_);
+      read_report(child->run_to_end(input));
+      return true;
+    } catch (const ChildStarved& starved) {
+      return fail(starved.what(), "", CheckStatus::kInconclusive);
+    } catch (const ChildFailure& failure) {
+      return fail(failure.what(), "");
+    } catch (const BadReport& bad) {
+      return fail(bad.what(), kReportForm);
+    }
+  }
+
+  void read_report(const std::string& output) {
+    const Json report = parse_object(output);
+    const Json& findings = field(report, "findings");
+    const Json& checked = field(report, "checked");
+    if (!findings.is_array())
+      throw BadReport(output.empty() ? "printed nothing" : "printed " + excerpt(output));
+    if (!checked.is_null() && !checked.is_object())
+      throw BadReport("printed a `checked` that is no object: " + excerpt(checked));
+    for (const auto& [name, count] : checked.items()) {
+      if (!count.is_number_unsigned())
+        throw BadReport(fmt::format("printed {} as a count in `checked`", excerpt(count)));
+      add_examined(check_named(name), count.get<uint64_t>());
+    }
+    if (checked.empty())
+      add_examined(check_named(kDefaultCheck), run().operations.size() + run().observations.size());
+    for (const Json& finding : findings) read_finding(finding);
+  }
+
+  static void add_examined(CheckResult& check, uint64_t count) {
+    check.evaluated += count;
+    if (count == 0 || check.status != CheckStatus::kInconclusive) return;
+    check.status = CheckStatus::kPass;
+    check.message.clear();
+  }
+
+  void read_finding(const Json& finding) {
+    const Json& name = field(finding, "check");
+    const Json& message = field(finding, "message");
+    const Json& events = field(finding, "events");
+    if (!message.is_string() || !(name.is_null() || name.is_string()) ||
+        !(events.is_null() || events.is_array()))
+      throw BadReport("printed a malformed finding: " + excerpt(finding));
+    std::vector<Fact> facts = facts_cited(events);
+    CheckResult& check = check_named(name.is_null() ? kDefaultCheck : name.get<std::string>());
+    if (check.status == CheckStatus::kViolation) return;
+    check.status = CheckStatus::kViolation;
+    check.evaluated = std::max<uint64_t>(check.evaluated, 1);
+    check.message = one_line(message.get_ref<const std::string&>(), kMaxMessageBytes);
+    check.facts = std::move(facts);
+    if (check.facts.empty()) return;
+    check.event = check.facts.back().event;
+    check.contrast.decided = check.facts.back();
+  }
+
+  std::vector<Fact> facts_cited(const Json& events) const {
+    std::map<uint64_t, const Fact*> cited;
+    for (const Json& event : events) {
+      const auto found =
+          event.is_number_unsigned() ? citable_.find(event.get<uint64_t>()) : citable_.end();
+      if (found == citable_.end())
+        throw BadReport(fmt::format("cited the event {}, which its input lacks", excerpt(event)));
+      if (cited.size() < kMaxFacts) cited.insert(*found);
+    }
+    std::vector<Fact> facts;
+    facts.reserve(cited.size());
+    for (const auto& entry : cited) facts.push_back(*entry.second);
+    return facts;
+  }
+
+  CheckResult& check_named(const std::string& given) {
+    if (given.empty()) throw BadReport("printed a check without a name");
+    const auto [entry, is_new] = positions_.try_emplace(clean_name(given), checks_.size());
+    if (positions_.size() > kMaxChecks)
+      throw BadReport(fmt::format("printed more than {} checks", kMaxChecks));
+    if (is_new)
+      checks_.push_back({.name = entry->first, .message = "the checker examined nothing for it"});
+    return checks_[entry->second];
+  }
+
+  ChildLimits limits_;
+  std::vector<CheckResult> checks_;          // in the order of the checkers' output
+  std::map<std::string, size_t> positions_;  // in checks_, by name
+  std::map<uint64_t, const Fact*> citable_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> make_users_checks(const Setup& setup, LimitsOf limits) {
+  if (setup.scenario->checker().empty()) return nullptr;
+  const ChildLimits of_nodes = limits(setup);
+  return std::make_unique<UsersChecks>(
+      setup, ChildLimits{.step = of_nodes.step, .real_step = of_nodes.real_step});
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,78 @@
+#include "sim/programs/disk/node_disk.h"
+
+#include <cerrno>
+#include <utility>
+
+#include "sim/child/child.h"
+#include "sim/guest/data/data_directory.h"
+#include "sim/programs/disk/file_system.h"
+#include "sim/programs/disk/image.h"
+#include "sim/programs/node/placeholders.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+namespace {
+
+FileSystemOptions file_system_options(const DataOptions& wanted, const Setup& setup, NodeId node,
+                                      const ChildLimits& limits) {
+  FileSystemOptions options{.file_sync_saves_name = wanted.file_sync_saves_name};
+  if (wanted.capacity_bytes) options.capacity_bytes = *wanted.capacity_bytes;
+  const auto image = wanted.image_commands.find(role_of(*setup.scenario, node)->name());
+  if (image == wanted.image_commands.end()) return options;
+  ChildCommand command = command_of_node(setup, node);
+  command.line = fill_in(image->second, setup, node);
+  options.image = image_made_by(command, limits);
+  return options;
+}
+
+}  // namespace
+
+NodeDisk::NodeDisk(Env& env, const Setup& setup, const DataOptions& wanted,
+                   std::function<void()> wake)
+    : env_(env), setup_(setup), wanted_(wanted), wake_(std::move(wake)) {}
+
+NodeDisk::~NodeDisk() {
+  try {
+    if (data_ != nullptr) data_->close();
+  } catch (const ChildFailure&) {
+    // The host has lost the copy of a mapped file, and with it the stores that were not synced.
+  }
+}
+
+void NodeDisk::fill_in(guest::GuestOptions& options) {
+  Disk& disk = env_.disk();
+  if (!DiskVolume::fits(disk))
+    throw ChildFailure("needs a simulated disk of its own, so it cannot be a component");
+  DiskVolume* volume = DiskVolume::mounted_on(disk);
+  if (volume == nullptr) {
+    volume = &DiskVolume::mount(std::make_unique<FileSystem>(
+        disk, file_system_options(wanted_, setup_, env_.self(), options.limits)));
+  }
+  file_system_ = &dynamic_cast<FileSystem&>(*volume);
+  options.data = data_ = std::make_shared<guest::DataDirectory>(*file_system_, options.files);
+  stores_collected_ = env_.now();
+}
+
+void NodeDisk::flush() {
+  if (!failure_.empty()) throw ChildFailure(failure_);
+  // Background write-back also covers pages that were changed through a mapping.
+  if (env_.now() - stores_collected_ >= FileSystem::kWriteBackPeriod) {
+    stores_collected_ = env_.now();
+    data_->collect_stores();
+  }
+  if (const auto operation = data_->take_operation())
+    file_system_->perform(operation).then([this](const auto& result) { complete(result); });
+}
+
+bool NodeDisk::changes_without_flush() const { return data_->allows_stores(); }
+
+void NodeDisk::complete(const Result<Nothing>& result) {
+  try {
+    data_->complete(result ? 0 : result.error() == Error::kNoSpace ? ENOSPC : EIO);
+  } catch (const ChildFailure& failure) {
+    failure_ = failure.what();
+  }
+  wake_();
+}
+
+}  // namespace seedbed::programs

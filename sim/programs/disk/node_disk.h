@@ -1,0 +1,57 @@
+// NodeDisk: connects the data directory of a node's programs to the FileSystem on the node's disk,
+// for one incarnation.
+//
+//   NodeDisk disk(env, setup, data, wake);
+//   disk.fill_in(options);             // before the Guest is made
+//   guest.run(port);
+//   disk.flush();                      // last, after the records and the packets
+//
+// The guest stops at each disk operation. So the records and packets of a run() all precede its
+// operation, and a crash that the operation triggers finds nothing later.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "sim/guest/guest.h"
+#include "sim/programs/node/node_options.h"
+#include "sim/run/protocol.h"
+
+namespace seedbed::programs {
+
+class FileSystem;
+
+class NodeDisk {
+ public:
+  // Calls `wake`, which must not block, when an operation is complete. `setup` and `wanted` must
+  // outlive this object, and the Guest must not.
+  NodeDisk(Env& env, const Setup& setup, const DataOptions& wanted, std::function<void()> wake);
+  ~NodeDisk();
+  NodeDisk(const NodeDisk&) = delete;
+  NodeDisk& operator=(const NodeDisk&) = delete;
+
+  // Both throw ChildFailure, and neither blocks.
+  // Shows the data directory in `options.files`, as the page cache has it now.
+  void fill_in(guest::GuestOptions& options);
+  // Submits the operation for which a thread waits.
+  void flush();
+
+  // True once a file has had a writable shared mapping. A store to it reaches the page cache while
+  // the guest runs, and so before flush().
+  bool changes_without_flush() const;
+
+ private:
+  void complete(const Result<Nothing>& result);
+
+  Env& env_;
+  const Setup& setup_;
+  const DataOptions& wanted_;
+  std::function<void()> wake_;
+  FileSystem* file_system_ = nullptr;  // belongs to the disk
+  std::shared_ptr<guest::DataDirectory> data_;
+  NodeTime stores_collected_{};
+  std::string failure_;  // of the host's file system
+};
+
+}  // namespace seedbed::programs

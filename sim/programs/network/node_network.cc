@@ -1,0 +1,108 @@
+#include "sim/programs/network/node_network.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/programs/network/messages.h"
+#include "sim/programs/network/role_host_names.h"
+
+namespace seedbed::programs {
+namespace {
+
+namespace net = guest::net;
+
+// Real networks cut a stream anywhere, so a program must not take one read for one message.
+constexpr Site kSplitSegment("tcp.split_segment", ChoiceClass::kFault);
+constexpr uint64_t kSplitPoints = 16;
+
+net::StackOptions stack_options_of(const Env& env, const Setup& setup) {
+  net::StackOptions options{.address = ip_address_of(env.self()),
+                            .incarnation = number(env.incarnation())};
+  for (const NodeId server : setup.servers)
+    options.hosts.push_back({fmt::format("n{}", number(server)), ip_address_of(server)});
+  for (const NodeId client : setup.clients)
+    options.hosts.push_back({fmt::format("c{}", number(client)), ip_address_of(client)});
+  for (const auto& [name, node] : role_host_names(setup))
+    options.hosts.push_back({name, ip_address_of(node)});
+  return options;
+}
+
+}  // namespace
+
+NodeNetwork::NodeNetwork(Env& env, const Setup& setup, std::function<void()> wake)
+    : env_(env),
+      wake_(std::move(wake)),
+      stack_(std::make_shared<net::NetworkStack>(stack_options_of(env, setup))),
+      timers_changed_(env.scheduler()) {
+  env.on<connection::Segment>([this](NodeId from, const connection::Segment& segment) {
+    receive(from, packet_of(segment));
+  });
+  env.on<Datagram>(
+      [this](NodeId from, const Datagram& datagram) { receive(from, packet_of(datagram)); });
+  env.spawn("network timers", [this] { run_timers(); });
+}
+
+void NodeNetwork::receive(NodeId from, net::Packet packet) {
+  packet.from.address = ip_address_of(from);
+  packet.to.address = ip_address_of(env_.self());
+  stack_->receive(packet, now());
+  // The program runs first, so that its answer can carry the acknowledgement.
+  if (stack_->take_news()) wake_();
+  timers_changed_.notify_all();
+}
+
+void NodeNetwork::flush() {
+  if (!stack_->has_program_output()) return;
+  send_due_packets();
+  const std::optional<Duration> next = stack_->next_deadline();
+  if (next && (!timers_due_ || *next < *timers_due_)) timers_changed_.notify_all();
+}
+
+void NodeNetwork::close_sockets() {
+  for (net::Packet& packet : stack_->farewells()) send(std::move(packet));
+}
+
+void NodeNetwork::run_timers() {
+  for (;;) {
+    timers_due_.reset();
+    // Otherwise the program's clock is ahead, and flush() follows.
+    if (!stack_->has_program_output()) {
+      send_due_packets();
+      timers_due_ = stack_->next_deadline();
+    }
+    timers_changed_.wait_for(timers_due_ ? std::max(*timers_due_ - now(), Duration(1)) : kForever);
+  }
+}
+
+void NodeNetwork::send_due_packets() {
+  for (net::Packet& packet : stack_->poll(now())) {
+    const bool can_split = packet.kind == net::Packet::Kind::kData && packet.bytes.size() > 1;
+    if (const uint64_t point = can_split ? env_.buggify(kSplitSegment, kSplitPoints) : 0) {
+      net::Packet head = packet;
+      head.bytes.resize(1 + (packet.bytes.size() - 2) * (point - 1) / (kSplitPoints - 1));
+      head.fin = false;
+      packet.bytes.erase(0, head.bytes.size());
+      packet.sequence += head.bytes.size();
+      send(std::move(head));
+    }
+    send(std::move(packet));
+  }
+  if (stack_->take_news()) wake_();
+}
+
+void NodeNetwork::send(net::Packet packet) {
+  const NodeId to{packet.to.address - net::kSubnet};
+  if (packet.kind == net::Packet::Kind::kDatagram ||
+      packet.kind == net::Packet::Kind::kPortUnreachable) {
+    env_.send(to, datagram_of(std::move(packet)));
+    return;
+  }
+  // A reproducer finds a segment again by its connection, whatever happens on the others.
+  const Label label{"port", packet.from_opener ? packet.to.port : packet.from.port, "connection",
+                    static_cast<uint32_t>(packet.connection)};
+  env_.send(to, segment_of(std::move(packet)), label);
+}
+
+}  // namespace seedbed::programs

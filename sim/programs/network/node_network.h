@@ -1,0 +1,54 @@
+// NodeNetwork: carries the TCP segments and UDP datagrams of a node's programs over the simulated
+// network, and runs the timers of their connections.
+//
+//   NodeNetwork network(env, setup, [&] { program_has_news.notify_all(); });
+//   network.configure(options);        // before the Guest is made
+//   guest.run(port);                   // then wait until the node's clock has caught up
+//   network.flush();
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "sim/core/wait.h"
+#include "sim/guest/guest.h"
+#include "sim/guest/net/stack.h"
+#include "sim/run/protocol.h"
+#include "sim/world/env.h"
+
+namespace seedbed::programs {
+
+// Node number k has the address 10.0.(k/256).(k%256).
+constexpr guest::net::IpAddress ip_address_of(NodeId node) {
+  return guest::net::kSubnet + number(node);
+}
+
+class NodeNetwork {
+ public:
+  // `wake` is called when a socket has something new for the program. It must not block.
+  NodeNetwork(Env& env, const Setup& setup, std::function<void()> wake);
+  NodeNetwork(const NodeNetwork&) = delete;
+  NodeNetwork& operator=(const NodeNetwork&) = delete;
+
+  void configure(guest::GuestOptions& options) const { options.network = stack_; }
+  // Sends what the program has written. Nothing is sent between a run of the program and this call.
+  void flush();
+  // For SocketOwner::close_sockets(): tells the peers that the program is being killed.
+  void close_sockets();
+
+ private:
+  void receive(NodeId from, guest::net::Packet packet);
+  void send_due_packets();
+  void send(guest::net::Packet packet);
+  void run_timers();
+  Duration now() { return env_.now().time_since_epoch(); }
+
+  Env& env_;
+  std::function<void()> wake_;
+  std::shared_ptr<guest::net::NetworkStack> stack_;
+  Signal timers_changed_;
+  std::optional<Duration> timers_due_;  // when run_timers() wakes up by itself
+};
+
+}  // namespace seedbed::programs

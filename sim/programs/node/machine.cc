@@ -1,0 +1,289 @@
+#include "sim/programs/node/machine.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/core/guard.h"
+#include "sim/guest/calls/record_file.h"
+#include "sim/guest/file_tree.h"
+#include "sim/programs/node/addresses.h"
+#include "sim/programs/node/placeholders.h"
+#include "sim/programs/node/python_library.h"
+#include "sim/programs/node/supervision.h"
+#include "sim/programs/records/values.h"
+#include "sim/run/plan/nodes.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr size_t kMaxLogLineBytes = 1000;
+constexpr size_t kMaxLogBytes = size_t{8} << 20;  // of one incarnation
+constexpr size_t kLastLines = 5;
+constexpr size_t kMaxLastLineBytes = 240;
+constexpr size_t kMaxRecordBytes = size_t{2} << 20;
+
+// The content of /proc/seedbed/node.json.
+std::string describe_node(const Setup& setup, NodeId self) {
+  const auto describe = [&](NodeId node) {
+    return Json{{"name", name_in_run(setup, node)},
+                {"address", address_text(node)},
+                {"number", number(node)},
+                {"role", role_of(*setup.scenario, node)->name()}};
+  };
+  Json description = describe(self);
+  for (const run::Role& role : setup.scenario->role())
+    description["roles"][role.name()] = Json::array();
+  for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
+    for (const NodeId node : *group)
+      description["roles"][role_of(*setup.scenario, node)->name()].push_back(describe(node));
+  }
+  return to_line(description) + "\n";
+}
+
+guest::Location locate_data_directory(const guest::FileTree& files) {
+  return files.resolve(kDataDirectory, guest::Follow::kNo, {});
+}
+
+}  // namespace
+
+std::string Job::describe_end() const {
+  return guest::describe_status(*status) + describe_output();
+}
+
+std::string Job::describe_output() const {
+  return last_lines.empty() ? ""
+                            : fmt::format("; its last lines: {}", fmt::join(last_lines, " | "));
+}
+
+Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
+    : env_(env),
+      setup_(setup),
+      role_(*role_of(*setup.scenario, env.self())),
+      run_(std::move(run)),
+      name_(name_in_run(setup, env.self())),
+      port_(env, name_, run_->options.dialect.name),
+      recorder_(env),
+      pacer_(env, port_, Pacer::Waits::kOnItsClock),
+      changed_(env.scheduler()) {
+  if (!run_->options.data) return;
+  network_.emplace(env, setup, [this] { pacer_.wake(); });
+  disk_.emplace(env, setup, *run_->options.data, [this] { pacer_.wake(); });
+  for_debugger_.emplace(env.scheduler(), env.self(), [this] {
+    return guest_ == nullptr ? std::vector<pid_t>() : guest_->freeze();
+  });
+}
+
+Machine::~Machine() = default;
+
+void Machine::boot() {
+  if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
+    break_down({Breakdown::Kind::kNotTested, fmt::format("cannot be supervised ({})", obstacle),
+                kNoSupervisor});
+  }
+  if (!guest::support().fixes_addresses)
+    reach(env_, fmt::format("{}.random_addresses", run_->options.dialect.name));
+  std::optional<Breakdown> breakdown;
+  try {
+    guest_ =
+        std::make_unique<guest::Guest>(options_of_guest(), port_, guest::Guest::WithoutProgram{});
+  } catch (const ChildFailure& failure) {
+    breakdown = breakdown_of(failure);
+  }
+  if (breakdown) break_down(*breakdown);
+  // Without sockets the machine only sets the node up, and its ProgramRunner draws the switches.
+  if (network_) port_.enable_switches(Ratio(run_->options.supervision.switch_percent(), 100));
+  env_.spawn("programs", [this] { pump(); });
+}
+
+guest::GuestOptions Machine::options_of_guest() {
+  guest::GuestOptions options =
+      guest_options(env_, run_->options.supervision, *run_->programs,
+                    {.command = {.directory = command_of(*setup_.scenario, &role_).directory},
+                     .limits = run_->options.limits,
+                     .name = name_});
+  if (!network_) {
+    const ChildDoor door;
+    guest::Location folder = locate_data_directory(*options.files);
+    if (folder.inode == nullptr) options.files->create(folder, S_IFDIR | S_IRWXU, {});
+    return options;
+  }
+  network_->configure(options);
+  options.published = python_library();
+  options.published["node.json"] = describe_node(setup_, env_.self());
+  disk_->fill_in(options);
+  return options;
+}
+
+std::vector<std::string> Machine::environment() const {
+  std::vector<std::string> changes{"PYTHONUNBUFFERED=1"};
+  if (network_) {
+    // A proxy of the user's is not part of the simulated network.
+    changes.insert(changes.end(), {"http_proxy", "https_proxy", "all_proxy", "grpc_proxy",
+                                   "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY"});
+    changes.push_back(fmt::format("PYTHONPATH+={}", guest::kRecordFolder));
+    changes.push_back(fmt::format("SEEDBED_RECORDS={}", guest::kRecordFile));
+  }
+  for (const std::string& change : role_.env()) changes.push_back(filled(change));
+  return changes;
+}
+
+std::shared_ptr<Job> Machine::start(JobOptions options) {
+  auto job = std::make_shared<Job>(Job{.options = std::move(options)});
+  std::vector<std::string> changes = environment();
+  changes.insert(changes.end(), job->options.environment.begin(), job->options.environment.end());
+  std::optional<Breakdown> breakdown;
+  try {
+    job->command = guest_->start({job->options.line, job->options.directory, changes}, port_);
+  } catch (const ChildFailure& failure) {
+    breakdown = breakdown_of(failure);
+    breakdown->what = fmt::format("`{}` {}", job->options.line, breakdown->what);
+  }
+  if (breakdown) break_down(*breakdown);
+  jobs_.push_back(job);
+  write_input(*job, job->options.input);
+  if (!job->options.keeps_input_open) close_input(*job);
+  return job;
+}
+
+std::shared_ptr<Job> Machine::run(JobOptions options, Duration timeout) {
+  std::shared_ptr<Job> job = start(std::move(options));
+  wait_until([&] { return job->status.has_value(); }, timeout);
+  return job;
+}
+
+void Machine::write_input(const Job& job, std::string_view bytes) {
+  job.command->input->append(bytes);
+  pacer_.wake();
+}
+
+void Machine::close_input(const Job& job) {
+  job.command->close_input();
+  pacer_.wake();
+}
+
+void Machine::send_signal(const Job& job, int number) {
+  guest_->send_signal(*job.command, number);
+  pacer_.wake();
+}
+
+bool Machine::wait_until(const std::function<bool()>& condition, Duration timeout) {
+  const NodeTime begin = env_.now();
+  while (!condition()) {
+    const Duration left = timeout == kForever ? kForever : timeout - (env_.now() - begin);
+    if (left <= Duration::zero()) return false;
+    changed_.wait_for(left);
+  }
+  return true;
+}
+
+void Machine::intercept_records(std::function<bool(std::string_view line)> intercept) {
+  intercept_ = std::move(intercept);
+}
+
+bool Machine::data_directory_is_empty() const {
+  const ChildDoor door;
+  const guest::FileTree& files = *guest_->options().files;
+  return files.list(locate_data_directory(files)).empty();
+}
+
+std::string Machine::filled(std::string_view text) const {
+  return fill_in(text, setup_, env_.self());
+}
+
+void Machine::log(std::string_view line) {
+  run_->show(name_, line);
+  if (logged_bytes_ > kMaxLogBytes) return;
+  logged_bytes_ += line.size();
+  env_.log(logged_bytes_ > kMaxLogBytes ? "(the log exceeds 8 MiB, and the rest is left out)"
+                                        : line);
+}
+
+void Machine::break_down(const Breakdown& breakdown) {
+  programs::break_down(env_, run_->options.dialect, breakdown);
+  for (;;) changed_.wait();
+}
+
+void Machine::pump() {
+  Breakdown breakdown;
+  try {
+    for (;;) run_slice();
+  } catch (const BadRecord& bad) {
+    breakdown = {Breakdown::Kind::kBadOutput, bad.what(), bad.due()};
+  } catch (const ChildFailure& failure) {
+    breakdown = breakdown_of(failure);
+  }
+  update_jobs();
+  break_down(breakdown);
+}
+
+void Machine::run_slice() {
+  pacer_.run_when_due(*guest_);
+  // A kill during the sleep below must not keep a store to a mapped file, but drop its record.
+  bool has_recorded = disk_ && disk_->changes_without_flush() && take_records();
+  pacer_.catch_up(*guest_);
+  // An operation is recorded before the packets and the writes that it causes.
+  has_recorded |= take_records();
+  if (network_) network_->flush();
+  if (update_jobs() || has_recorded) changed_.notify_all();
+  if (disk_) disk_->flush();  // last: the programs have stopped at their disk operation
+}
+
+bool Machine::take_records() {
+  const std::string text = guest_->take_records();
+  if (text.empty()) return false;
+  std::string_view rest = unfinished_record_.append(text);
+  for (size_t end = 0; (end = rest.find('\n')) != std::string_view::npos;
+       rest.remove_prefix(end + 1)) {
+    if (!intercept_ || !intercept_(rest.substr(0, end)))
+      recorder_.take_lines(rest.substr(0, end + 1));
+  }
+  // The recorder refuses a line that is too long.
+  if (rest.size() > kMaxRecordBytes) recorder_.take_lines(rest);
+  unfinished_record_.erase(0, unfinished_record_.size() - rest.size());
+  return true;
+}
+
+void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfinished) {
+  if (channel.unread().empty() && !job.command->status) return;
+  unfinished += channel.take(guest::Channel::kUnlimited);
+  if (job.command->has_ended() ||
+      (unfinished.size() > kMaxLogLineBytes && unfinished.find('\n') == std::string::npos))
+    unfinished += '\n';
+  std::string_view rest = unfinished;
+  for (size_t end = 0; (end = rest.find('\n')) != std::string_view::npos;
+       rest.remove_prefix(end + 1)) {
+    std::string_view line = rest.substr(0, end);
+    line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
+    if (line.empty()) continue;
+    if (job.options.is_logged) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
+    line.remove_prefix(line.find_first_not_of(" \t"));
+    job.last_lines.push_back(one_line(line, kMaxLastLineBytes));
+    if (job.last_lines.size() > kLastLines) job.last_lines.pop_front();
+    if (&channel == job.command->errors.get()) job.last_errors.push_back(job.last_lines.back());
+    if (job.last_errors.size() > kLastLines) job.last_errors.pop_front();
+  }
+  unfinished.erase(0, unfinished.size() - rest.size());
+}
+
+// Returns true if a job has changed its status.
+bool Machine::update_jobs() {
+  bool has_changed = false;
+  for (const std::shared_ptr<Job>& job : jobs_) {
+    const guest::Command& command = *job->command;
+    take_output(*job, *command.output, job->unfinished_output);
+    take_output(*job, *command.errors, job->unfinished_errors);
+    has_changed |= job->status != command.status || command.has_ended();
+    job->status = command.status;
+    job->has_ended = command.has_ended();
+    if (job->has_ended && job->follows_daemon && job->succeeded())
+      job->status = command.last_status;
+  }
+  std::erase_if(jobs_, [](const auto& job) { return job->has_ended; });
+  return has_changed;
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,161 @@
+#include "sim/programs/node/node_setup.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "sim/programs/node/addresses.h"
+#include "sim/programs/node/role_files.h"
+#include "sim/programs/records/values.h"
+#include "sim/run/plan/composer_role.h"
+#include "sim/run/plan/phases.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr Duration kFirstReadinessPause = 100ms;
+constexpr Duration kMaxReadinessPause = 1s;
+constexpr Duration kReadinessTimeout = 5s;
+constexpr size_t kShownCommandBytes = 60;
+
+std::string quoted_command(const Job& job) {
+  return fmt::format("`{}`", one_line(job.options.line, kShownCommandBytes));
+}
+
+bool is_setting_up(const Machine& machine) {
+  return has_setup_phase(*machine.setup().scenario) && !machine.shared().phase->is_over();
+}
+
+void run_setup_command(Machine& machine, JobOptions options) {
+  const std::shared_ptr<Job> job = machine.run(std::move(options), time_left_for_setup(machine));
+  if (!job->status)
+    fail_as_late(machine, quoted_command(*job) + " did not end" + job->describe_output());
+  if (!job->succeeded()) fail_with(machine, *job);
+}
+
+// A program writes the file, so that it reaches the disk like any other.
+void write_role_file(Machine& machine, const run::RoleFile& file) {
+  std::string text;
+  std::string failure;
+  try {
+    text = machine.filled(text_of_file(*machine.setup().scenario, machine.role(), file));
+  } catch (const std::runtime_error& error) {
+    failure = error.what();
+  }
+  if (!failure.empty())
+    machine.break_down({.what = fmt::format("lacks {}: {}", file.path(), failure)});
+  const std::string path = fmt::format("{}/{}", kDataDirectory, file.path());
+  const bool has_folder = file.path().find('/') != std::string::npos;
+  run_setup_command(machine, {.line = fmt::format(R"(sh -c '{}exec cat > "$FILE"')",
+                                                  has_folder ? R"(mkdir -p "${FILE%/*}" && )" : ""),
+                              .directory = "/",
+                              .environment = {"FILE=" + path},
+                              .input = std::move(text)});
+}
+
+void await_readiness(Machine& machine, const Job* program) {
+  JobOptions test = job_of_role(machine, machine.role().ready());
+  test.is_logged = false;
+  for (Duration pause = kFirstReadinessPause;; pause = std::min(2 * pause, kMaxReadinessPause)) {
+    machine.env().sleep(pause);
+    const std::shared_ptr<Job> job =
+        machine.run(test, std::min(kReadinessTimeout, time_left_for_setup(machine)));
+    if (job->succeeded()) return;
+    const bool has_exited = program != nullptr && program->has_ended;
+    if (has_exited || time_left_for_setup(machine) <= 2 * kMaxReadinessPause) {
+      fail_as_late(
+          machine,
+          fmt::format("never got ready: {} {}{}", quoted_command(*job),
+                      job->status ? job->describe_end() : "did not end" + job->describe_output(),
+                      has_exited ? "; the server " + program->describe_end() : ""));
+    }
+    if (!job->status) machine.send_signal(*job, SIGKILL);
+  }
+}
+
+void finish_setup_phase(Machine& machine) {
+  const Setup& setup = machine.setup();
+  SharedRun& shared = machine.shared();
+  for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
+    for (const NodeId node : *group) {
+      while (!shared.nodes[node].is_ready) shared.node_got_ready.wait();
+    }
+  }
+  for (const std::string& command : setup.scenario->setup()) {
+    run_setup_command(machine,
+                      {.line = machine.filled(command), .directory = setup.scenario->directory()});
+  }
+  machine.log("(the set-up is over)");
+  shared.nodes_are_set_up = true;
+  shared.node_got_ready.notify_all();
+  if (!has_composer(setup)) shared.phase->end();
+}
+
+}  // namespace
+
+// Faults need their time, so the set-up phase must end before they do.
+Duration time_left_for_setup(const Machine& machine) {
+  if (!is_setting_up(machine)) return kForever;
+  return kStart + faults_end(*machine.setup().scenario) - machine.env().scheduler().now();
+}
+
+void fail_as_late(Machine& machine, const std::string& what) {
+  machine.break_down({.what = what,
+                      .due = fmt::format("a set-up that is over before faults.end_ms = {}",
+                                         faults_end(*machine.setup().scenario) / 1ms)});
+}
+
+JobOptions job_of_role(const Machine& machine, std::string_view command) {
+  return {.line = machine.filled(command),
+          .directory = command_of(*machine.setup().scenario, &machine.role()).directory};
+}
+
+void prepare_node(Machine& machine) {
+  const run::Role& role = machine.role();
+  if (role.file().empty() && role.setup().empty()) return;
+  SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
+  if (node.is_set_up && !(node.setup_wrote_data && machine.data_directory_is_empty())) return;
+  node.is_set_up = false;
+  for (const run::RoleFile& file : role.file()) write_role_file(machine, file);
+  for (const std::string& command : role.setup())
+    run_setup_command(machine, job_of_role(machine, command));
+  node.setup_wrote_data = !machine.data_directory_is_empty();
+  if (node.setup_wrote_data) run_setup_command(machine, {.line = "sync", .directory = "/"});
+  node.is_set_up = true;
+}
+
+void announce_when_ready(Machine& machine, const Job* program) {
+  if (!is_setting_up(machine)) return;
+  if (!machine.role().ready().empty()) await_readiness(machine, program);
+  machine.shared().nodes[machine.env().self()].is_ready = true;
+  machine.shared().node_got_ready.notify_all();
+  if (machine.env().self() == machine.setup().servers.front()) finish_setup_phase(machine);
+}
+
+void fail_with(Machine& machine, const Job& job) {
+  const SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
+  const bool has_disk_fault = node.had_disk_error || node.disk_is_damaged;
+  const std::string what = quoted_command(job) + " " + job.describe_end();
+  if (is_setting_up(machine) && has_disk_fault)
+    machine.break_down({Breakdown::Kind::kNotTested, "had a disk error in the set-up: " + what});
+  const bool restarts =
+      !machine.role().client() && (has_disk_fault || machine.shared().options.restarts_on_exit);
+  if (restarts && !is_setting_up(machine)) {
+    reach(machine.env(), fmt::format("{}.fail_stop", machine.shared().options.dialect.name));
+    machine.env().fail_stop(guest::describe_status(*job.status));
+  }
+  const auto& packages = machine.role().package();
+  const bool is_first_start = number(machine.env().incarnation()) == 1;
+  machine.break_down(
+      {.what = what,
+       .due = packages.empty() || !is_first_start
+                  ? ""
+                  : fmt::format("a program that keeps running; the role needs the packages {}",
+                                fmt::join(packages, " "))});
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,36 @@
+#include "sim/programs/node/role_files.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <stdexcept>
+
+#include "sim/core/guard.h"
+#include "sim/history/formats/encoding.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+
+std::string text_of_file(const run::Scenario& data, const run::Role& role,
+                         const run::RoleFile& file) {
+  constexpr uintmax_t kMaxTemplateBytes = uintmax_t{1} << 20;
+  if (file.template_().empty()) return file.text();
+  const ChildDoor door;
+  const auto path = std::filesystem::path(command_of(data, &role).directory) / file.template_();
+  std::error_code error;
+  if (file_size(path, error) > kMaxTemplateBytes) {
+    throw std::runtime_error(fmt::format("the template {}: {}", path.string(),
+                                         error ? error.message() : "it is larger than 1 MiB"));
+  }
+  std::ifstream stream(path, std::ios::binary);
+  if (!stream) throw std::runtime_error(fmt::format("{} cannot be read", path.string()));
+  const std::string bytes{std::istreambuf_iterator<char>(stream), {}};
+  const PlainInput plain({.files = {{.bytes = bytes}}});
+  std::string text(plain.input().files[0].bytes);
+  std::erase(text, '\r');
+  return text;
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,48 @@
+#include "sim/programs/node/shared_run.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <utility>
+
+#include "sim/core/guard.h"
+#include "sim/fault/catalogue.h"
+
+namespace seedbed::programs {
+
+SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_options)
+    : options(std::move(node_options)),
+      programs(setup.views->get<guest::RunState>()),
+      phase(setup.views->get<SetupPhase>(scheduler)),
+      node_got_ready(*scheduler),
+      scheduler_(*scheduler) {
+  scheduler->stream().watch(*this);
+}
+
+void SharedRun::show(std::string_view source, std::string_view text) const {
+  if (!options.shows_logs) return;
+  const int64_t milliseconds = (scheduler_.now() - kStart) / 1ms;
+  const ChildDoor door;
+  fmt::print(stderr, "{:5}.{:03} {:<3} {}\n", milliseconds / 1000, milliseconds % 1000, source,
+             text);
+}
+
+EventKinds SharedRun::interests() const {
+  using enum EventKind;
+  return EventKinds(kStart, kDiskComplete, kFaultBegin, kFaultEnd);
+}
+
+void SharedRun::on_event(const TraceEvent& event) {
+  if (event.kind == EventKind::kStart) {
+    nodes[event.node].had_disk_error = false;
+  } else if (event.kind == EventKind::kDiskComplete) {
+    const auto is = [&](Error error) { return event.value == static_cast<uint64_t>(error) + 1; };
+    if (is(Error::kIo) || is(Error::kNoSpace)) nodes[event.node].had_disk_error = true;
+  } else if (const FaultInfo* fault = find_fault(event.name)) {
+    const bool begins = event.kind == EventKind::kFaultBegin;
+    show("==", fmt::format("{} {}: {}", event.name, begins ? "begins" : "ends", event.bytes));
+    if (takes_disks(fault->cost)) nodes[event.node].disk_is_damaged = true;
+  }
+}
+
+}  // namespace seedbed::programs

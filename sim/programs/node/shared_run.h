@@ -1,0 +1,49 @@
+// SharedRun: what the hosts of one run have in common, and what outlives their crashes. The
+// programs themselves see none of it.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string_view>
+
+#include "sim/core/event.h"
+#include "sim/core/wait.h"
+#include "sim/guest/run_state.h"
+#include "sim/programs/node/node_options.h"
+#include "sim/run/plan/setup_phase.h"
+#include "sim/run/protocol.h"
+
+namespace seedbed::programs {
+
+class SharedRun final : public EventSink {
+ public:
+  struct NodeState {
+    bool is_set_up = false;         // its files are written, and its set-up commands have run
+    bool setup_wrote_data = false;  // its data directory was not empty after that
+    bool is_ready = false;
+    bool client_exited = false;   // with status 0, so a restart does not run it again
+    bool had_disk_error = false;  // in this incarnation
+    bool disk_is_damaged = false;
+  };
+
+  // Watches the events of `scheduler` from now on.
+  SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_options);
+
+  // Prints a line with its virtual time on the terminal, if options.shows_logs asks for that.
+  void show(std::string_view source, std::string_view text) const;
+
+  EventKinds interests() const override;
+  void on_event(const TraceEvent& event) override;
+
+  const NodeOptions options;
+  std::shared_ptr<guest::RunState> programs;
+  std::shared_ptr<SetupPhase> phase;
+  std::map<NodeId, NodeState> nodes;
+  bool nodes_are_set_up = false;  // and the scenario's set-up commands have run
+  Signal node_got_ready;          // also when `nodes_are_set_up` becomes true
+
+ private:
+  Scheduler& scheduler_;
+};
+
+}  // namespace seedbed::programs

@@ -1,0 +1,118 @@
+#include "sim/programs/node/socket_hosts.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/node/machine.h"
+#include "sim/programs/node/node_setup.h"
+#include "sim/run/plan/program_roles.h"
+#include "sim/workload/client_process.h"
+#include "sim/world/socket_owner.h"
+
+namespace seedbed::programs {
+namespace {
+
+class ServerHost final : public Process, public SocketOwner {
+ public:
+  ServerHost(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run, Version version)
+      : machine_(env, setup, std::move(run)), version_(version) {}
+
+  void start() override {
+    machine_.boot();
+    prepare_node(machine_);
+    const run::Role& role = machine_.role();
+    const bool is_earlier = version_ == Version::kEarlier && !role.earlier_command().empty();
+    server_ = machine_.start(
+        job_of_role(machine_, is_earlier ? role.earlier_command()
+                                         : command_of(*machine_.setup().scenario, &role).line));
+    server_->follows_daemon = true;
+    machine_.env().spawn("readiness", [this] { announce_when_ready(machine_, server_.get()); });
+    machine_.wait_until([&] { return server_->has_ended || server_->status.value_or(0) != 0; });
+    if (!server_->succeeded()) fail_with(machine_, *server_);
+    machine_.log("(the program exited with status 0)");
+  }
+  void close_sockets() override { machine_.close_sockets(); }
+
+ private:
+  Machine machine_;
+  Version version_;
+  std::shared_ptr<Job> server_;
+};
+
+bool asks_for_turn(std::string_view line) {
+  return line.find("\"turn\"") != std::string_view::npos &&
+         field(parse_object(line), "type") == "turn";
+}
+
+class ClientHost final : public Process {
+ public:
+  ClientHost(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run, ClientTask task)
+      : machine_(env, setup, std::move(run)), task_(std::move(task)) {}
+
+  void start() override {
+    Env& env = machine_.env();
+    const run::Scenario& data = *machine_.setup().scenario;
+    machine_.boot();
+    prepare_node(machine_);
+    announce_when_ready(machine_, nullptr);
+    if (has_setup_phase(data)) machine_.shared().phase->await_end();
+    if (!task_.progress.done && !machine_.shared().nodes[env.self()].client_exited) start_client();
+    // A client that has not asked by the time of the final turns takes none.
+    machine_.wait_until([&] { return is_between_turns(); },
+                        task_.plan.faults_end + task_.plan.quiet - env.now());
+    take_turns(env, task_, machine_.recorder(), [&](const Turn& turn) { return take_turn(turn); });
+    if (client_ != nullptr) machine_.close_input(*client_);
+  }
+
+ private:
+  void start_client() {
+    machine_.intercept_records([this](std::string_view line) {
+      const bool asks = asks_for_turn(line);
+      wants_turn_ |= asks;
+      return asks;
+    });
+    JobOptions options =
+        job_of_role(machine_, command_of(*machine_.setup().scenario, &machine_.role()).line);
+    options.keeps_input_open = true;
+    client_ = machine_.start(std::move(options));
+    machine_.env().spawn("exit", [this] {
+      machine_.wait_until([&] { return client_->status.has_value(); });
+      if (!client_->succeeded()) fail_with(machine_, *client_);
+      machine_.shared().nodes[machine_.env().self()].client_exited = true;
+    });
+  }
+
+  bool is_between_turns() const {
+    return wants_turn_ || client_ == nullptr || client_->status.has_value();
+  }
+
+  // Blocks until the program asks for the next turn, or exits.
+  bool take_turn(const Turn& turn) {
+    if (!std::exchange(wants_turn_, false)) return false;
+    machine_.write_input(*client_, fmt::format("{} {} {}\n", turn.number,
+                                               turn.is_final ? "final" : "normal", turn.seed));
+    machine_.wait_until([&] { return is_between_turns(); });
+    return wants_turn_;
+  }
+
+  Machine machine_;
+  ClientTask task_;
+  std::shared_ptr<Job> client_;
+  bool wants_turn_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Process> make_server_host(Env& env, const Setup& setup,
+                                          std::shared_ptr<SharedRun> run, Version version) {
+  return std::make_unique<ServerHost>(env, setup, std::move(run), version);
+}
+
+std::unique_ptr<Process> make_client_host(Env& env, const Setup& setup,
+                                          std::shared_ptr<SharedRun> run, const ClientTask& task) {
+  return std::make_unique<ClientHost>(env, setup, std::move(run), task);
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,69 @@
+#include "sim/programs/node/supervision.h"
+
+#include <fmt/format.h>
+
+#include "sim/programs/node/world_port.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr Site kProcessId("program.process_id", ChoiceClass::kAmbient);
+constexpr Site kStartDelay("program.start_delay", ChoiceClass::kAmbient);
+// As on one real machine, the programs of two nodes never have the same process id.
+constexpr uint64_t kProcessIdsPerNode = 25'000;
+
+}  // namespace
+
+Supervision default_supervision() {
+  Supervision settings;
+  settings.set_level(Supervision::AUTO);
+  settings.set_switch_percent(5);
+  settings.set_processors(4);
+  return settings;
+}
+
+std::optional<Objection> objection_to_supervision(const Supervision& settings) {
+  const auto objection = [](const std::string& name, const std::string& what) {
+    const std::string path = "options.supervision." + name;
+    return Objection{path, path + what};
+  };
+  if (!Supervision::Level_IsValid(settings.level()))
+    return objection("level", " is none of AUTO, SUPERVISED, UNMODIFIED");
+  if (settings.level() == Supervision::LEGACY) return std::nullopt;
+  if (const int percent = settings.switch_percent(); percent < 0 || percent > 100)
+    return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
+  if (const int processors = settings.processors(); processors < 1 || processors > 64)
+    return objection("processors", fmt::format(" = {} is outside 1..64", processors));
+  for (const std::string& path : settings.shared_path()) {
+    if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
+  }
+  return std::nullopt;
+}
+
+std::vector<ProbeSpec> supervision_probes(const std::string& protocol) {
+  return {
+      {protocol + ".no_supervisor", fmt::format("{} The obstacle:", kNoSupervisor), true},
+      {protocol + ".random_addresses",
+       "Addresses are random, because personality(2) is refused here, so a program that depends on "
+       "them will not repeat. Give a container --security-opt seccomp=unconfined.",
+       true},
+      {protocol + kUnsupportedCallProbe,
+       "These system calls are not supported, and returned an error:", true},
+      {protocol + kParkedLoopProbe,
+       "These loops wait without a system call, and were parked:", true}};
+}
+
+guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::RunState& run,
+                                  guest::GuestOptions options) {
+  if (settings.crash_discards_files()) run.discard_files(options.name);
+  options.first_process_id = static_cast<int>(number(env.self()) * kProcessIdsPerNode +
+                                              env.random(kProcessId, kProcessIdsPerNode / 2));
+  options.processors = settings.processors();
+  options.start_delay = Duration(env.random(kStartDelay, kMaxStartDelay.count()));
+  options.files = run.files_of(options.name, options.command,
+                               {settings.shared_path().begin(), settings.shared_path().end()});
+  options.log = run.log();
+  return options;
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,36 @@
+// The options and probes of the supervisor, for the protocols whose nodes are programs.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/guest/guest.h"
+#include "sim/guest/run_state.h"
+#include "sim/programs/supervision.pb.h"
+#include "sim/run/protocol.h"
+
+namespace seedbed::programs {
+
+using Supervision = maelstrom::wire::Supervision;
+
+// Processes never start at the same instant, and many seed their random numbers from the clock.
+inline constexpr Duration kMaxStartDelay = 50ms;
+
+inline constexpr const char* kNoSupervisor =
+    "The supervisor cannot run here. It needs x86-64 Linux and permission to trace its own "
+    "children: give a container --cap-add SYS_PTRACE --security-opt seccomp=unconfined, set "
+    "kernel.yama.ptrace_scope to 0 or 1, and do not run Seedbed under strace -f.";
+
+Supervision default_supervision();
+// The first mistake in `settings`, which a scenario has in `options.supervision`.
+std::optional<Objection> objection_to_supervision(const Supervision& settings);
+// The probes that report the supervisor's limitations. Their names begin with `protocol`.
+std::vector<ProbeSpec> supervision_probes(const std::string& protocol);
+
+// Completes `options`, which have a command, limits and a name, for a new incarnation of the Env's
+// node. Throws ChildFailure if the command's directory does not exist.
+guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::RunState& run,
+                                  guest::GuestOptions options);
+
+}  // namespace seedbed::programs

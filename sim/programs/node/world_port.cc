@@ -1,0 +1,81 @@
+#include "sim/programs/node/world_port.h"
+
+#include <fmt/format.h>
+
+#include "sim/core/hash.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr Site kProgramEntropy("program.entropy", ChoiceClass::kAmbient);
+constexpr Site kThreadSwitch("thread.switch", ChoiceClass::kFault);
+
+}  // namespace
+
+void reach(Env& env, std::string_view probe) {
+  env.scheduler().stream().emit(
+      {.kind = EventKind::kReached, .node = env.self(), .id = hash_bytes(probe), .name = probe});
+}
+
+void reach_with_detail(Env& env, std::string_view probe, std::string_view detail) {
+  const std::string name = fmt::format("{}: {}", probe, detail);
+  env.scheduler().stream().emit(
+      {.kind = EventKind::kReached, .node = env.self(), .id = hash_bytes(probe), .name = name});
+}
+
+WorldPort::WorldPort(Env& env, const std::string& node, const char* protocol)
+    : env_(env),
+      protocol_(protocol),
+      scope_text_(fmt::format("{}.{}", node, number(env.incarnation()))),
+      scope_(env.scheduler().choices().scope(scope_text_)) {}
+
+uint64_t WorldPort::random_bits() { return env_.random(kProgramEntropy, ~uint64_t{0}); }
+
+// A thread gets another priority whenever it gives way, so that one that spins starves no other.
+uint64_t WorldPort::priority(int thread, uint64_t yields, uint64_t steps) {
+  if (!odds_ || odds_->never()) return 0;
+  const Scope scope{mix(mix(scope_.hash, static_cast<uint64_t>(thread)), yields)};
+  return env_.scheduler().choices().thread_priority(scope, steps);
+}
+
+size_t WorldPort::choose_thread(size_t runnable) {
+  if (!odds_) return 0;
+  const uint64_t others = runnable - 1;
+  const uint64_t value =
+      env_.scheduler().choices().fault(kThreadSwitch, scope_, ++choices_, *odds_, others, label_);
+  if (value == 0) return 0;
+  // A line of a reproducer may have been recorded when more threads could run.
+  return switches_.emplace_back(Switch{choices_, 1 + (value - 1) % others}).thread;
+}
+
+void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
+  const bool is_call = limitation == guest::Limitation::kUnsupportedCall;
+  limitations_.emplace_back(is_call ? kUnsupportedCallProbe : kParkedLoopProbe, detail);
+}
+
+void WorldPort::enable_switches(Ratio odds) { odds_ = odds; }
+
+void WorldPort::label_switches(NodeId sender) {
+  label_ = {"sender", number(sender), "message", ++messages_[sender]};
+}
+
+void WorldPort::emit_events() {
+  for (const Switch& taken : switches_) {
+    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
+                                    .node = env_.self(),
+                                    .id = taken.ordinal,
+                                    .value = taken.thread,
+                                    .name = kThreadSwitch.name(),
+                                    .bytes = scope_text_});
+  }
+  for (const auto& [probe, detail] : limitations_)
+    reach_with_detail(env_, protocol_ + probe, detail);
+  drop_events();
+}
+
+void WorldPort::drop_events() {
+  switches_.clear();
+  limitations_.clear();
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,67 @@
+// WorldPort: gives a supervised program its time, entropy and thread switches from its node's Env.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/guest/port.h"
+#include "sim/world/env.h"
+
+namespace seedbed::programs {
+
+// The probes that count a limitation, after the name of the protocol. The name of each occurrence
+// is "PROTOCOL.PROBE: DETAIL".
+inline constexpr const char* kUnsupportedCallProbe = ".unsupported_call";
+inline constexpr const char* kParkedLoopProbe = ".parked_loop";
+
+// Like Env::reached(), for a name that is no literal.
+void reach(Env& env, std::string_view probe);
+// Counts `detail` under `probe`, for the report.
+void reach_with_detail(Env& env, std::string_view probe, std::string_view detail);
+
+class WorldPort final : public guest::Port {
+ public:
+  // `node` is the name of the Env's node, and `protocol` is a literal.
+  WorldPort(Env& env, const std::string& node, const char* protocol);
+
+  Duration monotonic_time() override { return env_.now().time_since_epoch(); }
+  Duration wall_time() override { return env_.wall_now().time_since_epoch(); }
+  uint64_t random_bits() override;
+  uint64_t priority(int thread, uint64_t yields, uint64_t steps) override;
+  size_t choose_thread(size_t runnable) override;
+  void report(guest::Limitation limitation, std::string_view detail) override;
+
+  // From now on a choice switches threads with these odds. Until then, none is drawn.
+  void enable_switches(Ratio odds);
+  // Labels the following switches by the message that the program gets from `sender`. A reproducer
+  // then finds them again after messages from other senders have been removed.
+  void label_switches(NodeId sender);
+  // Emits the events of the switches and limitations since the last call. The supervisor's ticks
+  // could interrupt a watcher that writes a file, so no event is emitted while a program runs.
+  void emit_events();
+  void drop_events();
+
+ private:
+  struct Switch {
+    uint64_t ordinal = 0;
+    uint64_t thread = 0;
+  };
+
+  Env& env_;
+  std::string protocol_;
+  std::string scope_text_;
+  Scope scope_;
+  std::optional<Ratio> odds_;
+  uint64_t choices_ = 0;
+  Label label_;
+  std::map<NodeId, uint64_t> messages_;  // counted by sender
+  std::vector<Switch> switches_;
+  std::vector<std::pair<const char*, std::string>> limitations_;  // probe and detail
+};
+
+}  // namespace seedbed::programs
