@@ -151,6 +151,7 @@ std::vector<CheckSpec> checks() {
   specs.insert(specs.begin() + std::ssize(checks_of_conduct()), of_records.begin(),
                of_records.end());
   specs.push_back(programs::check_of_work());
+  specs.push_back(programs::check_of_gaps(programs::HasDataDirectory::kNo));
   return specs;
 }
 

@@ -2,30 +2,33 @@
 
 #include <fmt/format.h>
 
+#include "protocols/maelstrom/host/dialect.h"
 #include "protocols/maelstrom/workloads/built_in.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/guest/run_state.h"
 #include "sim/programs/node/node_options.h"
+#include "sim/programs/node/placeholders.h"
+#include "sim/programs/node/prepared_host.h"
+#include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {
 namespace {
 
-ChildCommand child_command(const Setup& setup, const run::Role* role) {
-  ProgramCommand command = command_of(*setup.scenario, role);
-  return {.line = std::move(command.line), .directory = std::move(command.directory)};
-}
-
-HostOptions options_of_node(const Setup& setup, const Directory& directory, NodeId node) {
+HostOptions options_of_node(Env& env, const Setup& setup, const Directory& directory) {
+  const NodeId node = env.self();
   HostOptions options = host_options(setup, directory);
   const run::Role* role = role_of(*setup.scenario, node);
   if (role == nullptr || role->command().empty())
     options.records = setup.options_as<wire::Options>().command_records();
   if (role == nullptr) return options;
-  options.command = child_command(setup, role);
+  options.command = programs::command_of_node(setup, node);
+  options.is_set_up = has_own_setup(*role);
+  options.origin = setup.views->get<SetupPhase>(&env.scheduler())->origin();
   options.role = role->name();
   options.roles = nodes_by_role(setup);
   options.records_operations = has_own_workload(*setup.scenario);
@@ -42,12 +45,50 @@ std::optional<Objection> objection_to_fields_of_servers(const run::Scenario& dat
   if (!data.setup().empty()) return objection("setup");
   if (!data.test_template().empty()) return objection("test_template");
   for (int i = 0; i < data.role_size(); ++i) {
-    std::vector<const google::protobuf::FieldDescriptor*> fields;
-    run::Role::GetReflection()->ListFields(data.role(i), &fields);
-    if (fields.empty() || fields.back()->number() <= run::Role::kDirectoryFieldNumber) continue;
-    return objection(fmt::format("role[{}].{}", i, fields.back()->name()));
+    const run::Role& role = data.role(i);
+    const auto field = [i](const char* name) { return fmt::format("role[{}].{}", i, name); };
+    if (!role.ready().empty()) return objection(field("ready"));
+    if (!role.earlier_command().empty()) return objection(field("earlier_command"));
+    if (!role.data_path().empty()) return objection(field("data_path"));
   }
   return std::nullopt;
+}
+
+// Variables need a process, and the files of a set-up exist only under the supervisor.
+std::optional<Objection> objection_to_level(const Setup& setup) {
+  const run::Scenario& data = *setup.scenario;
+  const auto level = setup.options_as<wire::Options>().supervision().level();
+  const bool may_supervise = !data.real_time() && (level == wire::Supervision::AUTO ||
+                                                   level == wire::Supervision::SUPERVISED);
+  for (int i = 0; i < data.role_size(); ++i) {
+    const run::Role& role = data.role(i);
+    const std::string field = fmt::format("role[{}]", i);
+    const bool is_loaded = is_shared_object({.line = command_of(data, &role).line});
+    if (is_loaded && (has_own_setup(role) || !role.env().empty())) {
+      return Objection{field, field +
+                                  " is a shared object, which runs inside Seedbed, and has "
+                                  "neither variables, files nor a set-up of its own"};
+    }
+    if (has_own_setup(role) && !may_supervise) {
+      return Objection{field, field +
+                                  " has files or a set-up, which exist only under the "
+                                  "supervisor: leave real time and the level out"};
+    }
+  }
+  return std::nullopt;
+}
+
+// The process that `make` returns, after the set-up if the scenario has one.
+std::unique_ptr<Process> after_setup(Env& env, const Setup& setup, ProcessFactory make) {
+  if (!has_setup_phase(*setup.scenario)) return make(env);
+  const auto& options = setup.options_as<wire::Options>();
+  auto run = setup.views->get<programs::SharedRun>(
+      &env.scheduler(), setup,
+      programs::NodeOptions{.dialect = kDialect,
+                            .limits = limits_of(setup),
+                            .supervision = options.supervision(),
+                            .shows_logs = options.show_stderr()});
+  return make_prepared_host(env, setup, std::move(run), std::move(make));
 }
 
 void run_in_process(Endpoint& node, const ChildCommand& command, const Kind& kind) {
@@ -90,6 +131,9 @@ std::vector<OptionSpec> host_option_specs() {
 
 std::optional<Objection> objection_to_host(const Setup& setup) {
   if (auto objection = objection_to_fields_of_servers(*setup.scenario)) return objection;
+  if (auto objection = objection_to_level(setup)) return objection;
+  if (auto objection = programs::objection_to_texts(setup, programs::BracesInCommand::kText))
+    return objection;
   return programs::objection_to_supervision(setup.options_as<wire::Options>().supervision());
 }
 
@@ -126,7 +170,7 @@ std::vector<ProbeSpec> host_probes() {
 HostOptions host_options(const Setup& setup, const Directory& directory) {
   const auto& options = setup.options_as<wire::Options>();
   const Kind& kind = kind_named(setup.workload);
-  return {.command = child_command(setup, nullptr),
+  return {.command = {.line = setup.scenario->command(), .directory = setup.scenario->directory()},
           .limits = limits_of(setup),
           .real_time = setup.scenario->real_time(),
           .show_stderr = options.show_stderr(),
@@ -140,18 +184,22 @@ HostOptions host_options(const Setup& setup, const Directory& directory) {
 
 std::unique_ptr<Process> make_client_host(Env& env, const Setup& setup, const Directory& directory,
                                           const ClientTask& task) {
-  HostOptions options = options_of_node(setup, directory, env.self());
-  options.client.emplace(task);
-  return std::make_unique<Host>(env, directory, std::move(options));
+  return after_setup(env, setup, [&setup, directory, task](Env& node) {
+    HostOptions options = options_of_node(node, setup, directory);
+    options.client.emplace(task);
+    return std::make_unique<Host>(node, directory, std::move(options));
+  });
 }
 
 std::unique_ptr<Process> make_server(Env& env, const Setup& setup, const Directory& directory) {
-  const ChildCommand command = child_command(setup, role_of(*setup.scenario, env.self()));
-  if (!command.line.empty() && !is_shared_object(command))
-    return std::make_unique<Host>(env, directory, options_of_node(setup, directory, env.self()));
-  const Kind& kind = kind_named(setup.workload);
-  return std::make_unique<Endpoint>(
-      env, directory, [command, &kind](Endpoint& node) { run_in_process(node, command, kind); });
+  return after_setup(env, setup, [&setup, directory](Env& node) -> std::unique_ptr<Process> {
+    const ChildCommand command = programs::command_of_node(setup, node.self());
+    if (!command.line.empty() && !is_shared_object(command))
+      return std::make_unique<Host>(node, directory, options_of_node(node, setup, directory));
+    const Kind& kind = kind_named(setup.workload);
+    return std::make_unique<Endpoint>(
+        node, directory, [command, &kind](Endpoint& end) { run_in_process(end, command, kind); });
+  });
 }
 
 }  // namespace seedbed::maelstrom

@@ -100,6 +100,7 @@ std::vector<CheckSpec> checks() {
   specs.push_back({"Progress", "once the faults are over, every client is served again",
                    Evidence::kClients, programs::make_progress_check});
   specs.push_back(programs::check_of_work());
+  specs.push_back(programs::check_of_gaps(programs::HasDataDirectory::kYes));
   add_template_checks(specs);
   return specs;
 }

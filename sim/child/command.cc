@@ -3,24 +3,15 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
+
+#include "sim/child/variables.h"
 
 namespace seedbed {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool is_on_path(const std::string& name) {
-  const char* path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (access((fs::path(folder) / name).c_str(), X_OK) == 0) return true;
-  }
-  return false;
-}
 
 // The system says of all these that the file is missing, or has the wrong format.
 std::string complaint_about_first_line(const fs::path& file) {
@@ -77,7 +68,7 @@ std::string complaint_about(const ChildCommand& command) {
   std::error_code ignored;
   const bool exists = fs::is_regular_file(file, ignored);
   if (name.find('/') == std::string::npos && !is_shared_object(command)) {
-    if (is_on_path(name)) return "";
+    if (find_on_path(name, command.directory, command.environment) != name) return "";
     return fmt::format("there is no program {} on the PATH: {}", name,
                        exists ? "write ./" + name : "install it");
   }

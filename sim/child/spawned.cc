@@ -14,10 +14,13 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
+
+#include "sim/child/variables.h"
 
 namespace seedbed {
 namespace {
@@ -34,17 +37,19 @@ constexpr std::array<std::pair<const char*, const char*>, 5> kSteadying{
      {"TOKIO_WORKER_THREADS", "1"},
      {"TZ", "UTC"}}};
 
-std::vector<std::string> environment_of_children(const std::string& added) {
-  const std::string prefix = added.substr(0, added.find('=')) + '=';
-  std::vector<std::string> variables;
+std::vector<std::string> environment_of_children(const ChildCommand& command,
+                                                 const std::string& added) {
+  Variables variables(kSteadying.begin(), kSteadying.end());
   for (char** variable = environ; *variable != nullptr; ++variable) {
-    if (!std::string_view(*variable).starts_with(prefix)) variables.emplace_back(*variable);
+    const std::string_view text = *variable;
+    if (const size_t equals = text.find('='); equals != std::string_view::npos)
+      variables[std::string(text.substr(0, equals))] = text.substr(equals + 1);
   }
-  if (!added.empty()) variables.push_back(added);
-  for (const auto& [name, value] : kSteadying) {
-    if (std::getenv(name) == nullptr) variables.push_back(fmt::format("{}={}", name, value));
-  }
-  return variables;
+  apply_changes({added}, variables);
+  apply_changes(command.environment, variables);
+  std::vector<std::string> environment;
+  for (const auto& [name, value] : variables) environment.push_back(name + "=" + value);
+  return environment;
 }
 
 std::vector<char*> pointers_to(std::vector<std::string>& texts) {
@@ -92,7 +97,9 @@ Spawned::Spawned(const ChildCommand& command, const std::string& variable) : par
 void Spawned::start(const ChildCommand& command, const std::string& variable) {
   std::vector<std::string> words = words_of(command);
   if (words.empty()) throw std::system_error(ENOENT, std::generic_category());
-  std::vector<std::string> environment = environment_of_children(variable);
+  std::vector<std::string> environment = environment_of_children(command, variable);
+  const std::string executable = find_on_path(
+      words.front(), std::filesystem::current_path() / command.directory, command.environment);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, input_.read_end, STDIN_FILENO);
@@ -105,7 +112,7 @@ void Spawned::start(const ChildCommand& command, const std::string& variable) {
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  const int error = posix_spawnp(&pid_, words.front().c_str(), &files, &attributes,
+  const int error = posix_spawnp(&pid_, executable.c_str(), &files, &attributes,
                                  pointers_to(words).data(), pointers_to(environment).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);

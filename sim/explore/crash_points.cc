@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "sim/core/arena/arena.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -23,11 +24,12 @@ class DiskOperationWatch final : public EventSink {
 
   EventKinds interests() const override {
     using enum EventKind;
-    return EventKinds(kDiskSubmit, kDiskComplete, kFaultBegin, kHeal);
+    return EventKinds(kDiskSubmit, kDiskComplete, kFaultBegin, kHeal, kChoice);
   }
 
   void on_event(const TraceEvent& event) override {
-    if (end) return;
+    origin = origin_in(event).value_or(origin);
+    if (end || event.kind == EventKind::kChoice) return;
     const RunArena::Outside outside;
     if (event.kind == EventKind::kDiskSubmit) {
       nodes[event.node].paths.emplace_back(event.name);
@@ -41,6 +43,7 @@ class DiskOperationWatch final : public EventSink {
 
   std::map<NodeId, Operations> nodes;
   std::optional<Time> end;
+  Duration origin{};
   bool saw_fault = false;
 };
 
@@ -88,7 +91,8 @@ CrashPoints find_crash_points(Runner& runner, const Scenario& calm, uint64_t see
     for (size_t index = *skipped; index < paths.size(); ++index)
       found.points.push_back({node, at_disk_operation(node, index - *skipped + 1), paths[index]});
     const Time afterwards = last_complete + kAfterLastOperation;
-    if (watch.end && afterwards < *watch.end) found.points.push_back({node, {.at = afterwards}});
+    if (watch.end && afterwards < *watch.end)
+      found.points.push_back({node, {.at = afterwards - watch.origin}});
   }
   return found;
 }

@@ -10,6 +10,7 @@
 #include "sim/history/operation.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/nodes.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 
@@ -35,6 +36,7 @@ class Follower final : public EventSink {
       case EventKind::kSend: return send(event, operation);
       case EventKind::kFaultBegin: return begin_fault(event.time);
       case EventKind::kFaultEnd: return end_fault(event.time);
+      case EventKind::kChoice: load_end_ += origin_in(event).value_or(Duration::zero()); return;
       case EventKind::kEnd: return finish(event.time);
       default: return;
     }

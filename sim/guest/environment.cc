@@ -3,13 +3,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <map>
-#include <sstream>
 #include <string_view>
 
 #include "sim/child/record_file.h"
+#include "sim/child/variables.h"
 #include "sim/guest/calls/record_file.h"
 
 namespace seedbed::guest {
@@ -29,23 +28,6 @@ bool describes_session(std::string_view name) {
       });
 }
 
-using Variables = std::map<std::string, std::string>;
-
-void apply_changes(const std::vector<std::string>& changes, Variables& variables) {
-  for (const std::string& change : changes) {
-    const size_t equals = change.find('=');
-    const std::string name = change.substr(0, equals);
-    if (equals == std::string::npos) {
-      variables.erase(name);
-    } else if (name.ends_with('+')) {
-      std::string& list = variables[name.substr(0, name.size() - 1)];
-      list += (list.empty() ? "" : ":") + change.substr(equals + 1);
-    } else {
-      variables[name] = change.substr(equals + 1);
-    }
-  }
-}
-
 }  // namespace
 
 std::string start_directory(const ChildCommand& command) {
@@ -54,17 +36,7 @@ std::string start_directory(const ChildCommand& command) {
 
 std::string find_executable(const std::string& name, const std::string& directory,
                             const std::vector<std::string>& changes) {
-  if (name.find('/') != std::string::npos) return name;
-  const char* path = std::getenv("PATH");
-  Variables variables{{"PATH", path == nullptr ? "/usr/bin:/bin" : path}};
-  apply_changes(changes, variables);
-  std::istringstream folders(variables["PATH"]);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    const std::filesystem::path file = std::filesystem::path(directory) / folder / name;
-    std::error_code ignored;
-    if (is_regular_file(file, ignored) && access(file.c_str(), X_OK) == 0) return file;
-  }
-  return name;
+  return find_on_path(name, directory, changes);
 }
 
 std::vector<std::string> program_environment(const std::string& directory, uint64_t random_bits,

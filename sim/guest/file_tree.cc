@@ -50,6 +50,12 @@ Location on_host(std::string path) {
   return location;
 }
 
+// True if the entries of `directory` include those that the host has at its path.
+bool shows_host(const Location& directory) {
+  const Inode* const inode = directory.inode.get();
+  return inode == nullptr || (inode->cached != nullptr && inode->cached->shows_host);
+}
+
 }  // namespace
 
 bool is_within(const std::string& path, const std::string& folder) {
@@ -91,7 +97,7 @@ Location FileTree::look_up(const Location& parent, const std::string& name,
   std::string path = below(parent.path) + name;
   if (is_within(path, "/proc") || is_within(path, "/sys")) return virtual_files(path);
   const auto entry = entries_.find(path);
-  if (entry == entries_.end() && parent.inode == nullptr) return on_host(std::move(path));
+  if (entry == entries_.end() && shows_host(parent)) return on_host(std::move(path));
   if (entry == entries_.end() || entry->second == nullptr) return {.path = std::move(path)};
   const Inode& inode = *entry->second;
   return {
@@ -129,7 +135,7 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
   std::map<std::string, mode_t> listing;
   for (const std::string& name : directory.names) listing[name] = 0;
   if (directory.is_virtual) return listing;
-  if (directory.inode == nullptr) {
+  if (shows_host(directory)) {
     std::error_code error;
     for (fs::directory_iterator entry(directory.path, error); !error && entry != end(entry);
          entry.increment(error)) {
@@ -244,7 +250,7 @@ bool FileTree::check_rename(const Location& from, const Location& to) const {
   if (to.exists() && S_ISDIR(from.mode) != S_ISDIR(to.mode))
     throw CallError{S_ISDIR(to.mode) ? EISDIR : ENOTDIR};
   if (is_within(to.path, from.path)) throw CallError{EINVAL};
-  if (S_ISDIR(from.mode) && from.inode == nullptr) throw CallError{EXDEV};
+  if (S_ISDIR(from.mode) && shows_host(from)) throw CallError{EXDEV};
   check_remove(to);
   return true;
 }

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "sim/core/time.h"
+#include "sim/guest/data/outside_data.h"
 
 namespace seedbed::guest {
 
@@ -83,6 +84,8 @@ class FileTree {
   // True if the node has changed nothing.
   bool is_pristine() const { return next_inode_ == 0 && entries_.empty(); }
 
+  OutsideData& outside_data() { return outside_data_; }
+
   // The path of some private regular file; empty if there is none.
   std::string any_private_file() const;
 
@@ -102,8 +105,11 @@ class FileTree {
   void remove(const Location& location);
   // A directory of the host cannot be moved: as in overlayfs, the error is EXDEV.
   void rename(Location& from, const Location& to);
+  // Makes the host's file at `path` look absent.
+  void hide(const std::string& path) { set_entry(path, nullptr); }
   // Drops all entries below `directory`.
   void forget_below(const std::string& directory);
+  void forget(const std::string& path) { entries_.erase(path); }
   // Creates the host's file of an inode that has none yet.
   void provide_content(Inode& inode);
 
@@ -119,10 +125,11 @@ class FileTree {
 
   std::vector<std::string> shared_;
   // By path. A null entry hides a file of the host. A private directory hides all that the host has
-  // below it.
+  // below it, unless it stands for a directory of the host (CachedFile::shows_host).
   std::map<std::string, std::shared_ptr<Inode>> entries_;
   std::string folder_;  // holds the contents; empty until the first one is needed
   uint64_t next_inode_ = 0;
+  OutsideData outside_data_;
 };
 
 // True if `path` is `folder` or lies below it.

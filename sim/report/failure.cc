@@ -230,6 +230,7 @@ void opening(Page& page, const ReportInput& input, const Ink& ink) {
       cut(plain(run_name(result)), report_width() - headline(result.verdict).size() - 2)));
   page.paragraph(2, opening_sentence(input));
   qualifications(page, input.protocol, result.probes);
+  for (const std::string& gap : result.warnings) page.paragraph(2, "Warning: " + plain(gap) + ".");
   page.blank();
   sentence(page, input);
 }

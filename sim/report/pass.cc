@@ -32,6 +32,7 @@ void heading(Page& page, const ReportInput& input, const Ink& ink) {
                      : fmt::format("The mutant was not caught: with this seed it kept {}.",
                                    count_text(held, "promise")));
   qualifications(page, input.protocol, result.probes);
+  for (const std::string& gap : result.warnings) page.paragraph(2, "Warning: " + plain(gap) + ".");
   page.blank();
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/core/event_stream.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/simulation.h"
@@ -135,6 +136,7 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   } else {
     decide(result, operations_needed_in(recorded, setup, ending.outside()));
   }
+  if (!recorded.script) warn_of_gaps(result, scenario.data);
   return result;
 }
 

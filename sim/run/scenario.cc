@@ -11,6 +11,7 @@
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
+#include "sim/run/gaps.h"
 #include "sim/run/options.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/rates.h"
@@ -252,6 +253,8 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   if (data.has_zones()) check.within("zones", data.zones(), 1, 10'000);
   if (const std::optional<Objection> objection = objection_to_roles(data, *scenario.protocol))
     check.fail(objection->field, objection->what);
+  if (const std::optional<Objection> objection = objection_to_gaps(data))
+    check.fail(objection->field, objection->what);
   if (data.component().empty()) validate_workload_and_options(scenario, check);
   for_each_component(scenario, place_of, [&](int index, const Validator& check_component) {
     validate_workload_and_options(scenario_of_component(scenario, index), check_component);
@@ -264,6 +267,10 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   validate_version(data.start_version(), *scenario.protocol, check);
   check.within("limits.progress_ms", data.limits().progress_ms(), 0, kDay);
   check.within("limits.finish_ms", data.limits().finish_ms(), 0, kDay);
+  if (data.limits().has_setup_ms())
+    check.within("limits.setup_ms", data.limits().setup_ms(), 1, kDay);
+  if (data.limits().has_real_step_ms())
+    check.within("limits.real_step_ms", data.limits().real_step_ms(), 1, kDay);
   check.within("limits.settle_ms", data.limits().settle_ms(), 0, kDay);
   if (data.limits().has_events()) {
     check.within("limits.events", data.limits().events(), 1, int64_t{1} << 50);

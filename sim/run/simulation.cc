@@ -7,6 +7,7 @@
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/final_reads.h"
 #include "sim/run/plan/nodes.h"
@@ -30,9 +31,30 @@ Duration us(int64_t count) { return std::chrono::microseconds(count); }
 
 Ratio percent(int64_t parts) { return {static_cast<uint64_t>(parts), 100}; }
 
+// From the origin until the time limit.
+Duration longest_run(const run::Scenario& data) {
+  return faults_end(data) + finish_bound(data) + settle_time(data) + 1s;
+}
+
+// `phase` may be null.
+Duration origin_of(const std::shared_ptr<SetupPhase>& phase) {
+  return phase == nullptr ? Duration::zero() : phase->origin();
+}
+
+// Counts the faults of `plan` that could not begin, because the set-up was not over.
+void count_faults_due_in_setup(const FaultPlan& plan, const SetupPhase& phase, Tally& signs) {
+  for (const Fault& fault : plan.faults) {
+    if (!fault.begin.by_time() || fault.begin.at + phase.origin() >= kStart + phase.length())
+      continue;
+    const std::string_view name = info(fault.kind).name;
+    signs.emplace_back(gap_sign(GapSign::kDueInSetup, name), 1);
+    signs.emplace_back(gap_sign(GapSign::kSetupMs, name), phase.length() / 1ms);
+  }
+}
+
 SchedulerOptions scheduler_options(const run::Scenario& data) {
   Limits limits;
-  limits.end = kStart + faults_end(data) + finish_bound(data) + settle_time(data) + 1s;
+  limits.end = kStart + longest_run(data);
   limits.events = static_cast<uint64_t>(VALUE_OR_DEFAULT(data.limits(), events));
   limits.memory = static_cast<size_t>(VALUE_OR_DEFAULT(data.limits(), memory_mib)) << 20;
   return {.limits = limits, .keyed_wakeups = data.keyed_wakeups()};
@@ -227,6 +249,8 @@ Simulation::Simulation(const Scenario& scenario, uint64_t seed, StackPool& stack
       clients_changed_(scheduler_) {
   if (log_choices) choices_.start_logging();
   if (script_ != nullptr) follow_script();
+  if (has_setup_phase(scenario.data)) setup_phase_ = setup_.views->get<SetupPhase>(&scheduler_);
+  if (counts_from_setup(scenario.data)) setup_phase_->move_origin();
   add_servers();
   add_clients();
   add_services();
@@ -381,23 +405,47 @@ void Simulation::start() {
   for (const NodeId service : setup_.services) world_.start(service);
   for (const NodeId server : setup_.servers) world_.start(server);
   for (const NodeId client : setup_.clients) world_.start(client);
-  const Time end_of_faults = kStart + faults_end(scenario_.data);
-  if (has_setup_phase(scenario_.data)) {
-    // The injector neither begins a fault nor counts towards a trigger until then.
-    scheduler_.spawn(director_, "set-up", [this, end_of_faults] {
-      setup_.views->get<SetupPhase>(&scheduler_)->await_end();
-      scheduler_.stream().watch(*injector_);
-      injector_->arm(std::max(end_of_faults, scheduler_.now()));
-    });
-  } else {
-    injector_->arm(end_of_faults);
+  const bool origin_moves = counts_from_setup(scenario_.data);
+  if (setup_phase_ == nullptr) {
+    injector_->arm(kStart + faults_end(scenario_.data));
+  } else if (!origin_moves) {
+    scheduler_.spawn(director_, "set-up", [this] { arm_after_setup(); });
   }
-  scheduler_.spawn(director_, "director", [this] { direct(); });
+  scheduler_.spawn(director_, "director", [this, origin_moves] {
+    if (origin_moves) arm_after_setup();
+    direct();
+  });
+}
+
+// Blocks. The injector neither begins a fault nor counts towards a trigger until then.
+void Simulation::arm_after_setup() {
+  const run::Scenario& data = scenario_.data;
+  // The time limit can only be extended, so it follows the set-up in steps.
+  while (counts_from_setup(data) && !setup_phase_->is_over() &&
+         scheduler_.now() <= kStart + setup_bound(data)) {
+    scheduler_.extend_time_limit(scheduler_.now() + longest_run(data));
+    setup_phase_->await_end(longest_run(data) / 2);
+  }
+  setup_phase_->await_end();
+  const Duration origin = setup_phase_->origin();
+  scheduler_.extend_time_limit(kStart + origin + longest_run(data));
+  scheduler_.stream().watch(*injector_);
+  injector_->delay_by(origin);
+  injector_->arm(std::max(kStart + faults_end(data), scheduler_.now() - origin));
 }
 
 bool Simulation::run_until(Time time) {
-  if (time > kStart) scheduler_.run_until(time);
-  return scheduler_.end() == RunEnd::kRunning;
+  const auto is_running = [this] { return scheduler_.end() == RunEnd::kRunning; };
+  if (time == kStart) return is_running();
+  if (time != kNever && counts_from_setup(scenario_.data)) {
+    // No step passes the origin, which is a multiple of it.
+    for (Time pause = kStart; is_running() && !setup_phase_->is_over();)
+      scheduler_.run_until(pause += kOriginStep);
+    time += setup_phase_->origin();
+    if (!is_running()) return false;
+  }
+  scheduler_.run_until(time);
+  return is_running();
 }
 
 void Simulation::follow(const run::Branch& branch) { steering_->follow(branch); }
@@ -414,11 +462,12 @@ void Simulation::finish() {
 }
 
 void Simulation::direct() {
-  scheduler_.sleep(faults_end(scenario_.data));
+  const Time end_of_faults = kStart + origin_of(setup_phase_) + faults_end(scenario_.data);
+  scheduler_.sleep(end_of_faults - scheduler_.now());
   // The faults ended first, in this very instant: their end was scheduled before.
   while (!clients_are_done(/*but_outside=*/true)) clients_changed_.wait();
   // The others have as much time as progress may take, and are not missed after that.
-  const Time patience = kStart + faults_end(scenario_.data) + progress_bound(scenario_.data);
+  const Time patience = end_of_faults + progress_bound(scenario_.data);
   while (!clients_are_done(/*but_outside=*/false) && scheduler_.now() < patience) {
     clients_changed_.wait_for(patience - scheduler_.now());
   }
@@ -530,15 +579,23 @@ void Simulation::report(RunResult& result) const {
 
   result.faults = count_faults();
   const auto names = node_names(scenario_);
-  for (const Fault& fault : injector_->plan().faults) {
+  for (Fault fault : injector_->plan().faults) {
+    if (fault.begin.by_time()) fault.begin.at += origin_of(setup_phase_);
     result.fault_lines.push_back(line(fault, [&](NodeId id) { return names[number(id)]; }));
   }
   result.broken_assumptions = tallies_->broken_assumptions();
   excuse(result, *scenario_.protocol);
   count_weaknesses(result, *scenario_.protocol);
   result.stale = stale_lines();
-  if (has_own_workload(scenario_.data)) return decide_by_checks(result);
-  decide(result, operations_needed());
+  if (has_own_workload(scenario_.data)) {
+    decide_by_checks(result);
+  } else {
+    decide(result, operations_needed());
+  }
+  if (setup_phase_ != nullptr)
+    count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);
+  // A script may leave out faults and operations on purpose.
+  if (script_ == nullptr) warn_of_gaps(result, scenario_.data);
 }
 
 }  // namespace seedbed

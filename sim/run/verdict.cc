@@ -72,6 +72,7 @@ std::string_view to_string(Verdict verdict) {
 void add_results(RunResult& result, const Checker& checker) {
   for (CheckResult& check : checker.results()) result.checks.push_back(std::move(check));
   for (auto& goal : checker.goals()) result.probes.push_back(std::move(goal));
+  for (auto& sign : checker.gap_signs()) result.gap_signs.push_back(std::move(sign));
 }
 
 bool is_goal(std::string_view probe) {

@@ -219,13 +219,15 @@ void Host::begin_to_serve() {
   for (auto& [src, body] : std::exchange(held_back_, {})) deliver(src, std::move(body));
   if (!options_.client) return;
   env_.spawn("turns", [this] {
-    programs::take_turns(env_, *options_.client, *recorder_,
+    programs::take_turns(env_, *options_.client, options_.origin, *recorder_,
                          [this](const programs::Turn& turn) { return take_turn(turn); });
   });
 }
 
-// Blocks until the program has answered. Returns false if it has no handler for turns.
-bool Host::take_turn(const programs::Turn& turn) {
+// Blocks until the program has answered.
+programs::AfterTurn Host::take_turn(const programs::Turn& turn) {
+  using enum programs::AfterTurn;
+  const auto if_refused = latest_turn_ == 0 ? kTakesNoTurns : kLeft;
   open_turn_ = kTurnIds + turn.number;
   latest_turn_ = turn.number;
   deliver(options_.operator_name, {{"type", "turn"},
@@ -234,7 +236,7 @@ bool Host::take_turn(const programs::Turn& turn) {
                                    {"final", turn.is_final},
                                    {"seed", turn.seed}});
   while (open_turn_) turn_ended_.wait();
-  return takes_turns_;
+  return takes_turns_ ? kContinues : if_refused;
 }
 
 void Host::take_recorded_lines() {

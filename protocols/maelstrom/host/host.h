@@ -27,6 +27,7 @@
 
 namespace seedbed::programs {
 class Recorder;
+enum class AfterTurn;
 struct Breakdown;
 struct Turn;
 }  // namespace seedbed::programs
@@ -68,6 +69,7 @@ struct HostOptions {
   std::optional<ClientTask> client = std::nullopt;  // set if the node is a client
   wire::Records records = wire::ALL;                // those of the node's records that count
   bool is_set_up = false;  // the node has private files that the program needs
+  Duration origin{};       // from which the times of its turns count
 };
 
 class Host final : public Process {
@@ -96,7 +98,7 @@ class Host final : public Process {
   void show(const std::string& errors, bool is_traced = false) const;
   void begin_to_serve();
   void take_recorded_lines();
-  bool take_turn(const programs::Turn& turn);
+  programs::AfterTurn take_turn(const programs::Turn& turn);
   void fail(programs::Breakdown breakdown);
 
   Env& env_;

@@ -164,15 +164,15 @@ class Composer final : public Process {
   void take_turns() {
     const ClientPlan& plan = task_.plan;
     const bool has_gaps = plan.think_max > Duration::zero();
-    NodeTime due{};
+    NodeTime due(machine_.shared().phase->origin());
     for (uint64_t turn = 1; turn <= plan.operations; ++turn) {
       if (turn > 1) due += schedule_->gap_before(turn, plan.think_min, plan.think_max);
       const TestCommand* command = schedule_->command_of(turn);
       if (command == nullptr || turn <= task_.progress.last) continue;
       if (turn > 1 && has_gaps && due < env_.now()) continue;
-      supervise(std::min(due, plan.faults_end), [] { return false; });
-      if (!has_gaps) supervise(plan.faults_end, [&] { return may_take(*command); });
-      if (env_.now() >= plan.faults_end) break;
+      supervise(std::min(due, end_of_faults()), [] { return false; });
+      if (!has_gaps) supervise(end_of_faults(), [&] { return may_take(*command); });
+      if (env_.now() >= end_of_faults()) break;
       task_.progress.last = turn;
       if (!may_take(*command) || !begin_turn(turn)) continue;
       if (command->kind == CommandKind::kSerialDriver && running_drivers() > 0) {
@@ -181,7 +181,7 @@ class Composer final : public Process {
         launch({.command = command, .turn = turn});
       }
     }
-    supervise(plan.faults_end + kAfterHealing, [] { return false; });
+    supervise(end_of_faults() + kAfterHealing, [] { return false; });
   }
 
   // A serial driver waits for the parallel ones that run, and holds back new ones meanwhile.
@@ -232,7 +232,7 @@ class Composer final : public Process {
     while (env_.now() < deadline && !is_done()) {
       machine_.wait_until([&] { return some_has_ended(); }, deadline - env_.now());
       reap();
-      if (waiting_serial_ && running_drivers() == 0 && env_.now() < task_.plan.faults_end) {
+      if (waiting_serial_ && running_drivers() == 0 && env_.now() < end_of_faults()) {
         launch(*waiting_serial_);
         waiting_serial_.reset();
       }
@@ -278,6 +278,10 @@ class Composer final : public Process {
   bool some_has_ended() const {
     return std::any_of(running_.begin(), running_.end(),
                        [](const Execution& one) { return one.job->status.has_value(); });
+  }
+
+  NodeTime end_of_faults() const {
+    return task_.plan.faults_end + machine_.shared().phase->origin();
   }
 
   size_t running_drivers() const {

@@ -23,14 +23,15 @@
 namespace seedbed {
 
 // The tallies of ScenarioTotals, with the names under which a store keeps them.
-inline constexpr std::array<std::pair<std::string_view, Tally ScenarioTotals::*>, 7> kTallyKinds{
+inline constexpr std::array<std::pair<std::string_view, Tally ScenarioTotals::*>, 8> kTallyKinds{
     {{"fault", &ScenarioTotals::faults},
      {"fault_runs", &ScenarioTotals::fault_runs},
      {"probe", &ScenarioTotals::probes},
      {"looked", &ScenarioTotals::looked},
      {"strategy_runs", &ScenarioTotals::strategy_runs},
      {"strategy_core_ns", &ScenarioTotals::strategy_core_ns},
-     {"strategy_findings", &ScenarioTotals::strategy_findings}}};
+     {"strategy_findings", &ScenarioTotals::strategy_findings},
+     {"gap_sign", &ScenarioTotals::gap_signs}}};
 
 // Sets the sums of `kept.totals` from `kept.parts`, and drops the parts that add nothing.
 void sum_parts(Kept& kept);

@@ -6,6 +6,7 @@
 #include "sim/explore/campaign/campaign.h"
 #include "sim/explore/expectation.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/gaps.h"
 #include "sim/run/rates.h"
 
 namespace seedbed {
@@ -83,6 +84,7 @@ void miss_probes(const Scenario& scenario, const ScenarioTotals& totals,
 void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
                      std::vector<std::string>& missing) {
   for (const std::string_view fault : configured_faults(scenario.data)) {
+    if (allows_silent_fault(scenario.data, fault)) continue;
     // A drawn configuration may leave the fault out.
     const uint64_t runs =
         scenario.data.draw().empty() ? totals.judged_runs() : count_of(totals.fault_runs, fault);
@@ -106,12 +108,27 @@ void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals,
   }
 }
 
+// Gaps qualify the runs that passed. Without any, they would only repeat the findings.
+void miss_work(const Scenario& scenario, const ScenarioTotals& totals,
+               std::vector<std::string>& missing) {
+  const EndingCounts& endings = totals.endings;
+  if (endings[Verdict::kPass] + endings[Verdict::kExpectedWeakness] +
+          endings[Verdict::kAssumptionBroken] + endings[Ending::kExplored] ==
+      0)
+    return;
+  const GapEvidence evidence{
+      .signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()};
+  for (const std::string& gap : gaps_in(scenario.data, evidence))
+    missing.push_back(fmt::format("{}: {}", scenario.name, gap));
+}
+
 }  // namespace
 
 std::vector<std::string> missing_in(const Scenario& scenario, const ScenarioTotals& totals) {
   std::vector<std::string> missing;
   if (totals.runs() == 0) return missing;
   miss_verdict(scenario, totals, missing);
+  miss_work(scenario, totals, missing);
   miss_probes(scenario, totals, missing);
   miss_configured(scenario, totals, missing);
   miss_drawn(scenario, totals, missing);

@@ -94,7 +94,8 @@ RunRecord record_of(const CampaignOptions& options, const explore::Report& finis
                 .probes = tally_from(finished.probes()),
                 .looked = tally_from(finished.looked()),
                 .check_summary = finished.check_summary(),
-                .strategy = strategy_of(options, finished)};
+                .strategy = strategy_of(options, finished),
+                .gap_signs = tally_from(finished.gap_signs())};
   if (!finished.explored()) add_findings(finished, run);
   if (options.explorer == Strategy::kUniform) {
     run.features = features_of(run);

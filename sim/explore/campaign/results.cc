@@ -40,6 +40,7 @@ void ScenarioTotals::add(const RunRecord& run) {
   }
   for (const auto& [name, count] : run.probes) add_to(probes, name, count);
   for (const auto& [name, count] : run.looked) add_to(looked, name, count);
+  for (const auto& [name, count] : run.gap_signs) add_to(gap_signs, name, count);
   if (run.strategy.empty()) return;
   add_to(strategy_runs, run.strategy, 1);
   add_to(strategy_core_ns, run.strategy, static_cast<uint64_t>(run.core_time.count()));

@@ -9,6 +9,7 @@
 #include <exception>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,6 +24,7 @@
 #include "sim/explore/last_words.h"
 #include "sim/explore/twice.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/program_roles.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 
@@ -78,6 +80,7 @@ void report_coverage(const RunResult& result, explore::Report& report) {
   report.set_events(result.events);
   fill(result.faults, report.mutable_faults());
   fill(result.probes, report.mutable_probes());
+  fill(result.gap_signs, report.mutable_gap_signs());
 }
 
 void report_verdict(const RunResult& result, explore::Report& report) {
@@ -157,6 +160,7 @@ class Jobs {
       judge_seed(job, scenario_of(job), tried.result, report);
       return;
     }
+    if (!tried.finding && judge_seed_instead(job, tried.result, report)) return;
     report_coverage(tried.result, report);
     report.set_explored(!tried.finding);
     if (!tried.finding) return;
@@ -164,6 +168,24 @@ class Jobs {
     report.set_check_summary(summarise_checks(tried.result, /*run_twice=*/false));
     tried.finding->revision = options_.revision;
     report.set_reproducer(to_text(*tried.finding));
+  }
+
+  // An inconclusive trial is no finding, because its explorer may be the cause. The job's own seed
+  // shows whether the scenario is. Returns true if that run is inconclusive too, and is reported.
+  bool judge_seed_instead(const Job& job, const RunResult& trial, explore::Report& report) {
+    const bool is_whole_run_of_programs =
+        runs_programs(options_.scenarios[job.scenario].data) && trial.run_end != RunEnd::kStopped;
+    if (trial.verdict == Verdict::kInconclusive &&
+        (is_whole_run_of_programs || !conclusive_.contains(job.scenario))) {
+      const Scenario& scenario = scenario_of(job);
+      const RunResult result = runner_.run(scenario, job.seed);
+      if (judge(scenario, result).inconclusive) {
+        judge_seed(job, scenario, result, report);
+        return true;
+      }
+    }
+    conclusive_.insert(job.scenario);
+    return false;
   }
 
   void judge_seed(const Job& job, const Scenario& scenario, const RunResult& result,
@@ -195,6 +217,7 @@ class Jobs {
   Runner runner_;
   std::vector<std::unique_ptr<Explorer>> explorers_;  // by scenario; made at its first trial
   std::optional<Scenario> resolved_;
+  std::set<size_t> conclusive_;  // the scenarios of which a run has had a verdict
   uint64_t last_finished_ns_ = time_with_children_ns();
 };
 

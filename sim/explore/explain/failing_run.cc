@@ -8,6 +8,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
 #include "sim/world/sites.h"
 
@@ -27,6 +28,7 @@ class Chronicle final : public EventSink {
   void on_event(const TraceEvent& event) override {
     const RunArena::Outside outside;
     times_.push_back(event.time);
+    origin_ = origin_in(event).value_or(origin_);
     const Moment now{event.index, event.time};
     const std::string& node = names_[number(event.node)];
     switch (event.kind) {
@@ -45,6 +47,7 @@ class Chronicle final : public EventSink {
   }
 
   const std::vector<Time>& times() const { return times_; }
+  Duration origin() const { return origin_; }
 
   ScriptFault date(const run::PlannedFault& line) {
     const Moment begin = begins_[line.id()];
@@ -92,6 +95,7 @@ class Chronicle final : public EventSink {
 
   std::vector<std::string> names_;
   std::vector<Time> times_;
+  Duration origin_{};
   std::map<std::string, std::vector<Moment>> sends_;                    // by scope
   std::map<std::pair<std::string, uint64_t>, Moment> disk_operations_;  // by scope and ordinal
   std::map<std::string, std::vector<Moment>> crashes_;                  // by the scope of the disk
@@ -156,6 +160,7 @@ FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_vie
     run.faults.push_back(chronicle.date(line));
   }
   const std::vector<Time>& times = chronicle.times();
+  run.origin = chronicle.origin();
   run.failure_time = time_of_failure(run.result);
   for (const CheckResult& check : run.result.checks) {
     // Events count from 1. A check that concludes at the last one only judges then.

@@ -4,6 +4,7 @@
 //   if (has_failure(run.result)) ...
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -34,8 +35,14 @@ struct Instant {
 };
 
 struct FailingRun {
+  // `time` as a branch or a fault counts it.
+  Time script_time(Time time) const {
+    return time == kNever ? time : std::max(kStart, time - origin);
+  }
+
   Reproducer reproducer;  // its script lists the faults that fired, and draws none
   RunResult result;
+  Duration origin{};  // see sim/run/plan/setup_phase.h
   Time failure_time{};
   // Variants of the run may stop here, a little after the failure. kNever if only a whole run shows
   // the failure.

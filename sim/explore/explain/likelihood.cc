@@ -68,7 +68,8 @@ class LikelihoodSearch {
     while (count.runs() < futures && (count.runs() == 0 || !trials_.has_spent(110))) {
       count.set_runs(count.runs() + 1);
       const uint64_t seed = scramble(mix(reproducer.seed, count.runs()));
-      if (trials_.fails_after(fresh_branch(reproducer.scenario, time_at(position), seed)))
+      const Time from = trials_.run().script_time(time_at(position));
+      if (trials_.fails_after(fresh_branch(reproducer.scenario, from, seed)))
         count.set_failed(count.failed() + 1);
     }
   }

@@ -45,9 +45,9 @@ std::vector<SmallChange> small_changes(const FailingRun& run, const explore::Lik
   return changes;
 }
 
-run::Branch timing_branch(const SmallChange& change) {
+run::Branch timing_branch(const Trials& trials, const SmallChange& change) {
   run::Branch branch;
-  branch.set_from(duration_in_words(change.time - kStart));
+  branch.set_from(duration_in_words(trials.run().script_time(change.time) - kStart));
   branch.set_seed(change.timing);
   return branch;
 }
@@ -55,13 +55,13 @@ run::Branch timing_branch(const SmallChange& change) {
 run::Script changed_script(const Trials& trials, const SmallChange& change, const FaultSet& kept) {
   if (change.fault) return trials.script_with(difference(kept, {*change.fault}));
   run::Script script = trials.script_with(kept);
-  const std::vector<run::Branch> branches = trials.branches_until(timing_branch(change));
+  const std::vector<run::Branch> branches = trials.branches_until(timing_branch(trials, change));
   script.mutable_branch()->Assign(branches.begin(), branches.end());
   return script;
 }
 
 bool avoids_failure(Trials& trials, const SmallChange& change) {
-  if (!change.fault) return !trials.fails_after(timing_branch(change));
+  if (!change.fault) return !trials.fails_after(timing_branch(trials, change));
   const run::Script script = changed_script(trials, change, trials.all_faults());
   return !trials.shows_failure(trials.run_to_horizon(script));
 }

@@ -102,7 +102,8 @@ RunResult Trials::run_until(const run::Script& script, Time time) {
 
 bool Trials::fails_after(const run::Branch& branch) {
   const uint64_t skipped = brancher_.statistics().events_skipped;
-  const RunResult result = brancher_.run(trunk_, branches_until(branch), {.until = run_.horizon});
+  const RunResult result =
+      brancher_.run(trunk_, branches_until(branch), {.until = run_.script_time(run_.horizon)});
   charge(result.events - (brancher_.statistics().events_skipped - skipped));
   return shows_failure(result);
 }

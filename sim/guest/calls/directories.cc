@@ -14,6 +14,7 @@
 #include "sim/guest/calls/disk_work.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"
+#include "sim/guest/data/data_directory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -97,7 +98,7 @@ Outcome sys_getcwd(const Call& call) {
 Outcome sys_mkdirat(const Call& call) {
   Location location = locate_new(call, call.integer(0), call[1]);
   const mode_t mode = call[2] & 0777 & ~call.process.umask;
-  if (is_on_disk(call, location))
+  if (moves_to_disk(call, location))
     return use_disk(call, {creation_of(call, location, S_IFDIR | mode)});
   if (writes_through(call, location)) return host_result(mkdir(location.path.c_str(), mode));
   call.kernel.options.files->create(location, S_IFDIR | mode, call.kernel.now(ClockKind::kWall));
@@ -108,7 +109,7 @@ Outcome sys_symlinkat(const Call& call) {
   Location location = locate_new(call, call.integer(1), call[2]);
   location.target = call.read_string(call[0]);
   if (location.target.empty()) return -ENOENT;
-  if (is_on_disk(call, location))
+  if (moves_to_disk(call, location))
     return use_disk(call, {creation_of(call, location, S_IFLNK | 0777)});
   if (writes_through(call, location))
     return host_result(symlink(location.target.c_str(), location.path.c_str()));
@@ -119,10 +120,10 @@ Outcome sys_symlinkat(const Call& call) {
 Outcome sys_linkat(const Call& call) {
   const Follow follow = (call[4] & AT_SYMLINK_FOLLOW) != 0 ? Follow::kYes : Follow::kNo;
   Location file = locate_existing(call, call.integer(0), call[1], follow);
-  const Location name = locate_new(call, call.integer(2), call[3]);
+  Location name = locate_new(call, call.integer(2), call[3]);
   if (S_ISDIR(file.mode)) return -EPERM;
-  if (is_on_disk(call, file) != is_on_disk(call, name)) return -EXDEV;
-  if (is_on_disk(call, file)) {
+  if (moves_to_disk(call, file) != moves_to_disk(call, name)) return -EXDEV;
+  if (moves_to_disk(call, file)) {
     return use_disk(
         call, {{.kind = FileOperation::Kind::kLink, .file = file.inode->cached, .to = name.path}});
   }
@@ -134,16 +135,17 @@ Outcome sys_linkat(const Call& call) {
 }
 
 Outcome remove_on_disk(const Call& call, const Location& name) {
-  if (name.path == kDataDirectory) return -EBUSY;
+  if (call.kernel.options.data->is_mount_point(name.path)) return -EBUSY;
   call.kernel.options.files->check_remove(name);
   return use_disk(
       call,
       {{.kind = FileOperation::Kind::kRemove, .file = name.inode->cached, .from = name.path}});
 }
 
-Outcome rename_on_disk(const Call& call, const Location& from, const Location& to) {
-  if (from.path == kDataDirectory || to.path == kDataDirectory) return -EBUSY;
-  if (!is_on_disk(call, from) || !is_on_disk(call, to)) return -EXDEV;
+Outcome rename_on_disk(const Call& call, Location& from, Location& to) {
+  const DataDirectory& data = *call.kernel.options.data;
+  if (data.is_mount_point(from.path) || data.is_mount_point(to.path)) return -EBUSY;
+  if (!moves_to_disk(call, from) || !moves_to_disk(call, to)) return -EXDEV;
   if (!call.kernel.options.files->check_rename(from, to)) return 0;
   const FileOperation rename{.kind = FileOperation::Kind::kRename,
                              .file = from.inode->cached,
@@ -159,10 +161,10 @@ Outcome rename_on_disk(const Call& call, const Location& from, const Location& t
 }
 
 Outcome sys_unlinkat(const Call& call) {
-  const Location location = locate_existing(call, call.integer(0), call[1], Follow::kNo);
+  Location location = locate_existing(call, call.integer(0), call[1], Follow::kNo);
   const int flags = call.integer(2) & AT_REMOVEDIR;
   if (S_ISDIR(location.mode) != (flags != 0)) return flags != 0 ? -ENOTDIR : -EISDIR;
-  if (is_on_disk(call, location)) return remove_on_disk(call, location);
+  if (moves_to_disk(call, location)) return remove_on_disk(call, location);
   if (writes_through(call, location))
     return host_result(unlinkat(AT_FDCWD, location.path.c_str(), flags));
   call.kernel.options.files->remove(location);
@@ -173,11 +175,14 @@ Outcome sys_renameat2(const Call& call) {
   const auto flags = static_cast<uint32_t>(call[4]);
   if ((flags & ~RENAME_NOREPLACE) != 0) return call.unsupported("RENAME_EXCHANGE", EINVAL);
   Location from = locate_existing(call, call.integer(0), call[1], Follow::kNo);
-  const Location to = locate(call, call.integer(2), call[3], Follow::kNo);
+  Location to = locate(call, call.integer(2), call[3], Follow::kNo);
   if (flags != 0 && to.exists()) return -EEXIST;
-  if (is_on_disk(call, from) || is_on_disk(call, to)) return rename_on_disk(call, from, to);
+  if (moves_to_disk(call, from) || moves_to_disk(call, to)) return rename_on_disk(call, from, to);
   if (writes_through(call, from) != writes_through(call, to)) return -EXDEV;
-  if (writes_through(call, from)) return host_result(rename(from.path.c_str(), to.path.c_str()));
+  if (writes_through(call, from)) {
+    call.kernel.options.files->outside_data().note_rename(from, to);
+    return host_result(rename(from.path.c_str(), to.path.c_str()));
+  }
   call.kernel.options.files->rename(from, to);
   return 0;
 }

@@ -25,11 +25,26 @@ Outcome continue_turn(const Call call, const std::shared_ptr<DiskTurn> turn) {
   return turn->finish ? turn->finish() : 0;
 }
 
+bool is_covered(const Call& call, const Location& location) {
+  const GuestOptions& options = call.kernel.options;
+  return options.data != nullptr && options.data->covers(location.path) && !location.is_virtual &&
+         (is_within(location.path, kDataDirectory) || !options.files->is_shared(location.path));
+}
+
 }  // namespace
 
 bool is_on_disk(const Call& call, const Location& location) {
   if (location.inode != nullptr) return location.inode->cached != nullptr;
-  return call.kernel.options.data != nullptr && is_within(location.path, kDataDirectory);
+  return !location.exists() && is_covered(call, location);
+}
+
+bool moves_to_disk(const Call& call, Location& location) {
+  if (location.inode == nullptr && is_covered(call, location)) {
+    if (CallLog* log = call.kernel.options.log.get(); log != nullptr && S_ISREG(location.mode))
+      log->note_input(location.path);
+    call.kernel.options.data->adopt(location);
+  }
+  return is_on_disk(call, location);
 }
 
 Inode* inode_on_disk(const Call& call, int descriptor) {

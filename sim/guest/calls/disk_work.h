@@ -1,6 +1,6 @@
 // How a system call uses the disk under the data directory (data/data_directory.h).
 //
-//   if (is_on_disk(call, name))
+//   if (moves_to_disk(call, name))
 //     return use_disk(call, {{.kind = kRemove, .file = name.inode->cached, .from = name.path}});
 #pragma once
 
@@ -13,8 +13,11 @@
 
 namespace seedbed::guest {
 
-// True if `location`, which may be absent, is the data directory or lies below it.
+// True if `location`, which may be absent, lies on the disk.
 bool is_on_disk(const Call& call, const Location& location);
+// The same for a call that changes or syncs `location`. A file of the host in a folder of the disk
+// is adopted first. A handler may call this again.
+bool moves_to_disk(const Call& call, Location& location);
 // The inode that `descriptor` refers to, if that is open and on the disk; otherwise null.
 Inode* inode_on_disk(const Call& call, int descriptor);
 // The operation that creates a file, directory or symbolic link at `absent`.

@@ -110,9 +110,13 @@ int64_t open_device(const Call& call, Location location, int flags) {
   return call.install(open_random_device(call.kernel, std::move(location)), flags);
 }
 
+bool opens_to_write(const Location& location, int flags) {
+  return (flags & O_ACCMODE) != O_RDONLY || (flags & O_TRUNC) != 0 || !location.exists();
+}
+
 int64_t open_regular_file(const Call& call, Location location, int flags) {
   const bool truncates = (flags & O_TRUNC) != 0;
-  const bool writes = (flags & O_ACCMODE) != O_RDONLY || truncates || !location.exists();
+  const bool writes = opens_to_write(location, flags);
   if (writes && !writes_through(call, location)) {
     FileTree& files = *call.kernel.options.files;
     const Duration now = call.kernel.now(ClockKind::kWall);
@@ -123,6 +127,9 @@ int64_t open_regular_file(const Call& call, Location location, int flags) {
   }
   if (location.is_virtual)
     return call.install(std::make_shared<TextFile>(std::move(location)), flags);
+  OutsideData& outside = call.kernel.options.files->outside_data();
+  if (writes) outside.note_write(location, call.process.id);
+  if (truncates) outside.note_truncation(location);
   if (!location.exists()) location.mode = S_IFREG;
   return open_on_host(call, std::move(location), flags);
 }
@@ -141,7 +148,8 @@ Outcome sys_openat(const Call& call) {
   if (S_ISLNK(location.mode)) return -ELOOP;
   if (S_ISDIR(location.mode)) {
     if ((flags & O_ACCMODE) != O_RDONLY || (flags & O_CREAT) != 0) return -EISDIR;
-    if (is_on_disk(call, location)) return open_existing_on_disk(call, std::move(location), flags);
+    if (moves_to_disk(call, location))
+      return open_existing_on_disk(call, std::move(location), flags);
     return call.install(open_directory(std::move(location)), flags);
   }
   if ((flags & O_DIRECTORY) != 0) return -ENOTDIR;
@@ -149,19 +157,21 @@ Outcome sys_openat(const Call& call) {
     return call.install(open_record_file(call.kernel, std::move(location)), flags);
   if (location.exists() && !S_ISREG(location.mode))
     return open_device(call, std::move(location), flags);
-  if (is_on_disk(call, location)) return open_file_on_disk(call, location, flags);
+  if (opens_to_write(location, flags) ? moves_to_disk(call, location) : is_on_disk(call, location))
+    return open_file_on_disk(call, location, flags);
   return open_regular_file(call, std::move(location), flags);
 }
 
 Outcome sys_truncate(const Call& call) {
   Location file = locate_existing(call, AT_FDCWD, call[0], Follow::kYes);
   if (!S_ISREG(file.mode)) return S_ISDIR(file.mode) ? -EISDIR : -EINVAL;
-  if (is_on_disk(call, file))
+  if (moves_to_disk(call, file))
     return resize_data_file(call, file.inode, static_cast<int64_t>(call[1]));
   if (!writes_through(call, file)) {
     call.kernel.options.files->make_private(file);
     file.inode->modified = call.kernel.now(ClockKind::kWall);
   }
+  if (call[1] == 0) call.kernel.options.files->outside_data().note_truncation(file);
   return host_result(truncate(file.host_path().c_str(), static_cast<off_t>(call[1])));
 }
 
@@ -170,7 +180,10 @@ Outcome sys_truncate(const Call& call) {
 Outcome resize_open_file(const Call& call) {
   const Description& file = *call.description(call.integer(0));
   if (file.location() != nullptr && file.location()->path == kRecordFile) return 0;
-  return file.is_host_file() ? call.pass_to_kernel() : -EINVAL;
+  if (!file.is_host_file()) return -EINVAL;
+  if (call.raw.number == SYS_ftruncate && call[1] == 0)
+    call.kernel.options.files->outside_data().note_truncation(*file.location());
+  return call.pass_to_kernel();
 }
 
 Outcome sys_memfd_create(const Call& call) {

@@ -38,7 +38,7 @@ Outcome write_host_file(const Call& call, const Description& description, const 
 
 Outcome receive(const Call& call, const Buffers& buffers) {
   const std::shared_ptr<Description> description = call.description(call.integer(0));
-  if (description->is_host_file()) return call.pass_to_kernel();
+  if (description->is_host_file()) return read_host_file(call, *description);
   if (description->type() == S_IFSOCK) return read_socket(call, buffers);
   const auto attempt = [=]() -> Outcome {
     std::string bytes;
@@ -84,7 +84,7 @@ Outcome transmit(const Call& call, const Buffers& buffers) {
 // pread(2) and pwrite(2). Of the supervisor's own descriptions, only files can be read so.
 Outcome read_at_offset(const Call& call, const Buffers& buffers) {
   Description& description = *call.description(call.integer(0));
-  if (description.is_host_file()) return call.pass_to_kernel();
+  if (description.is_host_file()) return read_host_file(call, description);
   const int64_t position = description.seek(0, SEEK_CUR);
   if (position < 0) return position;
   description.seek(static_cast<int64_t>(call[3]), SEEK_SET);
@@ -108,6 +108,12 @@ Buffers one_buffer(const Call& call) { return {{call[1], call[2]}}; }
 Buffers many_buffers(const Call& call) { return read_buffers(call, call[1], call[2]); }
 
 }  // namespace
+
+Outcome read_host_file(const Call& call, const Description& description) {
+  const GuestOptions& options = call.kernel.options;
+  options.files->outside_data().note_read(*description.location(), options.command);
+  return call.pass_to_kernel();
+}
 
 Buffers read_buffers(const Call& call, Address address, size_t count) {
   if (count > IOV_MAX) throw CallError{EINVAL};

@@ -26,4 +26,7 @@ std::string gather(const Call& call, const Buffers& buffers, size_t max_bytes = 
 // Writes `bytes` into `buffers`, behind their first `offset` bytes.
 void scatter(const Call& call, const Buffers& buffers, std::string_view bytes, size_t offset = 0);
 
+// Lets the kernel read or map a file of the host.
+Outcome read_host_file(const Call& call, const Description& description);
+
 }  // namespace seedbed::guest

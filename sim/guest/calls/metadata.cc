@@ -130,7 +130,7 @@ Location file_to_change(const Call& call, Follow follow) {
     return location == nullptr ? Location() : *location;
   }
   Location file = locate_existing(call, call.integer(0), call[1], follow);
-  if (!writes_through(call, file) && S_ISREG(file.mode))
+  if (!writes_through(call, file) && S_ISREG(file.mode) && !moves_to_disk(call, file))
     call.kernel.options.files->make_private(file);
   return file;
 }

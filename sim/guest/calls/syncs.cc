@@ -10,6 +10,7 @@
 
 #include "sim/guest/calls/data_files.h"
 #include "sim/guest/calls/disk_work.h"
+#include "sim/guest/calls/io.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
 
@@ -48,8 +49,10 @@ Outcome sys_syncfs(const Call& call) {
 }
 
 Outcome sys_mmap(const Call& call) {
-  if (!is_data_file(call, call.integer(4))) return call.pass_to_kernel();
+  if (!call.process.descriptors.contains(call.integer(4))) return call.pass_to_kernel();
   const Description& file = *call.description(call.integer(4));
+  if (!is_data_file(call, call.integer(4)))
+    return file.is_host_file() ? read_host_file(call, file) : call.pass_to_kernel();
   const std::shared_ptr<Inode> inode = file.location()->inode;
   // A mapping without access is a reservation, which mprotect(2) may open for writing.
   const bool may_write = (call[2] & PROT_WRITE) != 0 || call[2] == PROT_NONE;

@@ -1,9 +1,15 @@
 // Invariants:
-// 1. The names below /data in the FileTree are those of the Storage's page cache.
+// 1. The private names at or below a mount point are those of the Storage's page cache. An adopted
+//    path that the cache lacks is hidden.
 // 2. A copy on the host has the size and bytes of its CachedFile, apart from uncollected stores.
 #include "sim/guest/data/data_directory.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <fstream>
 #include <utility>
 
 #include "sim/core/check.h"
@@ -14,11 +20,92 @@
 
 namespace seedbed::guest {
 
-DataDirectory::DataDirectory(Storage& storage, std::shared_ptr<FileTree> files)
+namespace {
+
+std::string parent_of(const std::string& path) {
+  return path.substr(0, std::max<size_t>(path.rfind('/'), 1));
+}
+
+// Throws CallError if the file cannot be read, or has more than `max_bytes`.
+CachedFile copy_of_host_file(const Location& location, uint64_t max_bytes) {
+  constexpr size_t kChunkBytes = size_t{1} << 18;
+  CachedFile file{
+      .mode = location.mode, .target = location.target, .shows_host = S_ISDIR(location.mode)};
+  if (!S_ISREG(location.mode)) return file;
+  struct stat status {};
+  std::ifstream stream(location.path, std::ios::binary);
+  if (!stream || stat(location.path.c_str(), &status) != 0) throw CallError{EACCES};
+  if (static_cast<uint64_t>(status.st_size) > max_bytes) throw CallError{ENOSPC};
+  file.modified = std::chrono::seconds(status.st_mtime);
+  for (std::string chunk(kChunkBytes, '\0'); stream.read(chunk.data(), kChunkBytes).gcount() > 0;)
+    file.content.write(file.content.size(), std::string_view(chunk).substr(0, stream.gcount()));
+  return file;
+}
+
+}  // namespace
+
+DataDirectory::DataDirectory(Storage& storage, std::shared_ptr<FileTree> files,
+                             const std::set<std::string>& folders)
     : storage_(storage), files_(std::move(files)) {
   const ChildDoor door;
-  files_->forget_below(kDataDirectory);
+  // A folder comes before those below it.
+  for (const std::string& folder : folders) {
+    if (!covers(folder)) mount_points_.insert(folder);
+  }
+  for (const std::string& folder : mount_points_) {
+    files_->forget_below(folder);
+    files_->forget(folder);
+  }
+  for (const std::string& path : storage_.adopted_paths()) files_->hide(path);
   for (const auto& [path, file] : storage_.cached_files()) add_name(path, file);
+  for (const std::string& folder : folders) {
+    try {
+      mount(folder);
+    } catch (const CallError& error) {
+      throw ChildFailure(fmt::format("cannot have {} on its disk ({}): a data_path names a folder",
+                                     folder, std::strerror(error.number)));
+    }
+  }
+}
+
+void DataDirectory::mount(const std::string& folder) {
+  if (folder == "/") return;
+  mount(parent_of(folder));
+  Location location = files_->resolve(folder, Follow::kNo, {});
+  if (location.exists() && !S_ISDIR(location.mode)) throw CallError{ENOTDIR};
+  constexpr mode_t kMode = S_IFDIR | S_IRWXU;
+  if (!covers(folder)) {
+    if (!location.exists()) files_->create(location, kMode, kWallTimeAtStart);
+  } else if (location.exists()) {
+    adopt(location);
+  } else if (!storage_.adopted_paths().contains(folder)) {
+    add_name(folder, storage_.adopt(folder, {.mode = kMode}));
+  }
+}
+
+bool DataDirectory::covers(const std::string& path) const {
+  return std::any_of(mount_points_.begin(), mount_points_.end(),
+                     [&](const std::string& folder) { return is_within(path, folder); });
+}
+
+void DataDirectory::adopt(Location& location) {
+  if (location.inode != nullptr || is_within(location.path, kDataDirectory)) return;
+  if (!is_mount_point(location.path)) {
+    Location folder = files_->resolve(parent_of(location.path), Follow::kNo, {});
+    adopt(folder);
+  }
+  if (!S_ISREG(location.mode) && !S_ISDIR(location.mode) && !S_ISLNK(location.mode)) return;
+  const uint64_t space = S_ISREG(location.mode) ? storage_.space().total_bytes : 0;
+  add_name(location.path, storage_.adopt(location.path, copy_of_host_file(location, space)));
+  location = files_->resolve(location.path, Follow::kNo, {});
+}
+
+bool DataDirectory::is_empty() const {
+  const auto names = storage_.cached_files();
+  return std::all_of(names.begin(), names.end(), [&](const auto& name) {
+    const bool is_adopted = storage_.adopted_paths().contains(name.first);
+    return name.first == kDataDirectory || (is_adopted && S_ISDIR(name.second->mode));
+  });
 }
 
 void DataDirectory::add_name(const std::string& path, const std::shared_ptr<CachedFile>& file) {

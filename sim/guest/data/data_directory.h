@@ -6,6 +6,9 @@
 //   if (auto operation = data.take_operation())   // the owner performs it, and later calls
 //     data.complete(0);
 //
+// Further folders may lie on the disk too. Their files stay the host's until a program changes
+// them, and are adopted then.
+//
 // A thread waits in its system call until its operations are complete, and nothing shows their
 // effect before. So no output of a program can depend on an operation that the disk has not seen.
 // See docs/reference/data_directory.md.
@@ -16,6 +19,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "sim/guest/data/storage.h"
@@ -24,6 +28,7 @@ namespace seedbed::guest {
 
 class FileTree;
 struct Inode;
+struct Location;
 
 // One system call's use of the disk. Calls take turns, so that the tree cannot change between the
 // checks of a call and its effect.
@@ -40,8 +45,10 @@ struct DiskTurn {
 // Functions that touch mapped files throw ChildFailure if the host's file system fails.
 class DataDirectory {
  public:
-  // Replaces /data in `files`. `storage` must outlive this object.
-  DataDirectory(Storage& storage, std::shared_ptr<FileTree> files);
+  // Replaces /data in `files`, and lays the disk over the canonical `folders`, which are created if
+  // the host lacks them. `storage` must outlive this object.
+  DataDirectory(Storage& storage, std::shared_ptr<FileTree> files,
+                const std::set<std::string>& folders = {});
 
   // --- For the owner ---
 
@@ -53,12 +60,20 @@ class DataDirectory {
   void collect_stores();
   // True if a program may have changed a file without any disk operation.
   bool allows_stores() const { return allows_stores_; }
+  // True if the disk has nothing but the folders with which it began.
+  bool is_empty() const;
   // The programs have ended: tells the Storage of their last stores, permissions and times.
   void close();
 
   // --- For system calls ---
 
   Storage& storage() const { return storage_; }
+  // True for /data and the further folders; and for all paths at or below them.
+  bool is_mount_point(const std::string& path) const { return mount_points_.contains(path); }
+  bool covers(const std::string& path) const;
+  // Moves a file of the host and its folders to the disk, and updates `location`, which must be
+  // covered and may be absent. Throws CallError.
+  void adopt(Location& location);
   bool has_operation() const { return started_ != nullptr && !is_in_flight_; }
   // A turn leaves the queue when it is over, or when nothing else refers to it.
   std::shared_ptr<DiskTurn> queue_turn(int thread);
@@ -83,12 +98,14 @@ class DataDirectory {
     bool is_writable = false;  // as for copy_to_host()
   };
 
+  void mount(const std::string& folder);
   void add_name(const std::string& path, const std::shared_ptr<CachedFile>& file);
   void apply(const FileOperation& operation);
   void update_copy(const FileOperation& operation);
 
   Storage& storage_;
   std::shared_ptr<FileTree> files_;
+  std::set<std::string> mount_points_{kDataDirectory};
   std::map<uint64_t, Shown> shown_;  // by inode number
   std::deque<std::weak_ptr<DiskTurn>> turns_;
   std::shared_ptr<DiskTurn> started_;  // has operations left; it outlives a thread that is killed

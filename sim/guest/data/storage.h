@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -26,6 +27,7 @@ struct CachedFile {
   std::string target;   // of a symbolic link
   Content content;
   bool needs_read = false;  // the cache lost the content with the power: a kRead must come first
+  bool shows_host = false;  // an adopted directory: the host's entries lie under its own
 };
 
 // All files of a data directory, by absolute path. Hard links have the same number.
@@ -65,10 +67,14 @@ class Storage {
 
   virtual ~Storage() = default;
 
-  // Everything that has a name, by absolute path. The first entry is the data directory.
+  // Everything that has a name, by absolute path. It includes the data directory.
   virtual std::map<std::string, std::shared_ptr<CachedFile>> cached_files() const = 0;
   // A file that has no name until a kCreate succeeds.
   virtual std::shared_ptr<CachedFile> new_file() = 0;
+  // Adds a file as if it had been at `path` and durable since the run began. Takes no time.
+  virtual std::shared_ptr<CachedFile> adopt(const std::string& path, const CachedFile& file) = 0;
+  // The paths that adopt() has been given, whether or not they still exist.
+  virtual const std::set<std::string>& adopted_paths() const = 0;
   // The program has stored `bytes` through a mapping. That takes no time and cannot fail.
   virtual void store(const std::shared_ptr<CachedFile>& file, uint64_t offset,
                      std::string_view bytes) = 0;

@@ -1,8 +1,8 @@
 // The turns of a client that is a program: when each begins, and which ones a reproducer keeps.
 //
-//   take_turns(env, task, recorder, [&](const Turn& turn) {
+//   take_turns(env, task, origin, recorder, [&](const Turn& turn) {
 //     ask_the_program(turn);                         // blocks until the turn has ended
-//     return true;
+//     return AfterTurn::kContinues;
 //   });
 #pragma once
 
@@ -20,6 +20,8 @@ namespace seedbed::programs {
 // final turn.
 inline constexpr std::string_view kTurnEndEvent = "workload.turn_end";
 inline constexpr std::string_view kClientDoneEvent = "workload.client_done";
+// The client has taken turns, and has ended before its final ones.
+inline constexpr std::string_view kClientLeftEvent = "workload.client_left";
 
 struct Turn {
   uint64_t number = 0;  // from 1
@@ -27,9 +29,16 @@ struct Turn {
   uint64_t seed = 0;  // below 2^53; it depends only on the run's seed, the client and `number`
 };
 
-// Blocks until the client has taken its last turn, and then calls task.finished. `take` returns
-// false if the program takes no turns. Such a client is done when the final turns would begin.
-void take_turns(Env& env, const ClientTask& task, const Recorder& recorder,
-                const std::function<bool(const Turn&)>& take);
+enum class AfterTurn {
+  kContinues,
+  kLeft,          // the program has taken this turn or an earlier one, and takes no more
+  kTakesNoTurns,  // it never has
+};
+
+// Blocks until the client has taken its last turn, and then calls task.finished. The times of the
+// plan count from `origin`. A client that takes no more turns is done when the final ones would
+// begin.
+void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
+                const std::function<AfterTurn(const Turn&)>& take);
 
 }  // namespace seedbed::programs

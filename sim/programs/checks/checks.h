@@ -22,6 +22,9 @@ CheckSpec check_of_programs(const Dialect& dialect, BadOutputIs bad_output);
 std::vector<CheckSpec> checks_of_records(LimitsOf limits);
 // Exercised: the run did work, and something judged it. Only for a workload of the user's own.
 CheckSpec check_of_work();
+// Gaps: counts the signs of what a run has left untested (sim/run/gaps.h).
+enum class HasDataDirectory { kNo, kYes };
+CheckSpec check_of_gaps(HasDataDirectory has_data_directory);
 // Progress, for a workload of the user's own.
 std::unique_ptr<Checker> make_progress_check(const Setup& setup);
 

@@ -8,6 +8,7 @@
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/workload/sites.h"
 
 namespace seedbed::programs {
@@ -29,6 +30,7 @@ class TurnsProgress final : public RecordsCheck {
     RecordsCheck::on_event(event);
     if (event.kind == EventKind::kOutside) outside_.push_back(event.node);
     if (event.kind != EventKind::kChoice) return;
+    finals_begin_ += origin_in(event).value_or(Duration::zero());
     if (event.name == sites::kTurnEvent) {
       unfinished_[event.node] = fact(event, fmt::format("begins turn {}", event.id));
     } else if (event.name == kTurnEndEvent) {

@@ -68,7 +68,8 @@ void FileSystem::rot(uint64_t bits, uint64_t sectors) {
 }
 
 void FileSystem::remember(uint32_t image) {
-  guest::DataImage& copy = images_[image];
+  images_[image].adopted = adopted_;
+  guest::DataImage& copy = images_[image].files;
   for (const auto& [path, file] : durable_names_) {
     copy[path] = static_cast<const guest::CachedFile&>(*file);
     copy[path].content = file->durable;
@@ -77,7 +78,8 @@ void FileSystem::remember(uint32_t image) {
 
 void FileSystem::restore(uint32_t image) {
   const auto saved = images_.extract(image);
-  load(saved ? &saved.mapped() : options_.image.get());
+  load(saved ? &saved.mapped().files : options_.image.get());
+  if (saved) adopted_ = saved.mapped().adopted;
 }
 
 void FileSystem::wipe() { load(options_.image.get()); }
@@ -87,19 +89,13 @@ void FileSystem::load(const guest::DataImage* image) {
   for (const auto& [path, file] : durable_names_)
     emit_durable(DurableChange::kUnlink, file->number, 0, path, {});
   names_.clear();
+  adopted_.clear();
+  unannounced_.clear();
   const guest::DataImage empty{{guest::kDataDirectory, {.mode = S_IFDIR | 0700}}};
   std::map<uint64_t, FilePtr> by_old_number;
   for (const auto& [path, saved] : image == nullptr ? empty : *image) {
     FilePtr& file = by_old_number[saved.number];
-    if (file == nullptr) {
-      file = std::make_shared<File>();
-      static_cast<guest::CachedFile&>(*file) = saved;
-      file->number = ++files_made_;
-      file->needs_read = false;
-      file->durable = saved.content;
-      file->reserved_end = file->used = saved.content.size();
-      file->path = path;
-    }
+    if (file == nullptr) file = make_durable_copy(saved, path);
     names_[path] = file;
     if (path != guest::kDataDirectory)
       emit_durable(DurableChange::kLink, file->number, 0, path, {});

@@ -44,7 +44,28 @@ std::shared_ptr<guest::CachedFile> FileSystem::new_file() {
   return file;
 }
 
+FileSystem::FilePtr FileSystem::make_durable_copy(const guest::CachedFile& file,
+                                                  const std::string& path) {
+  auto copy = std::make_shared<File>();
+  static_cast<guest::CachedFile&>(*copy) = file;
+  copy->number = ++files_made_;
+  copy->needs_read = false;
+  copy->durable = file.content;
+  copy->reserved_end = copy->used = file.content.size();
+  copy->path = path;
+  return copy;
+}
+
+std::shared_ptr<guest::CachedFile> FileSystem::adopt(const std::string& path,
+                                                     const guest::CachedFile& file) {
+  adopted_.insert(path);
+  used_at_most_ += file.content.size();
+  return names_[path] = durable_names_[path] = unannounced_[path] = make_durable_copy(file, path);
+}
+
 Future<Nothing> FileSystem::perform(const std::shared_ptr<const guest::FileOperation>& operation) {
+  for (const auto& [path, file] : std::exchange(unannounced_, {}))
+    emit_durable(DurableChange::kLink, file->number, 0, path, {});
   const std::string_view kind = measured_kind(operation->kind);
   const auto* const file = static_cast<const File*>(operation->file.get());
   const std::string path = !operation->from.empty() ? operation->from

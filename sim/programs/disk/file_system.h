@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -46,6 +47,9 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
 
   std::map<std::string, std::shared_ptr<guest::CachedFile>> cached_files() const override;
   std::shared_ptr<guest::CachedFile> new_file() override;
+  std::shared_ptr<guest::CachedFile> adopt(const std::string& path,
+                                           const guest::CachedFile& file) override;
+  const std::set<std::string>& adopted_paths() const override { return adopted_; }
   void store(const std::shared_ptr<guest::CachedFile>& file, uint64_t offset,
              std::string_view bytes) override;
   Space space() const override;
@@ -91,6 +95,10 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
     FilePtr file;
     uint64_t sector = 0;
   };
+  struct Remembered {
+    guest::DataImage files;
+    std::set<std::string> adopted;
+  };
   using KeepsSector = std::function<bool(uint64_t index)>;
 
   // --- file_system.cc: operations, in the page cache ---
@@ -104,6 +112,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   // Makes room for the bytes [begin, end) of the file. Returns false if the disk is full.
   bool reserve(File& file, uint64_t begin, uint64_t end);
   uint64_t used_bytes() const;
+  FilePtr make_durable_copy(const guest::CachedFile& file, const std::string& path);
 
   // --- journal.cc: names ---
   Status change_name(NameChange change);
@@ -144,7 +153,9 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   std::map<uint64_t, FilePtr> dirty_;  // the files that have changes, by number
   uint64_t files_made_ = 0;
   uint64_t used_at_most_ = 0;  // an upper bound of used_bytes(), which takes long
-  std::map<uint32_t, guest::DataImage> images_;
+  std::map<uint32_t, Remembered> images_;
+  std::set<std::string> adopted_;
+  Names unannounced_;  // adopted while a program ran, when no event may be emitted
 };
 
 }  // namespace seedbed::programs

@@ -1,10 +1,14 @@
 #include "sim/programs/disk/node_disk.h"
 
 #include <cerrno>
+#include <filesystem>
+#include <set>
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/core/guard.h"
 #include "sim/guest/data/data_directory.h"
+#include "sim/guest/file_tree.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
 #include "sim/programs/node/placeholders.h"
@@ -25,7 +29,30 @@ FileSystemOptions file_system_options(const DataOptions& wanted, const Setup& se
   return options;
 }
 
+// The canonical paths of the role's data_path. Throws ChildFailure.
+std::set<std::string> further_folders(const Setup& setup, NodeId node) {
+  const run::Role& role = *role_of(*setup.scenario, node);
+  const std::filesystem::path start = command_of(*setup.scenario, &role).directory;
+  const ChildDoor door;
+  std::set<std::string> folders;
+  for (const std::string& path : role.data_path()) {
+    std::error_code error;
+    const auto absolute = std::filesystem::current_path(error) / start / fill_in(path, setup, node);
+    std::string folder = weakly_canonical(absolute, error);
+    while (folder.ends_with('/')) folder.pop_back();
+    if (error || !may_lie_on_disk(folder))
+      throw ChildFailure("cannot have " + absolute.string() + " on its disk");
+    folders.insert(std::move(folder));
+  }
+  return folders;
+}
+
 }  // namespace
+
+bool may_lie_on_disk(const std::string& folder) {
+  return !folder.empty() && folder != "/" && folder != "/dev" &&
+         !guest::is_within(folder, "/proc") && !guest::is_within(folder, "/sys");
+}
 
 NodeDisk::NodeDisk(Env& env, const Setup& setup, const DataOptions& wanted,
                    std::function<void()> wake)
@@ -49,7 +76,8 @@ void NodeDisk::fill_in(guest::GuestOptions& options) {
         disk, file_system_options(wanted_, setup_, env_.self(), options.limits)));
   }
   file_system_ = &dynamic_cast<FileSystem&>(*volume);
-  options.data = data_ = std::make_shared<guest::DataDirectory>(*file_system_, options.files);
+  options.data = data_ = std::make_shared<guest::DataDirectory>(
+      *file_system_, options.files, further_folders(setup_, env_.self()));
   stores_collected_ = env_.now();
 }
 

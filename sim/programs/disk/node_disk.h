@@ -22,6 +22,9 @@ namespace seedbed::programs {
 
 class FileSystem;
 
+// False for the root, and for the folders that the supervisor makes up. `folder` is absolute.
+bool may_lie_on_disk(const std::string& folder);
+
 class NodeDisk {
  public:
   // Calls `wake`, which must not block, when an operation is complete. `setup` and `wanted` must

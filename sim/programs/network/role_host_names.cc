@@ -3,13 +3,15 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <set>
 
+#include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
 
 std::vector<std::pair<std::string, NodeId>> role_host_names(const Setup& setup) {
-  if (setup.scenario == nullptr || setup.scenario->test_template().empty()) return {};
+  if (setup.scenario == nullptr) return {};
   std::vector<std::pair<std::string, NodeId>> names;
   std::vector<std::pair<std::string, NodeId>> numbered;
   std::map<std::string, int> counts;
@@ -24,6 +26,11 @@ std::vector<std::pair<std::string, NodeId>> role_host_names(const Setup& setup) 
   for (const auto& entry : numbered) {
     if (!counts.contains(entry.first)) names.push_back(entry);
   }
+  std::set<std::string> taken{"localhost"};
+  for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
+    for (const NodeId node : *group) taken.insert(name_in_run(setup, node));
+  }
+  std::erase_if(names, [&](const auto& entry) { return !taken.insert(entry.first).second; });
   return names;
 }
 

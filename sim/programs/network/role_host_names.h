@@ -1,4 +1,4 @@
-// The fixed host names by which the commands of a test template know their servers.
+// The host names that nodes have by their roles.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace seedbed::programs {
 
-// Further names of the nodes in a scenario with a template: ROLE for the first node of a role, and
-// ROLE0, ROLE1 and so on for all of them, unless another role has that name.
+// Further names of the nodes: ROLE for the first node of a role, and
+// ROLE0, ROLE1 and so on for all of them, unless another role or a node has that name.
 std::vector<std::pair<std::string, NodeId>> role_host_names(const Setup& setup);
 
 }  // namespace seedbed::programs

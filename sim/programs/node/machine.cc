@@ -8,6 +8,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/guest/calls/record_file.h"
+#include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/placeholders.h"
@@ -105,6 +106,7 @@ guest::GuestOptions Machine::options_of_guest() {
                     {.command = {.directory = command_of(*setup_.scenario, &role_).directory},
                      .limits = run_->options.limits,
                      .name = name_});
+  port_.watch(options.files);
   if (!network_) {
     const ChildDoor door;
     guest::Location folder = locate_data_directory(*options.files);
@@ -185,6 +187,7 @@ void Machine::intercept_records(std::function<bool(std::string_view line)> inter
 }
 
 bool Machine::data_directory_is_empty() const {
+  if (disk_) return guest_->options().data->is_empty();
   const ChildDoor door;
   const guest::FileTree& files = *guest_->options().files;
   return files.list(locate_data_directory(files)).empty();

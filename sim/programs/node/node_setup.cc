@@ -7,6 +7,7 @@
 #include <csignal>
 #include <utility>
 
+#include "sim/guest/file_tree.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/role_files.h"
 #include "sim/programs/records/values.h"
@@ -82,6 +83,7 @@ void finish_setup_phase(Machine& machine) {
   SharedRun& shared = machine.shared();
   for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
     for (const NodeId node : *group) {
+      if (role_of(*setup.scenario, node) == nullptr) continue;  // a built-in client
       while (!shared.nodes[node].is_ready) shared.node_got_ready.wait();
     }
   }
@@ -89,7 +91,7 @@ void finish_setup_phase(Machine& machine) {
     run_setup_command(machine,
                       {.line = machine.filled(command), .directory = setup.scenario->directory()});
   }
-  machine.log("(the set-up is over)");
+  if (machine.shared().options.data) machine.log("(the set-up is over)");
   shared.nodes_are_set_up = true;
   shared.node_got_ready.notify_all();
   if (!has_composer(setup)) shared.phase->end();
@@ -97,16 +99,22 @@ void finish_setup_phase(Machine& machine) {
 
 }  // namespace
 
-// Faults need their time, so the set-up phase must end before they do.
+// Faults need their time, so the set-up phase must end before they do, unless they wait for it.
 Duration time_left_for_setup(const Machine& machine) {
   if (!is_setting_up(machine)) return kForever;
-  return kStart + faults_end(*machine.setup().scenario) - machine.env().scheduler().now();
+  const run::Scenario& data = *machine.setup().scenario;
+  const Duration bound = counts_from_setup(data) ? setup_bound(data) : faults_end(data);
+  return kStart + bound - machine.env().scheduler().now();
 }
 
 void fail_as_late(Machine& machine, const std::string& what) {
+  const run::Scenario& data = *machine.setup().scenario;
   machine.break_down({.what = what,
-                      .due = fmt::format("a set-up that is over before faults.end_ms = {}",
-                                         faults_end(*machine.setup().scenario) / 1ms)});
+                      .due = counts_from_setup(data)
+                                 ? fmt::format("a set-up that is over before limits.setup_ms = {}",
+                                               setup_bound(data) / 1ms)
+                                 : fmt::format("a set-up that is over before faults.end_ms = {}",
+                                               faults_end(data) / 1ms)});
 }
 
 JobOptions job_of_role(const Machine& machine, std::string_view command) {
@@ -116,7 +124,7 @@ JobOptions job_of_role(const Machine& machine, std::string_view command) {
 
 void prepare_node(Machine& machine) {
   const run::Role& role = machine.role();
-  if (role.file().empty() && role.setup().empty()) return;
+  if (!has_own_setup(role)) return;
   SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
   if (node.is_set_up && !(node.setup_wrote_data && machine.data_directory_is_empty())) return;
   node.is_set_up = false;
@@ -125,6 +133,7 @@ void prepare_node(Machine& machine) {
     run_setup_command(machine, job_of_role(machine, command));
   node.setup_wrote_data = !machine.data_directory_is_empty();
   if (node.setup_wrote_data) run_setup_command(machine, {.line = "sync", .directory = "/"});
+  machine.files().outside_data().forget_writes();
   node.is_set_up = true;
 }
 

@@ -1,5 +1,5 @@
 // The set-up of a node: its files, its set-up commands, and its readiness test. All functions
-// block, and end the run if the set-up fails or lasts until faults.end_ms.
+// block, and end the run if the set-up fails or takes too long.
 #pragma once
 
 #include <string>

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/programs/disk/node_disk.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -44,6 +45,13 @@ std::optional<Objection> objection_to_role(const Setup& setup, NodeId node, int 
       rules.object(item("env", i), "write NAME=VALUE");
   }
   for (int i = 0; i < role.file_size(); ++i) check_role_file(role.file(i), item("file", i), rules);
+  for (int i = 0; i < role.data_path_size(); ++i) {
+    const std::filesystem::path path = rules.text(item("data_path", i), role.data_path(i));
+    if (path.empty() || (path.is_absolute() && !may_lie_on_disk(path.lexically_normal()))) {
+      rules.object(item("data_path", i),
+                   R"(name a folder, such as "/var/lib/app", or "." for the working directory)");
+    }
+  }
   return rules.first;
 }
 

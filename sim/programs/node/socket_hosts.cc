@@ -60,9 +60,11 @@ class ClientHost final : public Process {
     if (has_setup_phase(data)) machine_.shared().phase->await_end();
     if (!task_.progress.done && !machine_.shared().nodes[env.self()].client_exited) start_client();
     // A client that has not asked by the time of the final turns takes none.
+    const Duration origin = machine_.shared().phase->origin();
     machine_.wait_until([&] { return is_between_turns(); },
-                        task_.plan.faults_end + task_.plan.quiet - env.now());
-    take_turns(env, task_, machine_.recorder(), [&](const Turn& turn) { return take_turn(turn); });
+                        task_.plan.faults_end + origin + task_.plan.quiet - env.now());
+    take_turns(env, task_, origin, machine_.recorder(),
+               [&](const Turn& turn) { return take_turn(turn); });
     if (client_ != nullptr) machine_.close_input(*client_);
   }
 
@@ -89,12 +91,12 @@ class ClientHost final : public Process {
   }
 
   // Blocks until the program asks for the next turn, or exits.
-  bool take_turn(const Turn& turn) {
-    if (!std::exchange(wants_turn_, false)) return false;
+  AfterTurn take_turn(const Turn& turn) {
+    if (!std::exchange(wants_turn_, false)) return AfterTurn::kTakesNoTurns;
     machine_.write_input(*client_, fmt::format("{} {} {}\n", turn.number,
                                                turn.is_final ? "final" : "normal", turn.seed));
     machine_.wait_until([&] { return is_between_turns(); });
-    return wants_turn_;
+    return wants_turn_ ? AfterTurn::kContinues : AfterTurn::kLeft;
   }
 
   Machine machine_;

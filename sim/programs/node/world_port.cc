@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/hash.h"
+#include "sim/guest/file_tree.h"
 
 namespace seedbed::programs {
 namespace {
@@ -53,6 +54,11 @@ void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
   limitations_.emplace_back(is_call ? kUnsupportedCallProbe : kParkedLoopProbe, detail);
 }
 
+void WorldPort::watch(std::shared_ptr<guest::FileTree> files) {
+  files_ = std::move(files);
+  files_->outside_data().begin_incarnation(number(env_.incarnation()));
+}
+
 void WorldPort::enable_switches(Ratio odds) { odds_ = odds; }
 
 void WorldPort::label_switches(NodeId sender) {
@@ -70,6 +76,13 @@ void WorldPort::emit_events() {
   }
   for (const auto& [probe, detail] : limitations_)
     reach_with_detail(env_, protocol_ + probe, detail);
+  for (const auto& read : files_->outside_data().take_old_reads()) {
+    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
+                                    .node = env_.self(),
+                                    .value = read.written_in,
+                                    .name = kOldDataEvent,
+                                    .bytes = read.path});
+  }
   drop_events();
 }
 

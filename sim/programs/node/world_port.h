@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,12 +13,20 @@
 #include "sim/guest/port.h"
 #include "sim/world/env.h"
 
+namespace seedbed::guest {
+class FileTree;
+}
+
 namespace seedbed::programs {
 
 // The probes that count a limitation, after the name of the protocol. The name of each occurrence
 // is "PROTOCOL.PROBE: DETAIL".
 inline constexpr const char* kUnsupportedCallProbe = ".unsupported_call";
 inline constexpr const char* kParkedLoopProbe = ".parked_loop";
+
+// A `choice` event: the node reads the file `bytes`, which is not on its simulated disk, and which
+// its incarnation `value` wrote.
+inline constexpr std::string_view kOldDataEvent = "program.old_data";
 
 // Like Env::reached(), for a name that is no literal.
 void reach(Env& env, std::string_view probe);
@@ -36,6 +45,9 @@ class WorldPort final : public guest::Port {
   size_t choose_thread(size_t runnable) override;
   void report(guest::Limitation limitation, std::string_view detail) override;
 
+  // Reports the reads of old data in the node's `files` from now on. Call it before
+  // emit_events().
+  void watch(std::shared_ptr<guest::FileTree> files);
   // From now on a choice switches threads with these odds. Until then, none is drawn.
   void enable_switches(Ratio odds);
   // Labels the following switches by the message that the program gets from `sender`. A reproducer
@@ -56,6 +68,7 @@ class WorldPort final : public guest::Port {
   std::string protocol_;
   std::string scope_text_;
   Scope scope_;
+  std::shared_ptr<guest::FileTree> files_;
   std::optional<Ratio> odds_;
   uint64_t choices_ = 0;
   Label label_;

@@ -84,6 +84,7 @@ void Recorder::take(const Json& record) {
     refuse(record, "which is no record",
            "invoke, ok, fail, unknown, assert, declare, observe or near_miss");
   }
+  ++records_;
   if (!is_trusted_ && type != "assert" && !(type == "observe" && keeps_observations_)) return;
   if (type == "invoke") return invoke(record);
   if (type == "observe") return observe(record);

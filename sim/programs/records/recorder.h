@@ -51,6 +51,7 @@ class Recorder {
   // unfinished line may come with the next call. Returns the number of records that were taken.
   size_t take_lines(std::string_view text);
 
+  uint64_t records() const { return records_; }
   // Of this incarnation's operations. One that is still open counts as unknown.
   uint64_t ok_operations() const { return ok_; }
   uint64_t unknown_operations() const { return operations_ - ok_ - failed_; }
@@ -76,6 +77,7 @@ class Recorder {
   bool is_trusted_ = true;
   bool keeps_observations_ = true;
   std::map<int64_t, OpenOperation> open_;  // by the program's id
+  uint64_t records_ = 0;
   uint64_t operations_ = 0;
   uint64_t ok_ = 0;
   uint64_t failed_ = 0;

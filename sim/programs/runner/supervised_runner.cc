@@ -53,6 +53,7 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
   guest::GuestOptions wanted =
       guest_options(env, supervision, *options.run_state,
                     {.command = options.command, .limits = options.limits, .name = options.name});
+  port_.watch(wanted.files);
   // A reused process would have started without the node's files.
   guest_ = options.is_set_up ? std::make_unique<Guest>(std::move(wanted), port_)
                              : guest::start_or_reuse(std::move(wanted), port_);

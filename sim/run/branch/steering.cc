@@ -7,6 +7,7 @@
 #include "sim/core/check.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/run/script.h"
 #include "sim/world/sites.h"
 
@@ -61,6 +62,7 @@ Steering::Steering(const Scenario& scenario, Choices& choices, Injector& injecto
       choices_(choices),
       injector_(injector),
       faults_begin_(kStart + faults_begin(scenario.data)),
+      origin_(counts_from_setup(scenario.data) ? std::nullopt : std::optional(Duration::zero())),
       steps_(scenario.protocol->runs_commands ? scenario.protocol->message_name : nullptr) {}
 
 Steering::~Steering() { choices_.set_policy(nullptr); }
@@ -125,15 +127,22 @@ void Steering::add(Fault fault) {
   injector_.add(fault);
 }
 
-EventKinds Steering::interests() const { return StepTracker::interests().with(EventKind::kHeal); }
+EventKinds Steering::interests() const {
+  const EventKinds kinds = StepTracker::interests().with(EventKind::kHeal);
+  return counts_from_setup(scenario_.data) ? kinds.with(EventKind::kChoice) : kinds;
+}
 
 void Steering::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kHeal) choices_.set_policy(nullptr);
-  if (!contains(injector_.topology().servers, event.node)) return;
+  if (!origin_) origin_ = origin_in(event);
+  if (event.kind == EventKind::kChoice || !contains(injector_.topology().servers, event.node))
+    return;
   const std::optional<NodeStep> step = steps_.step_of(event);
-  if (!step) return;
-  if (watcher_ != nullptr) watcher_->on_step(event, *step);
-  for (Rule& rule : rules_) advance(rule, event, *step);
+  if (!step || !origin_ || event.time < kStart + *origin_) return;
+  TraceEvent shifted = event;
+  shifted.time -= *origin_;
+  if (watcher_ != nullptr) watcher_->on_step(shifted, *step);
+  for (Rule& rule : rules_) advance(rule, shifted, *step);
 }
 
 void Steering::advance(Rule& rule, const TraceEvent& event, const NodeStep& step) {

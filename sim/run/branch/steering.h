@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,8 @@ class Steering final : public EventSink, private ChoicePolicy {
   Choices& choices_;
   Injector& injector_;
   const Time faults_begin_;
+  // Rules and the watcher get times that count from here. Unknown during a set-up that moves it.
+  std::optional<Duration> origin_;
   StepTracker steps_;
   StepWatcher* watcher_ = nullptr;
   uint32_t branches_with_draws_ = 0;

@@ -12,6 +12,7 @@
 #include "sim/run/plan/final_reads.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/setup_phase.h"
 #include "sim/run/rates.h"
 #include "sim/run/simulation.h"
 
@@ -177,8 +178,15 @@ ProcessFactory client_factory(const Scenario& scenario, const Setup& setup, cons
       finished();
     };
     auto* const reader = dynamic_cast<FinalReader*>(client.get());
-    auto worker = std::make_unique<ClientProcess>(env, plan, std::move(client), std::move(workload),
-                                                  progress, done);
+    ClientPlan shifted = plan;
+    // The process is made on its node's first fiber, so it can wait here.
+    if (has_setup_phase(own_scenario.data)) {
+      const auto phase = own_setup.views->get<SetupPhase>(&env.scheduler());
+      phase->await_end();
+      shifted.faults_end += phase->origin();
+    }
+    auto worker = std::make_unique<ClientProcess>(env, std::move(shifted), std::move(client),
+                                                  std::move(workload), progress, done);
     if (reader == nullptr) return worker;
     return own_setup.views->get<FinalReads>(&env.scheduler())
         ->host(env, *reader, std::move(worker));

@@ -9,7 +9,7 @@
 
 namespace seedbed {
 
-// From the start of the run until faults begin, and until they end.
+// From the origin (setup_phase.h) until faults begin, and until they end.
 inline Duration faults_begin(const run::Scenario& data) {
   return std::chrono::milliseconds(VALUE_OR_DEFAULT(data.faults(), begin_ms));
 }
@@ -23,6 +23,10 @@ inline Duration progress_bound(const run::Scenario& data) {
 inline Duration finish_bound(const run::Scenario& data) {
   return std::max<Duration>(progress_bound(data),
                             std::chrono::milliseconds(data.limits().finish_ms()));
+}
+// The longest set-up, with faults.after_setup.
+inline Duration setup_bound(const run::Scenario& data) {
+  return std::chrono::milliseconds(VALUE_OR_DEFAULT(data.limits(), setup_ms));
 }
 // The quiet time after the clients are done.
 inline Duration settle_time(const run::Scenario& data) {

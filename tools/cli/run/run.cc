@@ -121,6 +121,7 @@ std::string json_text(const RunArguments& arguments, const Selection& selection,
   const RunResult& result = executed.result;
   Json json = result_json(result, context.program.revision);
   json["faults"] = to_json(result.faults);
+  json["warnings"] = result.warnings;
   json["unreached"] = judge(executed.scenario, result).unreached;
   add_waits(json, report_input(executed.scenario, result, {.events = log.events()}, context));
   json["wall_ns"] = executed.wall.count();

@@ -1,0 +1,108 @@
+// Counts the signs of gaps (sim/run/gaps.h). It judges nothing, so it has no result.
+#include <fmt/format.h>
+
+#include <map>
+
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/records_view.h"
+#include "sim/programs/node/world_port.h"
+#include "sim/programs/records/values.h"
+#include "sim/run/gaps.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr size_t kMaxKindsOfOperation = 1000;
+constexpr size_t kMaxShownBytes = 200;
+
+// A transaction that only reads can succeed while every write is refused.
+std::string kind_of(const RecordedOperation& operation) {
+  const bool writes =
+      operation.function == "txn" && (operation.value.find(R"(["w",)") != std::string::npos ||
+                                      operation.value.find(R"(["append",)") != std::string::npos);
+  return writes ? "txn that writes" : operation.function;
+}
+
+class GapSigns final : public RecordsCheck {
+ public:
+  GapSigns(const Setup& setup, GapSign outside_data)
+      : RecordsCheck("Gaps", setup), scenario_(*setup.scenario), outside_data_(outside_data) {}
+
+  EventKinds interests() const override {
+    return RecordsView::interests().with(EventKind::kChoice).with(EventKind::kCrash);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    RecordsCheck::on_event(event);
+    if (event.kind == EventKind::kCrash && event.bytes != "killed")
+      last_power_cut_[event.node] = event.id;
+    if (event.kind != EventKind::kChoice) return;
+    if (event.name == kClientLeftEvent)
+      ++signs_[gap_sign(GapSign::kClientLeft, role_of(scenario_, event.node)->name())];
+    if (event.name == kOldDataEvent) count_old_data(event);
+  }
+
+  void finish() override {
+    struct Kind {
+      uint64_t tried = 0;
+      uint64_t ok = 0;
+      Tally errors;
+    };
+    std::map<std::string, Kind> kinds;
+    for (const RecordedOperation& operation : run().operations) {
+      const std::string name = kind_of(operation);
+      if (kinds.size() == kMaxKindsOfOperation && !kinds.contains(name)) continue;
+      Kind& kind = kinds[name];
+      ++kind.tried;
+      kind.ok += operation.outcome == Outcome::kOk ? 1 : 0;
+      if (kind.ok == 0 && !operation.result.value_or("").empty())
+        kind.errors.emplace_back(one_line(*operation.result, kMaxShownBytes), 1);
+    }
+    for (const auto& [name, kind] : kinds) {
+      signs_[gap_sign(GapSign::kTried, name)] = kind.tried;
+      signs_[gap_sign(GapSign::kOk, name)] = kind.ok;
+      if (kind.ok > 0 || kind.errors.empty()) continue;
+      const auto [error, times] = commonest_text(kind.errors);
+      signs_[gap_sign(GapSign::kError, name, error)] = times;
+    }
+  }
+
+  std::vector<CheckResult> results() const override { return {}; }
+  Tally gap_signs() const override { return {signs_.begin(), signs_.end()}; }
+
+ private:
+  // A run names one file for each role.
+  void count_old_data(const TraceEvent& event) {
+    const bool is_server = event.node <= run().setup().servers.back();
+    const bool outlived_power_cut = event.value <= last_power_cut_[event.node];
+    if (!is_server || !outlived_power_cut || allows_outside_data(scenario_, event.bytes)) return;
+    const run::Role* role = role_of(scenario_, event.node);
+    const std::string reader =
+        role == nullptr ? "a server" : fmt::format("a server of the role {}", role->name());
+    const std::string& file =
+        files_.try_emplace(reader, one_line(event.bytes, kMaxShownBytes)).first->second;
+    signs_[gap_sign(outside_data_, reader, file)] = 1;
+  }
+
+  const run::Scenario& scenario_;
+  GapSign outside_data_;
+  std::map<NodeId, uint64_t> last_power_cut_;  // the incarnation that it ended
+  std::map<std::string, std::string> files_;   // by reader
+  std::map<std::string, uint64_t> signs_;
+};
+
+}  // namespace
+
+CheckSpec check_of_gaps(HasDataDirectory has_data_directory) {
+  const GapSign sign =
+      has_data_directory == HasDataDirectory::kYes ? GapSign::kOutsideData : GapSign::kPrivateData;
+  return {"Gaps", "a run warns of what its programs have left untested", Evidence::kClients,
+          [sign](const Setup& setup) -> std::unique_ptr<Checker> {
+            if (!runs_programs(*setup.scenario)) return nullptr;
+            return std::make_unique<GapSigns>(setup, sign);
+          }};
+}
+
+}  // namespace seedbed::programs

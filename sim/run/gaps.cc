@@ -1,0 +1,215 @@
+#include "sim/run/gaps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <utility>
+
+#include "sim/run/plan/phases.h"
+#include "sim/run/plan/program_roles.h"
+#include "sim/run/suggest.h"
+
+namespace seedbed {
+namespace {
+
+constexpr std::string_view kNeverOk = "never_ok";
+constexpr std::string_view kClientLeft = "client_left";
+constexpr std::string_view kNoFault = "no_fault";
+constexpr std::string_view kOutsideData = "outside_data";
+
+// "never_ok:write" has the kind never_ok and the subject write.
+std::pair<std::string_view, std::string_view> kind_and_subject(std::string_view declared) {
+  const size_t colon = std::min(declared.find(':'), declared.size());
+  const std::string_view rest = declared.substr(std::min(colon + 1, declared.size()));
+  return {declared.substr(0, colon),
+          rest.substr(std::min(rest.find_first_not_of(' '), rest.size()))};
+}
+
+// True if the scenario declares `kind` without a subject, or with one that `covers`.
+template <class Covers>
+bool declares(const run::Scenario& data, std::string_view kind, const Covers& covers) {
+  const auto& gaps = data.expect().gap();
+  return std::any_of(gaps.begin(), gaps.end(), [&](const std::string& declared) {
+    const auto [its_kind, subject] = kind_and_subject(declared);
+    return its_kind == kind && (subject.empty() || covers(subject));
+  });
+}
+
+std::string without_numbers(std::string text) {
+  std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+  return text;
+}
+
+class GapFinder {
+ public:
+  GapFinder(const run::Scenario& data, const GapEvidence& evidence)
+      : data_(data), evidence_(evidence) {
+    for (const auto& [name, count] : evidence.signs) {
+      const size_t tab = name.find('\t');
+      if (tab == 0 || tab == std::string::npos) continue;
+      signs_[static_cast<GapSign>(name[0])][name.substr(1, tab - 1)].emplace_back(
+          name.substr(tab + 1), count);
+    }
+  }
+
+  std::vector<std::string> find() {
+    find_operations_never_ok();
+    find_clients_that_left();
+    find_silent_faults();
+    find_outside_data(GapSign::kOutsideData,
+                      "Keep the data under /data, or name its folder in the role's data_path");
+    find_outside_data(GapSign::kPrivateData,
+                      "Keep the data in the service `disk`, or test with protocol: \"servers\"");
+    return std::move(gaps_);
+  }
+
+ private:
+  uint64_t count(GapSign sign, const std::string& subject) {
+    uint64_t sum = 0;
+    for (const auto& [detail, times] : signs_[sign][subject]) sum += times;
+    return sum;
+  }
+
+  bool is_declared(std::string_view kind, std::string_view subject) const {
+    return declares(data_, kind, [&](std::string_view declared) { return declared == subject; });
+  }
+
+  std::string in_runs() const {
+    return evidence_.runs == 1 ? "" : fmt::format(" in {} runs", evidence_.runs);
+  }
+
+  void add(std::string_view text, std::string_view kind, std::string_view subject) {
+    gaps_.push_back(fmt::format("{}. If that is intended, add expect {{ gap: \"{}{}{}\" }}", text,
+                                kind, subject.empty() ? "" : ":", subject));
+  }
+
+  void find_operations_never_ok() {
+    for (const auto& entry : signs_[GapSign::kTried]) {
+      const std::string& kind = entry.first;
+      if (count(GapSign::kOk, kind) > 0 || is_declared(kNeverOk, kind)) continue;
+      const auto [error, times] = commonest_text(signs_[GapSign::kError][kind]);
+      add(fmt::format("no `{}` ended ok, of {} tried{}, so no check has seen one take effect; {}. "
+                      "Repair the client or the server",
+                      kind, count(GapSign::kTried, kind), in_runs(),
+                      times == 0 ? "none recorded an error"
+                                 : fmt::format("the commonest error ({}x): {}", times, error)),
+          kNeverOk, kind);
+    }
+  }
+
+  void find_clients_that_left() {
+    for (const auto& [role, details] : signs_[GapSign::kClientLeft]) {
+      if (is_declared(kClientLeft, role)) continue;
+      add(fmt::format("a client of the role {} left before its final turns ({}x{}), and no fault "
+                      "ended it, so it checked nothing after the faults. Let it go on after an "
+                      "error, until its turns end",
+                      role, details.front().second, in_runs()),
+          kClientLeft, role);
+    }
+  }
+
+  // A fault that the set-up has swallowed is a gap also if others have fired.
+  void find_silent_faults() {
+    const Tally& faults = evidence_.faults;
+    bool is_explained = false;
+    for (const auto& [fault, fired] : faults) {
+      const uint64_t due = count(GapSign::kDueInSetup, fault);
+      if (fired > 0 || due == 0 || is_declared(kNoFault, fault)) continue;
+      is_explained = true;
+      add(fmt::format(
+              "no {} fired{}: {} of them fell into the set-up, which took {} ms; faults "
+              "begin at {} ms and end at {} ms. Add faults {{ after_setup: true }}, so that "
+              "those times count from the end of the set-up",
+              fault, in_runs(), due, count(GapSign::kSetupMs, fault) / due,
+              faults_begin(data_) / 1ms, faults_end(data_) / 1ms),
+          kNoFault, fault);
+    }
+    const auto has_fired = [](const auto& fault) { return fault.second > 0; };
+    const auto is_excused = [&](const auto& fault) { return is_declared(kNoFault, fault.first); };
+    if (is_explained || std::any_of(faults.begin(), faults.end(), has_fired) ||
+        std::all_of(faults.begin(), faults.end(), is_excused))
+      return;
+    add(fmt::format(
+            "the scenario has faults, and none fired{}: none was drawn, or the programs did "
+            "nothing that one could strike. Run more seeds, raise the odds of the faults, or "
+            "choose faults that fit the programs",
+            in_runs()),
+        kNoFault, "");
+  }
+
+  void find_outside_data(GapSign sign, std::string_view remedy) {
+    for (const auto& [reader, files] : signs_[sign]) {
+      const std::string file = commonest_text(files).first;
+      add(fmt::format("{} wrote the file {} outside of the simulated disk, and read it back after "
+                      "a power cut. Such a file survives every crash, so a missing sync cannot "
+                      "show. {}",
+                      reader, file, remedy),
+          kOutsideData, file);
+    }
+  }
+
+  const run::Scenario& data_;
+  const GapEvidence& evidence_;
+  std::map<GapSign, std::map<std::string, Tally>> signs_;  // by subject: the details
+  std::vector<std::string> gaps_;
+};
+
+}  // namespace
+
+std::string gap_sign(GapSign sign, std::string_view subject, std::string_view detail) {
+  return fmt::format("{}{}\t{}", static_cast<char>(sign), subject, detail);
+}
+
+std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
+  std::map<std::string, std::pair<std::string, uint64_t>> groups;
+  for (const auto& [text, count] : texts) {
+    auto& [example, sum] = groups.try_emplace(without_numbers(text), text, 0).first->second;
+    example = std::min(example, text);  // whatever the order of the runs
+    sum += count;
+  }
+  std::pair<std::string, uint64_t> commonest;
+  for (const auto& entry : groups) {
+    if (entry.second.second > commonest.second) commonest = entry.second;
+  }
+  return commonest;
+}
+
+std::vector<std::string> gaps_in(const run::Scenario& data, const GapEvidence& evidence) {
+  return runs_programs(data) ? GapFinder(data, evidence).find() : std::vector<std::string>();
+}
+
+void warn_of_gaps(RunResult& result, const run::Scenario& data) {
+  const bool has_failed =
+      result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
+  if (has_failed || result.run_end == RunEnd::kStopped) return;
+  result.warnings = gaps_in(data, {.signs = result.gap_signs, .faults = result.faults});
+}
+
+bool allows_silent_fault(const run::Scenario& data, std::string_view fault) {
+  return declares(data, kNoFault, [&](std::string_view declared) { return declared == fault; });
+}
+
+bool allows_outside_data(const run::Scenario& data, std::string_view path) {
+  return declares(data, kOutsideData, [&](std::string_view declared) {
+    const std::filesystem::path folder = std::filesystem::path(declared).lexically_normal();
+    const std::filesystem::path rest = std::filesystem::path(path).lexically_relative(folder);
+    return !rest.empty() && *rest.begin() != "..";
+  });
+}
+
+std::optional<Objection> objection_to_gaps(const run::Scenario& data) {
+  const std::vector<std::string> kinds{std::string(kNeverOk), std::string(kClientLeft),
+                                       std::string(kNoFault), std::string(kOutsideData)};
+  for (int i = 0; i < data.expect().gap_size(); ++i) {
+    const std::string kind(kind_and_subject(data.expect().gap(i)).first);
+    if (std::find(kinds.begin(), kinds.end(), kind) != kinds.end()) continue;
+    const std::string field = fmt::format("expect.gap[{}]", i);
+    return Objection{field,
+                     field + ": " + unknown_name("gap", kind, kinds, "docs/reference/gaps.md")};
+  }
+  return std::nullopt;
+}
+
+}  // namespace seedbed
