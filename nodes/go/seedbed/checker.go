@@ -70,7 +70,7 @@ func (o Observation) events() []int { return []int{o.Event} }
 func (r *Run) Always(condition bool, name, message string, evidence ...Evidence) {
 	r.Examined(name, 1)
 	if !condition {
-		r.Report(name, message, evidence...)
+		r.report(name, message, evidence)
 	}
 }
 
@@ -79,6 +79,10 @@ func (r *Run) Examined(name string, count int) { r.checked[name] += count }
 
 // Report fails the check name. The diagram leads to the evidence.
 func (r *Run) Report(name, message string, evidence ...Evidence) {
+	r.report(name, message, evidence)
+}
+
+func (r *Run) report(name, message string, evidence []Evidence) {
 	r.Examined(name, 0)
 	for _, finding := range r.findings {
 		if finding["check"] == name { // Seedbed shows only the first finding of a check
@@ -89,7 +93,8 @@ func (r *Run) Report(name, message string, evidence ...Evidence) {
 	for _, record := range evidence {
 		events = append(events, record.events()...)
 	}
-	r.findings = append(r.findings, Body{"check": name, "message": message, "events": events})
+	r.findings = append(r.findings,
+		Body{"check": name, "message": message, "events": events, "place": seedbedPlace(2)})
 }
 
 // RunChecker is the main function of a checker: it reads the run, calls check, and prints the

@@ -25,6 +25,19 @@
 //
 // One callback runs at a time. Use no goroutines and no package time, and sort the keys of a map
 // before what you send depends on their order. Print to stderr: stdout carries the messages.
+//
+// In a scenario with protocol "servers", a node sends no messages. Sockets, goroutines and clocks
+// are simulated there, so a handler may block, and any goroutine may record:
+//
+//	node.OnTurn(func(turn *Turn) {
+//		defer turn.End()
+//		op := node.Invoke("read", nil, "x")
+//		if value, err := get(node.Addresses("store")[0], "x"); err != nil {
+//			op.Unknown(err)
+//		} else {
+//			op.OK(value)
+//		}
+//	})
 package seedbed
 
 import (
@@ -35,9 +48,15 @@ import (
 	"os"
 
 	// An import under its own name would collide with a top-level name of the user's package.
+	stdbinary "encoding/binary"
 	stdfmt "fmt"
 	stdpath "path"
 	stdruntime "runtime"
+	stdsort "sort"
+	stdstrings "strings"
+	stdsync "sync"
+	stdatomic "sync/atomic"
+	stdtime "time"
 )
 
 // Codes of errors.
@@ -81,11 +100,15 @@ type Node struct {
 	handlers map[any]func(Message)
 	calls    map[any]func(Body)
 	nextID   float64
-	invoked  int // the number of operations so far
+
+	servers *seedbedServers // nil unless the scenario has the protocol "servers"
 }
 
 // NewNode waits until Seedbed has told the node its name.
 func NewNode() *Node {
+	if records := os.Getenv("SEEDBED_RECORDS"); records != "" {
+		return seedbedNodeOfServers(records)
+	}
 	n := &Node{input: json.NewDecoder(os.Stdin), output: bufio.NewWriter(os.Stdout),
 		handlers: map[any]func(Message){}, calls: map[any]func(Body){}}
 	n.init = n.receive()
@@ -111,8 +134,28 @@ func NewNode() *Node {
 	return n
 }
 
+// Addresses returns the IP addresses of a role's nodes, in a scenario with protocol "servers".
+// Roles has their host names, in the same order.
+func (n *Node) Addresses(role string) []string {
+	if n.servers == nil {
+		seedbedMisuse(`Addresses needs a scenario with protocol "servers": use Roles and RPC`)
+	}
+	members, exists := n.servers.roles[role]
+	if !exists {
+		seedbedMisuse("the scenario has no role %q: its roles are %v", role, n.Roles)
+	}
+	addresses := []string{}
+	for _, member := range members {
+		addresses = append(addresses, member.Address)
+	}
+	return addresses
+}
+
 // On sets the handler of a type of message.
-func (n *Node) On(kind string, handler func(request Message)) { n.handlers[kind] = handler }
+func (n *Node) On(kind string, handler func(request Message)) {
+	n.requireMessages()
+	n.handlers[kind] = handler
+}
 
 // Send sends a message that wants no reply. It may be lost, delayed or duplicated.
 func (n *Node) Send(dest string, body Body) { n.write(Body{"dest": dest, "body": body}) }
@@ -127,6 +170,7 @@ func (n *Node) Reply(request Message, body Body) {
 
 // RPC calls back with the reply, which after timeoutMs is the error Timeout; 0 waits for good.
 func (n *Node) RPC(dest string, body Body, timeoutMs int, then func(reply Body)) {
+	n.requireMessages()
 	message := Body{"dest": dest, "body": merged(body, Body{"msg_id": n.nextID})}
 	if timeoutMs > 0 {
 		message["timeout_ms"] = timeoutMs
@@ -138,6 +182,10 @@ func (n *Node) RPC(dest string, body Body, timeoutMs int, then func(reply Body))
 
 // After calls back once so much virtual time has passed.
 func (n *Node) After(ms int, then func()) {
+	if n.servers != nil {
+		n.servers.after(stdtime.Duration(ms)*stdtime.Millisecond, then)
+		return
+	}
 	n.RPC("sim", Body{"type": "sleep", "ms": ms}, 0, func(Body) { then() })
 }
 
@@ -148,10 +196,15 @@ type Turn struct {
 
 	node    *Node
 	request Message
+	end     func() // set only with real servers
 }
 
 // End ends the turn. Further calls do nothing.
 func (t *Turn) End() {
+	if t.end != nil {
+		t.end()
+		return
+	}
 	t.node.Reply(t.request, nil)
 	t.request = Message{}
 }
@@ -159,6 +212,10 @@ func (t *Turn) End() {
 // OnTurn sets what a client does in a turn. The handler, or one of its callbacks, must call End.
 // Random is seeded anew for each turn, so that the shrinker can remove the other turns.
 func (n *Node) OnTurn(handler func(turn *Turn)) {
+	if n.servers != nil {
+		n.servers.onTurn = handler
+		return
+	}
 	n.On("turn", func(request Message) {
 		n.Random.Seed(int64(request.Body["seed"].(float64)))
 		number, final := request.Body["number"].(float64), request.Body["final"].(bool)
@@ -169,16 +226,21 @@ func (n *Node) OnTurn(handler func(turn *Turn)) {
 // Operation is an operation that has begun. End it once, with one of its methods.
 type Operation struct {
 	node *Node
-	id   int
+	id   int64
 }
 
 // Invoke records that the operation f begins; value and key may be nil. An operation that never
 // ends counts as unknown.
 func (n *Node) Invoke(f string, value, key any) Operation {
-	n.invoked++
-	n.sendRecord(Body{"type": "invoke", "id": n.invoked, "f": f, "value": value, "key": key})
-	return Operation{n, n.invoked}
+	id := stdatomic.AddInt64(&seedbedInvoked, 1)
+	if n.servers != nil {
+		id += int64(os.Getpid()) * 1e9 // the processes of a node share the file of records
+	}
+	n.sendRecord(Body{"type": "invoke", "id": id, "f": f, "value": value, "key": key})
+	return Operation{n, id}
 }
+
+var seedbedInvoked int64 // the number of operations of this process
 
 // OK records that the operation happened. Without an argument, its result is the value of Invoke;
 // several arguments make a list.
@@ -226,6 +288,10 @@ func (n *Node) Unreachable(name string, details any) {
 // Declare announces an assertion, so that a hunt that never reaches it has a gap. The kind is
 // "always", "sometimes", "reachable" or "unreachable".
 func (n *Node) Declare(name, kind string) {
+	if kind != "always" && kind != "sometimes" && kind != "reachable" && kind != "unreachable" {
+		seedbedMisuse("%q is no kind of assertion: call Declare(name, kind), where the kind is "+
+			"always, sometimes, reachable or unreachable", kind)
+	}
 	n.sendRecord(Body{"type": "declare", "kind": kind, "name": name})
 }
 
@@ -239,17 +305,26 @@ func (n *Node) NearMiss(name string, distance float64) {
 	n.sendRecord(Body{"type": "near_miss", "name": name, "distance": distance})
 }
 
-// Run serves for good.
+// Run serves for good. A client of real servers exits after its last turn and its last timer.
 func (n *Node) Run() {
 	n.Ready()
 	n.RunWhenReady()
 }
 
 // Ready lets requests in.
-func (n *Node) Ready() { n.Reply(n.init, nil) }
+func (n *Node) Ready() {
+	if n.servers != nil {
+		n.servers.after(0, func() { n.servers.ready = true })
+		return
+	}
+	n.Reply(n.init, nil)
+}
 
 // RunWhenReady is Run, but requests wait until a callback calls Ready: after recovery, say.
 func (n *Node) RunWhenReady() {
+	if n.servers != nil {
+		n.servers.run(n)
+	}
 	for {
 		n.Send("sim", Body{"type": "done"})
 		must(n.output.Flush())
@@ -274,11 +349,34 @@ func (n *Node) sendAssertion(record Body, violated bool, details any) {
 		if _, err := json.Marshal(details); err != nil {
 			details = stdfmt.Sprintf("%+v", details)
 		}
-		_, file, line, _ := stdruntime.Caller(2)
 		record["details"] = details
-		record["place"] = stdfmt.Sprintf("%s:%d", stdpath.Base(file), line)
+		record["place"] = seedbedPlace(2)
 	}
 	n.sendRecord(record)
+}
+
+// seedbedPlace returns "file:line" of the call that is depth frames above its own caller. The file
+// is relative to the working directory if it lies below that, and otherwise a base name.
+func seedbedPlace(depth int) string {
+	_, file, line, _ := stdruntime.Caller(depth + 1)
+	directory, err := os.Getwd()
+	if prefix := directory + "/"; err == nil && stdstrings.HasPrefix(file, prefix) {
+		return stdfmt.Sprintf("%s:%d", file[len(prefix):], line)
+	}
+	return stdfmt.Sprintf("%s:%d", stdpath.Base(file), line)
+}
+
+// seedbedMisuse ends the program. A panic could be recovered, and the run would then pass.
+func seedbedMisuse(format string, arguments ...any) {
+	stdfmt.Fprintf(os.Stderr, "seedbed: "+format+"\n", arguments...)
+	os.Exit(2)
+}
+
+func (n *Node) requireMessages() {
+	if n.servers != nil {
+		seedbedMisuse(`a scenario with protocol "servers" has no messages between nodes: ` +
+			"instead of On, Send and RPC, use files, and sockets to Addresses(role)")
+	}
 }
 
 func (n *Node) sendRecord(record Body) {
@@ -286,6 +384,10 @@ func (n *Node) sendRecord(record Body) {
 		if err, isError := value.(error); isError { // its JSON would be {}
 			record[field] = err.Error()
 		}
+	}
+	if n.servers != nil {
+		n.servers.append(record)
+		return
 	}
 	n.Send("sim", record)
 }
@@ -306,8 +408,129 @@ func (n *Node) receive() Message {
 }
 
 func (n *Node) write(message Body) {
+	n.requireMessages()
 	message["src"] = n.ID
 	must(json.NewEncoder(n.output).Encode(message))
+}
+
+// seedbedServers is a node's channel to Seedbed in a scenario with protocol "servers". Records are
+// appended to a file, and turns are lines on stdin.
+type seedbedServers struct {
+	records   *os.File
+	roles     map[string][]struct{ Name, Address string }
+	started   stdtime.Time
+	callbacks chan func() // run calls them one at a time
+	timers    int64       // how many have not fired; atomic
+
+	onTurn   func(turn *Turn)
+	ready    bool
+	busy     bool // a turn has been requested, and has not ended
+	finished bool // Seedbed has no further turn
+}
+
+func seedbedNodeOfServers(recordFile string) *Node {
+	var self struct {
+		Name, Role string
+		Roles      map[string][]struct{ Name, Address string }
+	}
+	description, err := os.ReadFile("/proc/seedbed/node.json")
+	must(err)
+	must(json.Unmarshal(description, &self))
+	records, err := os.OpenFile(recordFile, os.O_WRONLY|os.O_APPEND, 0)
+	must(err)
+	n := &Node{ID: self.Name, Role: self.Role, Roles: map[string][]string{},
+		WallMs: stdtime.Now().UnixMilli(), Random: rand.New(rand.NewSource(seedbedEntropy())),
+		servers: &seedbedServers{records: records, roles: self.Roles, started: stdtime.Now(),
+			callbacks: make(chan func())}}
+	for role, members := range self.Roles {
+		for _, member := range members {
+			n.Roles[role] = append(n.Roles[role], member.Name)
+			if member.Name[0] == 'n' {
+				n.IDs = append(n.IDs, member.Name)
+			}
+		}
+	}
+	stdsort.Slice(n.IDs, func(i, j int) bool { // n2 comes before n10
+		a, b := n.IDs[i], n.IDs[j]
+		return len(a) < len(b) || len(a) == len(b) && a < b
+	})
+	for _, id := range n.IDs {
+		if id != n.ID {
+			n.Peers = append(n.Peers, id)
+		}
+	}
+	return n
+}
+
+// seedbedEntropy returns a number that follows from the seed of the run, as /dev/urandom does.
+func seedbedEntropy() (seed int64) {
+	device, err := os.Open("/dev/urandom")
+	must(err)
+	defer device.Close()
+	must(stdbinary.Read(device, stdbinary.LittleEndian, &seed))
+	return seed
+}
+
+// append writes the record in one call, so that records of different goroutines do not mix.
+func (s *seedbedServers) append(record Body) {
+	for field, value := range record {
+		if bytes, isBytes := value.([]byte); isBytes && bytes != nil { // its JSON would be base64
+			record[field] = string(bytes)
+		}
+	}
+	must(json.NewEncoder(s.records).Encode(record))
+}
+
+func (s *seedbedServers) after(delay stdtime.Duration, then func()) {
+	stdatomic.AddInt64(&s.timers, 1)
+	stdtime.AfterFunc(delay, func() {
+		s.callbacks <- func() {
+			stdatomic.AddInt64(&s.timers, -1)
+			then()
+		}
+	})
+}
+
+// run does not return. It requests a turn only between callbacks, so a handler that panics after
+// End cannot have finished the client's turns.
+func (s *seedbedServers) run(n *Node) {
+	input := bufio.NewReader(os.Stdin)
+	idle := stdtime.NewTicker(stdtime.Hour) // without a timer, Go would report a deadlock
+	for !s.finished || stdatomic.LoadInt64(&s.timers) > 0 {
+		if s.ready && s.onTurn != nil && !s.busy {
+			s.busy = true
+			s.append(Body{"type": "turn"})
+			go func() {
+				line, _ := input.ReadString('\n')
+				s.callbacks <- func() { s.beginTurn(n, line) }
+			}()
+		}
+		select {
+		case callback := <-s.callbacks:
+			n.NowMs, n.WallMs = stdtime.Since(s.started).Milliseconds(), stdtime.Now().UnixMilli()
+			callback()
+		case <-idle.C:
+		}
+	}
+	os.Exit(0)
+}
+
+func (s *seedbedServers) beginTurn(n *Node, line string) {
+	if s.finished = line == ""; s.finished {
+		return
+	}
+	var (
+		number int
+		phase  string
+		seed   int64
+		ended  stdsync.Once
+	)
+	_, err := stdfmt.Sscan(line, &number, &phase, &seed)
+	must(err)
+	n.Random.Seed(seed)
+	s.onTurn(&Turn{Number: number, Final: phase == "final", end: func() {
+		ended.Do(func() { s.after(0, func() { s.busy = false }) })
+	}})
 }
 
 func merged(bodies ...Body) Body {
