@@ -19,24 +19,28 @@ them as you always do. What the program prints goes to its node's log.
 from __future__ import annotations
 
 import os
+import sys
 
 if not os.environ.get("SEEDBED_RECORDS"):  # the program may run with a cleared environment
     if not os.path.exists("/proc/seedbed/node.json"):
         raise ImportError('seedbed_client works only in a scenario with protocol: "servers"')
     os.environ["SEEDBED_RECORDS"] = "/proc/seedbed/sdk.jsonl"
 
-import seedbed
-
 TYPE_CHECKING = False  # importing `typing` would cost each start of a client several milliseconds
 if TYPE_CHECKING:
     from typing import Literal
-elif not hasattr(getattr(seedbed, "Node", None), "turns"):
-    # The program's folder has a copy of seedbed.py from a release without this channel.
-    from importlib.util import module_from_spec, spec_from_file_location
 
-    _spec = spec_from_file_location("seedbed", "/proc/seedbed/seedbed.py")
-    seedbed = module_from_spec(_spec)
-    _spec.loader.exec_module(seedbed)
+    import seedbed
+elif not hasattr(getattr(seedbed := sys.modules.get("seedbed"), "Node", None), "turns"):
+    # `import seedbed` could find an earlier release's copy beside the program. It would also read
+    # the clock, which takes virtual time and changes the hashes of stored reproducers.
+    seedbed = type(sys)("seedbed")
+    seedbed.__file__ = os.path.join(os.path.dirname(__file__), "seedbed.py")
+    if not os.path.exists(seedbed.__file__):  # this file is a copy
+        seedbed.__file__ = "/proc/seedbed/seedbed.py"
+    with open(seedbed.__file__, "rb", buffering=0) as _file:
+        exec(compile(_file.read(), seedbed.__file__, "exec"), vars(seedbed))
+    sys.modules.setdefault("seedbed", seedbed)
 
 _SEEDBED_WRAPPER = True  # the place of an assertion is the caller of this module
 _node = seedbed.Node()
