@@ -1,10 +1,17 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -12,6 +19,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.DelayQueue;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +48,21 @@ import java.util.function.Consumer;
  *
  * One callback runs at a time. Use no threads and no clocks. Print to System.err: stdout carries
  * the messages. JSON arrives as Map, List, String, Long, Double, Boolean and null.
+ *
+ * <p>In a scenario with protocol "servers", a node sends no messages. Sockets, threads and clocks
+ * are simulated there, so a handler may block, and any thread may record:
+ *
+ * <pre>
+ * node.onTurn(turn -> {
+ *   Node.Operation op = node.invoke("read", null, "x");
+ *   try {
+ *     op.ok(get(node.addresses("store").get(0), "x"));
+ *   } catch (IOException error) {
+ *     op.unknown(error);
+ *   }
+ *   turn.end();
+ * });
+ * </pre>
  */
 public final class Node {
   public static final long TIMEOUT = 0; // the request may have taken effect, or not
@@ -69,15 +95,16 @@ public final class Node {
     }
 
     /** Further calls do nothing. */
-    public void end() {
-      if (request != null) reply(request, Map.of());
+    public synchronized void end() {
+      if (request != null && servers != null) servers.after(0, () -> servers.busy = false);
+      if (request != null && servers == null) reply(request, Map.of());
       request = null;
     }
   }
 
   /** An operation that has begun. End it once, with one of these methods. */
   public final class Operation {
-    private final long number = ++operations;
+    private final long number = operations.incrementAndGet();
 
     private Operation() {}
 
@@ -117,17 +144,25 @@ public final class Node {
   private final Map<Object, Consumer<Message>> calls = new HashMap<>();
   private final Message init;
   private long nextId;
-  private long operations;
+  private static final AtomicLong operations = new AtomicLong();
+  private final RealServers servers = RealServers.join(); // null in other scenarios
 
   /** Waits until Seedbed has told the node its name. */
   public Node() {
-    init = receive();
+    init = servers == null ? receive() : servers.describeNode();
     id = init.get("node_id");
     ids = init.get("node_ids");
     peers = new ArrayList<>(ids);
     peers.remove(id);
     role = cast(init.body.getOrDefault("role", ""));
     roles = cast(init.body.getOrDefault("roles", Map.of()));
+    if (servers != null) {
+      random = new Random(servers.seed);
+      wallMs = System.currentTimeMillis();
+      // The processes of a node share the file of records.
+      operations.compareAndSet(0, ProcessHandle.current().pid() * 1_000_000_000);
+      return;
+    }
     Map<String, Long> sim = init.get("sim");
     nextId = sim.get("first_msg_id");
     random = new Random(sim.get("seed"));
@@ -139,7 +174,17 @@ public final class Node {
     return Map.of("type", "error", "code", code, "text", text);
   }
 
+  /** With real servers: the IP addresses of a role's nodes. `roles` has their host names. */
+  public List<String> addresses(String role) {
+    if (servers == null) {
+      misuse("addresses() needs a scenario with protocol \"servers\": use roles and rpc()");
+    }
+    if (!roles.containsKey(role)) misuse("there is no role " + role + ", only " + roles.keySet());
+    return servers.ofEachNode(role, "address");
+  }
+
   public void on(String type, Consumer<Message> handler) {
+    requireMessages();
     handlers.put(type, handler);
   }
 
@@ -167,6 +212,10 @@ public final class Node {
 
   /** Calls back once so much virtual time has passed. */
   public void after(long ms, Runnable then) {
+    if (servers != null) {
+      servers.after(ms, then);
+      return;
+    }
     rpc("sim", Map.of("type", "sleep", "ms", ms), 0, reply -> then.run());
   }
 
@@ -175,6 +224,10 @@ public final class Node {
    * `random` is seeded anew for each turn, so that the shrinker can remove the other turns.
    */
   public void onTurn(Consumer<Turn> handler) {
+    if (servers != null) {
+      servers.onTurn = handler;
+      return;
+    }
     on("turn", request -> {
       random.setSeed(request.<Long>get("seed"));
       handler.accept(new Turn(request));
@@ -238,6 +291,10 @@ public final class Node {
    * "sometimes", "reachable" or "unreachable".
    */
   public void declare(String name, String kind) {
+    if (!List.of("always", "sometimes", "reachable", "unreachable").contains(kind)) {
+      misuse("\"" + kind + "\" is no kind of assertion: call declare(name, kind), where the kind "
+          + "is always, sometimes, reachable or unreachable");
+    }
     sendRecord("declare", "kind", kind, "name", name);
   }
 
@@ -251,7 +308,7 @@ public final class Node {
     sendRecord("near_miss", "name", name, "distance", distance);
   }
 
-  /** Serves for good. */
+  /** Serves for good. A client of real servers exits after its last turn and its last timer. */
   public void run() {
     ready();
     runWhenReady();
@@ -259,11 +316,13 @@ public final class Node {
 
   /** Lets requests in. */
   public void ready() {
+    if (servers != null) servers.after(0, () -> servers.ready = true);
     reply(init, Map.of());
   }
 
   /** As run(), but requests wait until a callback calls ready(): after recovery, say. */
   public void runWhenReady() {
+    if (servers != null) runWithRealServers();
     while (true) {
       send("sim", Map.of("type", "done"));
       Message message = receive();
@@ -277,17 +336,71 @@ public final class Node {
     }
   }
 
+  /** Does not return. A turn is requested only between callbacks. */
+  private void runWithRealServers() {
+    try {
+      while (!servers.finished || !servers.callbacks.isEmpty()) {
+        if (servers.ready && servers.onTurn != null && !servers.busy) requestTurn();
+        Runnable callback = servers.callbacks.take().then;
+        nowMs = (System.nanoTime() - servers.startNanos) / 1_000_000;
+        wallMs = System.currentTimeMillis();
+        callback.run();
+      }
+    } catch (Throwable failure) { // a library's threads would keep the program alive
+      failure.printStackTrace();
+      System.err.println("seedbed: a callback threw " + failure);
+      Runtime.getRuntime().halt(1);
+    }
+    System.exit(0);
+  }
+
+  private void requestTurn() {
+    servers.busy = true;
+    sendRecord("turn");
+    Thread reader = new Thread(() -> {
+      String line = input.hasNext() ? input.next() : null;
+      servers.after(0, () -> beginTurn(line));
+    });
+    reader.setDaemon(true);
+    reader.start();
+  }
+
+  private void beginTurn(String line) {
+    servers.finished = line == null;
+    if (servers.finished) return;
+    String[] words = line.split(" ");
+    random.setSeed(Long.parseLong(words[2]));
+    Map<String, Object> turn =
+        Map.of("number", Long.valueOf(words[0]), "final", words[1].equals("final"));
+    servers.onTurn.accept(new Turn(new Message("sim", turn)));
+  }
+
+  private void requireMessages() {
+    if (servers == null) return;
+    misuse("a scenario with protocol \"servers\" has no messages between nodes: instead of on(), "
+        + "send() and rpc(), use files, and sockets to addresses(role)");
+  }
+
+  /** Ends the program. An exception could be caught, and the run would then pass. */
+  private static void misuse(String what) {
+    System.err.println("seedbed: " + callerPlace() + ": " + what);
+    Runtime.getRuntime().halt(2);
+  }
+
   /** The fields are names and values in turn, because Map.of takes no null. */
   private void sendRecord(String type, Object... fields) {
     Map<String, Object> record = new TreeMap<>(Map.of("type", type));
     for (int i = 0; i < fields.length; i += 2) {
       record.put((String) fields[i], recordable(fields[i + 1]));
     }
-    send("sim", record);
+    if (servers == null) send("sim", record);
+    else servers.append(record);
   }
 
   /** An array becomes a list, and any other object that JSON does not have becomes its text. */
-  private static Object recordable(Object value) {
+  private Object recordable(Object value) {
+    // Servers return bytes for text that was written.
+    if (servers != null && value instanceof byte[] bytes) return new String(bytes, UTF_8);
     if (value instanceof Map<?, ?> map) {
       Map<String, Object> fields = new TreeMap<>();
       map.forEach((key, field) -> fields.put(String.valueOf(key), recordable(field)));
@@ -312,10 +425,21 @@ public final class Node {
   private static String callerPlace() {
     for (StackTraceElement frame : new Throwable().getStackTrace()) {
       if (!frame.getClassName().equals(Node.class.getName())) {
-        return frame.getFileName() + ":" + frame.getLineNumber();
+        return sourceOf(frame) + ":" + frame.getLineNumber();
       }
     }
     return null;
+  }
+
+  /** A class knows only the base name of its source, so this tries the usual source folders. */
+  private static String sourceOf(StackTraceElement frame) {
+    String type = frame.getClassName();
+    String folder = type.substring(0, type.lastIndexOf('.') + 1).replace('.', '/');
+    for (String root : List.of("", "src/", "src/main/java/", "src/test/java/")) {
+      File source = new File(root + folder + frame.getFileName());
+      if (source.exists()) return source.getPath();
+    }
+    return frame.getFileName();
   }
 
   private Message receive() {
@@ -327,6 +451,7 @@ public final class Node {
   }
 
   private void write(String dest, Map<String, ?> body, long timeoutMs) {
+    requireMessages();
     Map<String, Object> message = new HashMap<>(Map.of("src", id, "dest", dest, "body", body));
     if (timeoutMs > 0) message.put("timeout_ms", timeoutMs);
     System.out.println(Json.of(message));
@@ -335,6 +460,88 @@ public final class Node {
   @SuppressWarnings("unchecked")
   private static <T> T cast(Object value) {
     return (T) value;
+  }
+
+  /**
+   * A node's channel to Seedbed in a scenario with protocol "servers". Records are appended to a
+   * file, and turns are lines on stdin.
+   */
+  private static final class RealServers {
+    final DelayQueue<Callback> callbacks = new DelayQueue<>(); // run one at a time
+    final long startNanos = System.nanoTime();
+    final long seed; // follows from the seed of the run, as /dev/urandom does
+    Consumer<Turn> onTurn;
+    boolean ready;
+    boolean busy; // a turn has been requested, and has not ended
+    boolean finished; // Seedbed has no further turn
+
+    private final FileOutputStream records;
+    private final Map<String, Object> self;
+    private final Map<String, List<Map<String, String>>> roles;
+
+    private record Callback(long dueNanos, Runnable then) implements Delayed {
+      @Override
+      public long getDelay(TimeUnit unit) {
+        return unit.convert(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+
+      @Override
+      public int compareTo(Delayed other) {
+        return Long.signum(dueNanos - ((Callback) other).dueNanos);
+      }
+    }
+
+    static RealServers join() {
+      String recordFile = System.getenv("SEEDBED_RECORDS");
+      return recordFile == null || recordFile.isEmpty() ? null : new RealServers(recordFile);
+    }
+
+    private RealServers(String recordFile) {
+      try (var description = new FileInputStream("/proc/seedbed/node.json");
+          var entropy = new FileInputStream("/dev/urandom")) {
+        self = cast(new Json(new String(description.readAllBytes(), UTF_8)).value());
+        roles = cast(self.get("roles"));
+        byte[] bytes = new byte[Long.BYTES];
+        entropy.readNBytes(bytes, 0, bytes.length);
+        seed = ByteBuffer.wrap(bytes).getLong();
+        records = new FileOutputStream(recordFile, true);
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    }
+
+    /** The fields that the message `init` has in other scenarios. */
+    Message describeNode() {
+      Map<String, List<String>> names = new TreeMap<>();
+      List<String> ids = new ArrayList<>();
+      for (String role : roles.keySet()) {
+        names.put(role, ofEachNode(role, "name"));
+        ids.addAll(names.get(role));
+      }
+      ids.removeIf(id -> !id.startsWith("n"));
+      ids.sort(Comparator.comparingInt(id -> Integer.parseInt(id.substring(1))));
+      return new Message("sim", Map.of("node_id", self.get("name"), "node_ids", ids,
+          "role", self.get("role"), "roles", names));
+    }
+
+    List<String> ofEachNode(String role, String field) {
+      List<String> values = new ArrayList<>();
+      for (Map<String, String> member : roles.get(role)) values.add(member.get(field));
+      return values;
+    }
+
+    /** Writes the record in one call, so that records of different threads do not mix. */
+    void append(Map<String, Object> record) {
+      try {
+        records.write((Json.of(record) + "\n").getBytes(UTF_8));
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    }
+
+    void after(long ms, Runnable then) {
+      callbacks.add(new Callback(System.nanoTime() + ms * 1_000_000, then));
+    }
   }
 
   /** The JDK has no JSON. This reads only what Seedbed writes: valid, and without blanks. */

@@ -32,7 +32,7 @@ export interface Operation {
   unknown(error?: unknown): void;
 }
 
-/** The fields are set before the `setup` of run() is called. */
+/** The fields are set before the `setup` of run() is called; with real servers, at once. */
 export class Node {
   id: string;
   ids: string[];
@@ -42,6 +42,9 @@ export class Node {
   roles: Record<string, string[]>;
   nowMs: number;
   wallMs: number;
+
+  /** Only in a scenario with protocol "servers", which has no on(), send() and rpc(). */
+  addresses(role: string): string[];
 
   on(
     type: string,

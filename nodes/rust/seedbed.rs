@@ -21,10 +21,27 @@
 //!
 //! One callback runs at a time. Use no threads and no clocks, and BTreeMap instead of HashMap,
 //! whose order differs from run to run. Print with eprintln!: stdout carries the messages.
+//!
+//! In a scenario with protocol "servers", a node sends no messages. Sockets, threads and clocks are
+//! simulated there, so a handler may block. A thread that records makes a Node of its own.
+//!
+//!     node.on_turn(|node, turn| {
+//!         let op = node.invoke("read", (), "x");
+//!         match get(&node.addresses("store")[0], "x") {
+//!             Ok(value) => op.ok(value),
+//!             Err(error) => op.unknown(error.to_string()),
+//!         }
+//!         turn.end();
+//!     });
 #![allow(dead_code)]
 
 pub use serde_json::{json, Value};
 use std::collections::BTreeMap;
+use std::io::{Read, Write};
+use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{mpsc, Arc};
+use std::time::{Duration, Instant, SystemTime};
 
 /// The request may have taken effect, or not.
 pub const TIMEOUT: i64 = 0;
@@ -54,20 +71,30 @@ pub struct Turn {
     /// All faults have ended.
     pub is_final: bool,
     node_id: String,
-    request: Message,
+    end: TurnEnd,
+}
+
+enum TurnEnd {
+    Reply(Message),
+    Event(mpsc::SyncSender<Event>),
 }
 
 impl Turn {
     pub fn end(self) {
-        let reply = json!({"type": "turn_ok", "in_reply_to": self.request.body["msg_id"]});
-        write_message(&self.node_id, &self.request.src, reply, None);
+        match self.end {
+            TurnEnd::Reply(request) => {
+                let reply = json!({"type": "turn_ok", "in_reply_to": request.body["msg_id"]});
+                write_message(&self.node_id, &request.src, reply, None);
+            }
+            TurnEnd::Event(events) => events.send(Event::TurnEnded).expect("a running node"),
+        }
     }
 }
 
 /// An operation that has begun. One that never ends counts as unknown.
 #[must_use = "end the operation with ok, fail or unknown"]
 pub struct Operation {
-    node_id: String,
+    recorder: Recorder,
     id: u64,
 }
 
@@ -90,9 +117,49 @@ impl Operation {
 
     fn end(self, outcome: &str, field: &str, value: Value) {
         let record = json!({"type": outcome, "id": self.id, field: value});
-        write_message(&self.node_id, "sim", record, None);
+        self.recorder.record(record);
     }
 }
+
+/// Sends records as messages of the node, or with real servers appends them to a file.
+#[derive(Clone)]
+enum Recorder {
+    Messages(String),
+    File(Arc<std::fs::File>),
+}
+
+impl Recorder {
+    fn record(&self, record: Value) {
+        match self {
+            Recorder::Messages(node_id) => write_message(node_id, "sim", record, None),
+            Recorder::File(file) => {
+                // One call, so that records of different threads do not mix.
+                let line = format!("{record}\n");
+                file.as_ref().write_all(line.as_bytes()).expect("a record");
+            }
+        }
+    }
+}
+
+/// What a node has only in a scenario with protocol "servers".
+struct RealServers<S> {
+    roles: Value,
+    started: Instant,
+    sender: mpsc::SyncSender<Event>,
+    events: mpsc::Receiver<Event>,
+    /// By the time that they are due, and then in the order in which they were set.
+    timers: BTreeMap<(Instant, u64), Callback<S>>,
+    ready: std::cell::Cell<bool>,
+}
+
+enum Event {
+    /// A line of stdin, which is empty after the last turn.
+    Turn(String),
+    TurnEnded,
+}
+
+/// The number of operations of this process.
+static OPERATIONS: AtomicU64 = AtomicU64::new(0);
 
 /// The kinds of assertion, for `declare`.
 #[derive(Clone, Copy, Debug)]
@@ -124,7 +191,8 @@ pub struct Node<S> {
     handlers: BTreeMap<String, Handler<S>>,
     calls: BTreeMap<u64, Callback<S>>,
     turn_handler: Option<fn(&mut Node<S>, Turn)>,
-    operations: u64,
+    recorder: Recorder,
+    servers: Option<RealServers<S>>,
     next_id: u64,
     dice: u64,
     init: Message,
@@ -133,8 +201,19 @@ pub struct Node<S> {
 impl<S> Node<S> {
     /// Waits until Seedbed has told the node its name.
     pub fn new(state: S) -> Self {
-        let init = receive();
+        let records = std::env::var_os("SEEDBED_RECORDS").filter(|path| !path.is_empty());
+        let (init, servers) = match records {
+            Some(_) => join_real_servers(),
+            None => (receive(), None),
+        };
         let id = text(&init.body["node_id"]);
+        let recorder = match records {
+            Some(path) => {
+                let file = std::fs::OpenOptions::new().append(true).open(path);
+                Recorder::File(Arc::new(file.expect("$SEEDBED_RECORDS")))
+            }
+            None => Recorder::Messages(id.clone()),
+        };
         let ids: Vec<String> = serde_json::from_value(init.body["node_ids"].clone()).expect("init");
         let node = Node {
             state,
@@ -148,16 +227,32 @@ impl<S> Node<S> {
             handlers: BTreeMap::new(),
             calls: BTreeMap::new(),
             turn_handler: None,
-            operations: 0,
+            recorder,
+            servers,
             next_id: init.body["sim"]["first_msg_id"].as_u64().expect("init"),
             dice: init.body["sim"]["seed"].as_u64().expect("init"),
             init,
         };
-        node.send("sim", json!({"type": "hello", "sim": {"v": 1}}));
+        if node.servers.is_none() {
+            node.send("sim", json!({"type": "hello", "sim": {"v": 1}}));
+        }
         node
     }
 
+    /// With real servers: the IP addresses of a role's nodes. `roles` has their host names.
+    pub fn addresses(&self, role: &str) -> Vec<String> {
+        let servers = self.servers.as_ref().unwrap_or_else(|| {
+            misuse("addresses() needs a scenario with protocol \"servers\": use roles and rpc()")
+        });
+        if !self.roles.contains_key(role) {
+            let roles = self.roles.keys();
+            misuse(&format!("there is no role {role}, only {roles:?}"));
+        }
+        of_each_node(&servers.roles[role], "address")
+    }
+
     pub fn on(&mut self, kind: &str, handler: Handler<S>) {
+        self.require_messages();
         self.handlers.insert(kind.to_string(), handler);
     }
 
@@ -190,6 +285,12 @@ impl<S> Node<S> {
 
     /// Calls back once so much virtual time has passed.
     pub fn after(&mut self, ms: u64, then: impl FnOnce(&mut Self) + 'static) {
+        if let Some(servers) = &mut self.servers {
+            self.next_id += 1;
+            let due = (Instant::now() + Duration::from_millis(ms), self.next_id);
+            servers.timers.insert(due, Box::new(|node, _| then(node)));
+            return;
+        }
         let sleep = json!({"type": "sleep", "ms": ms});
         self.rpc("sim", sleep, None, |node, _| then(node));
     }
@@ -204,13 +305,16 @@ impl<S> Node<S> {
     /// `random` is seeded anew for each turn, so that the shrinker can remove the other turns.
     pub fn on_turn(&mut self, handler: fn(&mut Node<S>, Turn)) {
         self.turn_handler = Some(handler);
+        if self.servers.is_some() {
+            return;
+        }
         self.on("turn", |node, request| {
             node.dice = request.body["seed"].as_u64().expect("turn");
             let turn = Turn {
                 number: request.body["number"].as_u64().expect("turn"),
                 is_final: request.body["final"] == true,
                 node_id: node.id.clone(),
-                request,
+                end: TurnEnd::Reply(request),
             };
             node.turn_handler.expect("on_turn")(node, turn);
         });
@@ -218,12 +322,16 @@ impl<S> Node<S> {
 
     /// Records that the operation `f` begins. `value` and `key` may be null, or `()`.
     pub fn invoke(&mut self, f: &str, value: impl Into<Value>, key: impl Into<Value>) -> Operation {
-        self.operations += 1;
-        let (id, value, key) = (self.operations, value.into(), key.into());
+        let mut id = OPERATIONS.fetch_add(1, Ordering::Relaxed) + 1;
+        if self.servers.is_some() {
+            // The processes of a node share the file of records.
+            id += u64::from(std::process::id()) * 1_000_000_000;
+        }
+        let (value, key) = (value.into(), key.into());
         let record = json!({"type": "invoke", "id": id, "f": f, "value": value, "key": key});
-        self.send("sim", record);
-        let node_id = self.id.clone();
-        Operation { node_id, id }
+        self.recorder.record(record);
+        let recorder = self.recorder.clone();
+        Operation { recorder, id }
     }
 
     /// The run fails if `condition` is false, and the report shows `details`. The node goes on.
@@ -255,22 +363,22 @@ impl<S> Node<S> {
     pub fn declare(&self, name: &str, kind: Assertion) {
         let kind = format!("{kind:?}").to_lowercase();
         let record = json!({"type": "declare", "kind": kind, "name": name});
-        self.send("sim", record);
+        self.recorder.record(record);
     }
 
     /// Records a fact for the scenario's checker.
     pub fn observe(&self, name: &str, value: impl Into<Value>) {
         let record = json!({"type": "observe", "name": name, "value": value.into()});
-        self.send("sim", record);
+        self.recorder.record(record);
     }
 
     /// Tells guided hunts how far the node is from something rare: smaller is nearer.
     pub fn near_miss(&self, name: &str, distance: f64) {
         let record = json!({"type": "near_miss", "name": name, "distance": distance});
-        self.send("sim", record);
+        self.recorder.record(record);
     }
 
-    /// Serves for good.
+    /// Serves for good. A client of real servers exits after its last turn and its last timer.
     pub fn run(self) {
         self.ready();
         self.run_when_ready();
@@ -278,11 +386,17 @@ impl<S> Node<S> {
 
     /// Lets requests in.
     pub fn ready(&self) {
-        self.reply(&self.init, json!({}));
+        match &self.servers {
+            Some(servers) => servers.ready.set(true),
+            None => self.reply(&self.init, json!({})),
+        }
     }
 
     /// As `run`, but requests wait until a callback calls `ready`: after recovery, say.
     pub fn run_when_ready(mut self) {
+        if self.servers.is_some() {
+            self.run_with_real_servers();
+        }
         loop {
             self.send("sim", json!({"type": "done"}));
             let message = receive();
@@ -299,22 +413,143 @@ impl<S> Node<S> {
         }
     }
 
+    // A turn is requested only between callbacks.
+    fn run_with_real_servers(mut self) -> ! {
+        let (mut busy, mut finished) = (false, false);
+        loop {
+            let servers = self.servers.as_mut().expect("real servers");
+            if servers.ready.get() && self.turn_handler.is_some() && !busy {
+                busy = true;
+                self.recorder.record(json!({"type": "turn"}));
+                let sender = servers.sender.clone();
+                std::thread::spawn(move || {
+                    let mut line = String::new();
+                    std::io::stdin().read_line(&mut line).expect("stdin");
+                    sender.send(Event::Turn(line))
+                });
+            }
+            let timer = servers.timers.keys().next().copied();
+            let event = match timer {
+                None if finished => std::process::exit(0),
+                None => servers.events.recv().ok(),
+                Some((due, _)) => {
+                    let timeout = due.saturating_duration_since(Instant::now());
+                    servers.events.recv_timeout(timeout).ok()
+                }
+            };
+            (self.now_ms, self.wall_ms) = (servers.started.elapsed().as_millis() as i64, wall_ms());
+            match event {
+                Some(Event::TurnEnded) => busy = false,
+                Some(Event::Turn(line)) if line.is_empty() => finished = true,
+                Some(Event::Turn(line)) => {
+                    let end = TurnEnd::Event(servers.sender.clone());
+                    self.begin_turn(&line, end);
+                }
+                None => {
+                    let then = timer.and_then(|timer| servers.timers.remove(&timer));
+                    then.expect("a timer")(&mut self, Value::Null);
+                }
+            }
+        }
+    }
+
+    fn begin_turn(&mut self, line: &str, end: TurnEnd) {
+        let words: Vec<&str> = line.split_whitespace().collect();
+        self.dice = words[2].parse().expect("turn");
+        let turn = Turn {
+            number: words[0].parse().expect("turn"),
+            is_final: words[1] == "final",
+            node_id: self.id.clone(),
+            end,
+        };
+        self.turn_handler.expect("on_turn")(self, turn);
+    }
+
+    fn require_messages(&self) {
+        if self.servers.is_some() {
+            misuse(
+                "a scenario with protocol \"servers\" has no messages between nodes: instead of \
+                 on(), send() and rpc(), use files, and sockets to addresses(role)",
+            );
+        }
+    }
+
     // Reports show details only of a violation, so no others are sent.
     #[track_caller]
     fn send_assertion(&self, mut record: Value, violated: bool, details: impl Into<Value>) {
         record["type"] = json!("assert");
         if violated {
             let caller = std::panic::Location::caller();
-            let file = caller.file().rsplit('/').next().unwrap_or_default();
+            let file = source_path(Path::new(caller.file()));
             record["place"] = json!(format!("{file}:{}", caller.line()));
             record["details"] = details.into();
         }
-        self.send("sim", record);
+        self.recorder.record(record);
     }
 
     fn write(&self, dest: &str, body: Value, timeout_ms: Option<u64>) {
+        self.require_messages();
         write_message(&self.id, dest, body, timeout_ms);
     }
+}
+
+/// Ends the program. A panic could be caught or end only its thread, and the run would then pass.
+fn misuse(what: &str) -> ! {
+    eprintln!("seedbed: {what}");
+    std::process::exit(2)
+}
+
+/// The path from the working directory if the file lies below that, and otherwise its base name.
+fn source_path(file: &Path) -> String {
+    let directory = std::env::current_dir().unwrap_or_default();
+    let shown = match file.strip_prefix(directory).unwrap_or(file) {
+        path if path.is_relative() && !path.starts_with("..") && path.exists() => path.as_os_str(),
+        path => path.file_name().unwrap_or_default(),
+    };
+    shown.to_string_lossy().into_owned()
+}
+
+/// Also returns what the message `init` says in other scenarios.
+fn join_real_servers<S>() -> (Message, Option<RealServers<S>>) {
+    let description = std::fs::read("/proc/seedbed/node.json").expect("node.json");
+    let mut node: Value = serde_json::from_slice(&description).expect("node.json");
+    let mut roles = BTreeMap::new();
+    for (role, members) in node["roles"].as_object().expect("roles") {
+        roles.insert(role.clone(), of_each_node(members, "name"));
+    }
+    let mut ids: Vec<&String> = roles.values().flatten().collect();
+    ids.retain(|id| id.starts_with('n'));
+    ids.sort_by_key(|id| (id.len(), *id));
+    let mut seed = [0; 8]; // /dev/urandom follows the seed of the run
+    let mut entropy = std::fs::File::open("/dev/urandom").expect("/dev/urandom");
+    entropy.read_exact(&mut seed).expect("/dev/urandom");
+    let init = Message {
+        src: "sim".to_string(),
+        body: json!({"node_id": node["name"], "node_ids": ids, "role": node["role"], "roles": roles,
+                     "sim": {"first_msg_id": 0, "seed": u64::from_le_bytes(seed)}}),
+        now_ms: 0,
+        wall_ms: wall_ms(),
+    };
+    let (sender, events) = mpsc::sync_channel(1); // a turn's two events never wait together
+    let servers = RealServers {
+        roles: node["roles"].take(),
+        started: Instant::now(),
+        sender,
+        events,
+        timers: BTreeMap::new(),
+        ready: false.into(),
+    };
+    (init, Some(servers))
+}
+
+fn of_each_node(members: &Value, field: &str) -> Vec<String> {
+    let members = members.as_array().into_iter().flatten();
+    members.map(|member| text(&member[field])).collect()
+}
+
+fn wall_ms() -> i64 {
+    let since_epoch = SystemTime::UNIX_EPOCH.elapsed();
+    since_epoch.unwrap_or_default().as_millis() as i64
 }
 
 fn write_message(src: &str, dest: &str, body: Value, timeout_ms: Option<u64>) {
