@@ -11,10 +11,12 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/memory_limit.h"
 #include "sim/child/node_programs.h"
 #include "sim/child/pending_timers.h"
 #include "sim/child/record_file.h"
 #include "sim/child/spawned.h"
+#include "sim/child/usage_clock.h"
 #include "sim/core/guard.h"
 
 namespace seedbed {
@@ -23,6 +25,12 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::chrono::nanoseconds kWeighEvery = 20ms;
+// A nap this early in a step may be the runtime's, before the program begins to spin.
+constexpr std::chrono::milliseconds kEarlyInStep = 100ms;
+// From the end of a program's stdout to its exit.
+constexpr std::chrono::milliseconds kTimeToExit = 1s;
+// Half of a pipe. A program that moves as much between two samples may be waiting for Seedbed.
+constexpr size_t kStreamingBytes = 32 << 10;
 constexpr size_t kErrorsKept = 16 << 10;
 constexpr size_t kMostKept = 32;
 
@@ -34,7 +42,10 @@ std::vector<std::unique_ptr<Child>>& kept_children() {
 }  // namespace
 
 Child::Child(ChildCommand command, const ChildLimits& limits)
-    : command_(std::move(command)), limits_(limits) {
+    : command_(std::move(command)),
+      limits_(limits),
+      clock_(std::make_unique<UsageClock>()),
+      memory_(std::make_unique<MemoryLimit>()) {
   const ChildDoor door;
   try {
     records_ = std::make_unique<RecordFile>();
@@ -56,8 +67,7 @@ Child::~Child() {
 
 void Child::tell(std::string_view line) {
   const ChildDoor door;
-  patience_ = patience_ == 0ms ? 4 * limits_.step : limits_.step;
-  deadline_ = RealClock::now() + patience_;
+  restart_clock(limits_.step * (++steps_ == 1 ? ChildLimits::kStartFactor : 1));
   printed_ = 0;
   (unwritten_ += line) += '\n';
   write_input();
@@ -68,7 +78,7 @@ std::string Child::next_line() {
   for (;;) {
     if (std::optional<std::string> line = take_line()) return *std::move(line);
     if (!output_open_) died();
-    if (RealClock::now() > deadline_) hung();
+    if (is_out_of_time()) hung();
     exchange(kWeighEvery);
   }
 }
@@ -76,19 +86,18 @@ std::string Child::next_line() {
 std::vector<std::string> Child::lines_until_idle() {
   const ChildDoor door;
   // One that has started, and then never sleeps, polls its input.
-  bool restless = patience_ > limits_.step;
-  deadline_ = RealClock::now() + limits_.step;
+  bool restless = steps_ == 1;
+  restart_clock(limits_.step);
   // Most print something soon, and to look before that is in vain.
   exchange(200us);
-  for (std::chrono::nanoseconds pause = 20us; RealClock::now() < deadline_;) {
+  for (std::chrono::nanoseconds pause = 20us; !is_out_of_time();) {
     if (!output_open_) died();
     if (exchange(pause)) continue;
     pause = std::min(pause * 5 / 4, kWeighEvery);
     if (!unwritten_.empty() || process_->has_unread_input()) continue;
     const Threads::State state = threads_->look();
     if (state == Threads::State::kAsleep && !exchange(0ns)) return take_lines();
-    // A nap early in the step may have been the runtime's, before the program began to spin.
-    restless |= state == Threads::State::kNapping && pause == kWeighEvery;
+    restless |= state == Threads::State::kNapping && clock_->used() >= kEarlyInStep;
   }
   if (restless) throw ChildNeverIdle("never comes to rest");
   hung();
@@ -112,7 +121,7 @@ std::string Child::run_to_end(std::string_view line) {
   std::optional<std::string> ending;
   while (!(ending = process_->how_it_ended())) {
     if (unwritten_.empty() && process_->input() >= 0) process_->close_input();
-    if (RealClock::now() > deadline_) hung();
+    if (is_out_of_time()) hung();
     exchange(output_open_ ? kWeighEvery : 200us);
   }
   while (exchange(0ns)) {
@@ -166,7 +175,9 @@ bool Child::exchange(std::chrono::nanoseconds most) {
 
 void Child::write_input() {
   const ssize_t written = write(process_->input(), unwritten_.data(), unwritten_.size());
-  if (written > 0) unwritten_.erase(0, static_cast<size_t>(written));
+  if (written <= 0) return;
+  unwritten_.erase(0, static_cast<size_t>(written));
+  moved_ += static_cast<size_t>(written);
 }
 
 // False at the end of the file.
@@ -177,6 +188,7 @@ bool Child::read_into(int descriptor, std::string* text) {
     if (size <= 0) return size != 0;
     text->append(buffer.data(), static_cast<size_t>(size));
     printed_ += static_cast<size_t>(size);
+    moved_ += static_cast<size_t>(size);
     if (size < std::ssize(buffer)) break;
   }
   return true;
@@ -186,15 +198,28 @@ void Child::enforce_limits() {
   if (std::max(printed_, output_.size() - taken_) > limits_.output_bytes) {
     throw ChildFailure(fmt::format("printed more than {} MiB at once", limits_.output_bytes >> 20));
   }
-  if (RealClock::now() < next_weighing_) return;
-  next_weighing_ = RealClock::now() + kWeighEvery;
-  if (threads_->resident_bytes() > limits_.memory_bytes) {
-    throw ChildFailure(fmt::format("took more than {} MiB of memory", limits_.memory_bytes >> 20));
-  }
+  if (!memory_->is_due()) return;
+  threads_->refresh();
+  memory_->check(threads_->processes(), limits_.memory_bytes);
+}
+
+void Child::restart_clock(std::chrono::milliseconds allowance) {
+  *clock_ = UsageClock();
+  allowance_ = allowance;
+}
+
+bool Child::is_out_of_time() {
+  if (!clock_->is_due()) return false;
+  Usage usage = usage_of_trees(threads_->processes());
+  if (std::exchange(moved_, 0) >= kStreamingBytes) usage.is_asleep = false;
+  clock_->add(usage);
+  if (clock_->used() > allowance_) return true;
+  check_real_time(*clock_, limits_.real_step * (steps_ == 1 ? ChildLimits::kStartFactor : 1));
+  return false;
 }
 
 void Child::died() {
-  for (const auto end = RealClock::now() + 1s; RealClock::now() < end; exchange(1ms)) {
+  for (restart_clock(kTimeToExit); !is_out_of_time(); exchange(1ms)) {
     if (const std::optional<std::string> ending = process_->how_it_ended())
       throw ChildFailure(*ending);
   }
@@ -202,10 +227,13 @@ void Child::died() {
 }
 
 void Child::hung() {
-  const bool waits = threads_->look() != Threads::State::kBusy;
-  throw ChildFailure(fmt::format("hung for {} ms of real time ({})", patience_.count(),
-                                 waits ? "it waits for something, or has not flushed its line"
-                                       : "it is busy: an endless loop?"));
+  if (clock_->slept() > clock_->computed()) {
+    throw ChildFailure(
+        fmt::format("hung for {} ms (it waits for something, or has not flushed its line)",
+                    allowance_.count()));
+  }
+  throw ChildFailure(fmt::format("hung for {} ms of processor time (it is busy: an endless loop?)",
+                                 allowance_.count()));
 }
 
 std::optional<std::string> Child::take_line() {

@@ -6,11 +6,14 @@
 //   child.lines_until_idle();                // if it must be watched
 //
 // Waiting for it takes real time and no virtual time. Each function goes through the guard's
-// ChildDoor. The limits catch mistakes; they are no sandbox.
+// ChildDoor. The limits catch mistakes; they are no sandbox. They do not depend on the machine's
+// load, except for ChildLimits::real_step.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -23,15 +26,22 @@
 
 namespace seedbed {
 
+class MemoryLimit;
 class RecordFile;
 class Spawned;
+class UsageClock;
 
 struct ChildLimits {
-  std::chrono::milliseconds step =
-      std::chrono::seconds(5);             // the first may take four times as long
-  size_t memory_bytes = size_t{1} << 30;   // resident, with all that it has started
+  // The first step may take so many times as long, by `step` and by `real_step`.
+  static constexpr int kStartFactor = 4;
+
+  // The processor time of all its processes, and the real time in which they all sleep.
+  std::chrono::milliseconds step = std::chrono::seconds(5);
+  size_t memory_bytes = size_t{1} << 30;   // resident in all its processes; shared pages count once
   size_t output_bytes = size_t{16} << 20;  // on stdout and stderr, in one step
-  std::chrono::milliseconds real_step = std::chrono::seconds(150);  // see ChildStarved
+  // See ChildStarved.
+  std::chrono::milliseconds real_step =
+      std::max<std::chrono::milliseconds>(30 * step, std::chrono::minutes(2));
 
   bool operator==(const ChildLimits&) const = default;
 };
@@ -98,6 +108,9 @@ class Child {
   void write_input();
   bool read_into(int descriptor, std::string* text);
   void enforce_limits();
+  void restart_clock(std::chrono::milliseconds allowance);
+  // True if the program has used its allowance. Throws ChildStarved.
+  bool is_out_of_time();
   [[noreturn]] void died();
   [[noreturn]] void hung();
   std::optional<std::string> take_line();
@@ -114,10 +127,12 @@ class Child {
   std::string errors_;
   bool output_open_ = true;
   bool errors_open_ = true;
-  size_t printed_ = 0;                    // in this step
-  std::chrono::milliseconds patience_{};  // with this step
-  RealClock::time_point deadline_;
-  RealClock::time_point next_weighing_;
+  size_t printed_ = 0;  // in this step
+  size_t moved_ = 0;    // bytes through all pipes since the last sample of clock_
+  uint64_t steps_ = 0;
+  std::unique_ptr<UsageClock> clock_;
+  std::chrono::milliseconds allowance_{};  // on clock_
+  std::unique_ptr<MemoryLimit> memory_;
   RealClock::time_point paced_until_;
 };
 

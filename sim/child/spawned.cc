@@ -118,6 +118,9 @@ Spawned::~Spawned() {
   kill(pid_, SIGKILL);  // if it has left its group
   while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
+  // After adopt_orphans(), the rest of its group are our children now.
+  while (waitpid(-pid_, nullptr, 0) > 0 || errno == EINTR) {
+  }
 }
 
 bool Spawned::is_ours() const { return getpid() == parent_; }

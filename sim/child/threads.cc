@@ -67,9 +67,13 @@ bool Threads::list_anew() {
   return changed;
 }
 
-size_t Threads::resident_bytes() {
+void Threads::refresh() {
   list_anew();
   note_who_ran();
+}
+
+size_t Threads::resident_bytes() {
+  refresh();
   size_t pages = 0;
   for (const pid_t process : processes_) {
     size_t mapped = 0;

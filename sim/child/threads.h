@@ -24,6 +24,9 @@ class Threads {
   explicit Threads(pid_t process) : processes_{process} {}
 
   State look();
+  // Looks for new processes, one generation in each call.
+  void refresh();
+  // The sum over the processes, in which shared memory counts several times.
   size_t resident_bytes();
   // The process and its descendants, as of the last look.
   const std::set<pid_t>& processes() const { return processes_; }

@@ -4,6 +4,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/record.h"
 #include "sim/guest/run_state.h"
 #include "sim/trace/diff.h"
@@ -32,9 +33,11 @@ std::string side_text(const DivergingSide& side) {
 
 std::string difference_when_run_again(Runner& runner, const Scenario& scenario,
                                       const RunResult& before) {
+  if (was_starved(before)) return {};
   const guest::CallLog calls_before = guest::take_last_log();
   const RunResult again = runner.run(scenario, before.seed, in_memory(kOtherMemory));
-  if (again.trace_hash == before.trace_hash) return {};
+  if (again.trace_hash == before.trace_hash || was_starved(again)) return {};
+  if (exceeded_a_limit(before) && exceeded_a_limit(again)) return {};
   const std::string calls = guest::first_difference(calls_before, guest::take_last_log());
   // Where they part shows in traces only, so both once more: neither in memory as it was found,
   // for that now holds what the second run left.

@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -43,15 +44,33 @@ class Stretch {
   Stop next_stop() {
     for (;;) {
       if (const Stop stop = tracee_.wait(); stop.kind != Stop::kStillRunning) return stop;
-      elapsed_ += period_;
-      check_memory(kernel_);
-      if (elapsed_ < next_look_ && elapsed_ < real_time_limit(kernel_)) continue;
-      // If the process was killed from outside, its leader reports only after the other threads.
-      for (const Thread* other : kernel_.threads_of(thread_.process)) {
-        if (other != &thread_ && is_interrupted_) Tracee::try_reap(other->tracee.id());
-      }
+      const bool has_run = count_processor_time();
+      if (sample_usage(kernel_) && !has_run) look_at_stalled_thread();
+      if (elapsed_ < next_look_ && elapsed_ < step_limit(kernel_)) continue;
       tracee_.interrupt();
       is_interrupted_ = true;
+    }
+  }
+
+  // Called at a tick. Returns false if the thread has not run since the last one. Most stretches
+  // see no tick, so the first one stands for a period.
+  bool count_processor_time() {
+    const Duration now = processor_time_of(thread_.process.host_id);
+    const Duration used = time_at_tick_ ? now - *time_at_tick_ : Duration(period_);
+    time_at_tick_ = now;
+    elapsed_ += std::max(used, Duration::zero());
+    return used > Duration::zero();
+  }
+
+  // As a rule the thread waits for a processor, which does not count.
+  void look_at_stalled_thread() {
+    const char state = state_of_thread(tracee_.id());
+    // It can sleep in a call that the filter lets pass.
+    if (state == 'S') elapsed_ += kernel_.burst_clock.period();
+    if (state != 'Z') return;
+    // If the process was killed from outside, its leader reports only after the other threads.
+    for (const Thread* other : kernel_.threads_of(thread_.process)) {
+      if (other != &thread_) Tracee::try_reap(other->tracee.id());
     }
   }
 
@@ -103,8 +122,10 @@ class Stretch {
   }
 
   bool look_at_loop() {
-    if (elapsed_ >= real_time_limit(kernel_))
+    if (elapsed_ >= step_limit(kernel_)) {
+      step_to_head_of_loop(tracee_);
       fail_as_hung(kernel_, thread_, "a loop without system calls");
+    }
     next_look_ = 2 * elapsed_;
     // Only another thread or a signal can end a spin.
     if (kernel_.threads.size() == 1 && kernel_.timers.empty()) return true;
@@ -114,6 +135,7 @@ class Stretch {
 
   bool search_for_spin(size_t max_steps) {
     const SpinProbe probe = probe_for_spin(tracee_, max_steps);
+    if (time_at_tick_) time_at_tick_ = processor_time_of(thread_.process.host_id);
     if (probe.stop) return handle(*probe.stop);
     if (probe.period == 0) return true;
     thread_.state = Thread::State::kParked;
@@ -129,8 +151,9 @@ class Stretch {
   Thread& thread_;
   Tracee& tracee_;
   microseconds period_;
-  microseconds elapsed_{};  // in ticks, so that time for which Seedbed is suspended does not count
-  microseconds next_look_ = kernel_.longest_spin_period > 0 ? 2 * period_ : kFirstSearch;
+  Duration elapsed_{};  // the thread's processor time, without that of the searches for a spin
+  std::optional<Duration> time_at_tick_;  // of its process
+  Duration next_look_ = kernel_.longest_spin_period > 0 ? period_ * 3 / 2 : kFirstSearch;
   bool is_interrupted_ = false;
   int signal_ = 0;  // to deliver at the next resumption
 };

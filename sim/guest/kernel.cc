@@ -127,6 +127,7 @@ void Kernel::log_call(Thread& thread, int64_t result) {
 void Kernel::end_process(Process& process, int status) {
   if (process.status) return;
   const std::vector<Thread*> own_threads = threads_of(process);
+  time_of_ended += processor_time_of(process.host_id);
   kill_on_host(process, own_threads);
   for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
   process.status = status;

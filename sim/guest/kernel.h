@@ -16,6 +16,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/child/memory_limit.h"
+#include "sim/child/usage_clock.h"
 #include "sim/core/time.h"
 #include "sim/guest/call_log.h"
 #include "sim/guest/command.h"
@@ -227,9 +229,11 @@ struct Kernel {
 
   // Since the program was last idle, or got input:
   uint64_t burst_steps = 0;
-  std::chrono::nanoseconds burst_real_time{};
+  UsageClock burst_clock;
   uint64_t printed_before_burst = 0;
-  std::chrono::nanoseconds next_memory_check{};
+
+  std::chrono::nanoseconds time_of_ended{};  // processor time of the processes that have ended
+  MemoryLimit memory_limit;
 
   pid_t supervisor;  // a fork of this process must leave the program alone
   CallLog::TextId logged_name = 0;

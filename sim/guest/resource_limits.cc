@@ -1,18 +1,44 @@
 #include "sim/guest/resource_limits.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
-#include <fstream>
+#include <set>
 
-#include "sim/guest/trace/matched_traps.h"
 #include "sim/guest/trace/places.h"
 
 namespace seedbed::guest {
+namespace {
 
-std::chrono::milliseconds real_time_limit(const Kernel& kernel) {
+// The supervisor's work for a step counts at this fixed rate. Its own processor time would include
+// its ticks, of which there are more while the program waits for a processor.
+constexpr std::chrono::microseconds kSupervisorTimePerStep{5};
+
+int start_factor(const Kernel& kernel) {
   const bool is_starting = kernel.first_process != 0 && kernel.output->bytes_written() == 0;
-  return kernel.options.limits.step * (is_starting ? 4 : 1);
+  return is_starting ? ChildLimits::kStartFactor : 1;
+}
+
+std::chrono::nanoseconds processor_time_of_program(const Kernel& kernel) {
+  std::chrono::nanoseconds sum = kernel.time_of_ended;
+  for (const auto& process : kernel.processes) {
+    if (!process->status) sum += processor_time_of(process->host_id);
+  }
+  return sum + static_cast<int64_t>(kernel.burst_steps) * kSupervisorTimePerStep;
+}
+
+void check_memory(Kernel& kernel) {
+  std::set<pid_t> processes;
+  for (const auto& process : kernel.processes) {
+    if (!process->status && process->address_space == process->id)
+      processes.insert(process->host_id);
+  }
+  kernel.memory_limit.check(processes, kernel.options.limits.memory_bytes);
+}
+
+}  // namespace
+
+std::chrono::milliseconds step_limit(const Kernel& kernel) {
+  return kernel.options.limits.step * start_factor(kernel);
 }
 
 std::string describe_thread(const Thread& thread) {
@@ -22,8 +48,8 @@ std::string describe_thread(const Thread& thread) {
 }
 
 void fail_as_hung(const Kernel& kernel, const Thread& thread, const char* how) {
-  throw ChildFailure(fmt::format("hung for {} ms of real time ({}: {})",
-                                 real_time_limit(kernel).count(), how, describe_thread(thread)));
+  throw ChildFailure(fmt::format("hung for {} ms of processor time ({}: {})",
+                                 step_limit(kernel).count(), how, describe_thread(thread)));
 }
 
 void check_output(const Kernel& kernel) {
@@ -36,22 +62,17 @@ void check_output(const Kernel& kernel) {
     throw ChildFailure(fmt::format("printed more than {} MiB at once", limit >> 20));
 }
 
-void check_memory(Kernel& kernel) {
-  constexpr std::chrono::milliseconds kPeriod{20};
-  const auto now = coarse_real_time();
-  if (now < kernel.next_memory_check) return;
-  kernel.next_memory_check = now + kPeriod;
-  size_t pages = 0;
-  for (const auto& process : kernel.processes) {
-    if (process->status || process->address_space != process->id) continue;
-    size_t mapped = 0;
-    size_t resident = 0;
-    std::ifstream(fmt::format("/proc/{}/statm", process->host_id)) >> mapped >> resident;
-    pages += resident;
-  }
-  const size_t limit = kernel.options.limits.memory_bytes;
-  if (pages * static_cast<size_t>(sysconf(_SC_PAGESIZE)) > limit)
-    throw ChildFailure(fmt::format("took more than {} MiB of memory", limit >> 20));
+bool sample_usage(Kernel& kernel) {
+  if (kernel.memory_limit.is_due()) check_memory(kernel);
+  if (!kernel.burst_clock.is_due()) return false;
+  kernel.burst_clock.add({.processor_time = processor_time_of_program(kernel)});
+  check_real_time(kernel.burst_clock, kernel.options.limits.real_step * start_factor(kernel));
+  return true;
+}
+
+void check_burst(const Kernel& kernel, const Thread& last) {
+  if (kernel.burst_clock.used() > step_limit(kernel) && last.state != Thread::State::kFinished)
+    fail_as_hung(kernel, last, "a loop that never waits");
 }
 
 }  // namespace seedbed::guest

@@ -1,6 +1,6 @@
 // Invariants:
 // 1. Every thread is stopped, except the one in run_until_call().
-// 2. No decision depends on real time, except that a limit ends the program.
+// 2. No decision depends on real time or processor time, except that a limit ends the program.
 #include "sim/guest/scheduler.h"
 
 #include <algorithm>
@@ -165,8 +165,6 @@ void end_busy_slice(Kernel& kernel) {
   if (last == nullptr || last->state == State::kFinished) return;
   ++last->yields;
   if (!last->futex) last->ticket = ++kernel.next_ticket;
-  if (kernel.burst_real_time > real_time_limit(kernel))
-    fail_as_hung(kernel, *last, "a loop that never waits");
 }
 
 // Chooses a thread, after sleeps that end by `horizon` if all threads wait.
@@ -182,7 +180,7 @@ Thread* choose_thread_until(Kernel& kernel, Duration horizon) {
 // Takes steps, the first with `thread`. Returns true if all threads wait.
 bool run_threads(Kernel& kernel, Thread* thread) {
   const Duration horizon = kernel.now() + kMaxRunAhead;
-  const auto begin = coarse_real_time();
+  kernel.burst_clock.resume();
   std::optional<Ticker> ticker;
   std::chrono::microseconds period{};
   for (; thread != nullptr; thread = choose_thread_until(kernel, horizon)) {
@@ -191,11 +189,10 @@ bool run_threads(Kernel& kernel, Thread* thread) {
     if (period != tick_period(kernel)) ticker.emplace(period = tick_period(kernel));
     take_step(kernel, *thread);
     check_output(kernel);
-    check_memory(kernel);
+    sample_usage(kernel);
+    check_burst(kernel, *thread);
     if (must_stop(kernel)) return false;
-    const auto real_time = coarse_real_time() - begin;
-    if (++kernel.burst_steps % kStepsPerSlice == 0 || real_time > real_time_limit(kernel)) {
-      kernel.burst_real_time += real_time;
+    if (++kernel.burst_steps % kStepsPerSlice == 0) {
       end_busy_slice(kernel);
       return false;
     }
@@ -207,7 +204,7 @@ bool run_threads(Kernel& kernel, Thread* thread) {
 
 void begin_burst(Kernel& kernel) {
   kernel.burst_steps = 0;
-  kernel.burst_real_time = {};
+  kernel.burst_clock = UsageClock();
   kernel.printed_before_burst = kernel.bytes_printed();
 }
 

@@ -14,7 +14,7 @@ namespace seedbed::guest {
 // and nothing if it has no timer. Throws ChildFailure.
 std::optional<Duration> run_slice(Kernel& kernel);
 
-// Starts a new period for the limits on real time and output.
+// Starts a new period for the limits on time and output.
 void begin_burst(Kernel& kernel);
 
 }  // namespace seedbed::guest

@@ -211,7 +211,7 @@ extern "C" __attribute__((noinline)) void count_up() { for (;;) n = n + 1; }
 int main() { count_up(); })");
   limits.step = std::chrono::milliseconds(50);
   EXPECT_TRUE(contains(output_of("./count"),
-                       "hung for 200 ms of real time (a loop without system calls: thread 100 "
+                       "hung for 200 ms of processor time (a loop without system calls: thread 100 "
                        "(count) at count_up (count+0x"));
   EXPECT_TRUE(contains(output_of("sh -c 'while :; do cd .; done'"), "a loop that never waits"));
 }

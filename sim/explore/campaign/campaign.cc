@@ -13,6 +13,7 @@
 #include <sys/fcntl.h>
 #include <sys/mman.h>
 #include <sys/poll.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,12 +25,14 @@
 #include <optional>
 #include <utility>
 
+#include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/explore/campaign/channel.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/campaign/reports.h"
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/child.h"
+#include "sim/explore/limit_endings.h"
 
 namespace seedbed {
 namespace {
@@ -38,6 +41,8 @@ using RealClock = std::chrono::steady_clock;
 
 // A hang takes many seconds. If nothing but hangs has been seen so often, nothing else will be.
 constexpr uint64_t kHopeless = 10;
+// A run may last so many times CampaignOptions::run_timeout in real time.
+constexpr int kRealTimeFactor = 30;
 
 // A worker, as its parent sees it.
 struct Worker {
@@ -46,9 +51,11 @@ struct Worker {
   int output = -1;  // what it prints
   std::optional<Inbox> inbox;
   std::optional<uint64_t> job;
-  explore::Report announcement;  // of `job`
-  RealClock::time_point begun;
-  std::optional<Ending> ended;  // hang or memory: the campaign has killed it for that
+  explore::Report announcement;         // of `job`
+  UsageClock clock;                     // of `job`
+  std::chrono::nanoseconds reported{};  // processor time of its finished jobs
+  std::chrono::nanoseconds sampled{};   // processor time of its life, at the last sample of `clock`
+  std::optional<Ending> ended;  // hang, memory or inconclusive: the campaign has killed it for that
   uint64_t memory = 0;          // bytes it held then
   bool unreadable = false;      // it has sent what is no report, and was killed for that
 };
@@ -86,11 +93,11 @@ class Campaign {
   void wait_for_reports();
   void take_reports(Worker& worker);
   void record(const explore::Report& report);
-  void record(RunRecord run);
+  void record(RunRecord run, bool is_starved);
   void spend(std::chrono::nanoseconds core_time);
   void keep_results();
   void bury(Worker& worker);
-  void record_death(const Worker& worker, int status);
+  void record_death(const Worker& worker, int status, const rusage& usage);
   void look_at_clocks();
   void look_at_memory();
   void look_at_the_user();
@@ -135,6 +142,19 @@ std::string last_line(int output) {
   text.resize(count < 0 ? 0 : static_cast<size_t>(count));
   while (!text.empty() && text.back() == '\n') text.pop_back();
   return text.substr(text.rfind('\n') + 1);
+}
+
+// A sample reads several files for each thread of the worker's programs.
+std::chrono::milliseconds sample_period(std::chrono::milliseconds run_timeout) {
+  return std::clamp(run_timeout / 50, UsageClock::kUsualPeriod, std::chrono::milliseconds(500));
+}
+
+// The processor time of the job that a worker died in. `usage` lacks the programs that were alive.
+std::chrono::nanoseconds time_of_last_job(const Worker& worker, const rusage& usage) {
+  const std::chrono::nanoseconds reaped =
+      std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+      std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+  return std::max({reaped, worker.sampled, worker.reported}) - worker.reported;
 }
 
 void Campaign::start(Worker& worker) {
@@ -195,11 +215,12 @@ void Campaign::take_reports(Worker& worker) {
       give_up();
     } else if (report.finished()) {
       worker.job.reset();
+      worker.reported += std::chrono::nanoseconds(report.core_ns());
       record(report);
     } else {
       worker.job = report.job();
       worker.announcement = std::move(report);
-      worker.begun = RealClock::now();
+      worker.clock = UsageClock(sample_period(options_.run_timeout));
     }
   }
   if (!open) bury(worker);
@@ -214,7 +235,7 @@ void Campaign::record(const explore::Report& report) {
   if (is_least && report.strategy() == static_cast<uint32_t>(Strategy::kUniform)) {
     least = {.ok = report.ok(), .seed = job.seed, .planned = report.planned()};
   }
-  spend(std::chrono::nanoseconds(report.job_ns()));
+  spend(std::chrono::nanoseconds(report.core_ns()));
   const bool broke = std::any_of(
       options_.until_broken.begin(), options_.until_broken.end(), [&](const std::string& check) {
         return std::count(report.broken().begin(), report.broken().end(), check) > 0;
@@ -224,7 +245,8 @@ void Campaign::record(const explore::Report& report) {
     result_.first_broken = std::min(result_.first_broken.value_or(UINT64_MAX), job.seed);
     shared_->stop.store(true);
   }
-  record(record_of(options_, report));
+  record(record_of(options_, report),
+         was_starved(static_cast<Verdict>(report.verdict()), report.reason()));
 }
 
 void Campaign::spend(std::chrono::nanoseconds core_time) {
@@ -235,7 +257,8 @@ void Campaign::spend(std::chrono::nanoseconds core_time) {
   shared_->stop.store(true);
 }
 
-void Campaign::record(RunRecord run) {
+// The store does not keep a run that the machine was too busy for, so the next hunt repeats it.
+void Campaign::record(RunRecord run, bool is_starved) {
   if (enough_) return;
   ledger_.add(run);
   if (result_.endings[Ending::kHang] == kHopeless && result_.runs == kHopeless) {
@@ -246,7 +269,7 @@ void Campaign::record(RunRecord run) {
   if (options_.until_bug && std::any_of(run.findings.begin(), run.findings.end(), tells_of_a_bug)) {
     shared_->stop.store(true);  // jobs are taken in order, as above
   }
-  if (options_.store != nullptr) options_.store->add(std::move(run));
+  if (options_.store != nullptr && !is_starved) options_.store->add(std::move(run));
   if (!found || !options_.fail_fast) return;
   enough_ = true;
   give_up();
@@ -275,10 +298,11 @@ void Campaign::keep_results() {
 
 void Campaign::bury(Worker& worker) {
   int status = 0;
-  while (waitpid(worker.pid, &status, 0) < 0 && errno == EINTR) {
+  rusage usage{};
+  while (wait4(worker.pid, &status, 0, &usage) < 0 && errno == EINTR) {
   }
   const bool in_a_run = worker.job.has_value();
-  if (in_a_run && !giving_up_) record_death(worker, status);
+  if (in_a_run && !giving_up_) record_death(worker, status, usage);
   const bool again = in_a_run || worker.unreadable;
   if (!again && !giving_up_ && !(WIFEXITED(status) && WEXITSTATUS(status) == 0)) {
     result_.failure = fmt::format("a worker died between two runs: {}", last_line(worker.output));
@@ -290,16 +314,22 @@ void Campaign::bury(Worker& worker) {
   if (again && !giving_up_ && !shared_->stop.load()) start(worker);
 }
 
-void Campaign::record_death(const Worker& worker, int status) {
+void Campaign::record_death(const Worker& worker, int status, const rusage& usage) {
   const bool stuck = WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU;  // TurnWatch
   const Ending ending = worker.ended.value_or(stuck ? Ending::kHang : Ending::kCrash);
   const std::string said = last_line(worker.output);
+  const bool is_starved = ending == ending_of(Verdict::kInconclusive);
+  const double seconds = std::chrono::duration<double>(options_.run_timeout).count();
   std::string message;
   if (stuck && !worker.ended) {
     message = said;
   } else if (ending == Ending::kHang) {
-    message = fmt::format("the run was still going after {} s",  // by the clock on the wall
-                          std::chrono::duration<double>(options_.run_timeout).count());
+    message = fmt::format("the run was still going after {} s", seconds);
+  } else if (is_starved) {
+    message = fmt::format(
+        "the run got too little processor time in {:g} s of real time (the machine is too busy; "
+        "raise --run-timeout)",
+        kRealTimeFactor * seconds);
   } else if (ending == Ending::kMemory) {
     message = fmt::format("the run held {} MiB of memory; {} are allowed", worker.memory >> 20,
                           options_.run_memory >> 20);
@@ -311,8 +341,11 @@ void Campaign::record_death(const Worker& worker, int status) {
   if (ending == Ending::kCrash && !said.empty()) {
     message += fmt::format("; its last line was: {}", said);
   }
-  spend(RealClock::now() - worker.begun);  // the worker cannot report its processor time
-  record(record_of_death(options_, worker.announcement, ending, message));
+  RunRecord run = record_of_death(options_, worker.announcement, ending, message);
+  run.core_time = time_of_last_job(worker, usage);
+  // Sleep counts too, or runs that hang asleep would never use up the budget.
+  spend(run.core_time + worker.clock.slept());
+  record(std::move(run), is_starved);
 }
 
 void Campaign::look_at_clocks() {
@@ -320,8 +353,15 @@ void Campaign::look_at_clocks() {
   result_.elapsed = now - begin_;
   if (options_.time && now - begin_ >= *options_.time) shared_->stop.store(true);
   for (Worker& worker : workers_) {
-    if (!worker.job || worker.ended || now - worker.begun < options_.run_timeout) continue;
-    end(worker, Ending::kHang);
+    if (!worker.job || worker.ended || !worker.clock.is_due()) continue;
+    const Usage usage = usage_of_trees({worker.pid});
+    worker.sampled = usage.processor_time;
+    worker.clock.add(usage);
+    if (worker.clock.used() >= options_.run_timeout) {
+      end(worker, Ending::kHang);
+    } else if (worker.clock.real() / kRealTimeFactor >= options_.run_timeout) {
+      end(worker, ending_of(Verdict::kInconclusive));
+    }
   }
 }
 
@@ -413,9 +453,7 @@ ScenarioTotals CampaignResult::totals() const {
 double CampaignResult::runs_per_core_second() const {
   const ScenarioTotals all = totals();
   const double seconds = std::chrono::duration<double>(all.core_time).count();
-  const uint64_t timed = all.runs() - all.endings[Ending::kCrash] - all.endings[Ending::kHang] -
-                         all.endings[Ending::kMemory];
-  const uint64_t summed = timed - std::min(timed, all.runs_not_summed);
+  const uint64_t summed = all.runs() - std::min(all.runs(), all.runs_not_summed);
   return seconds == 0 ? 0 : static_cast<double>(summed) / seconds;
 }
 

@@ -38,7 +38,8 @@ struct CampaignOptions {
   uint32_t workers = 1;
   // No run begins later than that.
   std::optional<std::chrono::milliseconds> time;
-  // A run that takes longer, by the clock on the wall, hangs.
+  // A run hangs if it uses more processor time, with its programs; real time counts while they all
+  // sleep. After 30 times as much real time, a run that is within this limit is inconclusive.
   std::chrono::milliseconds run_timeout = std::chrono::seconds(60);
   // A worker whose resident memory grows beyond that is ended, which is a finding. Bytes.
   uint64_t run_memory = uint64_t{2} << 30;
@@ -119,8 +120,8 @@ struct CampaignResult {
   // How the checks ended in `runs`, by scenario.
   std::vector<CheckCounts> checks;
   bool came_to_its_end = false;  // false: `missing` and `lost` were not judged
-  // Processor time of the workers, with planning and confirming; up to the report of
-  // `first_broken`, if there is one.
+  // Processor time of the workers and their programs, with planning and confirming; up to the
+  // report of `first_broken`, if there is one.
   std::chrono::nanoseconds core_time_spent{};
 
   // Over all scenarios.

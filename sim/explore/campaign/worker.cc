@@ -1,11 +1,11 @@
 #include "sim/explore/campaign/worker.h"
 
 #include <sys/fcntl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <ctime>
+#include <algorithm>
+#include <chrono>
 #include <exception>
 #include <memory>
 #include <optional>
@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/process_tree.h"
 #include "sim/explore/campaign/channel.h"
 #include "sim/explore/campaign/check_counts.h"
 #include "sim/explore/campaign/extremes_watch.h"
@@ -21,6 +22,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/explore/last_words.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/run/defaults.h"
 #include "sim/run/run.h"
@@ -28,26 +30,6 @@
 
 namespace seedbed {
 namespace {
-
-uint64_t core_time_ns() {
-  timespec time{};
-  clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
-  return static_cast<uint64_t>(time.tv_sec) * 1'000'000'000 + static_cast<uint64_t>(time.tv_nsec);
-}
-
-// Processor time of this process and of the programs that its runs have started and ended. The
-// clock above advances only at timer ticks while a TurnWatch is armed: too coarse for one job.
-uint64_t time_with_children_ns() {
-  int64_t us = 0;
-  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
-    rusage usage{};
-    getrusage(who, &usage);
-    for (const timeval& time : {usage.ru_utime, usage.ru_stime}) {
-      us += time.tv_sec * 1'000'000 + time.tv_usec;
-    }
-  }
-  return static_cast<uint64_t>(us) * 1000;
-}
 
 // What the code under test has printed is of interest only if it dies of the current run.
 void forget_output() {
@@ -117,9 +99,10 @@ class Jobs {
     } else {
       run_seed(job, report);
     }
-    const uint64_t now = time_with_children_ns();
-    report.set_job_ns(now - std::exchange(last_finished_ns_, now));
-    if (guided) report.set_core_ns(report.job_ns());
+    reap_orphans();
+    const std::chrono::nanoseconds total = std::max(own_tree_processor_time(), reported_time_);
+    report.set_core_ns(static_cast<uint64_t>((total - reported_time_).count()));
+    reported_time_ = total;
     return send(pipe_, report);
   }
 
@@ -143,10 +126,8 @@ class Jobs {
 
   void run_seed(const Job& job, explore::Report& report) {
     const Scenario& scenario = scenario_of(job);
-    const uint64_t begin = core_time_ns();
     const RunResult result = options_.extremes ? run_watched(runner_, scenario, job.seed, report)
                                                : runner_.run(scenario, job.seed);
-    report.set_core_ns(core_time_ns() - begin);
     judge_seed(job, scenario, result, report);
   }
 
@@ -158,9 +139,10 @@ class Jobs {
       return;
     }
     report_coverage(tried.result, report);
-    report.set_explored(!tried.finding);
-    if (!tried.finding) return;
+    report.set_explored(!tried.finding && !was_starved(tried.result));
+    if (report.explored()) return;
     report_verdict(tried.result, report);
+    if (!tried.finding) return;
     report.set_check_summary(summarise_checks(tried.result, /*run_twice=*/false));
     tried.finding->revision = options_.revision;
     report.set_reproducer(to_text(*tried.finding));
@@ -195,7 +177,7 @@ class Jobs {
   Runner runner_;
   std::vector<std::unique_ptr<Explorer>> explorers_;  // by scenario; made at its first trial
   std::optional<Scenario> resolved_;
-  uint64_t last_finished_ns_ = time_with_children_ns();
+  std::chrono::nanoseconds reported_time_{};  // the sum of core_ns in all reports
 };
 
 bool was_run_before(const CampaignOptions& options, const Job& job) {
@@ -238,6 +220,7 @@ uint64_t job_count(const CampaignOptions& options) {
 
 void work(const CampaignOptions& options, SharedState& shared, int pipe) {
   volunteer();
+  adopt_orphans();
   leave_last_words();
   const TurnWatch watch;
   try {
@@ -247,6 +230,7 @@ void work(const CampaignOptions& options, SharedState& shared, int pipe) {
     report.set_failure(exception.what());
     send(pipe, report);
   }
+  end_own_descendants();
   _exit(0);
 }
 

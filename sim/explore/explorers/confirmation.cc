@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/explore/expectation.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/phases.h"
 
@@ -100,6 +101,10 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   }
   if (tried.result.verdict == Verdict::kLiveness) allow_for_backlog(found.scenario);
   const RunResult whole = replay(runner_, found, {.log_choices = true});
+  if (was_starved(whole)) {
+    tried.result = whole;
+    return;
+  }
   if (!is_finding(scenario, whole)) {
     for (const CheckResult& check : tried.result.checks) {
       if (check.status == CheckStatus::kViolation) ++false_alarms_[check.name];

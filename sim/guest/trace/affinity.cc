@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "sim/guest/trace/matched_traps.h"
+#include "sim/child/usage_clock.h"
 
 namespace seedbed::guest {
 namespace {

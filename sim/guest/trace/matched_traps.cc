@@ -1,7 +1,6 @@
 #include "sim/guest/trace/matched_traps.h"
 
 #include <csignal>
-#include <ctime>
 
 #include "sim/core/guard.h"
 #include "sim/core/sanitizers.h"
@@ -45,12 +44,6 @@ void lift_traps() {
   arch::trap_cpuid(false);
   trap_state.is_matched = 0;
   sigaction(SIGSEGV, &trap_state.previous_action, nullptr);
-}
-
-std::chrono::nanoseconds coarse_real_time() {
-  timespec now{};
-  clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
-  return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
 }
 
 }  // namespace seedbed::guest

@@ -6,16 +6,11 @@
 // SIGSEGV lifts the traps.
 #pragma once
 
-#include <chrono>
-
 namespace seedbed::guest {
 
 // Both are cheap if there is nothing to change. A child process inherits the traps, so they must be
 // lifted before any program starts that is not supervised.
 void match_traps();
 void lift_traps();
-
-// The host's monotonic clock, to a few milliseconds. Unlike the precise one it needs no rdtsc.
-std::chrono::nanoseconds coarse_real_time();
 
 }  // namespace seedbed::guest

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "sim/core/hash.h"
@@ -13,6 +14,7 @@ namespace {
 constexpr size_t kStackBytesCompared = 512;
 constexpr size_t kMinRounds = 3;
 constexpr size_t kMinSteps = 24;
+constexpr size_t kStepsToSurveyLoop = 4000;
 
 // The states of a thread, one for each instruction, with the shortest period of the sequence.
 class StateSequence {
@@ -80,6 +82,21 @@ SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps) {
     if (const auto stop = step_once(tracee)) return {.stop = stop};
   }
   return {.period = period};
+}
+
+void step_to_head_of_loop(Tracee& tracee) {
+  // The stack grows downwards, so the least place is in the outermost function.
+  const auto place = [&] {
+    return std::pair(~tracee.registers().stack_pointer(), tracee.registers().instruction_pointer());
+  };
+  auto head = place();
+  for (size_t step = 0; step < kStepsToSurveyLoop; ++step) {
+    if (step_once(tracee)) return;
+    head = std::min(head, place());
+  }
+  for (size_t step = 0; step < kStepsToSurveyLoop && place() != head; ++step) {
+    if (step_once(tracee)) return;
+  }
 }
 
 }  // namespace seedbed::guest

@@ -21,4 +21,9 @@ struct SpinProbe {
 // Steps a stopped thread through about `max_steps` instructions, in search of a cycle.
 SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps);
 
+// Steps a stopped thread, which is in an endless loop, to the lowest address that the loop reaches
+// in its outermost function. That place does not depend on where the thread was stopped, unless a
+// round of the loop has thousands of instructions.
+void step_to_head_of_loop(Tracee& tracee);
+
 }  // namespace seedbed::guest

@@ -13,13 +13,14 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/usage_clock.h"
 #include "sim/guest/trace/affinity.h"
-#include "sim/guest/trace/matched_traps.h"
 
 namespace seedbed::guest {
 namespace {
 
-// No call that the supervisor hands to the kernel waits for anything but the disk.
+// No call that the supervisor hands to the kernel waits for anything but the disk or a processor,
+// and neither counts.
 constexpr std::chrono::seconds kMaxTimeInKernel{20};
 
 // The kernel's internal results ERESTARTSYS to ERESTART_RESTARTBLOCK.
@@ -74,12 +75,12 @@ Stop Tracee::wait() {
 }
 
 Stop Tracee::wait_for_stop() {
-  const auto begin = coarse_real_time();
-  for (;;) {
+  for (UsageClock clock;;) {
     if (const Stop stop = wait(); stop.kind != Stop::kStillRunning) return stop;
-    if (coarse_real_time() - begin > kMaxTimeInKernel) {
-      throw ChildFailure(fmt::format("hung for {} s of real time in a system call of the host",
-                                     kMaxTimeInKernel.count()));
+    if (clock.is_due()) clock.add({.is_asleep = state_of_thread(id_) == 'S'});
+    if (clock.used() > kMaxTimeInKernel) {
+      throw ChildFailure(
+          fmt::format("hung for {} s in a system call of the host", kMaxTimeInKernel.count()));
     }
   }
 }

@@ -160,7 +160,8 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
           "--steps", options.effort.steps,
           "Give up after so many steps of a search\n[a second's, or some for each operation]")
       ->type_name("N");
-  verb.add_option("--time", arguments->time, "Search for so long if it must be, as in 30s")
+  verb.add_option("--time", arguments->time,
+                  "Processor time for the search, if it needs it, as in 30s")
       ->type_name("DURATION");
   verb.add_option("--certificate", options.certificate, "Write a proof of the verdict there")
       ->type_name("FILE");

@@ -1,4 +1,4 @@
-// How much work a judgement may take: so many steps, or as many as fit into a time.
+// How much work a judgement may take: so many steps, or as many as fit into a processor time.
 //
 //   const auto opinion = within(effort, 4'000'000, terminal,
 //                               [&](uint64_t steps) { return judge(history, steps); },
@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
+#include <ctime>
 #include <optional>
 
 #include "tools/cli/common/terminal.h"
@@ -25,10 +26,16 @@ struct Effort {
   std::optional<std::chrono::milliseconds> time;
 };
 
+// The processor time of this process, on which the machine's load has no effect.
+struct ProcessorClock {
+  using duration = std::chrono::duration<int64_t, std::ratio<1, CLOCKS_PER_SEC>>;
+  static duration now() { return duration(std::clock()); }
+};
+
 template <class Judge, class Undecided>
 auto within(const Effort& effort, uint64_t usual, const Terminal& terminal, Judge judge,
             Undecided undecided) {
-  using Clock = std::chrono::steady_clock;
+  using Clock = ProcessorClock;
   uint64_t steps = effort.steps.value_or(usual);
   const auto begin = Clock::now();
   while (true) {

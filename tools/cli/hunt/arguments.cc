@@ -71,7 +71,8 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
                   "Run that many seeds in a thousand twice and compare [10]")
       ->type_name("PERMILLE");
   verb.add_option("--run-timeout", arguments.run_timeout,
-                  "A run that takes longer hangs, which is a finding [60s]")
+                  "A run that computes or sleeps for longer hangs, which is a\n"
+                  "finding; waiting for a processor does not count [60s]")
       ->type_name("D");
   verb.add_option("--run-memory", arguments.run_memory,
                   "A run that holds more is ended, which is a finding [2g]")

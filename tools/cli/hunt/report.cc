@@ -492,8 +492,10 @@ std::string hunt_text(const Hunt& hunt, const Context& context) {
                                      count_text(result.nondeterministic)));
   const std::string wall =
       duration_text(std::chrono::duration_cast<std::chrono::seconds>(result.elapsed));
-  page.item("speed", fmt::format("{} events, {:.0f} runs per core-second{}",
-                                 count_text(result.totals().events), result.runs_per_core_second(),
+  const double speed = result.runs_per_core_second();
+  const int decimals = speed < 1 ? 2 : speed < 10 ? 1 : 0;
+  page.item("speed", fmt::format("{} events, {:.{}f} runs per core-second{}",
+                                 count_text(result.totals().events), speed, decimals,
                                  hunt.merged.is_null() ? ", " + wall : ""));
   add_estimate(page, hunt);
   for (const std::string& file : hunt.files) page.verbatim("written", file);

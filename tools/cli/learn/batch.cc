@@ -113,7 +113,7 @@ std::string repeatable(std::string text, const fs::path& scratch) {
       text.erase(at, path.size());
   }
   static const std::regex kHang(
-      R"(hung for \d{1,12} ms of real time \(([a-z ]{1,40}): [^ ].{0,300}?\)( on |$))");
+      R"(hung for \d{1,12} ms of processor time \(([a-z ]{1,40}): [^ ].{0,300}?\)( on |$))");
   return std::regex_replace(text, kHang, "hung ($1)$2");
 }
 

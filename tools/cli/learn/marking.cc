@@ -10,6 +10,7 @@
 #include "sim/child/command.h"
 #include "sim/core/hash.h"
 #include "sim/explore/last_words.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/guest/run_state.h"
 #include "sim/report/text.h"
@@ -30,14 +31,16 @@ constexpr uint64_t kSeedsRunTwice = 2;
 
 constexpr size_t kBuildMemoryBytes = size_t{4} << 30;
 constexpr size_t kBuildOutputKept = 16 << 10;
-// A step that had this share of its limit in processor time was not stopped by the machine's load.
-constexpr double kFairShare = 0.8;
-constexpr double kMaxStretch = 100;
-constexpr int kMaxRetries = 3;
 
 Mark passing_mark() {
   Mark mark;
   mark.set_passed(true);
+  return mark;
+}
+
+Mark grading_error(std::string message) {
+  Mark mark = failure("Grading", std::move(message));
+  mark.set_is_error(true);
   return mark;
 }
 
@@ -48,9 +51,7 @@ Mark mark_in_child(const std::function<Mark()>& work,
     try {
       return work().SerializeAsString();
     } catch (const std::runtime_error& error) {
-      Mark mark = failure("Grading", error.what());
-      mark.set_is_error(true);
-      return mark.SerializeAsString();
+      return grading_error(error.what()).SerializeAsString();
     }
   });
   if (!bytes) return if_late;
@@ -154,45 +155,19 @@ Mark describe_failure(const Scenario& scenario, const RunResult& result, const A
   return mark;
 }
 
-int64_t step_limit_ms(const Scenario& scenario) {
-  const google::protobuf::Message& options = *scenario.options;
-  return options.GetReflection()->GetInt32(
-      options, options.GetDescriptor()->FindFieldByName("step_limit_ms"));
-}
-
-bool ran_out_of_real_time(const RunResult& result) {
-  return result.reason.find("ms of real time") != std::string::npos &&
-         result.reason.find("it waits for something") == std::string::npos;
-}
-
-// The limit on a step is in real time. If a run meets it while other processes take the processor,
-// the run is repeated with a limit that is longer by as much.
-Mark run_seed(Runner& runner, Scenario scenario, uint64_t nth, const Attempt& attempt,
+Mark run_seed(Runner& runner, const Scenario& scenario, uint64_t nth, const Attempt& attempt,
               const MarkingOptions& options, const Context& context) {
-  const auto limit_ms = static_cast<double>(step_limit_ms(scenario));
-  double stretch = 1;
-  for (int retries = 0;; ++retries) {
-    const Stopwatch watch;
-    const RunResult result = runner.run(scenario, nth_seed(options, scenario.name, nth));
-    const bool passed = result.verdict == Verdict::kPass;
-    std::string difference;
-    if (result.run_end != RunEnd::kStopped && (!passed || nth <= kSeedsRunTwice))
-      difference = difference_when_run_again(runner, scenario, result);
-    if (passed && difference.empty()) return passing_mark();
-    const double share = watch.processor_share();
-    const bool met_limit = ran_out_of_real_time(result) ||
-                           (!difference.empty() && watch.real_time_ms() >= limit_ms * stretch);
-    if (met_limit && share * stretch < kFairShare && retries < kMaxRetries) {
-      stretch = 1 / std::max(share, 1 / kMaxStretch);
-      set_field(scenario,
-                fmt::format("options.step_limit_ms={:.0f}", std::min(limit_ms * stretch, 1e8)));
-      continue;
-    }
-    if (difference.empty()) return describe_failure(scenario, result, attempt, options, context);
-    Mark mark = failure(kRepeats, difference.substr(0, difference.find('\n')));
-    mark.set_seed(result.seed);
-    return mark;
-  }
+  const RunResult result = runner.run(scenario, nth_seed(options, scenario.name, nth));
+  if (was_starved(result)) return grading_error(result.reason);
+  const bool passed = result.verdict == Verdict::kPass;
+  std::string difference;
+  if (result.run_end != RunEnd::kStopped && (!passed || nth <= kSeedsRunTwice))
+    difference = difference_when_run_again(runner, scenario, result);
+  if (difference.empty())
+    return passed ? passing_mark() : describe_failure(scenario, result, attempt, options, context);
+  Mark mark = failure(kRepeats, difference.substr(0, difference.find('\n')));
+  mark.set_seed(result.seed);
+  return mark;
 }
 
 Mark mark_scenario(const Course& course, const Attempt& attempt, const Part& part,
@@ -263,6 +238,8 @@ void mark_attempt(const Course& course, const Attempt& attempt, const MarkingOpt
 
 void require_working_exercise(const Mark& mark) {
   if (!mark.is_error() || mark.check() == kBuilds) return;
+  if (was_starved(Verdict::kInconclusive, mark.message()))
+    throw ConfigError(fmt::format("the part {} was not graded: {}", mark.part(), mark.message()));
   throw ConfigError(fmt::format("the exercise has failed in the part {}, so tell its author: {}",
                                 mark.part(), mark.message()));
 }

@@ -43,19 +43,4 @@ class Worker {
   std::string result_;
 };
 
-// Measures this process and its descendants from its construction. It counts orphans only within
-// a Worker, which adopts them.
-class Stopwatch {
- public:
-  Stopwatch();
-
-  double real_time_ms() const;
-  // Processor time divided by real time.
-  double processor_share() const;
-
- private:
-  std::chrono::milliseconds real_time_;
-  std::chrono::milliseconds processor_time_;
-};
-
 }  // namespace seedbed::learn
