@@ -64,7 +64,8 @@ TEST(ExitCode, IsSixForNondeterminism) {
 TEST(ExitCode, IsOneThirtyAfterAnInterrupt) {
   const Shell shell;
   const Ran ran = shell.run(
-      "timeout --preserve-status -s INT 1 seedbed hunt kv/calm --time 1h --workers 2 --json");
+      "signal_when INT 'has_rows s seeds' seedbed hunt kv/calm --time 1h --workers 2 --store s "
+      "--json");
   EXPECT_EQ(ran.code, 130) << ran.err;
   const auto json = ran.json();
   EXPECT_TRUE(json["interrupted"]);

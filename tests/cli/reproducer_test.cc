@@ -53,8 +53,8 @@ TEST(Shrink, LeavesLittleAndKeepsWhatItBreaks) {
 TEST(Shrink, IsInterruptedWithTheBestSoFarOnDisk) {
   const Shell shell;
   shell.run(kProgram + " run " + kPlanted + " --seed 14 --record a.repro");
-  const Ran ended = shell.run("timeout --preserve-status -s INT 0.3 " + kProgram +
-                              " shrink a.repro --out b.repro");
+  const Ran ended =
+      shell.run("signal_when INT 'test -e b.repro' " + kProgram + " shrink a.repro --out b.repro");
   EXPECT_TRUE(ended.code == 130 || ended.code == 0) << ended.code;
   EXPECT_EQ(shell.run(kProgram + " replay b.repro").code, 1);
 }

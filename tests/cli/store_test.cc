@@ -93,11 +93,10 @@ TEST(HuntStore, NothingIsLostWhenItIsKilled) {
   const Shell shell;
   const std::string line = std::string(kHunt) + "--seeds 4000 ";
   uint64_t before = 0;
-  // A busy machine may come to nothing in so little time; then it gets more.
+  // A slow build may come to nothing with so little processor time; then it gets more.
   for (int moment = 1; moment <= 20 || (before == 0 && moment <= 30); ++moment) {
     const int ms = 100 + moment * 137 % 700 + (moment > 20 ? moment * 100 : 0);
-    shell.run("timeout -s KILL " + std::to_string(ms / 1000) + "." +
-              std::to_string(1000 + ms % 1000).substr(1) + " " + line + "--store s");
+    shell.run("signal_when KILL 'has_computed " + std::to_string(ms) + "' " + line + "--store s");
     const std::string path = shell.path("s");
     if (!std::filesystem::exists(path)) continue;
     ASSERT_TRUE(is_sound(path)) << "after " << ms << " ms";
@@ -170,8 +169,8 @@ TEST(HuntStore, AReadOnlyStoreIsRefused) {
 TEST(HuntStore, AnInterruptKeepsEverything) {
   const Shell shell;
   const Ran ran = shell.run(
-      "timeout --preserve-status -s INT 2.5 seedbed hunt kv/faults --mutant kv.forgetful --time 1h "
-      "--store s --json");
+      "signal_when INT 'has_rows s findings' seedbed hunt kv/faults --mutant kv.forgetful "
+      "--time 1h --store s --json");
   EXPECT_EQ(ran.code, 130);
   const auto json = ran.json();
   EXPECT_GT(json["failures"].size(), 0u);
@@ -179,7 +178,7 @@ TEST(HuntStore, AnInterruptKeepsEverything) {
   EXPECT_EQ(json["cumulative"]["runs"], json["runs"]);
   // A signal that comes twice at once is one: timeout(1) does that.
   const Ran twice = shell.run(
-      "seedbed hunt kv/calm --time 1h --json & sleep 0.5; kill -INT $!; kill -INT $!; wait $!");
+      "signal_when 'INT INT' 'has_rows t seeds' seedbed hunt kv/calm --time 1h --store t --json");
   EXPECT_EQ(twice.code, 130);
   EXPECT_TRUE(twice.json()["interrupted"]);
 }
@@ -187,7 +186,7 @@ TEST(HuntStore, AnInterruptKeepsEverything) {
 TEST(HuntStore, NamesTheSeedThatADeadHuntWasRunning) {
   const Shell shell;
   const std::string line = "seedbed hunt kv/calm --mutant kv.spin --store s ";
-  shell.run("timeout -s KILL 1.5 " + line + "--seeds 7..7 --workers 1");
+  shell.run("signal_when KILL 'has_rows s running' " + line + "--seeds 7..7 --workers 1");
   const auto json = shell.run(line + "--seeds 1..1 --run-timeout 200ms --json").json();
   ASSERT_EQ(json["unfinished"].size(), 1u);
   EXPECT_EQ(json["unfinished"][0]["seed"], 7);

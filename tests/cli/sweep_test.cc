@@ -139,7 +139,7 @@ TEST(CompareSweep, FindsAMisspeltFunctionWithoutRunningTheSweep) {
 TEST(CompareSweep, AnInterruptKeepsWhatWasMeasured) {
   const Shell shell;
   const Ran ran = shell.run(
-      "timeout --preserve-status -s INT 2 seedbed compare kv/calm --seeds 1000000000 "
+      "signal_when INT 'has_computed 1000' seedbed compare kv/calm --seeds 1000000000 "
       "--sweep clients=1,2 --plot a.svg --json");
   EXPECT_EQ(ran.code, 130);
   ASSERT_EQ(ran.json().size(), 1u);

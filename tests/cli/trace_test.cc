@@ -74,7 +74,7 @@ TEST(Replay, NamesTheFirstEventThatDiffers) {
 TEST(Trace, NothingIsLeftOfARunThatWasEnded) {
   const Shell shell;
   const Ran ran = shell.run(
-      "timeout --preserve-status -s INT 1 seedbed run kv/calm --mutant kv.spin --trace a.trace");
+      "signal_when INT 'has_computed 500' seedbed run kv/calm --mutant kv.spin --trace a.trace");
   EXPECT_EQ(ran.code, 130);
   EXPECT_NE(ran.err.find("the same run again: "), std::string::npos) << ran.err;
   EXPECT_NE(ran.err.find("run kv/calm --mutant kv.spin --seed "), std::string::npos) << ran.err;

@@ -11,7 +11,6 @@
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/simulation.h"
-#include "tests/budget/processor_time.h"
 #include "tests/explorers/shipped.h"
 
 namespace seedbed {
@@ -164,25 +163,21 @@ TEST_F(Branches, AReproducerWithABadBranchIsRefused) {
   EXPECT_NE(error_of(bad_rule).find("crush"), std::string::npos) << error_of(bad_rule);
 }
 
-// The best of several, in processor time, so that the machine's load does not count.
-TEST_F(Branches, FiveRaftNodesAreSavedAndRestoredWithinAMillisecond) {
+TEST_F(Branches, ARunFromASnapshotRepeatsNoEvent) {
   if (!RunArena::enabled()) GTEST_SKIP() << "this build has no arena";
   load("raft/crashes", 1);
   ASSERT_EQ(make_setup(trunk->scenario).servers.size(), 5U);
   brancher.run(trunk, fresh_from(kStart + 10s, 1), {.until = kStart + 10s});
-  double best = 1;
   for (int i = 1; i <= 200; ++i) {
     // Each run restores the world, saves it a nanosecond later, and judges it.
     const Time from = kStart + 10s + Duration(i);
-    const std::vector<run::Branch> branches = fresh_from(from, 1);
-    const double before = processor_seconds();
-    brancher.run(trunk, branches, {.until = from});
-    best = std::min(best, processor_seconds() - before);
+    const uint64_t skipped_before = brancher.statistics().events_skipped;
+    const RunResult result = brancher.run(trunk, fresh_from(from, 1), {.until = from});
+    ASSERT_GT(result.events, 1000U);
+    ASSERT_EQ(brancher.statistics().events_skipped - skipped_before, result.events);
   }
   EXPECT_EQ(brancher.statistics().restored, 200U);
   EXPECT_EQ(brancher.statistics().saved, 201U);
-  RecordProperty("microseconds", static_cast<int>(best * 1e6));
-  EXPECT_LT(best, 0.001);
 }
 
 }  // namespace

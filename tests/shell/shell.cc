@@ -27,6 +27,7 @@ Shell::Shell() {
   fs::create_directory(folder_ / "bin");
   fs::create_symlink(program("cli_program"), folder_ / "bin" / "seedbed");
   fs::create_symlink(program("mistakes_program"), folder_ / "bin" / "mistakes");
+  fs::create_symlink(repository() + "/tests/shell/signal_when", folder_ / "bin" / "signal_when");
   // The python3 of a version manager is a shell script that starts a dozen processes for each node.
   if (fs::exists("/usr/bin/python3"))
     fs::create_symlink("/usr/bin/python3", folder_ / "bin" / "python3");

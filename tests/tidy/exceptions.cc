@@ -26,6 +26,7 @@ const std::vector<Exception>& exceptions() {
       {"tests/golden/report/", "columns", "commands are never broken"},
       {"tests/released/", "depth", "is kept as users wrote it"},
       {"tests/released/", "rooted-include", "is kept as users wrote it"},
+      {"tests/tidy/rules_test.cc", "timed-signal", "shows the rule what it forbids"},
       {"tests/tidy/rules_test.cc", "todo", "shows the rule what it forbids"},
       {"tests/tidy/rules_test.cc", "machine-path", "shows the rule what it forbids"},
       {"tests/tidy/word_rules.cc", "todo", "is the rule"},

@@ -145,6 +145,14 @@ TEST(ProtoMaps, AreFound) {
   EXPECT_EQ(check_proto_maps({"a.proto", "  // no map<> here\n  bitmap x = 1;\n"}).size(), 0u);
 }
 
+TEST(TimedSignals, AreFoundInTests) {
+  for (const char* line : {"timeout --preserve-status -s INT 0.3 a", "a & sleep 1; kill -INT $!"}) {
+    EXPECT_EQ(check_timed_signals({"tests/a.cc", line}).size(), 1u) << line;
+    EXPECT_EQ(check_timed_signals({"docs/a.md", line}).size(), 0u) << line;
+  }
+  EXPECT_EQ(check_timed_signals({"tests/a.cc", "until a; do sleep 1; done; kill $!"}).size(), 0u);
+}
+
 TEST(Todos, MustNameATestOrADecision) {
   EXPECT_EQ(check_todos({"a.cc", "// TODO: later\n"}).size(), 1u);
   EXPECT_EQ(check_todos({"a.cc", "// FIXME(somebody)\n"}).size(), 1u);

@@ -106,6 +106,23 @@ Findings check_todos(const SourceFile& file) {
   return findings;
 }
 
+Findings check_timed_signals(const SourceFile& file) {
+  if (!file.path.starts_with("tests/")) return {};
+  static const std::regex kTimed(
+      R"(\btimeout (--\S+ )*-s \w+ [\d"]|\bsleep [\d.]+; kill -\w+ \$!)");
+  Findings findings;
+  int number = 0;
+  for (const std::string_view line : lines(file.text)) {
+    ++number;
+    if (line.find("timeout") == line.npos && line.find("sleep") == line.npos) continue;
+    if (std::regex_search(line.begin(), line.end(), kTimed)) {
+      findings.push_back({file.path, number, "timed-signal",
+                          "wait for a file, a line or work: tests/shell/signal_when"});
+    }
+  }
+  return findings;
+}
+
 Findings check_machine_paths(const SourceFile& file) {
   static const std::vector<std::string> kPaths = {"/work/", "/home/", "/root/"};
   Findings findings;

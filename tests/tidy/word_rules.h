@@ -25,6 +25,9 @@ Findings check_proto_maps(const SourceFile& file);
 // TODO and FIXME name the test or the decision that settles them: TODO(Suite.Test), TODO(0007).
 Findings check_todos(const SourceFile& file);
 
+// No test signals a program after a fixed delay, which a busy machine makes too short.
+Findings check_timed_signals(const SourceFile& file);
+
 // No absolute path of one machine, in any text.
 Findings check_machine_paths(const SourceFile& file);
 

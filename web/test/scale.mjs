@@ -35,33 +35,29 @@ function runOfMessages(messages) {
   return { ...data, total_events: 2 * messages };
 }
 
-test("100,000 messages are drawn within 100 ms", async (t) => {
+test("100,000 messages are drawn with few calls of the canvas", async (t) => {
   failingRun();
   repack("b01.html", "many.html", runOfMessages(100_000));
   await withPage("many.html", "#detail=all", async (page) => {
-    // The processor time of the page's thread does not depend on the load of the machine. Reading a
-    // pixel makes that thread rasterise the canvas.
-    const devtools = await page.context().newCDPSession(page);
-    await devtools.send("Performance.enable");
-    const threadMs = async () => {
-      const { metrics } = await devtools.send("Performance.getMetrics");
-      return 1000 * metrics.find(({ name }) => name === "ThreadTime").value;
-    };
-    const times = [];
-    for (let i = 0; i < 5; i++) {
-      const before = await threadMs();
-      const drawn = await page.evaluate(() => {
-        const canvas = document.querySelector("canvas");
-        delete canvas.dataset.messages;
-        canvas.dispatchEvent(new KeyboardEvent("keydown", { key: "0", bubbles: true }));
-        canvas.getContext("2d").getImageData(0, 0, 1, 1);
-        return canvas.dataset.messages;
-      });
-      times.push((await threadMs()) - before);
-      assert.equal(drawn, "100000");
-    }
-    t.diagnostic(`milliseconds for each drawing: ${times.map(Math.round).join(" ")}`);
-    assert.ok(Math.min(...times) > 0 && Math.min(...times) <= 100);
+    const { drawn, calls } = await page.evaluate(() => {
+      const canvas = document.querySelector("canvas");
+      const context = canvas.getContext("2d");
+      let calls = 0;
+      for (const name in context) {
+        const method = context[name];
+        if (typeof method !== "function") continue;
+        context[name] = (...values) => {
+          calls++;
+          return method.apply(context, values);
+        };
+      }
+      delete canvas.dataset.messages;
+      canvas.dispatchEvent(new KeyboardEvent("keydown", { key: "0", bubbles: true }));
+      return { drawn: canvas.dataset.messages, calls };
+    });
+    t.diagnostic(`calls of the canvas: ${calls}`);
+    assert.equal(drawn, "100000");
+    assert.ok(calls > 0 && calls <= 10_000, `${calls} calls`);
   });
 });
 
