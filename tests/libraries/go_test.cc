@@ -52,7 +52,8 @@ TEST_F(GoTest, AKeptReproducerFailsInAnotherCheckoutUntilTheBugIsFixed) {
                     "go test -vet=off -c -o ../hunts &&" + binary),
          1, {"a kept reproducer still fails: Linearizable"});
   expect(shell_.run(test + "FIXED=1" + binary), 0, {"no longer shows its failure", "1..4"});
-  expect(shell_.run(test + "FIXED=1 CHANGED=1" + binary), 0, {"with another scenario"});
+  expect(shell_.run(test + "FIXED=1 CHANGED=1" + binary), 0, {"no longer shows its failure"});
+  expect(shell_.run(test + "CHANGED=1" + binary), 1, {"a kept reproducer still fails"});
   expect(shell_.run(test + repeat.str(1)), 1,
          {"seeds " + repeat.str(2) + ".." + repeat.str(2), "Linearizable"});
   expect(shell_.run(test + "for file in testdata/*/*/*; do echo 'script {' >$file; done;" + binary),
@@ -61,6 +62,33 @@ TEST_F(GoTest, AKeptReproducerFailsInAnotherCheckoutUntilTheBugIsFixed) {
 
 TEST_F(GoTest, ACheckerFunctionReportsItsFinding) {
   expect(hunt("TestCheckerFinds"), 1, {"only reads: c2 wrote x"});
+}
+
+TEST_F(GoTest, EachWayToFailAGoTestFailsItWithItsMessageInEachPlace) {
+  const auto hunt_in = [&](const std::string& place, const std::string& how) {
+    return hunt("TestFailure$/^" + place, "SEEDBED_SHRINK_TIME=1ms SEEDBED_SEED=1 HOW=" + how);
+  };
+  for (const char* place : {"turn", "parent", "goroutine", "checker", "unawaited", "start"}) {
+    expect(hunt_in(place, "Unchanged"), 0, {"--- PASS: TestFailure/" + std::string(place)});
+    for (const char* how : {"Error", "Errorf", "Fatal", "Fatalf", "Fail", "FailNow", "Skip"})
+      expect(hunt_in(place, how), 1, {"seed 1: testing.T: ", "hunts_test.go:", "a wrong balance"});
+    expect(hunt_in(place, "Panic"), 1, {"panic: a wrong balance"});
+  }
+}
+
+TEST_F(GoTest, RolesOfRealServersHaveVariablesFilesAndASetUp) {
+  const Ran ran = hunt("TestRoleFields");
+  if (mentions(ran, "need the supervisor")) GTEST_SKIP() << ran.out;
+  expect(ran, 0, {"--- PASS: TestRoleFields/{braces}"});
+}
+
+TEST_F(GoTest, AFunctionIsAClientOfEtcd) {
+  if (shell_.run("command -v etcd && command -v etcdctl").code != 0)
+    GTEST_SKIP() << "package etcd-server or etcd-client is not installed";
+  const Ran ran = hunt("TestEtcd");
+  if (mentions(ran, "need the supervisor")) GTEST_SKIP() << ran.out;
+  expect(ran, 0, {"--- PASS: TestEtcd"});
+  expect(hunt("TestEtcd", "CACHED_READS=1 SEEDBED_SHRINK_TIME=1ms"), 1, {"Linearizable"});
 }
 
 TEST_F(GoTest, BrokenProgramsFailWithTheirName) {
@@ -82,6 +110,15 @@ TEST_F(GoTest, AHuntThatShowsTooLittleFails) {
   expect(hunt("TestGap", "SEEDBED_SEED=0x10"), 0, {"seeds 16..16", "the coverage has gaps"});
   expect(hunt("TestAllowedGap"), 0, {"the coverage has gaps"});
   expect(hunt("TestDefaultFaults"), 0, {"never fired"});
+  const Ran quiet = shell_.run("cd first && ../hunts -test.run TestAllowedGap");
+  expect(quiet, 0, {"TestAllowedGap: warning: ", "sometimes: rare"});
+}
+
+TEST_F(GoTest, AnInterruptedHuntFails) {
+  shell_.write("wrapper", "#!/bin/sh\nCOMMAND_ID=$$ exec seedbed \"$@\"\n");
+  shell_.run("chmod +x wrapper");
+  expect(hunt("TestInterrupted", "SEEDBED_COMMAND=../wrapper"), 1,
+         {"the hunt was interrupted after", "of 1000000 seeds"});
 }
 
 TEST_F(GoTest, BadInputIsNamed) {

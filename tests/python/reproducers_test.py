@@ -36,9 +36,11 @@ def test_a_kept_reproducer_runs_the_present_programs_and_hides_nothing(project):
     kept.write_text(kept.read_text().replace("script {", "script {\n  " + stale))
     assert "seeds run: 2, kept reproducers replayed: 1" in project.pytest(code=0)
 
-    # The bug is back, but the test no longer asks for faults.
-    project.write("def test_it(hunt): hunt(Role(counter), USER, **CALM)")
-    assert "was recorded with another scenario" in project.pytest(code=0)
+    # The bug is back with an unrelated edit, and in another scenario whose seeds have no faults.
+    edit = 'def chatty(node): user(node); node.send("n1", {"type": "hello"})\n'
+    back = 'def test_it(hunt): hunt(Role(counter), Role(chatty, name="user", client=True), **CALM)'
+    project.write(edit + back)
+    assert "a kept reproducer still fails: numbers are new" in project.pytest(code=1)
 
     project.write(FIXED)
     kept.write_text(kept.read_text().replace("script {", "<<<<<<< HEAD\nscript {"))

@@ -1,5 +1,7 @@
 """Whatever keeps a hunt from showing something fails its test, with a message that names it."""
 
+from xml.etree import ElementTree
+
 
 def expect_messages(failures, expected):
     assert sorted(failures) == sorted(expected)
@@ -75,7 +77,7 @@ def test_invalid_arguments_name_their_cause(project):
         "test_nothing": ["at least one Role"],
         "test_program": ["there is no file", "absent"],
         "test_file": ["cannot read the scenario", "absent.textproto"],
-        "test_sockets": ["a role is a command line"],
+        "test_sockets": ["has no messages between nodes"],
         "test_seeds": ["seeds=0"],
     }
     expect_messages(project.failures(), expected)
@@ -97,6 +99,78 @@ def test_a_gap_fails_unless_it_is_allowed_or_fewer_seeds_are_run(project):
     for option in ("--seedbed-gaps=warn", "--seedbed-seeds=1"):
         output = project.pytest(option, "-k", "fails", code=0)
         assert "SeedbedWarning" in output and "a miracle" in output
+
+
+def test_a_warning_is_in_the_junit_file(project):
+    project.write(
+        """
+        def hopeful(node):
+            user(node)
+            node.sometimes(False, "a miracle")
+
+        def test_gap(hunt): hunt(DURABLE, Role(hopeful, client=True), gaps="warn", **CALM)
+        def test_no_call(hunt): pass
+        """
+    )
+    project.pytest("--junitxml=junit.xml", code=0)
+    properties = ElementTree.parse(project.folder / "junit.xml").iter("property")
+    gap, no_call = [one.get("value") for one in properties if one.get("name") == "seedbed warning"]
+    assert "a miracle" in gap and "never calls it" in no_call
+
+
+def test_fewer_seeds_excuse_no_operation_that_never_succeeds(project):
+    project.write(
+        """
+        def refused(node):
+            user(node)
+            node.invoke("login").fail("HTTP 401")
+
+        def test_fails(hunt): hunt(DURABLE, Role(refused, client=True), **CALM)
+        def test_declared(hunt):
+            hunt(DURABLE, Role(refused, client=True), expect={"gap": ["never_ok:login"]}, **CALM)
+        """
+    )
+    expect_messages(project.failures("--seedbed-seeds=1"), {"test_fails": ["login", "HTTP 401"]})
+
+
+def test_the_ways_in_which_python_tests_fail_also_fail_a_hunt(project, monkeypatch):
+    monkeypatch.setenv("PYTHONOPTIMIZE", "1")
+    project.write(
+        """
+        import pytest
+
+        async def verify(): assert False
+
+        def client(node, how):
+            user(node)
+            if how == "assert": assert node.id == "c9"
+            if how == "await": verify()
+            if how == "xfail": pytest.xfail("some day")
+            if how == "raises":
+                with pytest.raises(KeyError): pass
+            return node.id == "c9" if how == "return" else None
+
+        def checker(run):
+            assert len(run.history) < 2
+
+        @pytest.mark.parametrize("how", ["assert", "await", "xfail", "raises", "return"])
+        def test_role(hunt, how):
+            hunt(DURABLE, Role(functools.partial(client, how=how), client=True), **CALM,
+                 options={"step_limit_ms": 60000})
+
+        def test_checker(hunt): hunt(DURABLE, USER, checker=checker, **CALM)
+        """
+    )
+    expected = {
+        "test_role[assert]": ['assert node.id == "c9"'],
+        "test_role[await]": ["'verify' was never awaited"],
+        "test_role[xfail]": ["only the test itself can skip", "some day"],
+        "test_role[raises]": ["DID NOT RAISE"],
+        "test_role[return]": ["returned False"],
+        "test_checker": ["seed 1: assert: test_it.py:", "assert len(run.history) < 2"],
+    }
+    expect_messages(project.failures(), expected)
+    assert [kept.name for kept in project.kept()] == ["assert-1.repro"]
 
 
 def test_inconclusive_runs_warn_up_to_a_limit_and_hide_no_later_finding(project):

@@ -25,6 +25,7 @@
 #include "tools/cli/help.h"
 #include "tools/cli/init/init.h"
 #include "tools/cli/run/explain.h"
+#include "tools/cli/test/verb.h"
 
 namespace seedbed {
 namespace {
@@ -91,9 +92,10 @@ class CommandLine {
     app_.set_version_flag("--version", version_line(context.program));
     app_.formatter(help_formatter());
     for (const auto add :
-         {add_list,   add_run,     add_hunt,    add_merge, add_compare, add_choose,    add_replay,
-          add_shrink, add_explain, add_regress, add_check, add_show,    add_state,     add_analyze,
-          add_diff,   add_export,  add_serve,   add_init,  add_learn,   add_completion}) {
+         {add_list,   add_run,    add_hunt,      add_test,    add_merge,   add_compare,
+          add_choose, add_replay, add_shrink,    add_explain, add_regress, add_check,
+          add_show,   add_state,  add_analyze,   add_diff,    add_export,  add_serve,
+          add_init,   add_learn,  add_completion}) {
       add(app_, context_, &chosen_);
     }
     // Only listed here. Seedbed's own main() runs it, because it needs a protocol's code.

@@ -108,7 +108,8 @@ Words values_of(const std::string& option, const Words& typed, const Context& co
 
 Words arguments_of(const std::string& verb, size_t position, const CLI::App& app,
                    const Context& context) {
-  if (verb == "run" || verb == "hunt" || verb == "compare") return scenarios(context);
+  if (verb == "run" || verb == "hunt" || verb == "test" || verb == "compare")
+    return scenarios(context);
   if (verb == "list" && position == 0) return catalogue_names();
   if (verb == "list") return column("protocols", "protocol", context);
   if (verb == "analyze" && position == 0) return {"state", "access", "migration"};

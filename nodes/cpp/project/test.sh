@@ -6,17 +6,7 @@ if ! command -v seedbed >/dev/null; then
   echo "there is no command seedbed: install Seedbed, and put it on the PATH" >&2
   exit 4
 fi
-rm -rf build/found
-mkdir -p build/found
+mkdir -p build
 c++ -std=c++20 -o build/bank bank.cc
-
-status=0
-seedbed hunt bank.textproto --explorer auto --seeds "${SEEDBED_SEEDS:-20}" --fail-fast \
-  --store none --record build/found || status=$?
-for reproducer in build/found/*.repro; do
-  [ -f "$reproducer" ] || continue
-  echo "shrinking $reproducer"
-  seedbed shrink "$reproducer" --out "$reproducer" --time "${SEEDBED_SHRINK_TIME:-20s}" || true
-  seedbed replay "$reproducer" || true
-done
-exit $status
+exec seedbed test bank.textproto --explorer auto --seeds "${SEEDBED_SEEDS:-20}" \
+  --shrink-time "${SEEDBED_SHRINK_TIME:-20s}"

@@ -22,7 +22,7 @@ Program: TypeAlias = Callable[..., object] | str | os.PathLike[str]
 class Role:
     """Nodes that run the same program. `fields` are any other fields of a scenario's role.
 
-    The name defaults to that of the function, or of the command's executable.
+    The name defaults to that of the function, or of the command's executable. `env` may be a dict.
     """
 
     def __init__(

@@ -12,9 +12,21 @@ import importlib
 import importlib.util
 import os
 import sys
+import threading
 import types
-from collections.abc import Awaitable
-from typing import Any
+import warnings
+from collections.abc import Awaitable, Callable
+
+TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
+if TYPE_CHECKING:
+    from typing import Any, NoReturn
+
+    import seedbed
+
+# The name of the check that a failed `assert` or pytest.fail() breaks.
+_ASSERT_CHECK = "assert"
+# Any other exception may end a thread of a client library when a fault strikes.
+_MISTAKES = (AssertionError, AttributeError, ImportError, NameError, TypeError, RuntimeWarning)
 
 
 class _InertDecorator:
@@ -35,6 +47,17 @@ class _LazyPytest(types.ModuleType):
     """
 
     mark = fixture = param = _InertDecorator()
+
+    # pytest's own exceptions are no AssertionError, so the library would not know them as failures.
+    @staticmethod
+    def fail(reason: str = "", pytrace: bool = True) -> NoReturn:
+        raise AssertionError(reason)
+
+    @staticmethod
+    def skip(reason: str = "", **_: object) -> NoReturn:
+        raise AssertionError(f"only the test itself can skip or xfail, before hunt(): {reason}")
+
+    xfail = skip
 
     def __getattr__(self, name: str) -> object:
         if name.startswith("__"):
@@ -63,23 +86,77 @@ def _import_file(path: str) -> types.ModuleType:
     return module
 
 
+def _describe_assertion(error: AssertionError) -> tuple[str, str]:
+    """The place and the message. An `assert` without a message is described by its source."""
+    frames = importlib.import_module("traceback").extract_tb(error.__traceback__)
+    frame = [frame for frame in frames if frame.filename != __file__][-1]
+    path = os.path.relpath(frame.filename)
+    place = f"{os.path.basename(path) if path.startswith('../') else path}:{frame.lineno}"
+    return place, str(error) or frame.line
+
+
+def _exit_on_background_failures() -> None:
+    """Python only prints what a thread or a finalizer raises, and that a coroutine never ran."""
+
+    def exit_or(default: Callable[[Any], object]) -> Callable[[Any], None]:
+        def hook(arguments: Any) -> None:
+            error = arguments.exc_value
+            is_from_pytest = not isinstance(error, (Exception, SystemExit, GeneratorExit))
+            if is_from_pytest or isinstance(error, _MISTAKES):
+                sys.excepthook(type(error), error, arguments.exc_traceback)
+                sys.stderr.flush()
+                os._exit(1)
+            default(arguments)
+
+        return hook
+
+    threading.excepthook = exit_or(threading.excepthook)
+    sys.unraisablehook = exit_or(sys.unraisablehook)
+    warnings.filterwarnings("error", "coroutine .* was never awaited", RuntimeWarning)
+
+
+def _check(run: seedbed.Run, function: Callable[[seedbed.Run], object]) -> object:
+    try:
+        return function(run)
+    except AssertionError as error:
+        place, message = _describe_assertion(error)
+        run.report(_ASSERT_CHECK, f"{place}: {message}")
+        run._findings[_ASSERT_CHECK]["place"] = place
+        return None
+
+
+def _serve(node: seedbed.Node, function: Callable[[seedbed.Node], object]) -> None:
+    def record_and_print(kind: type[BaseException], error: BaseException, traceback: Any) -> None:
+        if isinstance(error, AssertionError):
+            place, message = _describe_assertion(error)
+            fields = {"name": _ASSERT_CHECK, "details": message, "place": place}
+            node._record("assert", kind="unreachable", **fields)
+        sys.__excepthook__(kind, error, traceback)
+
+    if os.environ.get("SEEDBED_RECORDS"):  # a scenario may allow a real server to exit
+        sys.excepthook = record_and_print
+    setup = function(node)
+    if setup is False:
+        sys.exit("the role's function returned False: it must call node.always(), or use assert")
+    node.run((lambda: setup) if isinstance(setup, Awaitable) else None)
+
+
 def _main(kind: str, path: str, name: str, literal: str = "") -> None:
     if sys.path[0] == os.getcwd():
         del sys.path[0]  # added by -m; a package's own modules could hide the standard ones
     import seedbed
 
     seedbed._take_stdout()  # the module may print while it is imported
+    _exit_on_background_failures()
     sys.modules["pytest"] = _LazyPytest("pytest")
     function = getattr(_import_file(path), name)
     keywords: dict[str, Any] = {}
     if literal:
         keywords = importlib.import_module("ast").literal_eval(literal)
     if kind == "checker":
-        seedbed.run_checker(lambda run: function(run, **keywords))
-        return
-    node = seedbed.Node()
-    setup = function(node, **keywords)
-    node.run((lambda: setup) if isinstance(setup, Awaitable) else None)
+        seedbed.run_checker(lambda run: _check(run, lambda run: function(run, **keywords)))
+    else:
+        _serve(seedbed.Node(), lambda node: function(node, **keywords))
 
 
 if __name__ == "__main__":

@@ -9,16 +9,12 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import warnings
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from . import SeedbedWarning
-
-# Exit codes after which the command has no result: see docs/guide/commands.md.
-_INTERNAL_ERROR, _BAD_INPUT, _INTERRUPTED = 3, 4, 130
+_BAD_INPUT = 4  # the exit code
 
 
 class Failure(Exception):
@@ -56,31 +52,22 @@ class Command:
     folder: Path
     environment: Mapping[str, str]
 
-    def text(self, *arguments: str | Path) -> str:
-        """Returns stdout, whatever the verdict. Raises Failure if the command has no result."""
-        code, output, errors = self._run(arguments)
-        if code == _INTERRUPTED:
-            raise KeyboardInterrupt
-        if code == _BAD_INPUT:
-            raise BadInput(errors)
-        if code < 0 or code == _INTERNAL_ERROR or not output:
-            how = f"signal {-code}" if code < 0 else f"exit code {code}"
-            raise Failure(f"`seedbed {arguments[0]}` ended with {how}: {errors or output}")
-        if arguments[0] == "hunt":
-            for doubt in re.findall(r"^seedbed: warning: (.*)", errors, re.MULTILINE):
-                warnings.warn(SeedbedWarning(doubt), stacklevel=1)
-        return output
-
-    def json(self, *arguments: str | Path) -> dict[str, Any]:
-        """Like text(), with --json."""
-        output = self.text(*arguments, "--json")
+    def test(self, arguments: Sequence[str]) -> dict[str, Any]:
+        """The result of `seedbed test`, whatever its outcome. Raises Failure if there is none."""
+        code, output, errors = self._run(["test", "--json", *arguments])
         try:
             result: dict[str, Any] = json.loads(output)
-        except ValueError:
-            raise Failure(f"`{self.path} {arguments[0]}` printed no JSON: {output[:500]}") from None
+            result["warnings"] += re.findall(r"^seedbed: warning: (.*)", errors, re.MULTILINE)
+        except (ValueError, LookupError, TypeError):
+            if code == _BAD_INPUT:
+                raise BadInput(errors) from None
+            how = f"signal {-code}" if code < 0 else f"exit code {code}"
+            raise Failure(
+                f"`{self.path} test` ended without a result ({how}): {errors}{output[:500]}"
+            ) from None
         return result
 
-    def _run(self, arguments: Sequence[str | Path]) -> tuple[int, str, str]:
+    def _run(self, arguments: Sequence[str]) -> tuple[int, str, str]:
         """Returns the exit code, stdout and stderr. Lines of progress pass through."""
         errors = []
         with (

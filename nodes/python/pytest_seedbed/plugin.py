@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import argparse
+import hashlib
 import os
 import re
+import warnings
 from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
@@ -12,11 +14,12 @@ from typing import Literal
 
 import pytest
 
-from . import Hunt, Role, programs, reproducers, scenario
-from .campaign import Campaign, Settings
-from .command import Command, Failure, find_command
+from . import Hunt, Role, SeedbedWarning, programs, scenario
+from .command import BadInput, Command, Failure, find_command
+from .result import counts_of, failure_message
 
 _PROPERTY = "seedbed: "
+_MAX_FOLDER_NAME = 80
 _SEED_LIMIT = 2**64
 
 
@@ -36,6 +39,14 @@ def hunt(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
     return _Hunt(request.node, tmp_path_factory)
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_call(item: pytest.Item) -> None:
+    """Runs after the test's function, unless that has raised."""
+    fixture = getattr(item, "funcargs", {}).get("hunt")
+    if isinstance(fixture, _Hunt) and fixture.calls == 0:
+        _warn(item, "the test has the fixture `hunt` and never calls it, so no seed was run")
+
+
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     counts: Counter[str] = Counter()
     for outcome in ("passed", "failed", "xfailed", "xpassed"):
@@ -52,7 +63,7 @@ class _Hunt:
     """Implements Hunt for one test."""
 
     def __init__(self, test: pytest.Item, temporary: pytest.TempPathFactory) -> None:
-        self._test, self._temporary, self._calls = test, temporary, 0
+        self._test, self._temporary, self.calls = test, temporary, 0
 
     def __call__(
         self,
@@ -64,11 +75,11 @@ class _Hunt:
         max_inconclusive_percent: float = 10,
         **fields: object,
     ) -> None:
-        self._calls += 1
+        self.calls += 1
         folder, scratch = self._test.path.parent, self._temporary.mktemp("seedbed")
         assignments = [set] if isinstance(set, str) else list(set)
         try:
-            settings = self._settings(seeds, gaps, max_inconclusive_percent)
+            options = self._options(seeds, gaps, max_inconclusive_percent)
             if file is None:
                 name = re.sub(r"\W+", "_", self._test.name.split("[")[0], flags=re.ASCII)[:80]
                 stated = scenario.from_fields(roles, fields, assignments, folder, scratch / name)
@@ -76,33 +87,35 @@ class _Hunt:
                 raise Failure("file=... is the whole scenario: change its fields with set=[...]")
             else:
                 stated = scenario.from_file(file, assignments, folder)
-            self._run(stated, settings, scratch)
+            self._run(stated, options)
             return
         except Failure as failure:
             message = str(failure)
         pytest.fail(message, pytrace=False)
 
-    def _run(self, stated: scenario.Scenario, settings: Settings, scratch: Path) -> None:
-        test = self._test
+    def _run(self, stated: scenario.Scenario, options: list[str]) -> None:
+        test, folder = self._test, self._test.path.parent
         path = find_command(test.config.getoption("seedbed_command"))
         classes = [node.name for node in test.listchain() if isinstance(node, pytest.Class)]
         names = [*classes, test.name]
-        kept_as = ".".join(names) + (f".{self._calls}" if self._calls > 1 else "")
-        file = os.path.relpath(test.path, test.config.invocation_params.dir)
-        campaign = Campaign(
-            command=Command(path, test.path.parent, programs.environment(stated.text)),
-            scenario=stated,
-            settings=settings,
-            kept_folder=reproducers.folder_for(test.path, kept_as),
-            scratch=scratch,
-            test_id="::".join([file, *names]),
-        )
+        kept_as = ".".join(names) + (f".{self.calls}" if self.calls > 1 else "")
+        kept = f"--reproducers={_kept_folder(test.path, kept_as)}"
+        command = Command(path, folder, programs.environment(stated.text))
         try:
-            campaign.run()
-        finally:
-            test.user_properties += [(_PROPERTY + name, n) for name, n in campaign.counts.items()]
+            result = command.test([*options, kept, *stated.arguments()])
+        except BadInput as error:
+            raise Failure(stated.explain_refusal(str(error))) from None
+        test.user_properties += [(_PROPERTY + name, n) for name, n in counts_of(result).items()]
+        if result["outcome"] == "pass":
+            for warning in result["warnings"]:
+                _warn(test, warning)
+            return
+        file = os.path.relpath(test.path, test.config.invocation_params.dir)
+        message = failure_message(result, folder, "::".join([file, *names]))
+        raise Failure("\nwarning:     ".join([message, *result["warnings"]]))
 
-    def _settings(self, count: object, gaps: object, inconclusive: object) -> Settings:
+    def _options(self, count: object, gaps: object, inconclusive: object) -> list[str]:
+        """What the test and the command line ask of `seedbed test`."""
         if type(count) is not int or not 1 <= count < 2**63:
             raise Failure(f"seeds={count!r}: expected a number of seeds, at least 1")
         if gaps not in ("fail", "warn"):
@@ -113,17 +126,33 @@ class _Hunt:
         seed = option("seedbed_seed")
         seeds = range(seed, seed + 1) if seed is not None else option("seedbed_seeds")
         seeds = seeds or range(1, count + 1)
-        if seeds.stop - seeds.start < count:
-            gaps = "warn"  # the test does not promise its coverage with fewer seeds
+        if gaps == "fail" and seeds.stop - seeds.start < count:
+            gaps = "warn-coverage"  # the test does not promise its coverage with fewer seeds
+        options = [
+            f"--seeds={seeds[0]}..{seeds[-1]}" if seed is None else f"--seed={seed}",
+            f"--gaps={option('seedbed_gaps') or gaps}",
+            f"--max-inconclusive={float(inconclusive)}",
+            f"--shrink-time={option('seedbed_shrink_time')}",
+        ]
         under_xdist = hasattr(self._test.config, "workerinput")
-        return Settings(
-            seeds=seeds,
-            replays_kept=seed is None,
-            fails_on_gaps=(option("seedbed_gaps") or gaps) == "fail",
-            max_inconclusive_percent=inconclusive,
-            workers=option("seedbed_workers") or (1 if under_xdist else None),
-            shrink_time=option("seedbed_shrink_time"),
-        )
+        if workers := option("seedbed_workers") or (1 if under_xdist else None):
+            options.append(f"--workers={workers}")
+        return options
+
+
+def _kept_folder(test_file: Path, test_name: str) -> Path:
+    """Relative to the test's folder. Different names give different folders, also on a file system
+    that ignores letter case."""
+    name = re.sub(r"[^\w.-]+", "_", test_name, flags=re.ASCII).strip("_")[:_MAX_FOLDER_NAME]
+    if name != test_name.lower():
+        name += "-" + hashlib.sha256(os.fsencode(test_name)).hexdigest()[:6]
+    return Path("seedbed_reproducers", test_file.stem, name)
+
+
+def _warn(test: pytest.Item, message: str) -> None:
+    """A JUnit file has no warnings, so the message is also a property of the test."""
+    test.user_properties.append(("seedbed warning", message))
+    warnings.warn(SeedbedWarning(message), stacklevel=1)
 
 
 def _seed(text: str) -> int:
@@ -149,6 +178,6 @@ def _count(text: str) -> int:
 
 
 def _time(text: str) -> str:
-    if not re.fullmatch(r"[1-9][0-9]*[smh]", text):
+    if not re.fullmatch(r"[1-9][0-9]*(ms|s|m|h)", text):
         raise argparse.ArgumentTypeError(f"expected a time such as 30s or 5m, and not {text!r}")
     return text

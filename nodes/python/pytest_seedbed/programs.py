@@ -33,6 +33,11 @@ def command_line(program: object, kind: Literal["node", "checker"], directory: P
             raise Failure(f"{program!r}: give the arguments of a {kind} by keyword")
     if not inspect.isfunction(function):
         raise Failure(f"a {kind} is a function, a command line or a Path, and not {program!r}")
+    if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+        remedy = "call run.report() for each finding" if kind == "checker" else "remove `yield`"
+        raise Failure(f"the {kind} {function.__name__} is a generator, and would not run: {remedy}")
+    if kind == "checker" and inspect.iscoroutinefunction(function):
+        raise Failure(f"the checker {function.__name__} has nothing to await: remove `async`")
     module = inspect.unwrap(function).__globals__
     if module.get(function.__name__) is not function or "__file__" not in module:
         raise Failure(
@@ -66,6 +71,7 @@ def environment(scenario_text: str) -> dict[str, str]:
         variables["PATH"] = os.pathsep.join([str(python.parent), *os.get_exec_path()])
     if _LAUNCHER in scenario_text:
         variables["PYTHONPATH"] = os.pathsep.join(_added_import_paths())
+        variables.pop("PYTHONOPTIMIZE", None)  # it would remove the functions' `assert` statements
     return variables
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -42,16 +41,28 @@ class Scenario:
     path: Path
     text: str
     assignments: Sequence[str]
-    # Identifies what the test has stated, except for commands and directories.
-    fingerprint: str
-    # For a scenario in Python: the fields, with command lines and absolute directories.
-    fields: Mapping[str, Any] | None = None
+    is_generated: bool = False  # from the arguments of hunt()
     # The faults that the plugin has added. The user has not asked that these fire.
     default_faults: Sequence[str] = ()
 
     def arguments(self) -> list[str]:
-        """The arguments that select this scenario for `seedbed run` and `seedbed hunt`."""
-        return [str(self.path), *(f"--set={assignment}" for assignment in self.assignments)]
+        """The arguments of `seedbed test` that describe this scenario."""
+        arguments = [f"--set={assignment}" for assignment in self.assignments]
+        arguments += [f"--optional-fault={fault}" for fault in self.default_faults]
+        if self.is_generated:
+            arguments.append(f"--generated={self.path.name}")
+        return [*arguments, "--", str(self.path)]
+
+    def explain_refusal(self, error: str) -> str:
+        """The message for a scenario that the command has refused with `error`."""
+        message = f"the scenario is invalid\n{error}"
+        if not self.is_generated:
+            return message
+        lines = enumerate(self.text.splitlines(), 1)
+        listing = "\n".join(f"{number:4}  {line}" for number, line in lines)
+        file = re.escape(f"{self.path.parent.name}/{self.path.name}")
+        message = re.sub(rf"\S*{file}", "scenario", message)
+        return f"{message}\n\nThe arguments of hunt() give this scenario:\n{listing}"
 
 
 def from_file(file: str | os.PathLike[str], assignments: Sequence[str], folder: Path) -> Scenario:
@@ -61,10 +72,8 @@ def from_file(file: str | os.PathLike[str], assignments: Sequence[str], folder: 
     except OSError as error:
         raise Failure(f"cannot read the scenario {folder / file}: {error.strerror}") from None
     encoding = "utf-16" if content.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig"
-    text = content.decode(encoding, errors="replace")
-    lines = [line for line in text.splitlines() if not line.lstrip().startswith("#")]
     path = Path(os.path.relpath((folder / file).resolve(), folder.resolve()))
-    return Scenario(path, text, assignments, _hash(" ".join(lines).split(), assignments))
+    return Scenario(path, content.decode(encoding, errors="replace"), assignments)
 
 
 def from_fields(
@@ -82,23 +91,22 @@ def from_fields(
     fields["role"] = [dict(role.fields) for role in roles] + _messages(fields.get("role", []))
     fields["checker"] = _messages(fields.get("checker", []))
     for role_fields in fields["role"]:
-        if fields.get("protocol") == "servers" and callable(role_fields.get("command")):
-            raise Failure('with protocol="servers" a role is a command line, and not a function')
+        if isinstance(variables := role_fields.get("env"), Mapping):
+            role_fields["env"] = [f"{name}={value}" for name, value in variables.items()]
         role_fields["name"] = role_fields.get("name") or default_name(role_fields.get("command"))
     if fields["role"] or "command" in fields:
-        _locate(fields, "node", folder, folder)
+        has_placeholders = fields.get("protocol") == "servers"
+        _locate(fields, "node", folder, folder, has_placeholders)
         for role_fields in fields["role"]:
-            _locate(role_fields, "node", folder, fields["directory"])
+            _locate(role_fields, "node", folder, fields["directory"], has_placeholders)
         for checker in fields["checker"]:
-            _locate(checker, "checker", folder, fields["directory"])
+            _locate(checker, "checker", folder, fields["directory"], False)
     elif "protocol" not in fields and "component" not in fields:
         raise Failure("hunt() needs at least one Role(...), or command=..., or file=...")
-    lines = _lines(dict(sorted(fields.items())))
-    stated = [line for line in lines if not re.match(r" *(command|directory|description):", line)]
     default_faults = _add_default_faults(fields)
     text = "".join(line + "\n" for line in _lines(fields))
     path.write_text(text, encoding="utf-8")
-    return Scenario(path, text, assignments, _hash(stated, assignments), fields, default_faults)
+    return Scenario(path, text, assignments, is_generated=True, default_faults=default_faults)
 
 
 def quoted(text: str | bytes | os.PathLike[str]) -> str:
@@ -111,10 +119,6 @@ def quoted(text: str | bytes | os.PathLike[str]) -> str:
     return '"' + "".join(escaped) + '"'
 
 
-def _hash(*parts: Sequence[str]) -> str:
-    return hashlib.sha256(repr([list(part) for part in parts]).encode()).hexdigest()[:16]
-
-
 def _messages(value: object) -> list[dict[str, Any]]:
     """The roles or checkers of one argument, each as a new dict of its fields."""
     items = value if isinstance(value, (list, tuple)) else [value]
@@ -123,17 +127,34 @@ def _messages(value: object) -> list[dict[str, Any]]:
 
 
 def _locate(
-    message: dict[str, Any], kind: Literal["node", "checker"], folder: Path, default: Path
+    message: dict[str, Any],
+    kind: Literal["node", "checker"],
+    folder: Path,
+    default: Path,
+    has_placeholders: bool,
 ) -> None:
     message["directory"] = folder / (message.get("directory") or default)
-    if message.get("command") is not None:
-        message["command"] = command_line(message["command"], kind, message["directory"])
+    if (program := message.get("command")) is None:
+        return
+    line = command_line(program, kind, message["directory"])
+    if has_placeholders and not isinstance(program, str):
+        line = line.replace("{", "{{").replace("}", "}}")
+    message["command"] = line
+
+
+def _default_times(fields: Mapping[str, Any]) -> dict[str, object]:
+    """They count from the end of a set-up, unless the test names a time of its own."""
+    has_setup = any(part.get("setup") or part.get("ready") for part in (fields, *fields["role"]))
+    faults = fields.get("faults") or {}
+    has_times = "begin_ms" in faults or "end_ms" in faults
+    after_setup = {"after_setup": True} if has_setup and not has_times else {}
+    return {"end_ms": DEFAULT_FAULTS["end_ms"], **after_setup}
 
 
 def _add_default_faults(fields: dict[str, Any]) -> list[str]:
     """Fills in what `faults` and `network` leave out. Returns the names of the added faults."""
     if fields.get("faults") is False:
-        fields["faults"] = {"end_ms": DEFAULT_FAULTS["end_ms"]}
+        fields["faults"] = _default_times(fields)
         return []
     faults, network = fields.get("faults", {}), fields.get("network", {})
     if not isinstance(faults, Mapping) or not isinstance(network, Mapping):
@@ -147,7 +168,8 @@ def _add_default_faults(fields: dict[str, Any]) -> list[str]:
         for name, value in DEFAULT_NETWORK.items()
         if name not in network and _FAULT_OF_FIELD.get(name, "") not in rated
     }
-    fields["faults"], fields["network"] = {**DEFAULT_FAULTS, **faults}, {**defaults, **network}
+    fields["faults"] = {**DEFAULT_FAULTS, **_default_times(fields), **faults}
+    fields["network"] = {**defaults, **network}
     added = [_FAULT_OF_FIELD[name] for name in defaults if name in _FAULT_OF_FIELD]
     doses = [] if "dose" in faults else _messages(DEFAULT_FAULTS["dose"])
     return added + [dose["fault"] for dose in doses]

@@ -192,3 +192,86 @@ func TestTwoHunts(t *testing.T) {
 	seedbedtest.Hunt(t, inEachTurn(holds))
 	seedbedtest.Hunt(t, scenario(user))
 }
+
+// The ways in which Go tests fail, by name.
+var failures = map[string]func(t *testing.T){
+	"Error":     func(t *testing.T) { t.Error("a wrong", "balance") },
+	"Errorf":    func(t *testing.T) { t.Errorf("a wrong\n%s", "balance") },
+	"Fatal":     func(t *testing.T) { t.Fatal("a wrong balance") },
+	"Fatalf":    func(t *testing.T) { t.Fatalf("a wrong %s", "balance") },
+	"Fail":      func(t *testing.T) { t.Log("a wrong balance"); t.Fail() },
+	"FailNow":   func(t *testing.T) { t.Log("a wrong balance"); t.FailNow() },
+	"Skip":      func(t *testing.T) { t.Skip("a wrong balance") },
+	"Panic":     func(t *testing.T) { panic("a wrong balance") },
+	"Unchanged": func(t *testing.T) { t.Log("a right balance") },
+}
+
+// TestFailure fails in the way that HOW names, once in each place.
+func TestFailure(parent *testing.T) {
+	fail := failures[os.Getenv("HOW")]
+	inGoroutine := func(t *testing.T) {
+		done := make(chan bool)
+		go func() {
+			defer close(done)
+			fail(t)
+		}()
+		<-done
+	}
+	inChecker := func(act func()) seedbedtest.Scenario {
+		return withChecker(seedbedtest.Checker{Func: func(run *seedbed.Run) {
+			run.Examined("history", len(run.History))
+			act()
+		}})
+	}
+	inTurn := func(act func()) seedbedtest.Scenario {
+		return inEachTurn(func(node *seedbed.Node) { holds(node); act() })
+	}
+	for name, build := range map[string]func(t *testing.T) seedbedtest.Scenario{
+		"turn":      func(t *testing.T) seedbedtest.Scenario { return inTurn(func() { fail(t) }) },
+		"parent":    func(*testing.T) seedbedtest.Scenario { return inTurn(func() { fail(parent) }) },
+		"goroutine": func(t *testing.T) seedbedtest.Scenario { return inTurn(func() { inGoroutine(t) }) },
+		"checker":   func(t *testing.T) seedbedtest.Scenario { return inChecker(func() { fail(t) }) },
+		"unawaited": func(t *testing.T) seedbedtest.Scenario { return inChecker(func() { go fail(t) }) },
+		"start": func(t *testing.T) seedbedtest.Scenario {
+			s := inEachTurn(holds)
+			s.Roles[0].Func = func(*seedbed.Node) { fail(t) }
+			return s
+		},
+	} {
+		build := build
+		parent.Run(name, func(t *testing.T) {
+			s := build(t)
+			s.Seeds, s.Turns = 1, 2
+			seedbedtest.Hunt(t, s)
+		})
+	}
+}
+
+func TestRoleFields(t *testing.T) {
+	s := scenario(func(node *seedbed.Node) {
+		written, _ := os.ReadFile("/data/copy")
+		node.OnTurn(func(turn *seedbed.Turn) {
+			if found := os.Getenv("GREETING") + " " + string(written); found != "hello c2" {
+				t.Error(found)
+			}
+			holds(node)
+			node.Invoke("refused", nil, nil).Fail("always")
+			node.Invoke("accepted", nil, nil).OK()
+			turn.End()
+		})
+	})
+	s.Protocol, s.Seeds, s.ExpectedGaps = "servers", 1, []string{"never_ok:refused"}
+	s.Roles[0] = seedbedtest.Role{Name: "idle", Command: "sleep 1000", DataPaths: []string{"."}}
+	s.Roles[1].Env = []string{"GREETING=hello"}
+	s.Roles[1].Files = []seedbedtest.File{{Path: "name", Text: "{name}"}}
+	s.Roles[1].Setup = []string{"cp /data/name /data/copy"}
+	t.Run("{braces}", func(t *testing.T) { seedbedtest.Hunt(t, s) })
+}
+
+// The checker interrupts the command, whose process id the wrapper in SEEDBED_COMMAND has exported.
+func TestInterrupted(t *testing.T) {
+	s := withChecker(seedbedtest.Checker{
+		Command: `sh -c 'cat >/dev/null; kill -INT $COMMAND_ID; echo {\"findings\": []}'`})
+	s.Seeds = 1000000
+	seedbedtest.Hunt(t, s)
+}

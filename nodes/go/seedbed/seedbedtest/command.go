@@ -1,7 +1,6 @@
 package seedbedtest
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,16 +8,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
 
-// Exit codes after which the command has no result.
-const (
-	exitInternalError = 3
-	exitBadInput      = 4
-	exitInterrupted   = 130
-)
+const exitBadInput = 4
 
 // badInput is the message with which the command has refused its arguments, or a file.
 type badInput string
@@ -27,14 +22,12 @@ func (b badInput) Error() string { return string(b) }
 
 // command runs `seedbed`, with the test binary on its PATH.
 type command struct {
-	t           *testing.T
 	path        string
 	environment []string
-	context     context.Context // ends shortly before the test's timeout
 }
 
 // newCommand links the test binary into the folder scratch.
-func newCommand(t *testing.T, given, scratch string) (command, error) {
+func newCommand(given, scratch string) (command, error) {
 	if given == "" {
 		given = "seedbed"
 	}
@@ -51,46 +44,55 @@ func newCommand(t *testing.T, given, scratch string) (command, error) {
 	// With -race, each checker would otherwise sleep for a second before it exits.
 	environment := append(os.Environ(), "PATH="+scratch+":"+os.Getenv("PATH"),
 		"GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
-	c := command{t, path, environment, context.Background()}
-	if deadline, hasDeadline := t.Deadline(); hasDeadline {
-		var cancel func()
-		c.context, cancel = context.WithTimeout(c.context, time.Until(deadline)*95/100)
-		t.Cleanup(cancel)
-	}
-	return c, err
+	return command{path, environment}, err
 }
 
-// text returns stdout, whatever the verdict. It fails if the command has no result.
-func (c command) text(arguments ...string) (string, error) {
+// test runs `seedbed test`. It fails if the command has no result, whatever the outcome is.
+func (c command) test(t *testing.T, arguments []string) (result, error) {
+	t.Helper()
 	var stdout, stderr strings.Builder
-	process := exec.CommandContext(c.context, c.path, arguments...)
+	process := exec.Command(c.path, append([]string{"test", "--json"}, arguments...)...)
 	process.Env, process.Stdout, process.Stderr = c.environment, &stdout, &stderr
-	err := process.Run()
-	code, complaint := process.ProcessState.ExitCode(), strings.TrimSpace(stderr.String())
+	if err := process.Start(); err != nil {
+		return result{}, err
+	}
+	timedOut := waitUntilDeadline(t, process)
+	complaint := strings.TrimSpace(stderr.String())
+	var r result
+	hasResult := json.Unmarshal([]byte(stdout.String()), &r) == nil && r.Outcome != ""
+	const late = "the hunt did not end within the -timeout of go test"
 	switch {
-	case c.context.Err() != nil:
-		return "", errors.New("the hunt did not end within the -timeout of go test")
-	case process.ProcessState == nil:
-		return "", err
-	case code == exitBadInput:
-		return "", badInput(complaint)
-	case code < 0 || code == exitInternalError || code == exitInterrupted || stdout.Len() == 0:
-		return "", fmt.Errorf("`%s %s` ended without a result (%v): %s",
-			c.path, arguments[0], process.ProcessState, complaint)
+	case timedOut && !hasResult:
+		return r, errors.New(late)
+	case timedOut && r.Outcome == "interrupted":
+		r.Message = late + ": " + r.Message
+	case hasResult:
+	case process.ProcessState.ExitCode() == exitBadInput:
+		return r, badInput(complaint)
+	default:
+		return r, fmt.Errorf("`%s test` ended without a result (%v): %s%.500s",
+			c.path, process.ProcessState, complaint, stdout.String())
 	}
 	for _, line := range strings.Split(complaint, "\n") {
-		if arguments[0] == "hunt" && strings.HasPrefix(line, "seedbed: warning: ") {
-			c.t.Log(line)
+		if prefix := "seedbed: warning: "; strings.HasPrefix(line, prefix) {
+			r.Warnings = append(r.Warnings, line[len(prefix):])
 		}
 	}
-	return stdout.String(), nil
+	return r, nil
 }
 
-// json adds --json, and decodes the output into result.
-func (c command) json(result any, arguments ...string) error {
-	output, err := c.text(append([]string{arguments[0], "--json"}, arguments[1:]...)...)
-	if err == nil && json.Unmarshal([]byte(output), result) != nil {
-		return fmt.Errorf("`%s %s` printed no JSON: %.500s", c.path, arguments[0], output)
+// waitUntilDeadline interrupts the process shortly before the test's timeout, so that Seedbed can
+// still report what it has found. It reports whether it did.
+func waitUntilDeadline(t *testing.T, process *exec.Cmd) bool {
+	var timedOut atomic.Bool
+	if deadline, hasDeadline := t.Deadline(); hasDeadline {
+		left := time.Until(deadline)
+		defer time.AfterFunc(left*85/100, func() {
+			timedOut.Store(true)
+			_ = process.Process.Signal(os.Interrupt) // it fails only if the process has ended
+		}).Stop()
+		defer time.AfterFunc(left*95/100, func() { _ = process.Process.Kill() }).Stop()
 	}
-	return err
+	_ = process.Wait() // ProcessState has the exit code
+	return timedOut.Load()
 }

@@ -12,9 +12,12 @@
 package seedbedtest
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -27,11 +30,11 @@ var huntingTests sync.Map // the tests that have called Hunt
 //
 // A role or checker with a Func runs in a new process of the test binary, which runs this test up
 // to its call of Hunt. Use InProgram to skip what only the test itself needs, and a subtest for
-// each further Hunt.
+// each further Hunt. If a Func calls t.Error, t.Fatal, t.Fail or t.Skip, its run fails.
 func Hunt(t *testing.T, scenario Scenario) {
 	t.Helper()
 	if InProgram() {
-		runProgram(scenario)
+		runProgram(t, scenario)
 	}
 	if err := hunt(t, scenario); err != nil {
 		t.Fatal(err)
@@ -62,12 +65,44 @@ func hunt(t *testing.T, scenario Scenario) error {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	command, err := newCommand(t, options.command, scratch)
+	command, err := newCommand(options.command, scratch)
 	if err != nil {
 		return err
 	}
-	c := campaign{t: t, scenario: scenario, options: options, command: command, scratch: scratch}
-	return c.run(folder)
+	file, text := filepath.Join(scratch, "scenario"), scenario.text(t.Name(), folder)
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		return err
+	}
+	t.Logf("running the seeds %d..%d", options.seeds.first, options.seeds.last)
+	arguments := []string{file, "--generated=" + t.Name(), "--reproducers=" + keptFolder(t.Name())}
+	arguments = append(append(arguments, options.arguments()...), scenario.arguments()...)
+	result, err := command.test(t, arguments)
+	if refusal := badInput(""); errors.As(err, &refusal) {
+		return invalidScenario(refusal, text, scratch)
+	} else if err != nil {
+		return err
+	}
+	return result.judge(t, scenario)
+}
+
+func invalidScenario(refusal badInput, text, scratch string) error {
+	var listing strings.Builder
+	for i, line := range strings.Split(strings.TrimSpace(text), "\n") {
+		fmt.Fprintf(&listing, "\n%4d  %s", i+1, line)
+	}
+	temporaryFolder := regexp.MustCompile(`\S*` + regexp.QuoteMeta(filepath.Base(scratch)) + `/`)
+	return fmt.Errorf("the scenario is invalid\n%s\n\nThe argument of Hunt gives this scenario:%s",
+		temporaryFolder.ReplaceAllString(string(refusal), ""), &listing)
+}
+
+// keptFolder is different for different tests.
+func keptFolder(testName string) string {
+	name := fmt.Sprintf("%.80s", regexp.MustCompile(`\W+`).ReplaceAllString(testName, "_"))
+	if name != testName {
+		sum := sha256.Sum256([]byte(testName))
+		name = fmt.Sprintf("%s-%x", name, sum[:3])
+	}
+	return filepath.Join("testdata", "seedbed", name)
 }
 
 // preventCaching keeps `go test` from reusing this result. Its cache sees only the files that the

@@ -47,7 +47,7 @@ type seedRange struct{ first, last uint64 }
 type options struct {
 	seeds       seedRange
 	replaysKept bool
-	failsOnGaps bool
+	gaps        string // as for `seedbed test --gaps`
 	workers     string // empty: Seedbed's default
 	shrinkTime  string
 	command     string // empty: the one on the PATH
@@ -69,12 +69,14 @@ func readOptions(scenario Scenario) (options, error) {
 			return o, seedsSetting.refuse("a number of seeds, or a range such as 100..199")
 		}
 	}
-	switch gapsSetting.value() {
-	case "": // the test does not promise its coverage with fewer seeds than it names
-		o.failsOnGaps = !scenario.AllowGaps && o.seeds.last-o.seeds.first >= count-1
-	case "fail":
-		o.failsOnGaps = true
-	case "warn":
+	switch o.gaps = gapsSetting.value(); {
+	case o.gaps == "fail" || o.gaps == "warn":
+	case o.gaps == "" && scenario.AllowGaps:
+		o.gaps = "warn"
+	case o.gaps == "" && o.seeds.last-o.seeds.first < count-1:
+		o.gaps = "warn-coverage" // the test does not promise its coverage with fewer seeds
+	case o.gaps == "":
+		o.gaps = "fail"
 	default:
 		return o, gapsSetting.refuse("fail or warn")
 	}
@@ -88,6 +90,19 @@ func readOptions(scenario Scenario) (options, error) {
 		o.shrinkTime = text
 	}
 	return o, nil
+}
+
+// arguments are for `seedbed test`.
+func (o options) arguments() []string {
+	seeds := fmt.Sprintf("--seeds=%d..%d", o.seeds.first, o.seeds.last)
+	if !o.replaysKept {
+		seeds = fmt.Sprintf("--seed=%d", o.seeds.first)
+	}
+	arguments := []string{seeds, "--gaps=" + o.gaps, "--shrink-time=" + o.shrinkTime}
+	if o.workers != "" {
+		arguments = append(arguments, "--workers="+o.workers)
+	}
+	return arguments
 }
 
 func parseSeed(text string) (uint64, bool) {

@@ -11,8 +11,11 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"testing"
+	"time"
 
 	"seedbed"
+	"seedbed/internal/watch"
 )
 
 const (
@@ -39,25 +42,52 @@ func InProgram() bool {
 func checkerName(index int) string { return fmt.Sprintf("checker.%d", index) }
 
 // runProgram does not return.
-func runProgram(scenario Scenario) {
+func runProgram(t *testing.T, scenario Scenario) {
 	defer explainPanic()
+	watcher := newTestWatcher(t)
+	if found := watcher.poll(); found != nil {
+		fmt.Fprintln(os.Stderr, "the test failed before it called Hunt:", found.place, found.message)
+		os.Exit(1)
+	}
 	os.Stdout = messages
 	for _, role := range scenario.Roles {
 		if role.Func != nil && role.Name == *program {
-			node := seedbed.NewNode()
-			os.Stdout = os.Stderr
-			role.Func(node)
-			node.Run()
+			runRole(role.Func, watcher)
 		}
 	}
 	for i, checker := range scenario.Checkers {
 		if checker.Func != nil && checkerName(i) == *program {
-			seedbed.RunChecker(checker.Func)
+			seedbed.RunChecker(func(run *seedbed.Run) { check(run, checker.Func, watcher) })
 			os.Exit(0)
 		}
 	}
 	fmt.Fprintf(os.Stderr, "the test's scenario has no Func for %s in this process\n", *program)
 	os.Exit(1)
+}
+
+// runRole does not return. After t.Fatal the node goes on, so that it can report the failure.
+func runRole(function func(node *seedbed.Node), watcher *testWatcher) {
+	node := seedbed.NewNode()
+	watch.Node(node, watcher.pollAssertion)
+	os.Stdout = os.Stderr
+	if watcher.call(func() { function(node) }) {
+		watcher.call(node.Run)
+	}
+	for {
+		watcher.call(node.RunWhenReady)
+	}
+}
+
+func check(run *seedbed.Run, function func(run *seedbed.Run), watcher *testWatcher) {
+	goroutines := runtime.NumGoroutine()
+	watcher.call(func() { function(run) })
+	// The checker may have left goroutines behind. Some never end, so the wait has a limit.
+	for i := 0; i < 100 && runtime.NumGoroutine() > goroutines; i++ {
+		time.Sleep(time.Millisecond)
+	}
+	if found := watcher.poll(); found != nil {
+		run.Report(failureCheck, strings.TrimPrefix(found.place+": "+found.message, ": "))
+	}
 }
 
 // explainPanic exits with the panic and its innermost frames. A report quotes only six lines of
@@ -80,22 +110,15 @@ func explainPanic() {
 	os.Exit(2)
 }
 
-func (s Scenario) commandLines(testName string) commandLines {
-	line := func(command, name string) string {
-		if command != "" {
-			return command
-		}
-		return fmt.Sprintf("%s %s -test.run=%s", binaryName,
-			shellWord("-"+programFlag+"="+name), shellWord(testPattern(testName)))
+// commandLine is command, or else the line that runs the Func with that name.
+func commandLine(command, name, testName string) string {
+	if command != "" {
+		return command
 	}
-	commands := commandLines{}
-	for _, role := range s.Roles {
-		commands["role"] = append(commands["role"], line(role.Command, role.Name))
-	}
-	for i, checker := range s.Checkers {
-		commands["checker"] = append(commands["checker"], line(checker.Command, checkerName(i)))
-	}
-	return commands
+	// In the command of a real server, braces are placeholders.
+	pattern := strings.NewReplacer(`\\`, `\\`, `\{`, `\x7b`, `\}`, `\x7d`).Replace(testPattern(testName))
+	return fmt.Sprintf("%s %s -test.run=%s", binaryName,
+		shellWord("-"+programFlag+"="+name), shellWord(pattern))
 }
 
 // testPattern is the argument of -run that selects only this test or subtest.

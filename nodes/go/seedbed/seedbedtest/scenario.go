@@ -1,7 +1,6 @@
 package seedbedtest
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strings"
@@ -23,6 +22,11 @@ type Scenario struct {
 	Seeds                  int  // how many to run; 0: 100
 	AllowGaps              bool // log a gap in coverage, and do not fail
 	MaxInconclusivePercent int  // of the runs; 0: 10; negative: none
+
+	// "servers" if the programs open their own sockets and files; empty if they send messages.
+	Protocol     string
+	Setup        []string // of "servers": commands that run once, when all servers are ready
+	ExpectedGaps []string // gaps that the scenario means to have, such as "never_ok:delete"
 }
 
 // Role is a group of nodes that run the same program: either Func or Command.
@@ -33,6 +37,20 @@ type Role struct {
 	Command string // starts in the package's folder; quotes group words, and no shell reads it
 	Count   int    // 0: 1
 	Client  bool
+
+	Env       []string // "NAME=VALUE"
+	Files     []File   // that a node finds in its data directory at its first start
+	Setup     []string // commands that run once, before a node's first start
+	Ready     string   // of "servers": a command that succeeds once the node serves
+	DataPaths []string // of "servers": folders beside /data that lie on the simulated disk
+	Text      string   // other fields of the role, as in a scenario's file
+}
+
+// File has either Text or Template. Both may have placeholders.
+type File struct {
+	Path     string // relative to the data directory
+	Text     string
+	Template string // the file that holds the text, relative to the package's folder
 }
 
 // Checker judges each finished run: either Func or Command.
@@ -52,6 +70,8 @@ type Faults struct {
 	EndMs int // when all faults heal; 0: 10,000
 	Doses []Dose
 	Rates []Rate
+	// Times count from the end of the set-up. With a set-up and without EndMs they always do.
+	AfterSetup bool
 }
 
 // Dose allows up to Slots faults of a kind that lasts, such as "crash".
@@ -66,23 +86,19 @@ type Rate struct {
 	Permille int
 }
 
-// The same as in the pytest plugin.
-const defaultFaults = `faults {
-  end_ms: 10000
-  dose { fault: "crash" slots: 3 }
-  dose { fault: "pause" slots: 2 }
-  dose { fault: "partition" slots: 2 }
-}
-network {
+// The defaults are the same as in the pytest plugin.
+var (
+	defaultFaults = Faults{Doses: []Dose{{"crash", 3}, {"pause", 2}, {"partition", 2}}}
+	defaultRates  = []string{"message_loss", "message_duplicate", "message_reorder"}
+)
+
+const defaultNetwork = `network {
   latency_mean_us: 5000
   loss_permille { min: 0 max: 30 }
   duplicate_permille { min: 0 max: 30 }
   reorder_permille { min: 0 max: 100 }
 }
 `
-
-// commandLines has the command of each block of a scenario, under "role" and "checker".
-type commandLines map[string][]string
 
 func (s Scenario) validate() error {
 	if len(s.Roles) == 0 {
@@ -104,47 +120,130 @@ func (s Scenario) validate() error {
 	return nil
 }
 
-// text is the scenario's file, for programs that start in folder.
-func (s Scenario) text(commands commandLines, folder string) string {
-	var text strings.Builder
-	add := func(format string, values ...any) { fmt.Fprintf(&text, format+"\n", values...) }
-	add("directory: %s", quoted(folder))
-	for i, role := range s.Roles {
-		add("role { name: %s count: %d client: %t command: %s }",
-			quoted(role.Name), orDefault(role.Count, 1), role.Client, quoted(commands["role"][i]))
+func (s Scenario) hasFunc() bool {
+	for _, role := range s.Roles {
+		if role.Func != nil {
+			return true
+		}
 	}
-	for _, command := range commands["checker"] {
-		add("checker { command: %s }", quoted(command))
+	for _, checker := range s.Checkers {
+		if checker.Func != nil {
+			return true
+		}
+	}
+	return false
+}
+
+func (s Scenario) hasSetup() bool {
+	for _, role := range s.Roles {
+		if len(role.Setup) > 0 || role.Ready != "" {
+			return true
+		}
+	}
+	return len(s.Setup) > 0
+}
+
+// arguments are what `seedbed test` needs beside the scenario's file.
+func (s Scenario) arguments() []string {
+	limit := orDefault(s.MaxInconclusivePercent, 10)
+	if limit < 0 {
+		limit = 0
+	} else if limit > 100 {
+		limit = 100
+	}
+	arguments := []string{fmt.Sprintf("--max-inconclusive=%d", limit)}
+	for _, gap := range s.ExpectedGaps { // not in the file, since Text may have a block `expect`
+		arguments = append(arguments, "--set=expect.gap="+gap)
+	}
+	for _, assignment := range s.Set {
+		arguments = append(arguments, "--set="+assignment)
+	}
+	if s.Faults != nil {
+		return arguments
+	}
+	optional := append([]string{}, defaultRates...)
+	for _, dose := range defaultFaults.Doses {
+		optional = append(optional, dose.Fault)
+	}
+	for _, fault := range optional {
+		if !strings.Contains(strings.Join(s.Set, " "), fault) {
+			arguments = append(arguments, "--optional-fault="+fault)
+		}
+	}
+	return arguments
+}
+
+// textBuilder collects the lines of a scenario's file.
+type textBuilder struct{ strings.Builder }
+
+func (b *textBuilder) add(format string, values ...any) { fmt.Fprintf(b, format+"\n", values...) }
+
+// addStrings adds a line for each value that is not empty.
+func (b *textBuilder) addStrings(field string, values ...string) {
+	for _, value := range values {
+		if value != "" {
+			b.add("%s: %s", field, quoted(value))
+		}
+	}
+}
+
+// text is the scenario's file, for programs that start in folder.
+func (s Scenario) text(testName, folder string) string {
+	var text textBuilder
+	text.addStrings("protocol", s.Protocol)
+	text.addStrings("directory", folder)
+	for _, role := range s.Roles {
+		role.addTo(&text, testName)
+	}
+	text.addStrings("setup", s.Setup...)
+	for i, checker := range s.Checkers {
+		text.add("checker { command: %s }",
+			quoted(commandLine(checker.Command, checkerName(i), testName)))
 	}
 	if s.History != nil {
-		add("history { model: %s consistency: %s }",
+		text.add("history { model: %s consistency: %s }",
 			quoted(s.History.Model), quoted(s.History.Consistency))
 	}
 	if s.Turns != 0 {
-		add("workload { operations: %d }", s.Turns)
+		text.add("workload { operations: %d }", s.Turns)
 	}
 	if s.Faults == nil {
-		return text.String() + defaultFaults + s.Text
+		defaultFaults.addTo(&text, s.hasSetup())
+		return text.String() + defaultNetwork + s.Text
 	}
-	add("faults {\n  end_ms: %d", orDefault(s.Faults.EndMs, 10000))
-	for _, dose := range s.Faults.Doses {
-		add("  dose { fault: %s slots: %d }", quoted(dose.Fault), orDefault(dose.Slots, 1))
-	}
-	for _, rate := range s.Faults.Rates {
-		add("  rate { fault: %s permille: %d }", quoted(rate.Fault), rate.Permille)
-	}
-	add("}")
+	s.Faults.addTo(&text, s.hasSetup())
 	return text.String() + s.Text
 }
 
-// fingerprint identifies the scenario, except for its commands and their folder.
-func (s Scenario) fingerprint() string {
-	blank := commandLines{
-		"role":    make([]string, len(s.Roles)),
-		"checker": make([]string, len(s.Checkers)),
+func (r Role) addTo(text *textBuilder, testName string) {
+	text.add("role {\n  name: %s count: %d client: %t", quoted(r.Name), orDefault(r.Count, 1), r.Client)
+	text.addStrings("  command", commandLine(r.Command, r.Name, testName))
+	text.addStrings("  env", r.Env...)
+	for _, file := range r.Files {
+		text.add("  file { path: %s text: %s template: %s }",
+			quoted(file.Path), quoted(file.Text), quoted(file.Template))
 	}
-	sum := sha256.Sum256([]byte(s.text(blank, "") + fmt.Sprintf("%q", s.Set)))
-	return fmt.Sprintf("%x", sum[:8])
+	text.addStrings("  setup", r.Setup...)
+	text.addStrings("  ready", r.Ready)
+	text.addStrings("  data_path", r.DataPaths...)
+	if r.Text != "" {
+		text.add("  %s", r.Text)
+	}
+	text.add("}")
+}
+
+func (f Faults) addTo(text *textBuilder, hasSetup bool) {
+	text.add("faults {\n  end_ms: %d", orDefault(f.EndMs, 10000))
+	if f.AfterSetup || hasSetup && f.EndMs == 0 {
+		text.add("  after_setup: true")
+	}
+	for _, dose := range f.Doses {
+		text.add("  dose { fault: %s slots: %d }", quoted(dose.Fault), orDefault(dose.Slots, 1))
+	}
+	for _, rate := range f.Rates {
+		text.add("  rate { fault: %s permille: %d }", quoted(rate.Fault), rate.Permille)
+	}
+	text.add("}")
 }
 
 // quoted is a string in protobuf's text format.

@@ -1,0 +1,72 @@
+// The cycle of a test: replay the kept reproducers, hunt, shrink the first finding, and keep it.
+//
+//   TestResult result = run_test_cycle({.selection = selection, .folder = "kept"}, context);
+//   if (result.outcome != TestOutcome::kPass) fmt::print("{}\n", result.message);
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/cli/common/context.h"
+#include "tools/cli/hunt/report.h"
+
+namespace seedbed {
+
+// Which gaps of a hunt fail its test. The other gaps are warnings.
+enum class GapPolicy : uint8_t {
+  kFail,
+  kWarnOfCoverage,  // a probe or a single fault that was not reached is only a warning
+  kWarn,
+};
+
+struct TestPlan {
+  Hunt hunt;                     // of one scenario, and without results
+  std::filesystem::path folder;  // of the kept reproducers; it need not exist
+  bool replays_kept = true;
+  GapPolicy gaps = GapPolicy::kFail;
+  std::vector<std::string> optional_faults;  // it is only a warning if one of these never fires
+  double max_inconclusive_percent = 10;
+  std::chrono::milliseconds shrink_time = std::chrono::seconds(30);
+};
+
+enum class TestOutcome : uint8_t {
+  kPass,
+  kRegression,         // a kept reproducer fails
+  kDamagedReproducer,  // a kept reproducer cannot be read
+  kFinding,            // a run of the hunt fails
+  kNondeterminism,
+  kInconclusive,  // too many runs were
+  kGaps,
+  kOutOfTime,  // --time was up before all seeds had run
+  kInterrupted,
+  kError,  // the hunt itself failed, or lost seeds
+};
+
+struct KeptReplay {
+  std::string file;
+  bool failed = false;
+  bool stale = false;        // the recorded schedule no longer fits
+  uint32_t nearby_runs = 0;  // beside the recorded schedule, because the program has changed
+  std::string what;          // a phrase, such as "stays fixed"
+};
+
+struct TestResult {
+  TestOutcome outcome = TestOutcome::kPass;
+  std::string message;            // why the test has not passed; may have several lines
+  std::string report;             // of the failing run, with its diagram; may be empty
+  std::optional<uint64_t> seed;   // that repeats what `message` describes
+  std::string reproducer;         // the kept file that shows the failure; may be empty
+  std::vector<std::string> gaps;  // all of them, also those that are only warnings
+  std::vector<std::string> warnings;
+  std::vector<KeptReplay> replays;
+  std::optional<Hunt> hunt;  // empty if the test ended before its hunt
+};
+
+// Blocks, and forks. The caller holds an InterruptGuard.
+TestResult run_test_cycle(TestPlan plan, const Context& context);
+
+}  // namespace seedbed

@@ -1,0 +1,118 @@
+#include "tools/cli/test/output.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+#include <string_view>
+#include <utility>
+
+#include "sim/report/text.h"
+
+namespace seedbed {
+namespace {
+
+struct OutcomeFacts {
+  std::string_view name;   // in JSON
+  std::string_view title;  // of the text
+  ExitCode code = kExitInternal;
+  std::string_view remedy = {};
+};
+
+OutcomeFacts facts_of(TestOutcome outcome) {
+  switch (outcome) {
+    case TestOutcome::kPass: return {"pass", "PASS", kExitExpected};
+    case TestOutcome::kRegression: return {"regression", "REGRESSION", kExitFinding};
+    case TestOutcome::kDamagedReproducer: return {"damaged-reproducer", "FAILED", kExitUsage};
+    case TestOutcome::kFinding: return {"finding", "FOUND", kExitFinding};
+    case TestOutcome::kNondeterminism:
+      return {"nondeterminism", "NONDETERMINISM", kExitNondeterminism,
+              "Look for a real clock, threads, randomness that does not follow the seed, process "
+              "ids, addresses, and files that outlast a run."};
+    case TestOutcome::kInconclusive:
+      return {"inconclusive", "INCONCLUSIVE", kExitInconclusive,
+              "--max-inconclusive sets the share of runs that may be inconclusive."};
+    case TestOutcome::kGaps:
+      return {"gaps", "INCOMPLETE", kExitIncomplete, "--gaps warn makes gaps warnings."};
+    case TestOutcome::kOutOfTime:
+      return {"out-of-time", "INCOMPLETE", kExitIncomplete, "Give more --time, or fewer --seeds."};
+    case TestOutcome::kInterrupted: return {"interrupted", "INTERRUPTED", kExitInterrupted};
+    case TestOutcome::kError: break;
+  }
+  return {"error", "FAILED", kExitInternal};
+}
+
+void add_test_message(Page& page, const std::string& message) {
+  std::istringstream lines(message);
+  for (std::string line; std::getline(lines, line);) {
+    const size_t indent = std::min(line.find_first_not_of(' '), line.size());
+    page.paragraph(2 + indent, plain(line.substr(indent)));
+  }
+  page.blank();
+}
+
+}  // namespace
+
+ExitCode exit_code_of_test(const TestResult& test) { return facts_of(test.outcome).code; }
+
+Json test_json(const TestResult& test, const Selection& selection, const Context& context) {
+  Json replays = Json::array();
+  for (const KeptReplay& replay : test.replays) {
+    replays.push_back({{"file", replay.file},
+                       {"failed", replay.failed},
+                       {"stale", replay.stale},
+                       {"nearby_runs", replay.nearby_runs},
+                       {"what", replay.what}});
+  }
+  return {{"scenario", selection.scenario.name},
+          {"revision", context.program.revision},
+          {"outcome", facts_of(test.outcome).name},
+          {"message", test.message},
+          {"report", test.report},
+          {"seed", test.seed ? Json(*test.seed) : Json()},
+          {"reproducer", test.reproducer.empty() ? Json() : Json(test.reproducer)},
+          {"gaps", test.gaps},
+          {"warnings", test.warnings},
+          {"replays", std::move(replays)},
+          {"hunt", test.hunt ? hunt_json(*test.hunt, context.program.revision) : Json()}};
+}
+
+std::string test_text(const TestResult& test, const Selection& selection, const Context& context) {
+  const OutcomeFacts facts = facts_of(test.outcome);
+  const Colour colour = facts.code == kExitExpected  ? Colour::kGreen
+                        : facts.code == kExitFinding ? Colour::kRed
+                                                     : Colour::kYellow;
+  const std::string runs =
+      test.hunt ? fmt::format("  {}, seeds {}", count_text(test.hunt->result.runs, "run"),
+                              seeds_text(*test.hunt))
+                : "";
+  Page page;
+  page.line(fmt::format("{}  {}{}", context.terminal.paint(colour, std::string(facts.title)),
+                        plain(selection.scenario.name), runs));
+  if (!test.message.empty()) {
+    page.blank();
+    add_test_message(page, fmt::format("{}\n{}", test.message, facts.remedy));
+  }
+  if (!test.report.empty()) page.append(test.report + "\n\n");
+  for (const std::string& warning : test.warnings) page.item("warning", plain(warning));
+  for (const KeptReplay& replay : test.replays) {
+    if (replay.failed) continue;
+    const std::string nearby = replay.nearby_runs == 0
+                                   ? ""
+                                   : ", with " + count_text(replay.nearby_runs, "nearby schedule");
+    page.item("replayed", plain(fmt::format("{}{}: {}", replay.file, nearby, replay.what)));
+  }
+  if (test.seed) {
+    page.verbatim("repeat:", fmt::format("{} run {} --seed {}", context.called, selection.arguments,
+                                         seed_text(*test.seed)));
+  }
+  if (!test.reproducer.empty()) {
+    page.verbatim("reproducer:", test.reproducer);
+    page.item("", "The test replays this file first. Commit it with the fix.");
+    page.verbatim("all events:",
+                  fmt::format("{} show {}", context.called, shell_word(test.reproducer)));
+  }
+  return page.take();
+}
+
+}  // namespace seedbed

@@ -1,0 +1,17 @@
+// The result of `seedbed test`, for people and for programs.
+#pragma once
+
+#include <string>
+
+#include "tools/cli/common/exit_code.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/selection.h"
+#include "tools/cli/test/cycle.h"
+
+namespace seedbed {
+
+Json test_json(const TestResult& test, const Selection& selection, const Context& context);
+std::string test_text(const TestResult& test, const Selection& selection, const Context& context);
+ExitCode exit_code_of_test(const TestResult& test);
+
+}  // namespace seedbed

@@ -1,0 +1,172 @@
+#include "tools/cli/test/verb.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "sim/core/check.h"
+#include "sim/fault/catalogue.h"
+#include "tools/cli/common/interrupt.h"
+#include "tools/cli/hunt/arguments.h"
+#include "tools/cli/hunt/plan.h"
+#include "tools/cli/test/cycle.h"
+#include "tools/cli/test/output.h"
+
+namespace seedbed {
+namespace {
+
+struct TestArguments {
+  std::string scenario;
+  // The limit is well above those of nodes and checkers, whose messages name the program that hangs.
+  HuntArguments hunt{.twice = "100", .run_timeout = "5m"};
+  std::optional<std::string> seed;
+  std::optional<std::string> generated;
+  std::optional<std::string> reproducers;
+  std::string gaps = "fail";
+  std::vector<std::string> optional_faults;
+  std::string max_inconclusive = "10";
+  std::string shrink_time = "30s";
+};
+
+GapPolicy parse_gap_policy(const std::string& text) {
+  if (text == "fail") return GapPolicy::kFail;
+  if (text == "warn-coverage") return GapPolicy::kWarnOfCoverage;
+  if (text == "warn") return GapPolicy::kWarn;
+  throw ConfigError(fmt::format("--gaps {}: expected fail, warn or warn-coverage", text));
+}
+
+double parse_max_inconclusive(const std::string& text) {
+  double percent = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), percent);
+  const bool is_number = error == std::errc() && end == text.data() + text.size();
+  if (is_number && percent >= 0 && percent <= 100) return percent;
+  throw ConfigError(fmt::format("--max-inconclusive {}: expected a number from 0 to 100", text));
+}
+
+// Beside the scenario's file, so that the test finds its reproducers from any directory. Those of a
+// scenario that came with the program are below the current directory.
+std::filesystem::path folder_of_test(const TestArguments& arguments, const Context& context) {
+  if (arguments.reproducers) {
+    if (arguments.reproducers->empty()) throw ConfigError("--reproducers is empty: name a folder");
+    return *arguments.reproducers;
+  }
+  const std::filesystem::path kept = "seedbed_reproducers";
+  const ScenarioFile file =
+      context.scenario_files(arguments.hunt.selection.directory).find(arguments.scenario);
+  if (file.found_from_everywhere) return kept / file.name;
+  return std::filesystem::proximate(file.path.parent_path() / kept / file.path.stem());
+}
+
+// Reproducers of a generated scenario must work after its file is gone, and in another checkout.
+void detach_from_file(Selection& selection, const std::string& name) {
+  selection.file.clear();
+  selection.scenario.name = name;
+  const auto make_relative = [](auto& program) {
+    if (!program.directory().empty())
+      program.set_directory(std::filesystem::proximate(program.directory()).string());
+  };
+  run::Scenario& data = selection.scenario.data;
+  make_relative(data);
+  for (run::Role& role : *data.mutable_role()) make_relative(role);
+  for (run::CheckerProgram& checker : *data.mutable_checker()) make_relative(checker);
+}
+
+Hunt hunt_of_test(const TestArguments& arguments, const Context& context) {
+  HuntArguments given = arguments.hunt;
+  if (arguments.seed) {
+    if (given.seeds) throw ConfigError("--seed and --seeds do not go together");
+    given.seeds = fmt::format("{0}..{0}", parse_seed(*arguments.seed));
+  } else if (!given.seeds && !given.time) {
+    given.seeds = "100";
+  }
+  Hunt hunt{.options = campaign_options(given)};
+  hunt.options.revision = context.program.revision;
+  choose_seeds(given, hunt);
+  if (hunt.options.seeds == 0) {
+    throw ConfigError(fmt::format("--seeds {}: an empty range", given.seeds.value_or("")));
+  }
+  hunt.selections.push_back(select(context, given.selection, arguments.scenario));
+  Scenario& scenario = hunt.selections.front().scenario;
+  if (arguments.generated) detach_from_file(hunt.selections.front(), *arguments.generated);
+  require_explorable(scenario, hunt.options.explorer);
+  hunt.options.scenarios.push_back(scenario);
+  return hunt;
+}
+
+int test_scenario(const TestArguments& arguments, const Context& context) {
+  for (const std::string& fault : arguments.optional_faults) {
+    if (find_fault(fault) != nullptr) continue;
+    throw ConfigError(
+        fmt::format("--optional-fault {}: there is no such fault (seedbed list faults)", fault));
+  }
+  const InterruptGuard guard;
+  TestPlan plan{.hunt = hunt_of_test(arguments, context),
+                .folder = folder_of_test(arguments, context),
+                .replays_kept = !arguments.seed,
+                .gaps = parse_gap_policy(arguments.gaps),
+                .optional_faults = arguments.optional_faults,
+                .max_inconclusive_percent = parse_max_inconclusive(arguments.max_inconclusive),
+                .shrink_time = parse_duration("--shrink-time", arguments.shrink_time)};
+  const Selection selection = plan.hunt.selections.front();
+  const TestResult test = run_test_cycle(std::move(plan), context);
+  fmt::print("{}", arguments.hunt.json ? dump(test_json(test, selection, context))
+                                       : test_text(test, selection, context));
+  return interrupted() ? kExitInterrupted : exit_code_of_test(test);
+}
+
+void add_test_options(CLI::App& verb, TestArguments& arguments) {
+  const auto add = [&](const char* name, auto& value, const char* type, const char* what) {
+    return verb.add_option(name, value, what)->type_name(type);
+  };
+  HuntArguments& hunt = arguments.hunt;
+  verb.add_option("SCENARIO", arguments.scenario, "A path, or a name of `seedbed list scenarios`")
+      ->required();
+  add("--seeds", hunt.seeds, "N|A..B", "How many (1 to N), or which [100]");
+  add("--seed", arguments.seed, "N", "Run only this seed, and no kept reproducers");
+  add("--time", hunt.time, "D",
+      "Begin no run later than that; without --seeds: fresh\nseeds until then");
+  add("--reproducers", arguments.reproducers, "DIR",
+      "Where they are kept [seedbed_reproducers/NAME, beside\nthe scenario's file]");
+  add("--shrink-time", arguments.shrink_time, "D", "Shrink a finding for at most so long [30s]");
+  add("--gaps", arguments.gaps, "WHAT",
+      "What a gap does: fail; warn; or warn-coverage, which only\n"
+      "warns of unreached probes and single faults [fail]");
+  add("--optional-fault", arguments.optional_faults, "NAME",
+      "Only warn if this fault never fires; may be given\nseveral times")
+      ->allow_extra_args(false);
+  add("--max-inconclusive", arguments.max_inconclusive, "PERCENT",
+      "Fail if more of the runs are inconclusive [10]");
+  add("--explorer", hunt.explorer, "NAME", "Who chooses the runs, as for hunt [uniform]");
+  add("--workers", hunt.workers, "W", "Processes that run seeds [one for each core]");
+  add("--twice", hunt.twice, "PERMILLE", "Run that many seeds in a thousand twice [100]");
+  add("--run-timeout", hunt.run_timeout, "D", "The limit of one run, as for hunt [5m]");
+  add("--run-memory", hunt.run_memory, "SIZE", "The memory of one run, as for hunt [2g]");
+  hunt.selection.add_to(verb);
+  add("--generated", arguments.generated, "NAME",
+      "The scenario's file is temporary: call it NAME, and\nkeep neither its path nor absolute "
+      "directories");
+  add_json_option(verb, hunt);
+}
+
+}  // namespace
+
+void add_test(CLI::App& app, const Context& context, Command* chosen) {
+  auto arguments = std::make_shared<TestArguments>();
+  CLI::App& verb =
+      add_verb(app, "test", "Replay kept reproducers, hunt, and keep what is found, shrunk",
+               "  seedbed test raft/crashes --seeds 50\n"
+               "  seedbed test raft/crashes --explorer auto --time 5m --reproducers kept\n"
+               "  seedbed test raft/crashes --gaps warn --json");
+  add_test_options(verb, *arguments);
+  verb.callback(
+      [=, &context] { *chosen = [=, &context] { return test_scenario(*arguments, context); }; });
+}
+
+}  // namespace seedbed
