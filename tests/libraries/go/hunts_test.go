@@ -232,6 +232,12 @@ func TestFailure(parent *testing.T) {
 		"goroutine": func(t *testing.T) seedbedtest.Scenario { return inTurn(func() { inGoroutine(t) }) },
 		"checker":   func(t *testing.T) seedbedtest.Scenario { return inChecker(func() { fail(t) }) },
 		"unawaited": func(t *testing.T) seedbedtest.Scenario { return inChecker(func() { go fail(t) }) },
+		"running": func(t *testing.T) seedbedtest.Scenario {
+			s := inTurn(func() { fail(t) })
+			setHandlers := s.Roles[1].Func
+			s.Roles[1].Func = func(node *seedbed.Node) { setHandlers(node); node.Run() }
+			return s
+		},
 		"start": func(t *testing.T) seedbedtest.Scenario {
 			s := inEachTurn(holds)
 			s.Roles[0].Func = func(*seedbed.Node) { fail(t) }
@@ -271,7 +277,7 @@ func TestRoleFields(t *testing.T) {
 // The checker interrupts the command, whose process id the wrapper in SEEDBED_COMMAND has exported.
 func TestInterrupted(t *testing.T) {
 	s := withChecker(seedbedtest.Checker{
-		Command: `sh -c 'cat >/dev/null; kill -INT $COMMAND_ID; echo {\"findings\": []}'`})
+		Command: `sh -c 'cat >/dev/null; kill -INT ${COMMAND_ID:?}; echo {\"findings\": []}'`})
 	s.Seeds = 1000000
 	seedbedtest.Hunt(t, s)
 }

@@ -70,9 +70,8 @@ func runRole(function func(node *seedbed.Node), watcher *testWatcher) {
 	node := seedbed.NewNode()
 	watch.Node(node, watcher.pollAssertion)
 	os.Stdout = os.Stderr
-	if watcher.call(func() { function(node) }) {
-		watcher.call(node.Run)
-	}
+	watcher.call(func() { function(node) })
+	node.Ready()
 	for {
 		watcher.call(node.RunWhenReady)
 	}
