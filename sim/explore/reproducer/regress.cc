@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "sim/explore/reproducer/program_regression.h"
+#include "sim/run/plan/program_roles.h"
+
 namespace seedbed {
 namespace {
 
@@ -31,9 +34,21 @@ std::string finding(const RunResult& result) {
   return fmt::format("{} {}: {}", to_string(result.verdict), result.reason_check, result.reason);
 }
 
+bool has_users_bug(const Reproducer& reproducer) {
+  return runs_programs(reproducer.scenario.data) && reproducer.scenario.mutant.empty();
+}
+
 }  // namespace
 
+RegressionResult check_regression(Runner& runner, const Reproducer& reproducer,
+                                  const Scenario& present, const RegressionOptions& options) {
+  return has_users_bug(reproducer) ? check_program_regression(runner, reproducer, present, options)
+                                   : check_regression(runner, reproducer);
+}
+
 RegressionResult check_regression(Runner& runner, const Reproducer& reproducer) {
+  if (has_users_bug(reproducer))
+    return check_program_regression(runner, reproducer, reproducer.scenario, {});
   const RunResult planted = replay(runner, reproducer);
   RegressionResult result{
       .stale = !planted.stale.empty(), .stale_lines = planted.stale, .run = planted};

@@ -7,12 +7,16 @@
 #include <charconv>
 #include <memory>
 #include <set>
+#include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/hash.h"
 #include "sim/explore/reproducer.pb.h"
+#include "sim/explore/reproducer/program_paths.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/plan/program_roles.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text_blocks.h"
 #include "sim/run/text_error.h"
@@ -98,13 +102,14 @@ void validate_absent_components(const run::Script& script, const Scenario& scena
   }
 }
 
-uint64_t hash_from(std::string_view text, std::string_view place) {
+uint64_t hash_from(std::string_view text, std::string_view place,
+                   std::string_view field = "trace_hash") {
   if (text.empty()) return 0;
   if (text.starts_with("0x")) text.remove_prefix(2);
   uint64_t hash = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), hash, 16);
   if (error != std::errc() || end != text.data() + text.size()) {
-    throw ConfigError(fmt::format("{}: trace_hash: expected a number such as 0x5eed", place));
+    throw ConfigError(fmt::format("{}: {}: expected a number such as 0x5eed", place, field));
   }
   return hash;
 }
@@ -119,7 +124,51 @@ void keep_recorded_level(Scenario& scenario) {
     scenario.options->GetReflection()->ClearField(scenario.options.get(), field);
 }
 
+void write_origin(const ScenarioOrigin& origin, explore::Reproducer& head) {
+  if (origin.file.empty() && origin.hash == 0) return;
+  explore::Origin& written = *head.mutable_origin();
+  written.set_file(origin.file);
+  written.set_by_name(origin.by_name);
+  written.mutable_set()->Assign(origin.settings.begin(), origin.settings.end());
+  if (origin.hash != 0) written.set_hash(fmt::format("{:#018x}", origin.hash));
+}
+
+ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place) {
+  return {.file = origin.file(),
+          .by_name = origin.by_name(),
+          .settings = {origin.set().begin(), origin.set().end()},
+          .hash = hash_from(origin.hash(), place, "origin.hash")};
+}
+
+// `head` has the fields that depend on where the file is.
+std::string text_with_head(const Reproducer& reproducer, explore::Reproducer head) {
+  head.set_about(reproducer.about);
+  head.set_scenario_name(reproducer.scenario.name);
+  head.set_mutant(reproducer.scenario.mutant);
+  head.set_seed(reproducer.seed);
+  head.set_revision(reproducer.revision);
+  head.set_trace_hash(fmt::format("{:#018x}", reproducer.trace_hash));
+  head.set_verdict(reproducer.verdict);
+  head.set_check(reproducer.check);
+  head.set_message(reproducer.message);
+  head.set_passes_without(reproducer.passes_without);
+  head.set_clients_only(is_clients_only(reproducer.scenario));
+  write_origin(reproducer.origin, head);
+  return std::string(kFirstLine) + text_of(head) +
+         "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
+         script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
+         "scenario {\n" + indented(to_text(reproducer.scenario)) + "}\n";
+}
+
 }  // namespace
+
+uint64_t hash_of_scenario(const Scenario& scenario) {
+  Scenario bare = scenario;
+  bare.data.clear_directory();
+  for (run::Role& role : *bare.data.mutable_role()) role.clear_directory();
+  for (run::CheckerProgram& checker : *bare.data.mutable_checker()) checker.clear_directory();
+  return hash_bytes(to_text(bare)) | 1;
+}
 
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
                   std::string_view revision, RunResult* result) {
@@ -127,6 +176,7 @@ Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
   Reproducer reproducer{
       .scenario = resolve(scenario, seed), .seed = seed, .script = runner.script()};
   note_result(reproducer, recorded, revision);
+  if (runs_programs(scenario.data)) reproducer.origin.hash = hash_of_scenario(scenario);
   if (result != nullptr) *result = recorded;
   return reproducer;
 }
@@ -154,23 +204,14 @@ void note_result(Reproducer& reproducer, const RunResult& result, std::string_vi
   reproducer.message = result.reason;
 }
 
-std::string to_text(const Reproducer& reproducer) {
+std::string to_text(const Reproducer& reproducer) { return text_with_head(reproducer, {}); }
+
+std::string to_text(const Reproducer& reproducer, const std::string& path) {
+  if (!runs_programs(reproducer.scenario.data)) return to_text(reproducer);
+  Reproducer portable = reproducer;
   explore::Reproducer head;
-  head.set_about(reproducer.about);
-  head.set_scenario_name(reproducer.scenario.name);
-  head.set_mutant(reproducer.scenario.mutant);
-  head.set_seed(reproducer.seed);
-  head.set_revision(reproducer.revision);
-  head.set_trace_hash(fmt::format("{:#018x}", reproducer.trace_hash));
-  head.set_verdict(reproducer.verdict);
-  head.set_check(reproducer.check);
-  head.set_message(reproducer.message);
-  head.set_passes_without(reproducer.passes_without);
-  head.set_clients_only(is_clients_only(reproducer.scenario));
-  return std::string(kFirstLine) + text_of(head) +
-         "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
-         script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
-         "scenario {\n" + indented(to_text(reproducer.scenario)) + "}\n";
+  *head.mutable_folder() = start_paths_at_folder(portable, path);
+  return text_with_head(portable, std::move(head));
 }
 
 Reproducer parse_reproducer(std::string_view text, std::string_view place,
@@ -199,7 +240,10 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .verdict = read.verdict(),
       .check = read.check(),
       .message = read.message(),
-      .passes_without = read.passes_without()};
+      .passes_without = read.passes_without(),
+      .origin = read_origin(read.origin(), place)};
+  if (runs_programs(reproducer.scenario.data))
+    start_paths_here(reproducer, read.has_folder() ? &read.folder() : nullptr, std::string(place));
   keep_recorded_level(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   if (read.clients_only()) keep_client_checks(reproducer.scenario);

@@ -10,10 +10,22 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/run/run.h"
 
 namespace seedbed {
+
+// How the user chose a scenario with programs, so that its present version can be loaded.
+struct ScenarioOrigin {
+  std::string file{};                   // empty if it is unknown, or if `by_name`
+  bool by_name = false;                 // the scenario's name finds it from any directory
+  std::vector<std::string> settings{};  // for set_fields()
+  uint64_t hash = 0;                    // hash_of_scenario(); 0: it and `settings` are unknown
+};
+
+// Of a scenario that is not resolved. It does not depend on directories, and is never 0.
+uint64_t hash_of_scenario(const Scenario& scenario);
 
 struct Reproducer {
   Scenario scenario;  // resolved, with the mutant
@@ -28,6 +40,7 @@ struct Reproducer {
   std::string check;
   std::string message;
   std::string passes_without;
+  ScenarioOrigin origin{};
 };
 
 // Runs the seed with every choice logged. `result`, if given, receives what came out.
@@ -44,7 +57,10 @@ bool shows(const RunResult& result, const Reproducer& reproducer);
 void note_result(Reproducer& reproducer, const RunResult& result, std::string_view revision);
 
 std::string to_text(const Reproducer& reproducer);
+// The text for the file `path`. The relative paths of programs then hold from any directory.
+std::string to_text(const Reproducer& reproducer, const std::string& path);
 // ConfigError with place and line if the text is none, or names what this program does not know.
+// If `place` is the path of the file, the programs are found from there.
 Reproducer parse_reproducer(std::string_view text, std::string_view place,
                             std::span<const ProtocolSpec> protocols);
 

@@ -1,0 +1,182 @@
+#include "sim/explore/reproducer/program_regression.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include "sim/explore/expectation.h"
+#include "sim/explore/reproducer/nearby_schedules.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed {
+namespace {
+
+// A program or a checker died, hung or did not start.
+bool is_breakdown(std::string_view check) {
+  return check == "ProgramRuns" || check == kCheckerRuns;
+}
+
+bool had_faults(const RunResult& run) {
+  return std::any_of(run.faults.begin(), run.faults.end(),
+                     [](const auto& fault) { return fault.second > 0; });
+}
+
+// The end of a breakdown's message has the program's last output. Numbers change with any edit.
+std::string end_without_digits(std::string message) {
+  constexpr size_t kBytes = 30;
+  std::erase_if(message, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return message.substr(message.size() - std::min(message.size(), kBytes));
+}
+
+// True if the run fails as the recorded one did. One check covers all breakdowns, and a program
+// that breaks down makes other checks fail as well.
+bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
+  if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
+  if (!is_breakdown(run.reason_check)) return shows(run, reproducer);
+  return run.reason_check == reproducer.check &&
+         end_without_digits(run.reason) == end_without_digits(reproducer.message);
+}
+
+bool is_failure(const RunResult& run, const NearbySchedule& schedule,
+                const Reproducer& reproducer) {
+  if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
+  const bool is_accepted = is_expected(schedule.scenario, run.verdict);
+  if (shows_recorded_bug(run, reproducer))
+    return !is_accepted || run.verdict != Verdict::kExpectedWeakness;
+  if (is_accepted) return false;
+  if (run.verdict == Verdict::kLiveness) return schedule.promises_progress;
+  // The shrinker may have removed the nodes and operations that another check needs.
+  const bool is_shrunk = !schedule.script.kept().empty() || !schedule.script.absent().empty();
+  return !is_shrunk || is_breakdown(run.reason_check);
+}
+
+std::string describe_failure(const RunResult& run, const Reproducer& reproducer) {
+  const bool never_worked =
+      is_breakdown(run.reason_check) && run.operations.ok == 0 && !had_faults(run);
+  const std::string_view what = shows_recorded_bug(run, reproducer) ? "is back"
+                                : never_worked                      ? "cannot run"
+                                                                    : "fails";
+  return fmt::format("{}: {} {}: {}", what, to_string(run.verdict), run.reason_check, run.reason);
+}
+
+// What the runs without a failure have tested.
+class RegressionEvidence {
+ public:
+  explicit RegressionEvidence(const Reproducer& reproducer) : reproducer_(reproducer) {}
+
+  void add(const RunResult& run, const NearbySchedule& schedule) {
+    const bool is_conclusive =
+        run.verdict == Verdict::kPass ||
+        (run.verdict != Verdict::kInconclusive && is_expected(schedule.scenario, run.verdict));
+    whole_runs_ += schedule.is_whole ? 1 : 0;
+    if (!is_conclusive) {
+      inconclusive_whole_runs_ += schedule.is_whole ? 1 : 0;
+      if (schedule.is_whole || reason_.empty()) reason_ = run.reason;
+      return;
+    }
+    has_verdict_ = true;
+    if (!was_evaluated(run, schedule.scenario)) return;
+    was_evaluated_ = true;
+    was_evaluated_under_faults_ |= had_faults(run);
+  }
+
+  // Why these runs do not show that the bug stays fixed; empty if they do.
+  std::string what_lacks() const {
+    if (!has_verdict_) return "no run came to a verdict: " + reason_;
+    if (2 * inconclusive_whole_runs_ > whole_runs_)
+      return "most runs of the whole workload came to no verdict: " + reason_;
+    if (!was_evaluated_) {
+      return fmt::format(
+          "{} had nothing to judge; if it has another name now, change `check` in the reproducer",
+          reproducer_.check);
+    }
+    if (!was_evaluated_under_faults_ && !reproducer_.script.fault().empty())
+      return "none of the recorded faults fired; hunt again with the present scenario";
+    return "";
+  }
+
+ private:
+  bool was_evaluated(const RunResult& run, const Scenario& scenario) const {
+    const std::string& name = reproducer_.check;
+    const auto is_named = [&](const auto& check) { return check.name == name; };
+    const auto found = std::find_if(run.checks.begin(), run.checks.end(), is_named);
+    if (found != run.checks.end()) return found->status != CheckStatus::kInconclusive;
+    // An `unreachable` and a checker's finding have a name only in the runs in which they fail.
+    const auto& built_in = reproducer_.scenario.protocol->checks;
+    return std::none_of(built_in.begin(), built_in.end(), is_named) &&
+           reproducer_.message.find(" found it false") == std::string::npos &&
+           (scenario.data.has_history() || !reproducer_.scenario.data.has_history()) &&
+           (!scenario.data.checker().empty() || reproducer_.scenario.data.checker().empty());
+  }
+
+  const Reproducer& reproducer_;
+  uint32_t whole_runs_ = 0;
+  uint32_t inconclusive_whole_runs_ = 0;
+  bool has_verdict_ = false;
+  bool was_evaluated_ = false;
+  bool was_evaluated_under_faults_ = false;
+  std::string reason_;  // of a run without a verdict
+};
+
+// Call it right after the run.
+void note_failure(const Runner& runner, const NearbySchedule& schedule,
+                  const Reproducer& reproducer, const RegressionOptions& options,
+                  RegressionResult& result) {
+  result.what = describe_failure(result.run, reproducer);
+  for (const CheckResult& check : result.run.checks) {
+    if (check.name == result.run.reason_check) result.broken = check;
+  }
+  Reproducer failing{.scenario = schedule.scenario,
+                     .seed = schedule.seed,
+                     .script = runner.script(),
+                     .origin = reproducer.origin};
+  note_result(failing, result.run, options.revision);
+  result.failing = std::move(failing);
+}
+
+}  // namespace
+
+RegressionResult check_program_regression(Runner& runner, const Reproducer& reproducer,
+                                          const Scenario& present,
+                                          const RegressionOptions& options) {
+  RegressionResult result;
+  const uint64_t hash = hash_of_scenario(present);
+  const bool is_recorded_scenario = hash == hash_of_scenario(reproducer.scenario);
+  result.scenario_changed = !is_recorded_scenario && hash != reproducer.origin.hash;
+  const NearbySchedules schedules(reproducer, present, result.scenario_changed);
+  NearbySchedule schedule = schedules.recorded();
+  RunResult run = result.run = run_schedule(runner, schedule);
+  result.stale_lines = schedules.dropped_lines();
+  result.stale_lines.insert(result.stale_lines.end(), run.stale.begin(), run.stale.end());
+  result.stale = !result.stale_lines.empty();
+  result.changed = result.scenario_changed || result.stale ||
+                   run.trace_hash != reproducer.trace_hash || !shows(run, reproducer);
+  RegressionEvidence evidence(reproducer);
+  const uint32_t limit = result.changed ? std::max(options.nearby, 1u) : 0;
+  while (true) {
+    if (options.interrupted && options.interrupted()) {
+      result.inconclusive = true;
+      result.what = "was interrupted";
+      return result;
+    }
+    if (is_failure(run, schedule, reproducer)) {
+      result.run = std::move(run);
+      note_failure(runner, schedule, reproducer, options, result);
+      if (result.scenario_changed) result.failing->origin.hash = hash;
+      return result;
+    }
+    evidence.add(run, schedule);
+    if (result.nearby_runs == limit) break;
+    schedule = schedules.nearby(result.nearby_runs++);
+    run = run_schedule(runner, schedule);
+  }
+  const std::string lack = evidence.what_lacks();
+  result.ok = lack.empty();
+  result.inconclusive = !result.ok;
+  result.what = result.ok ? "stays fixed" : lack;
+  return result;
+}
+
+}  // namespace seedbed
