@@ -61,6 +61,7 @@ hunt() {
   version=$("$seedbed" --version | cksum)
   add_default --store "$stores/hunt-${version%% *}.sqlite"
   add_default --explorer auto
+  add_default --gaps "$gaps"
   add_default --time "${SEEDBED_TIME:-5m}"
   if [[ $commit ]]; then
     # A second job on this commit goes on where the first ended, and reports its findings again.
@@ -80,6 +81,3 @@ gaps=${SEEDBED_GAPS:-fail} commit=${SEEDBED_COMMIT:-}
 
 { rm -rf "$results" && mkdir "$results"; } || exit "$exit_usage"
 regress && echo && hunt
-status=$?
-if [[ $status == "$exit_incomplete" && $gaps == warn ]]; then status=0; fi
-exit "$status"

@@ -134,7 +134,7 @@ class GitHub(ProjectTest):
         self.set_bug(True)
         self.assertEqual(self.job(**inputs), 1, self.log)
         ((_, properties, _),) = workflow_commands(self.log)
-        self.assertEqual(properties["file"], f"scenarios/regressions/{reproducer.name}")
+        self.assertEqual(properties["file"], "scenarios/bank.py")
         self.assertEqual(list(junit_problems(self.artifact / "regress.xml")), [reproducer.name])
         self.assertEqual(list(self.uploads), ["seedbed/regress"], "there was no hunt")
 

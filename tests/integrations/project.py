@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import unittest
 import xml.etree.ElementTree as ElementTree
+from decimal import Decimal
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -77,9 +78,36 @@ class ProjectTest(unittest.TestCase):
         return ran.stdout
 
 
+# What junit-10.xsd of Jenkins' xUnit plugin allows of the elements that Seedbed writes: the
+# required attributes, the optional ones, and the children.
+JUNIT_RULES = {
+    "testsuites": ("", "name time tests failures errors", "testsuite"),
+    "testsuite": ("name tests failures errors", "time skipped file", "properties testcase"),
+    "properties": ("", "", "property"),
+    "property": ("name value", "", ""),
+    "testcase": ("name", "time classname", "skipped error failure"),
+    **{tag: ("", "type message", "") for tag in ("skipped", "error", "failure")},
+}
+
+
+def junit_root(path):
+    """The root of a file that keeps those rules, and whose counts and times add up."""
+    root = ElementTree.parse(path).getroot()
+    for element in root.iter():
+        required, optional, children = (set(words.split()) for words in JUNIT_RULES[element.tag])
+        assert required <= set(element.attrib) <= required | optional, element.attrib
+        assert {child.tag for child in element} <= children, element.tag
+    for suite in (root, *root):
+        for count, tag in (("tests", "testcase"), ("failures", "failure"), ("errors", "error")):
+            assert int(suite.get(count)) == len(list(suite.iter(tag))), (count, suite.attrib)
+        times = [Decimal(case.get("time")) for case in suite.iter("testcase")]
+        assert Decimal(suite.get("time")) == sum(times), suite.attrib
+    return root
+
+
 def junit_problems(path):
     """The elements `failure` and `error`, by the names of their cases."""
-    cases = ElementTree.parse(path).iter("testcase")
+    cases = junit_root(path).iter("testcase")
     return {case.get("name"): one for case in cases for one in case if one.tag != "skipped"}
 
 

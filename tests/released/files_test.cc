@@ -21,6 +21,7 @@ namespace fs = std::filesystem;
 
 const fs::path kHere = fs::path(repository()) / "tests/released";
 const fs::path kFiles3b3874d2 = kHere / "files-3b3874d2";
+const fs::path kFilesBda2e7a5 = kHere / "files-bda2e7a5";
 constexpr std::string_view kReadme = "README.txt";
 
 // The folders of files, one for each release that left some.
@@ -59,7 +60,8 @@ Told tell(const fs::path& files, const std::string& command) {
 TEST(ReleasedFiles, AreOpenedAndJudgedAsTheyWereThen) {
   EXPECT_FALSE(releases().empty());
   for (const fs::path& files : releases()) {
-    if (files == kFiles3b3874d2) continue;  // its README has no transcripts
+    // These READMEs have no transcripts.
+    if (files == kFiles3b3874d2 || files == kFilesBda2e7a5) continue;
     const std::vector<Told> all = told_in(read(files / kReadme));
     EXPECT_FALSE(all.empty()) << files;
     for (const Told& then : all) {
@@ -103,8 +105,8 @@ std::vector<Documented> commands_of_3b3874d2() {
        {"", "FAIL  crashes", "AtLeastOnce: ", "60 of 100 points"}}};
 }
 
-void expect_as_documented(const Documented& then) {
-  const Told now = tell(kFiles3b3874d2, "COLUMNS=200; export COLUMNS; " + then.command);
+void expect_as_documented(const Documented& then, const fs::path& files = kFiles3b3874d2) {
+  const Told now = tell(files, "COLUMNS=200; export COLUMNS; " + then.command);
   SCOPED_TRACE("$ " + then.command + "\n" + now.output);
   EXPECT_EQ(now.status, then.status);
   EXPECT_TRUE(now.output.starts_with(then.output.front()));
@@ -117,18 +119,22 @@ TEST(FilesOf3b3874d2, AreJudgedAsTheirReadmeSays) {
   for (const Documented& then : commands_of_3b3874d2()) expect_as_documented(then);
 }
 
-TEST(FilesOf3b3874d2, EveryCommandOfTheReadmeIsTestedWithItsExitStatus) {
+void expect_all_of_readme_among(const std::vector<Documented>& commands, const fs::path& files) {
   const std::regex listed(R"(\n  (seedbed .*?)  +.*exit (\d))");
-  const std::string readme = read(kFiles3b3874d2 / kReadme);
+  const std::string readme = read(files / kReadme);
   std::vector<std::string> documented;
   for (std::sregex_iterator at(readme.begin(), readme.end(), listed), end; at != end; ++at) {
     documented.push_back(at->str(1) + ": " + at->str(2));
   }
   std::vector<std::string> tested;
-  for (const Documented& one : commands_of_3b3874d2()) {
+  for (const Documented& one : commands) {
     tested.push_back(one.command + ": " + std::to_string(one.status));
   }
   EXPECT_EQ(tested, documented);
+}
+
+TEST(FilesOf3b3874d2, EveryCommandOfTheReadmeIsTestedWithItsExitStatus) {
+  expect_all_of_readme_among(commands_of_3b3874d2(), kFiles3b3874d2);
 }
 
 TEST(FilesOf3b3874d2, TheCommandsThatMadeThemStillWork) {
@@ -154,6 +160,20 @@ TEST(FilesOf3b3874d2, TheCommandsThatMadeThemStillWork) {
       {"seedbed learn start exactly-once --lang python --dir new", 0, {"exactly-once"}},
       {"seedbed learn grade exactly-once --key example --json --junit new.xml", 1, {"{", "\"points\":60,"}}};
   for (const Documented& then : commands) expect_as_documented(then);
+}
+
+TEST(FilesOfbda2e7a5, AreJudgedAsTheirReadmeSays) {
+  const std::vector<Documented> commands{
+      {"seedbed check kv.seedtrace", 1, {"VIOLATION", "Linearizable"}},
+      {"seedbed check dynamo.seedtrace", 0, {"EXPECTED WEAKNESS"}},
+      {"seedbed check journey.seedtrace", 0, {"EXPECTED WEAKNESS"}},
+      {"seedbed replay kv.repro", 1, {"VIOLATION", "\n  Linearizable: "}},
+      {"seedbed replay spanner.repro", 1, {"VIOLATION"}},
+      {"seedbed replay guided.repro", 1, {"VIOLATION", "\n  CommitTermRule: "}},
+      {"seedbed merge shard1.sqlite shard2.sqlite", 1, {"FOUND", " 30 "}},
+      {"seedbed list findings --store guided.sqlite", 0, {"", "violation", "CommitTermRule"}}};
+  expect_all_of_readme_among(commands, kFilesBda2e7a5);
+  for (const Documented& then : commands) expect_as_documented(then, kFilesBda2e7a5);
 }
 
 TEST(Told, IsReadWithItsExitStatus) {

@@ -20,7 +20,38 @@ namespace {
 using explore::HuntPlan;
 
 std::string_view known_revision(const HuntPlan::Target& target) {
-  return std::string_view(target.revision()).substr(0, target.revision().find(kUnknownProgram));
+  const std::string_view revision = target.revision();
+  return revision.substr(
+      0, std::min(revision.find(kUnknownProgram), revision.find(kProgramEnvironment)));
+}
+
+std::string_view environment_of(const HuntPlan::Target& target) {
+  const std::string_view revision = target.revision();
+  return revision.substr(std::min(revision.find(kProgramEnvironment), revision.size()));
+}
+
+// `target` stands for the results of `other` as well.
+void join_environments(const HuntPlan::Target& other, HuntPlan::Target& target) {
+  if (environment_of(other) == environment_of(target)) return;
+  const std::string& revision = target.revision();
+  target.set_revision(fmt::format(
+      "{}{}several", revision.substr(0, revision.find(kProgramEnvironment)), kProgramEnvironment));
+}
+
+// A shard that starts again in another environment starts over.
+std::vector<HuntPlan> without_replaced_starts(const std::vector<HuntPlan>& plans) {
+  std::vector<HuntPlan> kept;
+  for (const HuntPlan& plan : plans) {
+    std::erase_if(kept, [&](const HuntPlan& earlier) {
+      return earlier.shard() == plan.shard() && is_same_hunt(earlier, plan) &&
+             !std::equal(plan.target().begin(), plan.target().end(), earlier.target().begin(),
+                         [](const auto& a, const auto& b) {
+                           return environment_of(a) == environment_of(b);
+                         });
+    });
+    kept.push_back(plan);
+  }
+  return kept;
 }
 
 bool is_same_target(const HuntPlan::Target& a, const HuntPlan::Target& b) {
@@ -63,7 +94,7 @@ std::vector<HuntPlan> plans_from_campaigns(Database& database) {
 }
 
 StoredHunt last_hunt_in(Database& database) {
-  StoredHunt hunt{.plans = load_last_plans(database)};
+  StoredHunt hunt{.plans = without_replaced_starts(load_last_plans(database))};
   if (hunt.plans.empty()) hunt.plans = plans_from_campaigns(database);
   // A program with unknown files has another campaign at each start.
   std::vector<KeptUnion> unions;
@@ -72,6 +103,7 @@ StoredHunt last_hunt_in(Database& database) {
     for (const HuntPlan::Target& target : plan.target()) {
       const size_t position = position_of(target, hunt.targets);
       if (position == hunt.targets.size()) hunt.targets.push_back(target);
+      join_environments(target, hunt.targets[position]);
       unions.resize(hunt.targets.size());
       const std::optional<uint64_t> row = find_campaign(database, key_of(target));
       if (!row || std::find(loaded.begin(), loaded.end(), *row) != loaded.end()) continue;
@@ -137,18 +169,22 @@ StoredHunt merge_into(const std::string& path, StoredHunt hunt, const ReproduceT
   store.in_transaction([&] {
     Database& database = store.database();
     Merger merger;
-    StoredHunt known{.targets = hunt.targets};
-    for (const HuntPlan::Target& target : known.targets) {
-      known.kept.push_back(load_campaign(database, make_campaign(database, key_of(target))));
-    }
     merger.add(std::move(hunt));
-    merger.add(std::move(known));
     StoredHunt last = last_hunt_in(database);
     if (merger.conflict_with(last).empty()) {
       merger.add(std::move(last));
       database.execute("DELETE FROM plans WHERE batch = (SELECT max(batch) FROM plans)");
     }
+    // Only now is it certain which environment the results belong to.
     hunt = merger.take();
+    StoredHunt known{.targets = hunt.targets};
+    for (const HuntPlan::Target& target : known.targets) {
+      known.kept.push_back(load_campaign(database, make_campaign(database, key_of(target))));
+    }
+    Merger with_known;
+    with_known.add(std::move(hunt));
+    with_known.add(std::move(known));
+    hunt = with_known.take();
     for (size_t i = 0; i < hunt.targets.size(); ++i) {
       replace_campaign(
           database, make_campaign(database, key_of(hunt.targets[i])), hunt.kept[i],
@@ -182,12 +218,13 @@ void Merger::add(StoredHunt hunt) {
   for (size_t i = 0; i < hunt.targets.size(); ++i) {
     const size_t position = position_of(hunt.targets[i], targets_);
     if (position == targets_.size()) targets_.push_back(hunt.targets[i]);
+    join_environments(hunt.targets[i], targets_[position]);
     unions_.resize(targets_.size());
     unions_[position].add(std::move(hunt.kept[i]));
   }
   for (HuntPlan& plan : hunt.plans) {
     for (HuntPlan::Target& target : *plan.mutable_target()) {
-      target.set_revision(targets_[position_of(target, targets_)].revision());
+      target.set_revision(std::string(known_revision(target)));  // take() completes it
     }
     std::string bytes = plan.SerializeAsString();
     plans_.try_emplace(std::move(bytes), std::move(plan));
@@ -196,7 +233,11 @@ void Merger::add(StoredHunt hunt) {
 
 StoredHunt Merger::take() {
   StoredHunt hunt{.targets = std::move(targets_)};
-  for (auto& [bytes, plan] : plans_) hunt.plans.push_back(std::move(plan));
+  for (auto& [bytes, plan] : plans_) {
+    for (HuntPlan::Target& target : *plan.mutable_target())
+      target.set_revision(hunt.targets[position_of(target, hunt.targets)].revision());
+    hunt.plans.push_back(std::move(plan));
+  }
   for (KeptUnion& one : unions_) {
     Kept& kept = hunt.kept.emplace_back(one.take());
     for (CampaignFinding& finding : kept.findings) finding.scenario = hunt.kept.size() - 1;

@@ -25,6 +25,10 @@ namespace seedbed {
 
 // Begins the part of StoreKey::revision that is random, because the files of a program are unknown.
 inline constexpr std::string_view kUnknownProgram = "+unknown-";
+// Begins the last part of StoreKey::revision: the digest of a program's environment. The shards of
+// a hunt may differ in it. Their merged results belong to no environment, so no hunt goes on from
+// them.
+inline constexpr std::string_view kProgramEnvironment = "+env-";
 
 // The last hunt of a store, with all that the store knows of its scenarios.
 struct StoredHunt {

@@ -55,10 +55,12 @@ std::string github_annotations(const Alerts& alerts) {
     errors.push_back(fmt::format("::error::{}\n", command_data(alerts.failure)));
   }
   for (const Alert& alert : alerts.all) {
+    const SourceLine place = location_of(alert);
     (alert.is_error ? errors : warnings)
-        .push_back(fmt::format("::{} file={},line=1,title={}::{}\n",
-                               alert.is_error ? "error" : "warning", command_property(alert.file),
-                               command_property(title_of(alert)), command_data(body_of(alert))));
+        .push_back(fmt::format("::{} file={},line={},title={}::{}\n",
+                               alert.is_error ? "error" : "warning", command_property(place.file),
+                               place.line, command_property(title_of(alert)),
+                               command_data(body_of(alert))));
   }
   return within_annotation_limit(errors, "error") + within_annotation_limit(warnings, "warning");
 }

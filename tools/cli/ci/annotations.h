@@ -1,6 +1,6 @@
 // Alerts as workflow commands of GitHub Actions. A step that prints them gets annotations.
 //
-//   ::error file=bank.textproto,line=1,title=bank.textproto%3A Balance::seed 3: ...
+//   ::error file=bank.py,line=27,title=bank.textproto%3A Balance::seed 3: ...
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// JUnit's XML, which build servers read. There is no official schema; this is the form that Jenkins
-// and GitLab accept.
+// JUnit's XML, which build servers read. There is no official schema. This form is valid by
+// junit-10.xsd of Jenkins' xUnit plugin, and GitLab accepts it.
 #pragma once
 
 #include <chrono>
@@ -16,21 +16,17 @@ struct JUnitCase {
   std::string type;
   std::string message;
   std::string text;
-  std::string file;  // empty: that of the suite
+  std::chrono::milliseconds time{};
 };
 
 struct JUnitSuite {
   std::string name;
-  std::string file;
+  std::string file;  // may be empty
   std::vector<std::pair<std::string, std::string>> properties;
   std::vector<JUnitCase> cases;
 };
 
-// The whole file. The suites ran side by side, so each has the time `elapsed`.
-std::string junit_document(std::string_view name, const std::vector<JUnitSuite>& suites,
-                           std::chrono::nanoseconds elapsed);
-
-// As the text of an element or attribute, with what XML 1.0 cannot hold replaced.
-std::string xml_text(std::string_view text);
+// The whole file. The time of a suite, and that of the file, is the sum over its cases.
+std::string junit_document(std::string_view name, const std::vector<JUnitSuite>& suites);
 
 }  // namespace seedbed

@@ -53,19 +53,27 @@ Json sarif_rule(const Alert& alert, const Program& program) {
           {"help", sarif_message(help)}};
 }
 
+Json sarif_location(const SourceLine& place) {
+  return {{"physicalLocation",
+           {{"artifactLocation", {{"uri", sarif_uri(place.file)}}},
+            {"region", {{"startLine", place.line}, {"endLine", place.line}}}}}};
+}
+
 Json sarif_result(const Alert& alert) {
-  const Json location = {
-      {"artifactLocation", {{"uri", sarif_uri(alert.file)}}},
-      {"region", {{"startLine", 1}, {"startColumn", 1}, {"endLine", 1}, {"endColumn", 2}}}};
   const uint64_t fingerprint =
       hash_bytes(alert.subject, hash_bytes(alert.rule, hash_bytes(alert.kind)));
-  Json result = {
-      {"ruleId", as_utf8(alert.rule)},
-      {"level", alert.is_error ? "error" : "warning"},
-      {"message", sarif_message(alert.subject + ": " + body_of(alert))},
-      {"locations", Json::array({Json{{"physicalLocation", location}}})},
-      {"partialFingerprints", {{"primaryLocationLineHash", hash_text(fingerprint) + ":1"}}},
-      {"properties", {{"kind", alert.kind}, {"reproduce", as_utf8(alert.reproduce)}}}};
+  Json result = {{"ruleId", as_utf8(alert.rule)},
+                 {"level", alert.is_error ? "error" : "warning"},
+                 {"message", sarif_message(alert.subject + ": " + body_of(alert))},
+                 {"locations", Json::array({sarif_location(location_of(alert))})},
+                 // GitHub computes primaryLocationLineHash itself, and warns of any other value.
+                 {"partialFingerprints", {{"seedbedFinding/v1", hash_text(fingerprint)}}},
+                 {"properties", {{"kind", alert.kind}, {"reproduce", as_utf8(alert.reproduce)}}}};
+  if (!alert.source.file.empty()) {
+    Json subject = sarif_location({.file = alert.file, .line = 1});
+    subject["message"] = sarif_message(alert.subject);
+    result["relatedLocations"].push_back(std::move(subject));
+  }
   for (const auto& [what, file] :
        {std::pair("The reproducer", alert.reproducer), std::pair("Its page", alert.page)}) {
     if (file.empty()) continue;
@@ -77,10 +85,15 @@ Json sarif_result(const Alert& alert) {
 }
 
 Json sarif_invocation(const Alerts& alerts) {
-  Json invocation = {{"executionSuccessful", alerts.failure.empty()}};
+  Json invocation = {{"executionSuccessful", alerts.failure.empty()},
+                     {"exitCode", alerts.exit_code}};
   if (!alerts.failure.empty()) {
     invocation["toolExecutionNotifications"].push_back(
         {{"level", "error"}, {"message", sarif_message(alerts.failure)}});
+  }
+  for (const std::string& warning : alerts.warnings) {
+    invocation["toolExecutionNotifications"].push_back(
+        {{"level", "warning"}, {"message", sarif_message(warning)}});
   }
   return invocation;
 }

@@ -1,7 +1,11 @@
 #include "tools/cli/common/program_files.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <boost/uuid/name_generator_sha1.hpp>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -18,6 +22,8 @@
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/run.h"
+#include "tools/cli/common/arguments.h"
+#include "tools/cli/common/named_programs.h"
 
 namespace seedbed {
 namespace {
@@ -86,6 +92,33 @@ uint64_t hash_of_file(const std::filesystem::path& path, uint64_t hash) {
   return hash;
 }
 
+// 128 random bits that stay the same on this machine, at least until it restarts. Without any, no
+// two hunts have the same key, and the store never answers.
+std::string key_of_this_machine() {
+  constexpr size_t kLeastDigits = 32;
+  for (const char* path : {"/etc/machine-id", "/proc/sys/kernel/random/boot_id"}) {
+    std::string id;
+    std::ifstream(path) >> id;
+    if (id.size() >= kLeastDigits) return id;
+  }
+  return fmt::format("{} {} {}", fresh_seed(), fresh_seed(), fresh_seed());
+}
+
+std::vector<std::string> inherited_variables(const Scenario& scenario) {
+  if (runs_real_servers(scenario) && scenario.data.checker().empty())
+    return guest::program_environment("", 0);
+  // Checkers and programs outside the supervisor get every variable. A shell sets three of them
+  // anew for nearly each command.
+  std::vector<std::string> variables;
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    const std::string_view text = *variable;
+    if (!text.starts_with("_=") && !text.starts_with("OLDPWD=") && !text.starts_with("SHLVL="))
+      variables.emplace_back(text);
+  }
+  std::sort(variables.begin(), variables.end());
+  return variables;
+}
+
 }  // namespace
 
 void note_obstacle(Scenario& scenario) {
@@ -116,6 +149,15 @@ std::optional<std::string> hash_of_program(const Scenario& scenario) {
   uint64_t hash = 0;
   for (const std::filesystem::path& file : files) hash = hash_of_file(file, hash);
   return fmt::format("{:016x}", hash);
+}
+
+std::string digest_of_environment(const Scenario& scenario) {
+  std::string text = key_of_this_machine();
+  for (const std::string& variable : inherited_variables(scenario)) text += '\0' + variable;
+  const boost::uuids::uuid digest =
+      boost::uuids::name_generator_sha1(boost::uuids::uuid{})(text.data(), text.size());
+  constexpr int kBytes = 8;
+  return fmt::format("{:02x}", fmt::join(digest.begin(), digest.begin() + kBytes, ""));
 }
 
 std::vector<std::string> files_changed_since(const std::string& record) {

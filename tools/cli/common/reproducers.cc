@@ -6,11 +6,13 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
+#include "sim/explore/reproducer/program_paths.h"
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/report/event_log.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 
@@ -100,12 +102,25 @@ std::string find_reproducer(const std::string& wanted, const Context& context) {
 
 Reproducer read_reproducer(const std::string& wanted, const Context& context) {
   const std::string path = find_reproducer(wanted, context);
-  return parse_reproducer(plain_text(read_file(path)), path, context.protocols);
+  return reproducer_in_text(plain_text(read_file(path)), path, context);
+}
+
+Reproducer reproducer_in_text(std::string_view text, const std::string& path,
+                              const Context& context) {
+  Reproducer reproducer = parse_reproducer(text, path, context.protocols);
+  // The programs of a ready scenario lie beside it, wherever Seedbed is installed on this machine.
+  run::Scenario& data = reproducer.scenario.data;
+  if (std::error_code ignored; reproducer.origin.by_name && !data.directory().empty() &&
+                               !fs::is_directory(data.directory(), ignored)) {
+    if (const auto present = present_scenario(reproducer, context))
+      copy_directories(present->data, data);
+  }
+  return reproducer;
 }
 
 void write_reproducer(const std::string& path, const Reproducer& reproducer) {
   OutputFile file(path);
-  file.write(to_text(reproducer) + program_hash_lines(reproducer.scenario));
+  file.write(to_text(reproducer, path) + program_hash_lines(reproducer.scenario));
   file.commit();
 }
 

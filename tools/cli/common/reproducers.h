@@ -19,6 +19,10 @@ std::string find_reproducer(const std::string& wanted, const Context& context);
 // By path or name. Throws ConfigError if it cannot be read or understood.
 Reproducer read_reproducer(const std::string& wanted, const Context& context);
 
+// The same for the text of the file `path`, which has been read already.
+Reproducer reproducer_in_text(std::string_view text, const std::string& path,
+                              const Context& context);
+
 // Whether a reproducer of that name is kept.
 bool is_kept(std::string_view name, const Context& context);
 
@@ -28,6 +32,8 @@ bool is_kept(std::string_view name, const Context& context);
 std::string kept_bug(const Scenario& scenario, const Context& context);
 
 // The file appears under its name, or replaces what stood there, only when it is complete.
+// Relative paths of programs are written relative to it. Call note_origin() (scenario_origin.h)
+// first if `regress` is to find the scenario's file.
 void write_reproducer(const std::string& path, const Reproducer& reproducer);
 
 // Where a project keeps its reproducers, as seen from its root.

@@ -67,6 +67,10 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
   arguments.selection.add_to(verb);
   arguments.selection.add_clients_only_to(verb);
   verb.add_flag("--fail-fast", arguments.fail_fast, "End with the first finding");
+  verb.add_option("--gaps", arguments.gaps,
+                  "fail: a hunt with a gap exits with 7; warn: it only reports\n"
+                  "the gap [fail]")
+      ->type_name("WHAT");
   verb.add_option("--twice", arguments.twice,
                   "Run that many seeds in a thousand twice and compare [10]")
       ->type_name("PERMILLE");
@@ -166,6 +170,7 @@ StoreKey store_key(const Selection& selection, const std::string& code, Strategy
     // A program whose files are unknown counts as a new one in each hunt.
     const std::optional<std::string> hash = hash_of_program(scenario);
     program = hash ? "+" + *hash : fmt::format("{}{:x}", kUnknownProgram, fresh_seed());
+    program += fmt::format("{}{}", kProgramEnvironment, digest_of_environment(scenario));
   }
   // These comments keep the results apart from those of a uniform hunt with all checks.
   std::string text = to_text(scenario);

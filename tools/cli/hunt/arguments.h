@@ -36,6 +36,7 @@ struct HuntArguments {
   std::optional<std::string> record;
   std::optional<std::string> explorer;
   std::optional<std::string> shard;
+  std::optional<std::string> gaps;
   bool shrink = false;
   bool pages = false;
   bool fail_fast = false;

@@ -192,7 +192,7 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
   Runner runner;
   for (const auto& [key, ending] : hunt.endings) {
     if (arguments.record && ending.is_unexpected && !interrupted())
-      keep_reproducer(runner, ending.first, arguments, context);
+      keep_reproducer(runner, ending.first, hunt.selection, arguments, context);
   }
   return exit_code_of_crashes(hunt.counts);
 }

@@ -107,6 +107,8 @@ void run(Hunt& hunt, Store* store, const HuntArguments& arguments, const Context
 
 // What the kinds of hunts refuse alike.
 void refuse_what_has_no_meaning(const HuntArguments& arguments) {
+  if (const std::string gaps = arguments.gaps.value_or("fail"); gaps != "fail" && gaps != "warn")
+    throw ConfigError(fmt::format("--gaps {}: expected fail or warn", gaps));
   const bool guided = explorer_of(arguments) != Strategy::kUniform;
   if (arguments.shrink && !arguments.record && !guided) {
     throw ConfigError("--shrink requires --record");
@@ -135,6 +137,7 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
   const InterruptGuard guard;
   Hunt hunt{.options = campaign_options(arguments)};
   hunt.options.revision = context.program.revision;
+  hunt.gaps_are_warnings = arguments.gaps == "warn";
   choose_seeds(arguments, hunt);
   for (const std::string& wanted : arguments.scenarios) {
     hunt.selections.push_back(select(context, arguments.selection, wanted));

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <utility>
 
@@ -21,6 +22,7 @@ namespace {
 constexpr std::string_view kEnds = "runs to its end";
 constexpr std::string_view kDeterministic = "deterministic";
 constexpr std::string_view kConclusive = "conclusive";
+constexpr std::string_view kVerdictCase = "verdict of the hunt";
 
 // The case that a finding belongs to.
 std::string case_of(const CampaignFinding& finding) {
@@ -35,8 +37,9 @@ JUnitCase& case_named(std::vector<JUnitCase>& cases, std::string_view name) {
   return known != cases.end() ? *known : cases.emplace_back(JUnitCase{.name = std::string(name)});
 }
 
-void add(JUnitCase& known, const Group& group, const Selection& selection, const Context& context) {
+void add(JUnitCase& known, const Group& group, const Hunt& hunt, const Context& context) {
   const CampaignFinding& finding = *group.first;
+  const Selection& selection = hunt.selections[finding.scenario];
   const std::string command = portable_reproduce_line(selection, finding, context);
   if (known.text.empty()) {
     known.tag = known.name == kConclusive      ? "skipped"
@@ -46,6 +49,7 @@ void add(JUnitCase& known, const Group& group, const Selection& selection, const
     known.message = fmt::format("{}. Reproduce: {}", finding.message, command);
   }
   const std::vector<std::string> drawn = drawn_for(selection, finding);
+  if (known.name == finding.check) known.text += source_text(source_of(hunt, finding));
   known.text += fmt::format(
       "{}, the first is {}{}\n{}\n{}{}\n", count_text(group.count, "seed"), seed_text(finding.seed),
       group.faults.empty() ? "" : fmt::format(", all under {}", fmt::join(group.faults, ", ")),
@@ -77,7 +81,7 @@ void add_findings(std::vector<JUnitCase>& cases, const Hunt& hunt, size_t scenar
   }
   for (const auto& [name, findings] : by_case) {
     for (const Group& group : group_findings(findings)) {
-      add(case_named(cases, name), group, hunt.selections[scenario], context);
+      add(case_named(cases, name), group, hunt, context);
     }
   }
 }
@@ -126,6 +130,7 @@ JUnitCase coverage_case(const Hunt& hunt, size_t scenario) {
       skipped_for("coverage", hunt.result.came_to_its_end ? "" : "the hunt ended early");
   for (const std::string& sentence : gaps_of(hunt, scenario)) {
     coverage.tag = "skipped";
+    coverage.type = "incomplete";
     if (coverage.message.empty()) coverage.message = sentence;
     coverage.text += sentence + "\n";
   }
@@ -143,6 +148,42 @@ void add_what_stopped_it(std::vector<JUnitCase>& cases, const Hunt& hunt) {
   ends->tag = "error";
   ends->type = has_failed(hunt.result) ? "failure" : interrupted ? "interrupted" : "nothing";
   ends->message = why;
+}
+
+// Many cases are skipped in a hunt that passes, so a hunt that does not pass gets an error.
+void add_reservations(std::vector<JUnitCase>& cases, const Hunt& hunt, size_t scenario) {
+  for (const Reservation& one : reservations_about(hunt, scenario)) {
+    JUnitCase& known = case_named(cases, kVerdictCase);
+    known.text += fmt::format("{}: {}\n", one.kind, one.why);
+    if (!known.tag.empty()) continue;
+    known.tag = one.fails_hunt ? "error" : "skipped";
+    known.type = one.kind;
+    known.message = fmt::format("the hunt is {}: {}", one.kind, one.why);
+  }
+}
+
+// The scenarios of a hunt run side by side, so each gets the part of its time that the scenario's
+// runs have of the processor time. A merge knows only the processor time.
+std::chrono::milliseconds time_of_scenario(const Hunt& hunt, size_t scenario) {
+  using Milliseconds = std::chrono::duration<double, std::milli>;
+  Milliseconds time = hunt.result.scenarios[scenario].core_time;
+  if (hunt.merged.is_null()) {
+    Milliseconds all{};
+    for (const ScenarioTotals& totals : hunt.result.scenarios) all += totals.core_time;
+    const double share =
+        all.count() > 0 ? time / all : 1.0 / static_cast<double>(hunt.selections.size());
+    time = Milliseconds(hunt.result.elapsed) * share;
+  }
+  return std::chrono::round<std::chrono::milliseconds>(time);
+}
+
+// All cases are about the same runs, so they share the time equally.
+void divide_time(std::chrono::milliseconds time, std::vector<JUnitCase>& cases) {
+  int64_t left = std::ssize(cases);
+  for (JUnitCase& one : cases) {
+    one.time = time / left--;
+    time -= one.time;
+  }
 }
 
 std::vector<JUnitCase> cases_of(const Hunt& hunt, size_t scenario, const Context& context) {
@@ -163,6 +204,8 @@ std::vector<JUnitCase> cases_of(const Hunt& hunt, size_t scenario, const Context
   add_findings(cases, hunt, scenario, context);
   add_what_stopped_it(cases, hunt);
   cases.push_back(coverage_case(hunt, scenario));
+  add_reservations(cases, hunt, scenario);
+  divide_time(time_of_scenario(hunt, scenario), cases);
   return cases;
 }
 
@@ -178,7 +221,7 @@ std::string junit_xml(const Hunt& hunt, const Context& context) {
          .properties = {{"revision", context.program.revision}, {"seeds", seeds_text(hunt)}},
          .cases = cases_of(hunt, i, context)});
   }
-  return junit_document(context.program.name + " hunt", suites, hunt.result.elapsed);
+  return junit_document(context.program.name + " hunt", suites);
 }
 
 }  // namespace seedbed

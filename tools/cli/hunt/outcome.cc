@@ -13,12 +13,13 @@
 namespace seedbed {
 namespace {
 
-int exit_code_of(const CampaignResult& result) {
+int exit_code_of(const Hunt& hunt) {
+  const CampaignResult& result = hunt.result;
   if (has_failed(result)) return kExitInternal;
   if (result.interrupted) return kExitInterrupted;
   if (result.nondeterministic > 0) return kExitNondeterminism;
   if (result.unexpected > result.inconclusive) return kExitFinding;
-  if (!result.missing.empty()) return kExitIncomplete;
+  if (!result.missing.empty() && !hunt.gaps_are_warnings) return kExitIncomplete;
   return result.unexpected > 0 || result.runs == 0 ? kExitInconclusive : kExitExpected;
 }
 
@@ -58,13 +59,14 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context) {
     fmt::print("{}{}", hunt_text(hunt, context), arguments.extremes ? extremes_text(hunt) : "");
   }
   if (!arguments.reports.first_given().empty()) {
-    write_report_files(arguments.reports, junit_xml(hunt, context),
-                       alerts_of(hunt, arguments.pages, context), context.program);
+    Alerts alerts = alerts_of(hunt, arguments.pages, context);
+    alerts.exit_code = exit_code_of(hunt);
+    write_report_files(arguments.reports, junit_xml(hunt, context), alerts, context.program);
   }
   if (arguments.html) page_.write(hunt_page(hunt, context));
   if (arguments.record || is_guided(hunt)) record_findings(hunt, arguments, context);
   if (arguments.pages) write_pages_of_findings(hunt, context);
-  return exit_code_of(hunt.result);
+  return exit_code_of(hunt);
 }
 
 }  // namespace seedbed

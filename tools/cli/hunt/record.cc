@@ -17,6 +17,7 @@
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/hunt/pages.h"
 
 namespace seedbed {
@@ -108,8 +109,9 @@ void make_record_folder(const std::string& folder) {
   if (error) throw ConfigError(fmt::format("{}: {}", folder, error.message()));
 }
 
-void keep_reproducer(Runner& runner, Reproducer reproducer, const HuntArguments& arguments,
-                     const Context& context) {
+void keep_reproducer(Runner& runner, Reproducer reproducer, const Selection& selection,
+                     const HuntArguments& arguments, const Context& context) {
+  note_origin(reproducer, selection);
   const std::string path =
       (fs::path(*arguments.record) / file_name(reproducer, reproducer.seed)).string();
   reproducer.about = fmt::format("{}: {}", reproducer.check, reproducer.message);
@@ -132,6 +134,7 @@ std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding
                                 const HuntArguments& arguments, const Context& context) {
   std::optional<Reproducer> reproducer = reproducer_of(hunt, finding, context);
   if (!reproducer) return {};
+  note_origin(*reproducer, hunt.selections[finding.scenario]);
   make_record_folder(record_folder(arguments));
   const fs::path path = fs::path(record_folder(arguments)) / file_name(*reproducer, finding.seed);
   reproducer->about = fmt::format("{}: {}", finding.check.empty() ? finding.verdict : finding.check,
@@ -170,9 +173,10 @@ void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Con
     const CampaignFinding& finding = *group.first;
     if (!can_be_recorded(finding) || interrupted()) continue;
     if (++recorded > kMostRecorded) break;
-    const Scenario& scenario = hunt.selections[finding.scenario].scenario;
-    keep_reproducer(runner, record(runner, scenario, finding.seed, context.program.revision),
-                    arguments, context);
+    const Selection& selection = hunt.selections[finding.scenario];
+    keep_reproducer(runner,
+                    record(runner, selection.scenario, finding.seed, context.program.revision),
+                    selection, arguments, context);
   }
 }
 

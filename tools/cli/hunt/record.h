@@ -35,7 +35,7 @@ std::string extract_command(const Selection& selection, const std::string& store
 
 // The parts of that: making the folder, and writing one reproducer into it.
 void make_record_folder(const std::string& folder);
-void keep_reproducer(Runner& runner, Reproducer reproducer, const HuntArguments& arguments,
-                     const Context& context);
+void keep_reproducer(Runner& runner, Reproducer reproducer, const Selection& selection,
+                     const HuntArguments& arguments, const Context& context);
 
 }  // namespace seedbed

@@ -21,6 +21,7 @@ struct Hunt {
   std::vector<std::string> files;  // that are written beside it
   std::optional<HuntShard> shard{};
   Json merged{};  // what only `merge` reports in JSON; null in a hunt
+  bool gaps_are_warnings = false;
 };
 
 // More seeds than anybody waits for: as many as a hunt without --seeds asks for.

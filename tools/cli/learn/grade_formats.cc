@@ -57,22 +57,17 @@ std::string csv_text_cell(std::string_view given) {
   return cell + '"';
 }
 
-std::string junit_case(const std::string& suite, const Json& part) {
-  std::string text =
-      fmt::format("    <testcase classname=\"{}\" name=\"{}\">\n      <properties>\n",
-                  xml_text(suite), xml_text(part.value("name", "")));
+// The schema allows properties only in a suite.
+void add_junit_case(const Json& part, JUnitSuite& suite) {
+  JUnitCase& one = suite.cases.emplace_back(JUnitCase{.name = part.value("name", "")});
   for (const char* figure : {"points", "max_points"}) {
-    if (part[figure].is_null()) continue;
-    text +=
-        fmt::format("        <property name=\"{}\" value=\"{}\"/>\n", figure, part[figure].dump());
+    if (!part[figure].is_null())
+      suite.properties.emplace_back(one.name + "." + figure, part[figure].dump());
   }
-  text += "      </properties>\n";
-  if (part.contains("check")) {
-    text += fmt::format("      <{} type=\"{}\" message=\"{}\"/>\n",
-                        part["status"] == "error" ? "error" : "failure",
-                        xml_text(part.value("check", "")), xml_text(part.value("message", "")));
-  }
-  return text + "    </testcase>\n";
+  if (!part.contains("check")) return;
+  one.tag = part["status"] == "error" ? "error" : "failure";
+  one.type = part.value("check", "");
+  one.message = part.value("message", "");
 }
 
 }  // namespace
@@ -109,21 +104,12 @@ Json entry_json(const Entry& entry, const Assignment& assignment, const MarkingO
 }
 
 std::string grades_as_junit(const Json& suites) {
-  std::string text = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
-  for (const Json& suite : suites) {
-    const std::string name = suite.value("name", "");
-    const Json& parts = suite["tests"];
-    const auto count = [&](const char* status) {
-      return std::count_if(parts.begin(), parts.end(),
-                           [&](const Json& part) { return part["status"] == status; });
-    };
-    text += fmt::format("  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\"{}>\n",
-                        xml_text(name), parts.size(), count("fail"),
-                        count("error") == 0 ? "" : fmt::format(" errors=\"{}\"", count("error")));
-    for (const Json& part : parts) text += junit_case(name, part);
-    text += "  </testsuite>\n";
+  std::vector<JUnitSuite> all;
+  for (const Json& graded : suites) {
+    JUnitSuite& suite = all.emplace_back(JUnitSuite{.name = graded.value("name", "")});
+    for (const Json& part : graded["tests"]) add_junit_case(part, suite);
   }
-  return text + "</testsuites>\n";
+  return junit_document("grades", all);
 }
 
 std::string grades_as_csv(const std::vector<Entry>& entries, const Assignment& assignment) {

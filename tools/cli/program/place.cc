@@ -18,12 +18,11 @@ fs::path beside_the_program(std::string_view name) {
   return !error && fs::is_directory(folder, error) ? folder : fs::path();
 }
 
-// The value of a variable if that is the path of a folder.
+// The value of a variable if that is an absolute path. The folder need not exist.
 fs::path folder_in(const char* variable) {
   const char* value = std::getenv(variable);
-  std::error_code ignored;
   const fs::path folder = value == nullptr ? "" : value;
-  return folder.is_absolute() && fs::is_directory(folder, ignored) ? folder : fs::path();
+  return folder.is_absolute() ? folder : fs::path();
 }
 
 }  // namespace
@@ -41,7 +40,7 @@ fs::path installed_store() {
   fs::path state = folder_in("XDG_STATE_HOME");
   if (state.empty()) {
     const fs::path home = folder_in("HOME");
-    if (home.empty()) return {};
+    if (std::error_code ignored; !fs::is_directory(home, ignored)) return {};
     state = home / ".local/state";
   }
   return state / "seedbed/hunt.sqlite";

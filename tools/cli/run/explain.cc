@@ -245,8 +245,10 @@ FailingRun examine_subject(Runner& runner, const ExplainSubject& subject, bool j
 }
 
 Reproducer passing_reproducer(Runner& runner, const FailingRun& run, const run::Script& script) {
-  Reproducer passing{
-      .scenario = run.reproducer.scenario, .seed = run.reproducer.seed, .script = script};
+  Reproducer passing{.scenario = run.reproducer.scenario,
+                     .seed = run.reproducer.seed,
+                     .script = script,
+                     .origin = run.reproducer.origin};
   note_result(passing, replay(runner, passing, {.log_choices = true}), run.reproducer.revision);
   passing.script = runner.script();
   return passing;

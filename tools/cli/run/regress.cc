@@ -12,12 +12,18 @@
 
 #include "sim/core/check.h"
 #include "sim/report/text.h"
+#include "sim/run/plan/program_roles.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
 #include "tools/cli/ci/report_files.h"
+#include "tools/cli/ci/source_line.h"
+#include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
+#include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
+#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
 
 namespace seedbed {
@@ -25,15 +31,33 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr uint64_t kMaxNearby = 100'000;
+
 struct RegressArguments {
   std::optional<std::string> directory;
+  std::optional<std::string> nearby;
+  std::optional<std::string> record;
   ReportArguments reports;
   bool json = false;
+};
+
+// One kept reproducer, and what came of it.
+struct RegressRow {
+  fs::path file;
+  std::string name;  // its path below the directory
+  std::string check;
+  RegressionResult result{};
+  bool has_programs = false;
+  bool is_unusable = false;  // its scenario is invalid, or lacks a program
+  std::string remark{};      // about its scenario
+  std::string recorded{};    // the file that --record has written
+  std::chrono::milliseconds time{};
 };
 
 std::vector<fs::path> reproducers_in(const fs::path& directory) {
   std::vector<fs::path> files;
   std::error_code error;
+  if (fs::is_regular_file(directory, error)) return {directory};
   for (fs::recursive_directory_iterator file(directory, error), end; !error && file != end;
        file.increment(error)) {
     if (file->path().extension() == kReproducerSuffix) files.push_back(file->path());
@@ -43,9 +67,51 @@ std::vector<fs::path> reproducers_in(const fs::path& directory) {
   return files;
 }
 
-std::string_view outcome(const RegressionResult& result) {
-  if (result.ok) return "ok";
-  return result.stale ? "stale" : "FAILED";
+// "ok", "stale", "failed" or "inconclusive". A stale reproducer of programs can be ok.
+std::string_view outcome(const RegressRow& row) {
+  const RegressionResult& result = row.result;
+  if (result.inconclusive) return "inconclusive";
+  if (row.has_programs && !result.ok) return "failed";
+  return result.stale ? "stale" : result.ok ? "ok" : "failed";
+}
+
+// What was run in place of the recorded run; empty if nothing has changed.
+std::string what_was_run(const RegressionResult& result) {
+  if (!result.changed) return "";
+  const std::string_view cause = result.scenario_changed
+                                     ? "the scenario has changed: ran the present one"
+                                     : "the program has changed: ran it";
+  return fmt::format("{} with the recorded faults{}", cause,
+                     result.nearby_runs == 0
+                         ? ""
+                         : " and with " + count_text(result.nearby_runs, "nearby schedule"));
+}
+
+// The lines that follow the sentence about a reproducer.
+std::vector<std::string> details_of(const RegressRow& row) {
+  std::vector<std::string> lines{what_was_run(row.result), row.remark};
+  std::erase(lines, "");
+  const std::vector<std::string>& stale = row.result.stale_lines;
+  // A program's script has a line for each switch of threads.
+  const size_t shown = row.has_programs ? std::min<size_t>(stale.size(), 3) : stale.size();
+  for (size_t i = 0; i < shown; ++i) lines.push_back("matches nothing: " + stale[i]);
+  if (shown < stale.size()) lines.push_back(fmt::format("and {} more", stale.size() - shown));
+  return lines;
+}
+
+// The command that shows the failure again. The file itself does not if it was found in a nearby
+// schedule, or with another scenario.
+std::string command_for(const RegressRow& row, const Context& context) {
+  const RegressionResult& result = row.result;
+  const std::string program = portable_program(context);
+  const std::string file = shell_word(from_current_folder(row.file));
+  if (!row.recorded.empty()) return fmt::format("{} replay {}", program, shell_word(row.recorded));
+  if (result.nearby_runs == 0 && !result.scenario_changed && !row.is_unusable)
+    return fmt::format("{} replay {}", program, file);
+  const bool is_far = result.nearby_runs > RegressionOptions().nearby;
+  return fmt::format("{} regress {}{}{}", program, file,
+                     is_far ? fmt::format(" --nearby {}", result.nearby_runs) : "",
+                     result.failing ? " --record .seedbed/findings" : "");
 }
 
 // "A: violation; B: expected-weakness": the checks that broke in the run.
@@ -58,58 +124,77 @@ std::string broken_checks(const RunResult& run) {
   return fmt::format("{}", fmt::join(names, "; "));
 }
 
-void print_row(const std::string& name, const RegressionResult& result) {
-  fmt::print("{:6}  {}  {}\n", outcome(result), plain(name), plain(result.what));
-  // A planted bug is meant to break checks.
-  const bool as_planted = result.ok && !result.run.mutant.empty();
-  const std::string broken = as_planted ? "" : broken_checks(result.run);
+void print_row(const RegressRow& row, const Context& context) {
+  const RegressionResult& result = row.result;
+  const std::string_view word = result.ok                  ? "ok"
+                                : outcome(row) == "failed" ? "FAILED"
+                                                           : outcome(row);
+  fmt::print("{:6}  {}  {}\n", word, plain(row.name), plain(result.what));
+  // A planted bug is meant to break checks, and so may a shrunk run of programs.
+  const bool is_meant =
+      row.has_programs ? !result.failing : result.ok && !result.run.mutant.empty();
+  const std::string broken = is_meant ? "" : broken_checks(result.run);
   if (!broken.empty()) fmt::print("          broken: {}\n", plain(broken));
-  for (const std::string& line : result.stale_lines) {
-    fmt::print("          matches nothing: {}\n", plain(line));
-  }
+  for (const std::string& line : details_of(row)) fmt::print("          {}\n", plain(line));
+  if (result.failing) fmt::print("          reproduce: {}\n", plain(command_for(row, context)));
+  std::fflush(stdout);
 }
 
-Json row_json(const std::string& name, const RegressionResult& result) {
+Json row_json(const RegressRow& row) {
+  const RegressionResult& result = row.result;
   Json checks = Json::array();
   for (const CheckResult& check : result.run.checks) {
     checks.push_back({{"name", check.name}, {"status", to_string(check.status)}});
   }
-  return {{"file", name},
-          {"outcome", result.ok      ? "ok"
-                      : result.stale ? "stale"
-                                     : "failed"},
-          {"what", result.what},
-          {"stale_lines", result.stale_lines},
-          {"verdict", to_string(result.run.verdict)},
-          {"checks", std::move(checks)},
-          {"drawn", result.run.drawn}};
+  Json json{{"file", row.name},
+            {"outcome", outcome(row)},
+            {"what", result.what},
+            {"stale_lines", result.stale_lines},
+            {"verdict", to_string(result.run.verdict)},
+            {"checks", std::move(checks)},
+            {"drawn", result.run.drawn},
+            {"ok", result.ok},
+            {"stale", result.stale}};
+  if (!row.has_programs) return json;
+  json["changed"] = result.changed;
+  json["scenario_changed"] = result.scenario_changed;
+  json["nearby_runs"] = result.nearby_runs;
+  if (!row.remark.empty()) json["remark"] = row.remark;
+  if (!row.recorded.empty()) json["reproducer"] = row.recorded;
+  return json;
 }
 
-Alert regression_alert(const fs::path& file, const Reproducer& reproducer,
-                       const RegressionResult& result, const Context& context) {
-  Alert alert{.rule = reproducer.check.empty() ? "regression" : reproducer.check,
-              .kind = result.stale ? "stale" : "failed",
-              .subject = file.filename().string(),
-              .file = from_repository(file.string()),
+Alert regression_alert(const RegressRow& row, const Context& context) {
+  const RegressionResult& result = row.result;
+  Alert alert{.rule = row.check.empty() ? "regression" : row.check,
+              .kind = std::string(outcome(row)),
+              .subject = row.name,
+              .file = from_repository(row.file.string()),
+              .is_error = !result.inconclusive,
               .message = result.what,
-              .reproduce = fmt::format("{} replay {}", portable_program(context),
-                                       shell_word(from_current_folder(file)))};
-  if (result.stale) alert.message = "the reproducer is stale; " + alert.message;
-  for (const std::string& line : result.stale_lines) alert.message += "\nmatches nothing: " + line;
+              .reproduce = command_for(row, context),
+              .reproducer = row.recorded};
+  if (alert.kind == "stale") alert.message = "the reproducer is stale; " + alert.message;
+  if (result.inconclusive) alert.message = "inconclusive: " + alert.message;
+  for (const std::string& line : details_of(row)) alert.message += "\n" + line;
+  if (result.failing) {
+    alert.source = source_line_of({.check = result.run.reason_check, .message = result.run.reason},
+                                  result.failing->scenario.data);
+  }
   return alert;
 }
 
-// A stale reproducer is an error, and not a failure: it no longer tests what it was kept for.
-JUnitCase regression_case(const std::string& name, const Alert& alert, bool ok) {
-  if (ok) return {.name = name, .file = alert.file};
+// It is an error, and not a failure, if the reproducer no longer tests what it was kept for.
+JUnitCase regression_case(const RegressRow& row, const Alert& alert) {
+  if (row.result.ok) return {.name = row.name, .time = row.time};
   return {
-      .name = name,
-      .tag = alert.kind == "stale" ? "error" : "failure",
+      .name = row.name,
+      .tag = alert.kind == "failed" && !row.is_unusable ? "failure" : "error",
       .type = alert.kind,
       .message = fmt::format("{}. Reproduce: {}", alert.message.substr(0, alert.message.find('\n')),
                              alert.reproduce),
-      .text = body_of(alert),
-      .file = alert.file};
+      .text = source_text(alert.source) + body_of(alert),
+      .time = row.time};
 }
 
 // Whoever reads a green build must learn if it has replayed none of the project's reproducers.
@@ -123,10 +208,95 @@ std::string heading(const fs::path& directory, size_t files, bool built_in,
                      directory.string());
 }
 
+void check_programs(Runner& runner, const Reproducer& reproducer, const RegressionOptions& options,
+                    const Context& context, RegressRow& row) {
+  try {
+    const std::optional<Scenario> present = present_scenario(reproducer, context);
+    if (!present) row.remark = remark_on_scenario(reproducer, context);
+    if (!present && runs_real_servers(reproducer.scenario)) {
+      if (const auto missing = missing_for_servers(reproducer.scenario))
+        throw ConfigError(missing->what);
+    }
+    row.result =
+        check_regression(runner, reproducer, present ? *present : reproducer.scenario, options);
+  } catch (const ConfigError& error) {
+    row.is_unusable = true;
+    row.result.what = fmt::format("cannot run: {}", error.what());
+  }
+}
+
+// Writes the failing run of the row into `folder`, under the name of its reproducer.
+void record_failing_run(const fs::path& folder, RegressRow& row) {
+  const fs::path path = folder / row.name;
+  std::error_code error;
+  if (fs::equivalent(path, row.file, error))
+    throw ConfigError(fmt::format("--record would replace {}: name another folder", path.string()));
+  fs::create_directories(path.parent_path(), error);
+  row.recorded = path.string();
+  if (row.result.failing) write_reproducer(row.recorded, *row.result.failing);
+}
+
+RegressRow check_file(Runner& runner, const fs::path& file, const fs::path& directory,
+                      const RegressionOptions& options, const Context& context) {
+  const auto began = std::chrono::steady_clock::now();
+  const Reproducer reproducer = read_reproducer(file.string(), context);
+  RegressRow row{.file = file,
+                 .name = file == directory ? file.filename() : file.lexically_relative(directory),
+                 .check = reproducer.check};
+  row.has_programs = runs_programs(reproducer.scenario.data) && reproducer.scenario.mutant.empty();
+  if (row.has_programs) {
+    check_programs(runner, reproducer, options, context, row);
+  } else {
+    row.result = check_regression(runner, reproducer);
+  }
+  row.time =
+      std::chrono::round<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+  return row;
+}
+
+int exit_code_of_rows(const std::vector<RegressRow>& rows) {
+  if (interrupted()) return kExitInterrupted;
+  int code = kExitExpected;
+  for (const RegressRow& row : rows) {
+    if (row.result.ok) continue;
+    if (!row.is_unusable && !row.result.inconclusive) return kExitFinding;
+    code = std::max<int>(code, row.is_unusable ? kExitUsage : kExitInconclusive);
+  }
+  return code;
+}
+
+void write_regress_reports(const std::vector<RegressRow>& rows, const ReportArguments& reports,
+                           const Context& context) {
+  if (reports.first_given().empty()) return;
+  JUnitSuite suite{.name = "regressions", .properties = {{"revision", context.program.revision}}};
+  Alerts alerts{.exit_code = exit_code_of_rows(rows)};
+  for (const RegressRow& row : rows) {
+    const Alert alert = regression_alert(row, context);
+    suite.cases.push_back(regression_case(row, alert));
+    if (row.result.changed) suite.properties.emplace_back(row.name, what_was_run(row.result));
+    if (!row.result.ok) alerts.all.push_back(alert);
+    if (row.result.inconclusive) alerts.warnings.push_back(row.name + ": " + alert.message);
+    if (row.is_unusable) alerts.failure = row.name + ": " + alert.message;
+  }
+  if (interrupted()) {
+    alerts.failure = "regress was interrupted";
+    suite.cases.push_back({.name = "runs to its end",
+                           .tag = "error",
+                           .type = "interrupted",
+                           .message = alerts.failure});
+  }
+  write_report_files(reports, junit_document(context.program.name + " regress", {suite}), alerts,
+                     context.program);
+}
+
 int regress(const RegressArguments& arguments, const Context& context) {
   const fs::path directory =
       arguments.directory ? fs::path(*arguments.directory) : kept_reproducers(context);
   const bool built_in = !arguments.directory && directory != kProjectReproducers;
+  RegressionOptions options{.revision = context.program.revision, .interrupted = interrupted};
+  if (arguments.nearby)
+    options.nearby =
+        static_cast<uint32_t>(parse_count("--nearby", *arguments.nearby, 1, kMaxNearby));
   const std::vector<fs::path> files = reproducers_in(directory);
   if (files.empty()) {
     fmt::print(stderr, "{}: error: {}: there is no {} file to replay\n", context.program.name,
@@ -134,42 +304,35 @@ int regress(const RegressArguments& arguments, const Context& context) {
     return kExitNothing;
   }
   check_report_files(arguments.reports);
-  const auto began = std::chrono::steady_clock::now();
-  JUnitSuite suite{.name = "regressions", .properties = {{"revision", context.program.revision}}};
-  Alerts alerts;
+  const InterruptGuard guard;
   if (!arguments.json)
     fmt::print("{}\n", plain(heading(directory, files.size(), built_in, context)));
-  Json rows = Json::array();
+  std::fflush(stdout);
+  std::vector<RegressRow> rows;
+  Json rows_json = Json::array();
   size_t failed = 0;
   Runner runner;
   for (const fs::path& file : files) {
-    const Reproducer reproducer = read_reproducer(file.string(), context);
-    const RegressionResult result = check_regression(runner, reproducer);
-    failed += result.ok ? 0 : 1;
-    const std::string name = fs::relative(file, directory).string();
-    const Alert alert = regression_alert(file, reproducer, result, context);
-    suite.cases.push_back(regression_case(name, alert, result.ok));
-    if (!result.ok) alerts.all.push_back(alert);
-    if (arguments.json) {
-      rows.push_back(row_json(name, result));
-    } else {
-      print_row(name, result);
-    }
+    if (interrupted()) break;
+    RegressRow& row = rows.emplace_back(check_file(runner, file, directory, options, context));
+    if (arguments.record && row.result.failing) record_failing_run(*arguments.record, row);
+    failed += row.result.ok ? 0 : 1;
+    rows_json.push_back(row_json(row));
+    if (!arguments.json) print_row(row, context);
   }
   if (arguments.json) {
     fmt::print("{}", dump(Json{{"reproducers", files.size()},
                                {"failed", failed},
-                               {"files", rows},
+                               {"files", rows_json},
                                {"directory", directory.string()},
-                               {"built_in", built_in}}));
+                               {"built_in", built_in},
+                               {"interrupted", interrupted()}}));
   } else {
-    fmt::print("\n{} reproducers, {} failed\n", files.size(), failed);
+    fmt::print("\n{} reproducers, {} failed{}\n", files.size(), failed,
+               interrupted() ? "; interrupted" : "");
   }
-  write_report_files(arguments.reports,
-                     junit_document(context.program.name + " regress", {suite},
-                                    std::chrono::steady_clock::now() - began),
-                     alerts, context.program);
-  return failed == 0 ? kExitExpected : kExitFinding;
+  write_regress_reports(rows, arguments.reports, context);
+  return exit_code_of_rows(rows);
 }
 
 }  // namespace
@@ -181,8 +344,16 @@ void add_regress(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed regress scenarios/regressions\n"
                "  seedbed regress my/reproducers --json");
   verb.add_option("DIR", arguments->directory,
-                  "Where they are [scenarios/regressions, or else those that\n"
-                  "came with this program]");
+                  "Where they are, or one of them [scenarios/regressions, or\n"
+                  "else those that came with this program]");
+  verb.add_option("--nearby", arguments->nearby,
+                  fmt::format("If your program or its scenario has changed: run that many\n"
+                              "schedules near the recorded one as well [{}]",
+                              RegressionOptions().nearby))
+      ->type_name("N");
+  verb.add_option("--record", arguments->record,
+                  "Write a reproducer of each failing run of your programs there")
+      ->type_name("DIR");
   arguments->reports.add_to(verb);
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(

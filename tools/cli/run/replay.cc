@@ -26,6 +26,7 @@
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
@@ -168,6 +169,8 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
 // What the run of a reproducer says about the reproducer itself.
 std::string remarks(const Reproducer& reproducer, const RunResult& result, const Context& context) {
   std::string text = stale_text(result);
+  if (const std::string remark = remark_on_scenario(reproducer, context); !remark.empty())
+    text += fmt::format("  changed     {}\n", plain(remark));
   if (to_string(result.verdict) != reproducer.verdict) {
     text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
   }
@@ -216,7 +219,7 @@ void require_servers(const Scenario& scenario, const std::string& record) {
 
 int replay_script(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
                   const Context& context) {
-  const Reproducer reproducer = parse_reproducer(content, arguments.trace, context.protocols);
+  const Reproducer reproducer = reproducer_in_text(content, arguments.trace, context);
   require_servers(reproducer.scenario, arguments.trace);
   const std::string changed = changed_programs_text(reproducer.scenario, content);
   const std::string file = shell_word(std::filesystem::absolute(arguments.trace).string());

@@ -78,7 +78,7 @@ DebuggedRun load_debugged_run(const std::string& file, const Context& context) {
   if (!std::filesystem::is_regular_file(run.path))
     throw ConfigError(fmt::format("{}: --debug-at needs a file that can be read twice", file));
   if (looks_like_reproducer(content)) {
-    const Reproducer reproducer = parse_reproducer(content, run.path, context.protocols);
+    const Reproducer reproducer = reproducer_in_text(content, run.path, context);
     run.recorded = {
         .scenario = reproducer.scenario, .seed = reproducer.seed, .script = reproducer.script};
   } else {
