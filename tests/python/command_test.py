@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+from xml.etree import ElementTree
 
 import pytest
 
@@ -73,8 +74,11 @@ def test_a_hunt_that_is_not_whole_is_no_pass(project, seedbed):
     assert late["outcome"] == "out-of-time" and "of 1000000 seeds" in late["message"]
 
     (project.folder / "hopeful").touch()
-    assert seedbed("--seeds=1", code=7).startswith("INCOMPLETE")
-    warned = seedbed("--json", "--seeds=1", "--gaps=warn", code=0)
+    junit = project.folder.parent / "junit.xml"
+    assert seedbed("--seeds=1", f"--junit={junit}", code=7).startswith("INCOMPLETE")
+    assert "a miracle" in ElementTree.parse(junit).find(".//error[@type='gaps']").text
+    warned = seedbed("--json", "--seeds=1", "--gaps=warn", f"--junit={junit}", code=0)
+    assert "a miracle" in ElementTree.parse(junit).find(".//skipped").get("message")
     assert "a miracle" in warned["gaps"][0] and "a miracle" in warned["warnings"][0]
 
 

@@ -24,7 +24,7 @@ enum class GapPolicy : uint8_t {
 };
 
 struct TestPlan {
-  Hunt hunt;                     // of one scenario, and without results
+  Hunt hunt;                     // of one scenario, whose `file` is empty if it is generated
   std::filesystem::path folder;  // of the kept reproducers; it need not exist
   bool replays_kept = true;
   GapPolicy gaps = GapPolicy::kFail;
@@ -48,7 +48,8 @@ enum class TestOutcome : uint8_t {
 
 struct KeptReplay {
   std::string file;
-  bool failed = false;
+  bool ok = false;
+  bool failed = false;       // a replay that has shown nothing is neither ok nor failed
   bool stale = false;        // the recorded schedule no longer fits
   uint32_t nearby_runs = 0;  // beside the recorded schedule, because the program has changed
   std::string what;          // a phrase, such as "stays fixed"

@@ -19,8 +19,8 @@
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/hunt/record.h"
 
@@ -98,6 +98,7 @@ void replay_kept_file(Runner& runner, const std::string& file, const Scenario& p
                        run.verdict != Verdict::kInconclusive;
   const bool failed = result.failing || is_back;
   test.replays.push_back({.file = file,
+                          .ok = result.ok,
                           .failed = failed,
                           .stale = result.stale,
                           .nearby_runs = result.nearby_runs,
@@ -183,6 +184,8 @@ void keep_for_test(Reproducer reproducer, const CampaignFinding& finding, const 
                    TestResult& test) {
   const fs::path path = path_to_keep(finding, plan.folder, test);
   reproducer.about = finding_headline(finding);
+  const Selection& selection = plan.hunt.selections.front();
+  if (!selection.file.empty()) note_origin(reproducer, selection);
   try {
     make_record_folder(plan.folder.string());
     write_reproducer(path.string(), reproducer);

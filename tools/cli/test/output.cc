@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <sstream>
 #include <string_view>
 #include <utility>
 
 #include "sim/report/text.h"
+#include "tools/cli/ci/junit_format.h"
+#include "tools/cli/ci/paths.h"
 
 namespace seedbed {
 namespace {
@@ -59,6 +62,7 @@ Json test_json(const TestResult& test, const Selection& selection, const Context
   Json replays = Json::array();
   for (const KeptReplay& replay : test.replays) {
     replays.push_back({{"file", replay.file},
+                       {"ok", replay.ok},
                        {"failed", replay.failed},
                        {"stale", replay.stale},
                        {"nearby_runs", replay.nearby_runs},
@@ -75,6 +79,40 @@ Json test_json(const TestResult& test, const Selection& selection, const Context
           {"warnings", test.warnings},
           {"replays", std::move(replays)},
           {"hunt", test.hunt ? hunt_json(*test.hunt, context.program.revision) : Json()}};
+}
+
+std::string test_junit(const TestResult& test, const Selection& selection, const Context& context) {
+  const OutcomeFacts facts = facts_of(test.outcome);
+  const auto case_of_outcome = [&](const std::string& name) {
+    if (test.outcome == TestOutcome::kPass) return JUnitCase{.name = name};
+    return JUnitCase{.name = name,
+                     .tag = facts.code == kExitFinding ? "failure" : "error",
+                     .type = std::string(facts.name),
+                     .message = test.message.substr(0, test.message.find('\n')),
+                     .text = test.message + "\n\n" + test.report};
+  };
+  JUnitSuite suite{.name = selection.scenario.name,
+                   .file = selection.file.empty() ? "" : from_repository(selection.file),
+                   .properties = {{"revision", context.program.revision}}};
+  for (const KeptReplay& replay : test.replays) {
+    suite.cases.push_back(replay.failed ? case_of_outcome(replay.file)
+                                        : JUnitCase{.name = replay.file,
+                                                    .tag = replay.ok ? "" : "skipped",
+                                                    .message = replay.ok ? "" : replay.what});
+  }
+  suite.cases.push_back(
+      test.outcome == TestOutcome::kRegression
+          ? JUnitCase{.name = "seeds", .tag = "skipped", .message = "a kept reproducer fails"}
+          : case_of_outcome("seeds"));
+  if (test.hunt) {
+    suite.cases.back().time =
+        std::chrono::duration_cast<std::chrono::milliseconds>(test.hunt->result.elapsed);
+  }
+  for (size_t i = 0; i < test.warnings.size(); ++i) {
+    suite.cases.push_back(
+        {.name = fmt::format("warning {}", i + 1), .tag = "skipped", .message = test.warnings[i]});
+  }
+  return junit_document(context.program.name + " test", {suite});
 }
 
 std::string test_text(const TestResult& test, const Selection& selection, const Context& context) {

@@ -12,6 +12,8 @@ namespace seedbed {
 
 Json test_json(const TestResult& test, const Selection& selection, const Context& context);
 std::string test_text(const TestResult& test, const Selection& selection, const Context& context);
+// A case for each kept reproducer, one for the seeds, and a skipped one for each warning.
+std::string test_junit(const TestResult& test, const Selection& selection, const Context& context);
 ExitCode exit_code_of_test(const TestResult& test);
 
 }  // namespace seedbed

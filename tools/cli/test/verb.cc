@@ -106,6 +106,7 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
     throw ConfigError(
         fmt::format("--optional-fault {}: there is no such fault (seedbed list faults)", fault));
   }
+  check_report_files(arguments.hunt.reports);
   const InterruptGuard guard;
   TestPlan plan{.hunt = hunt_of_test(arguments, context),
                 .folder = folder_of_test(arguments, context),
@@ -118,6 +119,8 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
   const TestResult test = run_test_cycle(std::move(plan), context);
   fmt::print("{}", arguments.hunt.json ? dump(test_json(test, selection, context))
                                        : test_text(test, selection, context));
+  write_report_files(arguments.hunt.reports, test_junit(test, selection, context), {},
+                     context.program);
   return interrupted() ? kExitInterrupted : exit_code_of_test(test);
 }
 
@@ -152,6 +155,7 @@ void add_test_options(CLI::App& verb, TestArguments& arguments) {
   add("--generated", arguments.generated, "NAME",
       "The scenario's file is temporary: call it NAME, and\nkeep neither its path nor absolute "
       "directories");
+  add("--junit", hunt.reports.junit, "FILE", "Write the results there for a build server");
   add_json_option(verb, hunt);
 }
 

@@ -15,7 +15,7 @@ type result struct {
 	Warnings                             []string
 	Replays                              []struct {
 		File, What string
-		Failed     bool
+		OK         bool
 	}
 }
 
@@ -42,7 +42,7 @@ func warn(t *testing.T, message string) {
 func (r result) judge(t *testing.T, scenario Scenario) error {
 	t.Helper()
 	for _, replay := range r.Replays {
-		if !replay.Failed {
+		if replay.OK {
 			t.Logf("%s no longer shows its failure: %s", replay.File, replay.What)
 		}
 	}
