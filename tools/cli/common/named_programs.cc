@@ -131,22 +131,11 @@ std::map<std::string, std::string> hashes_of_named_files(const run::Scenario& da
 
 bool runs_real_servers(const Scenario& scenario) { return scenario.protocol->name == "servers"; }
 
-std::optional<Objection> missing_for_servers(const Scenario& scenario) {
-  const run::Scenario& data = scenario.data;
-  if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
-    return Objection{
-        "protocol",
-        fmt::format("real servers need the supervisor, which cannot run here ({}): it takes x86-64 "
-                    "Linux and permission to trace child processes; in a container, --cap-add "
-                    "SYS_PTRACE --security-opt seccomp=unconfined",
-                    obstacle)};
-  }
+std::optional<Objection> missing_for_roles(const run::Scenario& data) {
   for (const CommandOfRole& named : commands_of_roles(data)) {
     if (std::string complaint = complaint_about_program(named); !complaint.empty())
       return Objection{named.field, std::move(complaint)};
   }
-  if (std::string complaint = complaint_about_test_template(data); !complaint.empty())
-    return Objection{"test_template", std::move(complaint)};
   for (int i = 0; i < data.role_size(); ++i) {
     for (int j = 0; j < data.role(i).file_size(); ++j) {
       const run::RoleFile& file = data.role(i).file(j);
@@ -158,6 +147,21 @@ std::optional<Objection> missing_for_servers(const Scenario& scenario) {
     }
   }
   return std::nullopt;
+}
+
+std::optional<Objection> missing_for_servers(const Scenario& scenario) {
+  const run::Scenario& data = scenario.data;
+  if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
+    return Objection{
+        "protocol",
+        fmt::format("real servers need the supervisor, which cannot run here ({}): it takes x86-64 "
+                    "Linux and permission to trace child processes; in a container, --cap-add "
+                    "SYS_PTRACE --security-opt seccomp=unconfined",
+                    obstacle)};
+  }
+  if (std::string complaint = complaint_about_test_template(data); !complaint.empty())
+    return Objection{"test_template", std::move(complaint)};
+  return missing_for_roles(data);
 }
 
 std::string program_hash_lines(const Scenario& scenario) {

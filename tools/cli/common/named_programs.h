@@ -23,4 +23,7 @@ std::string program_hash_lines(const Scenario& scenario);
 // A line for each program that differs from the one that the text of `reproducer` names.
 std::string changed_programs_text(const Scenario& scenario, std::string_view reproducer);
 
+// The first program or template of a role or a checker that cannot be used.
+std::optional<Objection> missing_for_roles(const run::Scenario& data);
+
 }  // namespace seedbed

@@ -99,14 +99,16 @@ void require_runnable(const run::Scenario& data, const SelectionArguments& argum
   if (!runs_programs(data) && data.real_time())
     throw ConfigError("real time is for programs: name one with --command");
   for (const auto& [field, command] : commands_of(data)) {
+    if (field != "command") continue;
     const std::string complaint =
-        command.line.empty()
-            ? "the role has no command: give it one, or name one with --command"
-            : complaint_about({.line = command.line, .directory = command.directory});
+        complaint_about({.line = command.line, .directory = command.directory});
     if (complaint.empty()) continue;
-    const bool typed = arguments.command && field == "command";
+    throw ConfigError(fmt::format(
+        "{}: {}", arguments.command ? "--command" : place_of_field(text, file, field), complaint));
+  }
+  if (const std::optional<Objection> missing = missing_for_roles(data)) {
     throw ConfigError(
-        fmt::format("{}: {}", typed ? "--command" : place_of_field(text, file, field), complaint));
+        fmt::format("{}: {}", place_of_field(text, file, missing->field), missing->what));
   }
 }
 

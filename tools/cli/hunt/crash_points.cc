@@ -11,6 +11,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/expectation.h"
 #include "sim/report/text.h"
+#include "sim/run/gaps.h"
 #include "sim/run/simulation.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
@@ -33,6 +34,8 @@ struct CrashHunt {
   Selection selection;
   SeedRange seeds;
   CampaignResult counts;  // of the points; `planned` grows with each seed
+  Tally gap_signs;
+  bool gaps_are_warnings = false;
   std::map<std::string, uint64_t> points_by_node;
   std::map<std::pair<std::string, std::string>, CrashEnding> endings;  // by verdict and check
 };
@@ -103,6 +106,7 @@ void try_crash_points(CrashHunt& hunt, const HuntArguments& arguments, const Con
         ending->first = {.scenario = calm, .seed = seed, .script = runner.script()};
         note_result(ending->first, result, revision);
       }
+      for (const auto& [sign, count] : result.gap_signs) add_to(hunt.gap_signs, sign, count);
       ++hunt.counts.runs;
       ++hunt.points_by_node[node];
       hunt.counts.elapsed = std::chrono::steady_clock::now() - begin;
@@ -110,19 +114,26 @@ void try_crash_points(CrashHunt& hunt, const HuntArguments& arguments, const Con
     }
   }
   hunt.counts.interrupted = interrupted();
+  if (hunt.counts.interrupted || hunt.counts.unexpected > 0) return;
+  // The crashes are this hunt's own, so the scenario's faults need not fire.
+  hunt.counts.missing = gaps_in(hunt.selection.scenario.data,
+                                {.signs = hunt.gap_signs, .faults = {}, .runs = hunt.counts.runs});
 }
 
-int exit_code_of_crashes(const CampaignResult& counts) {
+int exit_code_of_crashes(const CrashHunt& hunt) {
+  const CampaignResult& counts = hunt.counts;
   if (counts.interrupted) return kExitInterrupted;
   if (counts.unexpected > counts.inconclusive) return kExitFinding;
+  if (!counts.missing.empty() && !hunt.gaps_are_warnings) return kExitIncomplete;
   return counts.unexpected > 0 || counts.runs == 0 ? kExitInconclusive : kExitExpected;
 }
 
 std::string crash_hunt_text(const CrashHunt& hunt, bool is_recorded, const Context& context) {
-  const int code = exit_code_of_crashes(hunt.counts);
+  const int code = exit_code_of_crashes(hunt);
   const std::string headline = code == kExitExpected      ? "PASS"
                                : code == kExitFinding     ? "FAIL"
                                : code == kExitInterrupted ? "INTERRUPTED"
+                               : code == kExitIncomplete  ? "INCOMPLETE"
                                                           : "INCONCLUSIVE";
   const uint64_t last_seed = hunt.seeds.first + hunt.seeds.count - 1;
   Page page;
@@ -145,6 +156,7 @@ std::string crash_hunt_text(const CrashHunt& hunt, bool is_recorded, const Conte
     page.hanging("    first at ", plain(ending.place));
     page.paragraph(4, plain(ending.first.message));
   }
+  for (const std::string& gap : hunt.counts.missing) page.item("missing", gap);
   if (hunt.counts.unexpected > 0 && !is_recorded) {
     page.blank();
     page.paragraph(2, "Add --record DIR for a reproducer of each, which `replay` explains.");
@@ -171,6 +183,7 @@ Json crash_hunt_json(const CrashHunt& hunt, const Context& context) {
           {"tried_by_node", hunt.points_by_node},
           {"unexpected", hunt.counts.unexpected},
           {"endings", std::move(endings)},
+          {"missing", hunt.counts.missing},
           {"interrupted", hunt.counts.interrupted}};
 }
 
@@ -180,7 +193,8 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
   refuse_beside_crash_points(arguments);
   const InterruptGuard guard;
   CrashHunt hunt{.selection = select(context, arguments.selection, arguments.scenarios.front()),
-                 .seeds = parse_seeds(arguments.seeds.value_or("1"))};
+                 .seeds = parse_seeds(arguments.seeds.value_or("1")),
+                 .gaps_are_warnings = arguments.gaps == "warn"};
   if (hunt.seeds.count == 0)
     throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.seeds));
   if (hunt.selection.scenario.data.real_time())
@@ -194,7 +208,7 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
     if (arguments.record && ending.is_unexpected && !interrupted())
       keep_reproducer(runner, ending.first, hunt.selection, arguments, context);
   }
-  return exit_code_of_crashes(hunt.counts);
+  return exit_code_of_crashes(hunt);
 }
 
 }  // namespace seedbed
