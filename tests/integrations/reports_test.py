@@ -197,6 +197,18 @@ class Reports(ProjectTest):
         self.assertEqual((problem.tag, problem.get("type")), ("error", "inconclusive"))
         self.assertRegex(self.notifications(), "warning: .*inconclusive: .* nothing to judge")
 
+    def test_a_gap_in_the_runs_of_regress_is_a_warning(self):
+        self.expect(1, *HUNT, BANK, "--seeds", "3", "--record", "kept")
+        self.set_bug(False)
+        source = self.scenarios / "bank.py"
+        refused = 'node.invoke("refund").fail("refused")\n    operation.ok('
+        source.write_text(source.read_text().replace("operation.ok(", refused))
+        output = self.expect(0, "seedbed", "regress", "kept", "--nearby", "1", *REPORTS)
+        self.assertIn("warning: no `refund` ended ok", output)
+        (skipped,) = junit_root(self.project / "out.xml").iter("skipped")
+        self.assertEqual(skipped.get("type"), "incomplete")
+        self.assertRegex(self.notifications(), "warning: .*incomplete: no `refund`")
+
     def test_a_stale_reproducer_of_a_built_in_protocol_is_an_error(self):
         self.expect(0, "seedbed", "run", "raft/calm", "--seed", "1", "--record", "a.repro")
         file = self.project / "a.repro"

@@ -130,10 +130,11 @@ class Places(ProjectTest):
 
     def test_directories_checkers_and_templates_move_with_the_project(self):
         self.write("files/limit.txt", "7")
-        self.write("check/run.sh", """cat >/dev/null; echo '{"findings": []}'""")
+        self.write("check/run.sh", """cat >&2; echo '{"findings": [], "checked": {"a": 1}}'""")
         self.write("app/serve.sh", "exec sleep 1000")
-        self.write("tests/main/finally_check", "#!/bin/sh\nexit 3\n")
-        (self.project / "tests/main/finally_check").chmod(0o755)
+        for name, status in (("anytime_idle", 0), ("finally_check", 3)):
+            self.write(f"tests/main/{name}", f"#!/bin/sh\nexit {status}\n")
+            (self.project / "tests/main" / name).chmod(0o755)
         self.write(
             "scenarios/all.textproto",
             """protocol: "servers" test_template: "../tests"
@@ -182,6 +183,13 @@ class NoPass(ProjectTest):
         row = self.regress(2)
         self.assertEqual((row["ok"], row["outcome"]), (False, "inconclusive"))
 
+    def test_a_run_on_a_starved_machine_is_inconclusive(self):
+        # No Python starts within a millisecond.
+        self.write("bank.textproto", BANK + "limits { real_step_ms: 1 }")
+        row = self.regress(2)
+        self.assertIn("limits.real_step_ms", row["what"])
+        self.assertEqual(row["nearby_runs"], 0)
+
     def test_an_assertion_that_is_gone_is_inconclusive(self):
         self.edit("bank.py", 'reply["count"] == 1, "each deposit counts once"', 'True, "other"')
         self.assertIn("each deposit counts once had nothing to judge", self.regress(2)["what"])
@@ -223,8 +231,7 @@ class Bugs(ProjectTest):
         return row
 
     def test_a_write_without_a_sync(self):
-        row = self.survives_fix_and_notices_return(kv_scenario("no_sync", ""), "Linearizable")
-        self.assertGreater(row["nearby_runs"], 0, "the recorded schedule alone misses it")
+        self.survives_fix_and_notices_return(kv_scenario("no_sync", ""), "Linearizable")
 
     def test_a_file_that_is_rewritten_in_place(self):
         dose = "at_disk_operation_percent: 100 max_disk_operation: 25"

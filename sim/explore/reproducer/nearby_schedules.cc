@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <map>
 #include <utility>
 
@@ -9,7 +10,9 @@
 #include "sim/explore/explorers/dense_run.h"
 #include "sim/explore/reproducer/program_paths.h"
 #include "sim/run/branch/steering.h"
+#include "sim/run/defaults.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/plan/phases.h"
 #include "sim/run/rates.h"
 #include "sim/run/simulation.h"
 #include "sim/world/sites.h"
@@ -145,11 +148,31 @@ int64_t alternating_offset(uint32_t number) {
   return number % 2 == 0 ? distance : -distance;
 }
 
-void shift_fault_times(run::Script& script, Duration shift) {
-  for (run::PlannedFault& fault : *script.mutable_fault()) {
-    if (const std::optional<Duration> from = duration_from_words(fault.from()))
-      fault.set_from(duration_in_words(std::max(*from + shift, Duration::zero())));
+Duration longest_dose_of(const std::string& fault, const run::Scenario& data) {
+  int64_t longest_ms = 0;
+  for (const run::Dose& dose : data.faults().dose()) {
+    if (dose.fault() == fault)
+      longest_ms = std::max(longest_ms, VALUE_OR_DEFAULT(dose, duration_ms).max());
   }
+  return std::chrono::milliseconds(longest_ms);
+}
+
+// The faults also last longer, because the shrinker has left them no time to spare. A program may
+// rely on the scenario's earliest fault and on its longest one, so both bounds hold. False if no
+// fault begins at a time.
+bool shift_fault_times(NearbySchedule& schedule, Duration shift) {
+  const run::Scenario& data = schedule.scenario.data;
+  bool has_any = false;
+  for (run::PlannedFault& fault : *schedule.script.mutable_fault()) {
+    const std::optional<Duration> from = duration_from_words(fault.from());
+    const std::optional<Duration> lasts = duration_from_words(fault.lasts());
+    if (!from || !lasts) continue;
+    has_any = true;
+    fault.set_from(duration_in_words(std::max(*from + shift, std::min(*from, faults_begin(data)))));
+    const Duration longest = std::max(*lasts, longest_dose_of(fault.fault(), data));
+    fault.set_lasts(duration_in_words(std::min(*lasts + 2 * std::chrono::abs(shift), longest)));
+  }
+  return has_any;
 }
 
 // Shifts the numbers by which the script names messages and disk operations. False if it has none.
@@ -248,21 +271,17 @@ NearbySchedule NearbySchedules::nearby(uint32_t number) const {
 }
 
 NearbySchedule NearbySchedules::scripted_variant(uint32_t number) const {
-  constexpr std::array<Duration, 9> kShifts{0ms,  1ms,   -1ms,  10ms,  -10ms,
-                                            50ms, -50ms, 200ms, -200ms};
+  constexpr std::array<Duration, 10> kShifts{0ms,  5ms,  -50ms, 100ms, -300ms,
+                                             20ms, -5ms, 50ms,  1ms,   300ms};
   NearbySchedule variant = recorded_;
   const uint32_t step = number / 2;
-  bool differs = false;
-  if (number % 2 == 1) {
-    differs = shift_ordinals(variant.script, alternating_offset(step));
-  } else if (step < kShifts.size()) {
-    shift_fault_times(variant.script, kShifts.at(step));
-    const auto& faults = variant.script.fault();
-    const bool has_times = std::any_of(faults.begin(), faults.end(),
-                                       [](const auto& fault) { return fault.of().empty(); });
-    const bool loses_more = lose_all_unsynced(variant.script);
-    differs = step == 0 ? loses_more : has_times;
-  }
+  const bool is_odd = number % 2 == 1;
+  if (is_odd && shift_ordinals(variant.script, alternating_offset(step))) return variant;
+  // A script without ordinals gets the second half of the shifts at once.
+  const size_t position = step + (is_odd ? kShifts.size() / 2 : 0);
+  const bool has_times = shift_fault_times(variant, kShifts.at(position % kShifts.size()));
+  const bool loses_more = lose_all_unsynced(variant.script);
+  const bool differs = position == 0 ? loses_more : has_times && position < kShifts.size();
   if (!differs) variant.seed = other_seed(variant.seed, number);
   return variant;
 }
@@ -284,7 +303,7 @@ NearbySchedule NearbySchedules::whole_variant(uint32_t number) const {
     variant.scenario.data.mutable_faults()->clear_dose();
   } else {
     variant.seed = other_seed(variant.seed, number);
-    shift_fault_times(variant.script, kShiftStep * alternating_offset(number - 2));
+    shift_fault_times(variant, kShiftStep * alternating_offset(number - 2));
   }
   if (number % 2 == 0 && has_choice_at(recorded_.script, sites::kUnsyncedWrite.name()))
     variant.scenario = with_more_lost_writes(std::move(variant.scenario));

@@ -6,8 +6,11 @@
 #include <cctype>
 #include <utility>
 
+#include "sim/explore/campaign/results.h"
 #include "sim/explore/expectation.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/reproducer/nearby_schedules.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed {
@@ -77,6 +80,9 @@ class RegressionEvidence {
       return;
     }
     has_verdict_ = true;
+    if (schedule.is_whole) {
+      for (const auto& [sign, count] : run.gap_signs) add_to(gap_signs_, sign, count);
+    }
     if (!was_evaluated(run, schedule.scenario)) return;
     was_evaluated_ = true;
     was_evaluated_under_faults_ |= had_faults(run);
@@ -95,6 +101,14 @@ class RegressionEvidence {
     if (!was_evaluated_under_faults_ && !reproducer_.script.fault().empty())
       return "none of the recorded faults fired; hunt again with the present scenario";
     return "";
+  }
+
+  // Without those about faults: these runs leave out the kinds that were not recorded.
+  std::vector<std::string> gaps(const Scenario& scenario) const {
+    const Tally no_faults;
+    return gaps_in(
+        scenario.data,
+        {.signs = gap_signs_, .faults = no_faults, .runs = whole_runs_ - inconclusive_whole_runs_});
   }
 
  private:
@@ -118,6 +132,7 @@ class RegressionEvidence {
   bool was_evaluated_ = false;
   bool was_evaluated_under_faults_ = false;
   std::string reason_;  // of a run without a verdict
+  Tally gap_signs_;
 };
 
 // Call it right after the run.
@@ -167,6 +182,12 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
       if (result.scenario_changed) result.failing->origin.hash = hash;
       return result;
     }
+    // On an idle machine this run might have failed.
+    if (was_starved(run)) {
+      result.inconclusive = true;
+      result.what = run.reason;
+      return result;
+    }
     evidence.add(run, schedule);
     if (result.nearby_runs == limit) break;
     schedule = schedules.nearby(result.nearby_runs++);
@@ -176,6 +197,7 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
   result.ok = lack.empty();
   result.inconclusive = !result.ok;
   result.what = result.ok ? "stays fixed" : lack;
+  if (result.ok) result.gaps = evidence.gaps(present);
   return result;
 }
 

@@ -35,6 +35,8 @@ struct RegressionResult {
   uint32_t nearby_runs = 0;       // beside the recorded schedule
   // Repeats `run` with the present scenario and program, if a check failed.
   std::optional<Reproducer> failing{};
+  // If it is ok: what the runs of the whole workload have left untested, as a hunt would say it.
+  std::vector<std::string> gaps{};
 };
 
 struct RegressionOptions {

@@ -91,6 +91,7 @@ std::string what_was_run(const RegressionResult& result) {
 std::vector<std::string> details_of(const RegressRow& row) {
   std::vector<std::string> lines{what_was_run(row.result), row.remark};
   std::erase(lines, "");
+  for (const std::string& gap : row.result.gaps) lines.push_back("warning: " + gap);
   const std::vector<std::string>& stale = row.result.stale_lines;
   // A program's script has a line for each switch of threads.
   const size_t shown = row.has_programs ? std::min<size_t>(stale.size(), 3) : stale.size();
@@ -159,6 +160,7 @@ Json row_json(const RegressRow& row) {
   json["changed"] = result.changed;
   json["scenario_changed"] = result.scenario_changed;
   json["nearby_runs"] = result.nearby_runs;
+  json["warnings"] = result.gaps;
   if (!row.remark.empty()) json["remark"] = row.remark;
   if (!row.recorded.empty()) json["reproducer"] = row.recorded;
   return json;
@@ -265,6 +267,24 @@ int exit_code_of_rows(const std::vector<RegressRow>& rows) {
   return code;
 }
 
+// A gap does not fail the reproducer. The hunt that follows in CI reports it as well.
+void add_gaps_of_row(const RegressRow& row, JUnitSuite& suite, Alerts& alerts) {
+  if (row.result.gaps.empty()) return;
+  const std::string text = fmt::format("{}", fmt::join(row.result.gaps, "\n"));
+  suite.cases.push_back({.name = row.name + ": coverage",
+                         .tag = "skipped",
+                         .type = "incomplete",
+                         .message = row.result.gaps.front(),
+                         .text = text});
+  alerts.all.push_back({.rule = "coverage",
+                        .kind = "coverage",
+                        .subject = row.name,
+                        .file = from_repository(row.file.string()),
+                        .is_error = false,
+                        .message = text});
+  alerts.warnings.push_back(fmt::format("{}: incomplete: {}", row.name, text));
+}
+
 void write_regress_reports(const std::vector<RegressRow>& rows, const ReportArguments& reports,
                            const Context& context) {
   if (reports.first_given().empty()) return;
@@ -273,6 +293,7 @@ void write_regress_reports(const std::vector<RegressRow>& rows, const ReportArgu
   for (const RegressRow& row : rows) {
     const Alert alert = regression_alert(row, context);
     suite.cases.push_back(regression_case(row, alert));
+    add_gaps_of_row(row, suite, alerts);
     if (row.result.changed) suite.properties.emplace_back(row.name, what_was_run(row.result));
     if (!row.result.ok) alerts.all.push_back(alert);
     if (row.result.inconclusive) alerts.warnings.push_back(row.name + ": " + alert.message);
