@@ -71,6 +71,7 @@ hunt() {
   run_with_reports hunt "${scenarios[@]}" "${options[@]}" --record "$results/found" --shrink --pages
 }
 
+hide_variables_of_attempt
 find_seedbed
 find_scenarios
 split_variable SEEDBED_ARGUMENTS

@@ -15,6 +15,22 @@ find_seedbed() {
     refuse "there is no command '$seedbed': put Seedbed on the PATH, or name it in SEEDBED"
 }
 
+# A store answers only for programs with the same environment. So the variables that differ between
+# two attempts of a job are no longer exported.
+hide_variables_of_attempt() {
+  local name
+  for name in $(compgen -e); do
+    case $name in
+      SEEDBED_TIME | SEEDBED_WORKERS | SEEDBED_ARGUMENTS | SEEDBED_COMMIT | SEEDBED_GAPS) ;&
+      GITHUB_RUN_* | GITHUB_ENV | GITHUB_OUTPUT | GITHUB_PATH | GITHUB_STATE) ;&
+      GITHUB_STEP_SUMMARY | ACTIONS_* | RUNNER_NAME | RUNNER_TRACKING_ID) ;&
+      CI_JOB_* | CI_RUNNER_* | CI_PIPELINE_* | CI_CONCURRENT_*) ;&
+      SLURM_* | SLURMD_* | PARALLEL_*) ;&
+      HOSTNAME | INVOCATION_ID | JOURNAL_STREAM | SYSTEMD_EXEC_PID) export -n "${name?}" ;;
+    esac
+  done
+}
+
 # add_default OPTION VALUE: appends both to the array `options`, unless it has that option.
 add_default() {
   local word

@@ -14,6 +14,7 @@ source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/common.sh"
 folder=$1/shard-$2 shard=$2/$3 options=("${@:4}")
 expect_count K "$2"
 expect_count N "$3"
+hide_variables_of_attempt
 find_seedbed
 add_default --explorer auto
 if [[ ${SEEDBED_WORKERS:-} ]]; then add_default --workers "$SEEDBED_WORKERS"; fi

@@ -110,7 +110,7 @@ class GitHub(ProjectTest):
         self.assertIn("seeds from 16 on", self.log)
         self.assertIn("\n    FOUND ", self.summary)
         ((level, properties, message),) = workflow_commands(self.log)
-        self.assertEqual((level, properties["file"]), ("error", "scenarios/bank.textproto"))
+        self.assertEqual((level, properties["file"]), ("error", "scenarios/bank.py"))
         self.assertIn(ASSERTION, properties["title"])
         (reproducer,) = self.artifact.glob("found/*.repro")
         self.assertIn("<html", reproducer.with_suffix(".html").read_text("utf-8"))
@@ -161,7 +161,8 @@ class GitHub(ProjectTest):
         )
         self.assertEqual(code, 1, self.log)
         ((level, properties, _),) = workflow_commands(self.log)
-        self.assertEqual((level, properties["file"]), ("error", f"scenarios/{name}"))
+        self.assertEqual((level, properties["file"]), ("error", "scenarios/bank.py"))
+        self.assertTrue(properties["title"].startswith(name), properties)
         self.assertEqual(list(self.project.rglob("ran")), [])
         self.assertTrue((self.artifact / "hunt.sarif").is_file())
 

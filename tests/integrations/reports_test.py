@@ -92,6 +92,7 @@ class Reports(ProjectTest):
         self.assertIn(f"at scenarios/lib/accounts.py:{line}\n", failure.text)
 
         shutil.copy(self.scenarios / "lib/accounts.py", self.scenarios)
+        (self.scenarios / "bank.py").write_text("import accounts")
         self.expect(1, *HUNT, BANK, "--seeds", "3", *REPORTS)
         self.assertEqual(place_of(self.results()[0]["locations"][0]), (BANK, 1), "it may be either")
 
@@ -210,7 +211,7 @@ class Reports(ProjectTest):
         self.assertRegex(self.notifications(), "warning: .*incomplete: no `refund`")
 
     def test_a_stale_reproducer_of_a_built_in_protocol_is_an_error(self):
-        self.expect(0, "seedbed", "run", "raft/calm", "--seed", "1", "--record", "a.repro")
+        self.expect(0, "seedbed", "run", "maelstrom/echo", "--seed", "1", "--record", "a.repro")
         file = self.project / "a.repro"
         line = 'choice { site: "network.loss" scope: "nobody" ordinal: 1 }'
         file.write_text(file.read_text().replace("script {", "script { " + line))

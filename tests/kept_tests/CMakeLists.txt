@@ -1,4 +1,4 @@
-# Reproducers and stores of users' programs, after the program, its scenario or its place has changed.
+# Reproducers and stores of users' programs, after a change of program, scenario or place.
 foreach(suite IN ITEMS regress_test.Workflow regress_test.Scenarios regress_test.Places
     regress_test.NoPass regress_test.Bugs store_test)
   add_test(NAME KeptTests.${suite} COMMAND /usr/bin/python3 -B -m unittest -v ${suite}

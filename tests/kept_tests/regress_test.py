@@ -47,7 +47,7 @@ class Workflow(ProjectTest):
 
 class Scenarios(ProjectTest):
     def test_the_changes_of_the_shrinker_and_the_explorer_are_not_the_users(self):
-        for options in (["--shrink"], ["--explorer", "dense"], ["--explorer", "branch", "--shrink"]):
+        for options in (["--shrink"], ["--explorer=dense"], ["--explorer=branch", "--shrink"]):
             with self.subTest(options):
                 self.switch(has_bug=True)
                 reproducer = self.keep("bank.textproto", *options)
@@ -175,7 +175,7 @@ class NoPass(ProjectTest):
         self.assertRegex(self.regress(4)["what"], "^cannot run: .*bank.textproto.*colour")
 
     def test_another_broken_check_fails_and_is_not_called_back(self):
-        self.edit("bank.py", "    operation.ok(", "    node.always(False, 'new')\n    operation.ok(")
+        self.edit("bank.py", "operation.ok(", "node.always(False, 'new')\n    operation.ok(")
         self.assertRegex(self.regress(1)["what"], "^fails: violation new")
 
     def test_a_client_that_does_nothing_is_inconclusive(self):

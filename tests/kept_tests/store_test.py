@@ -50,7 +50,8 @@ class Store(ProjectTest):
 
     def test_no_file_and_no_report_has_the_value_of_a_variable(self):
         secret = "c4nary-s3cret"
-        variables = {"TOKEN": secret, "PYTHONPATH": f"/{secret}", "TMPDIR": str(self.place / secret)}
+        variables = {"TOKEN": secret, "PYTHONPATH": f"/{secret}"}
+        variables["TMPDIR"] = str(self.place / secret)
         variables["PATH"] = f"/{secret}:{os.environ['PATH']}"
         (self.place / secret).mkdir()
         out = self.project / "out"

@@ -1,6 +1,7 @@
 #include "tools/cli/ci/source_line.h"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
@@ -20,17 +21,20 @@ namespace fs = std::filesystem;
 
 using SourceFiles = std::set<fs::path>;
 
-// The first " at FILE:LINE" of a message.
+// The first " at FILE:LINE" of a message whose FILE has an extension of letters.
 SourceLine place_in_message(std::string_view message) {
   constexpr std::string_view kAt = " at ";
-  const size_t at = message.find(kAt);
-  if (at == std::string_view::npos) return {};
-  message.remove_prefix(at + kAt.size());
+  const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0; };
   for (size_t colon = message.find(':'); colon != std::string_view::npos;
        colon = message.find(':', colon + 1)) {
     uint32_t line = 0;
     std::from_chars(message.data() + colon + 1, message.data() + message.size(), line);
-    if (line > 0) return {.file = std::string(message.substr(0, colon)), .line = line};
+    const size_t at = message.rfind(kAt, colon);
+    if (line == 0 || at == std::string_view::npos) continue;
+    const std::string file(message.substr(at + kAt.size(), colon - at - kAt.size()));
+    const std::string extension = fs::path(file).extension();
+    if (extension.size() > 1 && std::all_of(extension.begin() + 1, extension.end(), is_letter))
+      return {.file = file, .line = line};
   }
   return {};
 }
@@ -92,7 +96,7 @@ bool mentions_near(const fs::path& file, uint32_t line, std::string_view check) 
 SourceLine source_line_of(const CheckFailure& failure, const run::Scenario& scenario) {
   const SourceLine place = place_in_message(failure.message);
   const fs::path name = place.file;
-  if (!name.has_extension() || !runs_programs(scenario)) return {};
+  if (name.empty() || !runs_programs(scenario)) return {};
   SourceFiles named;
   SourceFiles below;
   SourceFiles in_repository;

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <boost/uuid/name_generator_sha1.hpp>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -92,9 +93,11 @@ uint64_t hash_of_file(const std::filesystem::path& path, uint64_t hash) {
   return hash;
 }
 
-// 128 random bits that stay the same on this machine, at least until it restarts. Without any, no
-// two hunts have the same key, and the store never answers.
-std::string key_of_this_machine() {
+// The user's secret, or else 128 random bits that stay the same on this machine, at least until it
+// restarts. Without either, no two hunts have the same key, and the store never answers.
+std::string key_of_digest() {
+  if (const char* given = std::getenv("SEEDBED_STORE_KEY"); given != nullptr && *given != '\0')
+    return given;
   constexpr size_t kLeastDigits = 32;
   for (const char* path : {"/etc/machine-id", "/proc/sys/kernel/random/boot_id"}) {
     std::string id;
@@ -152,7 +155,7 @@ std::optional<std::string> hash_of_program(const Scenario& scenario) {
 }
 
 std::string digest_of_environment(const Scenario& scenario) {
-  std::string text = key_of_this_machine();
+  std::string text = key_of_digest();
   for (const std::string& variable : inherited_variables(scenario)) text += '\0' + variable;
   const boost::uuids::uuid digest =
       boost::uuids::name_generator_sha1(boost::uuids::uuid{})(text.data(), text.size());

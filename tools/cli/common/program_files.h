@@ -19,8 +19,8 @@ void note_obstacle(Scenario& scenario);
 // under the supervisor, and their neighbours of the same kind. Nothing if there is no supervisor.
 std::optional<std::string> hash_of_program(const Scenario& scenario);
 
-// Stands for the variables that the scenario's programs inherit. It is keyed with an identifier of
-// this machine, so that a reader of a store cannot test guesses of a value against it.
+// Stands for the variables that the scenario's programs inherit. It is keyed with a secret that no
+// store holds, so that a reader of a store cannot test guesses of a value against it.
 std::string digest_of_environment(const Scenario& scenario);
 
 // The files that the programs of the last run read, and that have changed since `record` was
