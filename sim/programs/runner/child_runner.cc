@@ -53,6 +53,8 @@ std::vector<Output> ChildRunner::pass(Duration time) {
 std::string ChildRunner::next_line() {
   try {
     return child_->next_line();
+  } catch (const ChildStarved&) {
+    throw;  // the newline may still come
   } catch (const ChildFailure&) {
     require_newline(child_->unfinished_line());
     throw;
