@@ -17,8 +17,7 @@ import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SKIPPED = 77
-INCONCLUSIVE = 7
-LEVELS = ("unmodified", "cooperative", "supervised")
+INCONCLUSIVE = 2
 
 # An echo node, which calls first() when its first request comes. It cooperates if told to.
 NODE = """
@@ -80,7 +79,7 @@ class Case(unittest.TestCase):
     def result_of(self, process):
         result = json.loads(process.communicate()[0])
         self.code = process.returncode
-        if self.level == "supervised" and "maelstrom.no_supervisor" in result["probes"]:
+        if self.level == "supervised" and result["probes"].get("maelstrom.no_supervisor"):
             self.skipTest("the supervisor cannot run here")
         return result
 
@@ -189,7 +188,7 @@ class Hangs(Case):
     BUSY, WAITS = "it is busy", "it waits for something"
 
     def test_each_kind_is_a_violation(self):
-        in_child = "if os.fork(): os.wait()\nwhile True: pass"
+        in_child = "if os.fork(): os.wait()\nsum(range(10**15))"
         in_many_children = "while True: os.system('i=0; while [ $i -lt 3000 ]; do i=$((i+1)); done')"
         for level, code, how in (
             ("unmodified", "while True: pass", self.BUSY),
