@@ -206,9 +206,11 @@ class Hangs(Case):
                 self.scenario(level, code, self.LIMIT)
                 self.expect(self.run_it(), "violation", how)
 
-    def test_an_endless_loop_has_one_hash(self):
+    def test_an_endless_loop_is_reported_at_one_place(self):
         self.scenario("supervised", "while True: str(12345).split('3')", self.LIMIT)
-        self.assertEqual(self.run_it()["trace_hash"], self.run_it()["trace_hash"])
+        first, second = self.run_it(), self.run_it()
+        self.expect(first, "violation", "a loop without system calls", second["reason"])
+        self.assertEqual(first["trace_hash"], second["trace_hash"])
 
     def test_a_hunt_ends_a_run_whose_program_spins_or_sleeps(self):
         for level, code in (("cooperative", "while True: pass"), ("supervised", "while True: pass"),
