@@ -74,7 +74,7 @@ std::vector<Layer> layers_above_sim() {
         "sim/programs/", "sim/run/", "sim/workload/"},
        {"fmt/", "google/protobuf/", "nlohmann/"}},
       // What users copy into programs of their own.
-      {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/"}},
+      {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/", "unistd.h"}},
       // The one door to libsodium.
       {"protocols/parts/crypto/", {}, {"sodium.h"}},
       // What else a protocol's file may include depends on its part: see protocol_parts().
