@@ -18,7 +18,7 @@ def user(node, key):
 
     @node.on_turn
     def turn(turn):
-        if turn.final or turn.number % 2 == 0:
+        if turn.final or turn.number % 4 != 1:
             with node.invoke("read", key=key) as operation:
                 operation.ok(store.get(key))
         else:
@@ -57,7 +57,8 @@ def redis_server(tmp_path, monkeypatch):
 
 def test_redis_loses_writes_until_it_syncs_each_one(project):
     project.write('DURABILITY = "appendonly no"', prelude=CLIENT)
-    assert "Linearizable" in project.pytest("--seedbed-shrink-time=1ms", code=1)
+    options = ["--seedbed-seeds=20", "--seedbed-shrink-time=1ms"]
+    assert "Linearizable" in project.pytest(*options, code=1)
     (kept,) = project.kept()
     assert "after_setup: true" in kept.read_text()
 
