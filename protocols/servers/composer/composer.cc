@@ -13,16 +13,16 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/parts/programs/json.h"
-#include "protocols/parts/programs/turns.h"
-#include "protocols/parts/programs/values.h"
 #include "protocols/servers/composer/composer.pb.h"
 #include "protocols/servers/composer/schedule.h"
 #include "protocols/servers/composer/template_links.h"
 #include "protocols/servers/composer/words.h"
-#include "protocols/servers/host/machine.h"
-#include "protocols/servers/host/node_setup.h"
 #include "sim/guest/trace/tracee.h"
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/node/machine.h"
+#include "sim/programs/node/node_setup.h"
+#include "sim/programs/records/json.h"
+#include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/workload/client_process.h"
@@ -31,10 +31,19 @@
 namespace seedbed::servers {
 namespace {
 
+using programs::Job;
+using programs::Machine;
+using programs::SharedRun;
 using CommandKind = TestCommand::Kind;
 
 // The last command starts this long after the faults end, so that it never races with the healing.
 constexpr Duration kAfterHealing = 1ms;
+
+// Outlives the composer's crashes.
+struct ComposerState {
+  bool has_started_work = false;  // a driver, or an anytime_ command of a template without one
+  size_t unended = 0;             // commands that run, or that a crash has killed
+};
 
 struct Execution {
   const TestCommand* command = nullptr;
@@ -68,7 +77,7 @@ class Composer final : public Process {
       : env_(env),
         machine_(env, setup, std::move(run)),
         task_(std::move(task)),
-        state_(machine_.shared().composer) {}
+        state_(*setup.views->get<ComposerState>()) {}
 
   void start() override {
     if (task_.progress.done) return;
@@ -109,7 +118,8 @@ class Composer final : public Process {
     } catch (const guest::CallError&) {
       failure = "/opt/antithesis cannot be made, because the host's /opt is in the way";
     }
-    machine_.break_down(wire::Breakdown::NOT_TESTED, "cannot run its template: " + failure);
+    machine_.break_down(
+        {programs::Breakdown::Kind::kNotTested, "cannot run its template: " + failure});
   }
 
   // The role's own command plays the part of a container's entrypoint.
@@ -130,11 +140,9 @@ class Composer final : public Process {
   // Awaits setup_complete and runs the first_ command. Returns false if that command fails.
   bool finish_setup() {
     const auto require = [&](const Job& job, std::string_view lack, const auto& condition) {
-      if (machine_.wait_until(condition, task_.plan.faults_end - env_.now())) return;
-      machine_.break_down(wire::Breakdown::FAILED,
-                          fmt::format("`{}` {}{}", job.options.line, lack, job.describe_output()),
-                          fmt::format("a set-up that is over before faults.end_ms = {}",
-                                      task_.plan.faults_end.time_since_epoch() / 1ms));
+      if (machine_.wait_until(condition, time_left_for_setup(machine_))) return;
+      fail_as_late(machine_,
+                   fmt::format("`{}` {}{}", job.options.line, lack, job.describe_output()));
     };
     if (entrypoint_ != nullptr) {
       require(*entrypoint_, "neither recorded setup_complete nor exited",
@@ -156,15 +164,15 @@ class Composer final : public Process {
   void take_turns() {
     const ClientPlan& plan = task_.plan;
     const bool has_gaps = plan.think_max > Duration::zero();
-    NodeTime due{};
+    NodeTime due(machine_.shared().phase->origin());
     for (uint64_t turn = 1; turn <= plan.operations; ++turn) {
       if (turn > 1) due += schedule_->gap_before(turn, plan.think_min, plan.think_max);
       const TestCommand* command = schedule_->command_of(turn);
       if (command == nullptr || turn <= task_.progress.last) continue;
       if (turn > 1 && has_gaps && due < env_.now()) continue;
-      supervise(std::min(due, plan.faults_end), [] { return false; });
-      if (!has_gaps) supervise(plan.faults_end, [&] { return may_take(*command); });
-      if (env_.now() >= plan.faults_end) break;
+      supervise(std::min(due, end_of_faults()), [] { return false; });
+      if (!has_gaps) supervise(end_of_faults(), [&] { return may_take(*command); });
+      if (env_.now() >= end_of_faults()) break;
       task_.progress.last = turn;
       if (!may_take(*command) || !begin_turn(turn)) continue;
       if (command->kind == CommandKind::kSerialDriver && running_drivers() > 0) {
@@ -173,7 +181,7 @@ class Composer final : public Process {
         launch({.command = command, .turn = turn});
       }
     }
-    supervise(plan.faults_end + kAfterHealing, [] { return false; });
+    supervise(end_of_faults() + kAfterHealing, [] { return false; });
   }
 
   // A serial driver waits for the parallel ones that run, and holds back new ones meanwhile.
@@ -224,7 +232,7 @@ class Composer final : public Process {
     while (env_.now() < deadline && !is_done()) {
       machine_.wait_until([&] { return some_has_ended(); }, deadline - env_.now());
       reap();
-      if (waiting_serial_ && running_drivers() == 0 && env_.now() < task_.plan.faults_end) {
+      if (waiting_serial_ && running_drivers() == 0 && env_.now() < end_of_faults()) {
         launch(*waiting_serial_);
         waiting_serial_.reset();
       }
@@ -272,6 +280,10 @@ class Composer final : public Process {
                        [](const Execution& one) { return one.job->status.has_value(); });
   }
 
+  NodeTime end_of_faults() const {
+    return task_.plan.faults_end + machine_.shared().phase->origin();
+  }
+
   size_t running_drivers() const {
     return std::count_if(running_.begin(), running_.end(),
                          [](const Execution& one) { return one.command->is_driver(); });
@@ -285,7 +297,7 @@ class Composer final : public Process {
   Env& env_;
   Machine machine_;
   ClientTask task_;
-  SharedRun::ComposerState& state_;
+  ComposerState& state_;
   std::unique_ptr<Schedule> schedule_;
   std::shared_ptr<Job> entrypoint_;
   bool setup_is_complete_ = false;

@@ -1,19 +1,21 @@
 #include "sim/explore/campaign/worker.h"
 
 #include <sys/fcntl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <ctime>
+#include <algorithm>
+#include <chrono>
 #include <exception>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "sim/child/process_tree.h"
 #include "sim/explore/campaign/channel.h"
 #include "sim/explore/campaign/check_counts.h"
 #include "sim/explore/campaign/extremes_watch.h"
@@ -21,33 +23,15 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/explore/last_words.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/program_roles.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
 namespace {
-
-uint64_t core_time_ns() {
-  timespec time{};
-  clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
-  return static_cast<uint64_t>(time.tv_sec) * 1'000'000'000 + static_cast<uint64_t>(time.tv_nsec);
-}
-
-// Processor time of this process and of the programs that its runs have started and ended. The
-// clock above advances only at timer ticks while a TurnWatch is armed: too coarse for one job.
-uint64_t time_with_children_ns() {
-  int64_t us = 0;
-  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
-    rusage usage{};
-    getrusage(who, &usage);
-    for (const timeval& time : {usage.ru_utime, usage.ru_stime}) {
-      us += time.tv_sec * 1'000'000 + time.tv_usec;
-    }
-  }
-  return static_cast<uint64_t>(us) * 1000;
-}
 
 // What the code under test has printed is of interest only if it dies of the current run.
 void forget_output() {
@@ -78,6 +62,7 @@ void report_coverage(const RunResult& result, explore::Report& report) {
   report.set_events(result.events);
   fill(result.faults, report.mutable_faults());
   fill(result.probes, report.mutable_probes());
+  fill(result.gap_signs, report.mutable_gap_signs());
 }
 
 void report_verdict(const RunResult& result, explore::Report& report) {
@@ -117,9 +102,10 @@ class Jobs {
     } else {
       run_seed(job, report);
     }
-    const uint64_t now = time_with_children_ns();
-    report.set_job_ns(now - std::exchange(last_finished_ns_, now));
-    if (guided) report.set_core_ns(report.job_ns());
+    reap_orphans();
+    const std::chrono::nanoseconds total = std::max(own_tree_processor_time(), reported_time_);
+    report.set_core_ns(static_cast<uint64_t>((total - reported_time_).count()));
+    reported_time_ = total;
     return send(pipe_, report);
   }
 
@@ -143,10 +129,8 @@ class Jobs {
 
   void run_seed(const Job& job, explore::Report& report) {
     const Scenario& scenario = scenario_of(job);
-    const uint64_t begin = core_time_ns();
     const RunResult result = options_.extremes ? run_watched(runner_, scenario, job.seed, report)
                                                : runner_.run(scenario, job.seed);
-    report.set_core_ns(core_time_ns() - begin);
     judge_seed(job, scenario, result, report);
   }
 
@@ -157,13 +141,33 @@ class Jobs {
       judge_seed(job, scenario_of(job), tried.result, report);
       return;
     }
+    if (!tried.finding && judge_seed_instead(job, tried.result, report)) return;
     report_coverage(tried.result, report);
-    report.set_explored(!tried.finding);
-    if (!tried.finding) return;
+    report.set_explored(!tried.finding && !was_starved(tried.result));
+    if (report.explored()) return;
     report_verdict(tried.result, report);
+    if (!tried.finding) return;
     report.set_check_summary(summarise_checks(tried.result, /*run_twice=*/false));
     tried.finding->revision = options_.revision;
     report.set_reproducer(to_text(*tried.finding));
+  }
+
+  // An inconclusive trial is no finding, because its explorer may be the cause. The job's own seed
+  // shows whether the scenario is. Returns true if that run is inconclusive too, and is reported.
+  bool judge_seed_instead(const Job& job, const RunResult& trial, explore::Report& report) {
+    const bool is_whole_run_of_programs =
+        runs_programs(options_.scenarios[job.scenario].data) && trial.run_end != RunEnd::kStopped;
+    if (trial.verdict == Verdict::kInconclusive &&
+        (is_whole_run_of_programs || !conclusive_.contains(job.scenario))) {
+      const Scenario& scenario = scenario_of(job);
+      const RunResult result = runner_.run(scenario, job.seed);
+      if (judge(scenario, result).inconclusive) {
+        judge_seed(job, scenario, result, report);
+        return true;
+      }
+    }
+    conclusive_.insert(job.scenario);
+    return false;
   }
 
   void judge_seed(const Job& job, const Scenario& scenario, const RunResult& result,
@@ -195,7 +199,8 @@ class Jobs {
   Runner runner_;
   std::vector<std::unique_ptr<Explorer>> explorers_;  // by scenario; made at its first trial
   std::optional<Scenario> resolved_;
-  uint64_t last_finished_ns_ = time_with_children_ns();
+  std::set<size_t> conclusive_;  // the scenarios of which a run has had a verdict
+  std::chrono::nanoseconds reported_time_{};  // the sum of core_ns in all reports
 };
 
 bool was_run_before(const CampaignOptions& options, const Job& job) {
@@ -238,6 +243,7 @@ uint64_t job_count(const CampaignOptions& options) {
 
 void work(const CampaignOptions& options, SharedState& shared, int pipe) {
   volunteer();
+  adopt_orphans();
   leave_last_words();
   const TurnWatch watch;
   try {
@@ -247,6 +253,7 @@ void work(const CampaignOptions& options, SharedState& shared, int pipe) {
     report.set_failure(exception.what());
     send(pipe, report);
   }
+  end_own_descendants();
   _exit(0);
 }
 

@@ -1,0 +1,37 @@
+#include "sim/programs/network/role_host_names.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+#include "sim/run/plan/nodes.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::programs {
+
+std::vector<std::pair<std::string, NodeId>> role_host_names(const Setup& setup) {
+  if (setup.scenario == nullptr) return {};
+  std::vector<std::pair<std::string, NodeId>> names;
+  std::vector<std::pair<std::string, NodeId>> numbered;
+  std::map<std::string, int> counts;
+  for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
+    for (const NodeId node : *group) {
+      const std::string& role = role_of(*setup.scenario, node)->name();
+      const int position = counts[role]++;
+      if (position == 0) names.emplace_back(role, node);
+      numbered.emplace_back(fmt::format("{}{}", role, position), node);
+    }
+  }
+  for (const auto& entry : numbered) {
+    if (!counts.contains(entry.first)) names.push_back(entry);
+  }
+  std::set<std::string> taken{"localhost"};
+  for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
+    for (const NodeId node : *group) taken.insert(name_in_run(setup, node));
+  }
+  std::erase_if(names, [&](const auto& entry) { return !taken.insert(entry.first).second; });
+  return names;
+}
+
+}  // namespace seedbed::programs
