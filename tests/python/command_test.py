@@ -29,7 +29,7 @@ faults {{ dose {{ fault: "crash" odds_percent: 100 }} }}
 
 @pytest.fixture
 def seedbed(project, monkeypatch):
-    """Runs the command above the project's folder, expects the exit code, and returns the output."""
+    """Runs the command above the project, expects the exit code, and returns the output."""
     project.write(MAIN, "main.py")
     project.write(SCENARIO, "it.textproto", prelude="")
     monkeypatch.setenv("PATH", f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}")

@@ -79,7 +79,8 @@ def go_test(tmp_path_factory):
     if shutil.which("go") is None:
         pytest.skip("package golang-go is not installed")
     binary = tmp_path_factory.mktemp("go") / "workload.test"
-    subprocess.run(["go", "test", "-vet=off", "-c", "-o", binary], cwd=HERE / "mistakes", check=True)
+    build = ["go", "test", "-vet=off", "-c", "-o", binary]
+    subprocess.run(build, cwd=HERE / "mistakes", check=True)
     return binary
 
 

@@ -126,7 +126,9 @@ class _Hunt:
         seed = option("seedbed_seed")
         seeds = range(seed, seed + 1) if seed is not None else option("seedbed_seeds")
         seeds = seeds or range(1, count + 1)
-        if gaps == "fail" and seeds.stop - seeds.start < count:
+        if seed is not None:
+            gaps = "warn"  # a single run may have any gap by chance
+        elif gaps == "fail" and seeds.stop - seeds.start < count:
             gaps = "warn-coverage"  # the test does not promise its coverage with fewer seeds
         options = [
             f"--seeds={seeds[0]}..{seeds[-1]}" if seed is None else f"--seed={seed}",

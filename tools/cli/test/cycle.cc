@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/report/text.h"
+#include "sim/run/gaps.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/test/failures.h"
@@ -83,16 +84,16 @@ void judge_inconclusive_runs(const TestPlan& plan, TestResult& test) {
   fail_test(test, TestOutcome::kInconclusive, message);
 }
 
-// The gaps that are about probes and single faults, which a short hunt may miss by chance.
-std::vector<std::string> coverage_gaps(const Hunt& hunt) {
-  ScenarioTotals totals = hunt.result.scenarios.front();
-  totals.gap_signs.clear();
-  return missing_in(hunt.selections.front().scenario, totals);
+// The hunt's other gaps are about probes and single faults, which a short hunt may miss by chance.
+std::vector<std::string> gaps_of_any_hunt(const Hunt& hunt) {
+  const ScenarioTotals& totals = hunt.result.scenarios.front();
+  return gaps_in(hunt.selections.front().scenario.data,
+                 {.signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()});
 }
 
 void judge_gaps(const TestPlan& plan, TestResult& test) {
   const std::string prefix = plan.hunt.selections.front().scenario.name + ": ";
-  const std::vector<std::string> of_coverage = coverage_gaps(plan.hunt);
+  const std::vector<std::string> of_any_hunt = gaps_of_any_hunt(plan.hunt);
   std::vector<std::string> failing;
   for (const std::string& sentence : plan.hunt.result.missing) {
     const std::string gap = sentence.substr(sentence.starts_with(prefix) ? prefix.size() : 0);
@@ -104,7 +105,7 @@ void judge_gaps(const TestPlan& plan, TestResult& test) {
       continue;
     }
     test.gaps.push_back(gap);
-    const bool is_coverage = std::ranges::count(of_coverage, sentence) > 0;
+    const bool is_coverage = std::ranges::count(of_any_hunt, gap) == 0;
     if (plan.gaps == GapPolicy::kWarn || (plan.gaps == GapPolicy::kWarnOfCoverage && is_coverage)) {
       test.warnings.push_back("no run failed, but the coverage has gaps: " + gap);
     } else {
