@@ -57,7 +57,7 @@ class Case(unittest.TestCase):
         (self.folder / name).write_text(template % body)
 
     def scenario(self, level, code, more="", name="s"):
-        """Writes a scenario whose node runs `code` once; at the level "checker" its checker does."""
+        """Writes a scenario whose node runs `code` once, or at the level "checker" its checker."""
         self.write(f"{name}.py", NODE, "pass" if level == "checker" else code)
         if level == "checker":
             self.write("check.py", CHECKER, code)
@@ -189,7 +189,7 @@ class Hangs(Case):
 
     def test_each_kind_is_a_violation(self):
         in_child = "if os.fork(): os.wait()\nsum(range(10**15))"
-        in_many_children = "while True: os.system('i=0; while [ $i -lt 3000 ]; do i=$((i+1)); done')"
+        in_many_children = "while True: os.system('while [ $((i += 1)) -lt 3000 ]; do :; done')"
         for level, code, how in (
             ("unmodified", "while True: pass", self.BUSY),
             ("cooperative", in_child, self.BUSY),

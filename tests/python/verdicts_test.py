@@ -40,7 +40,7 @@ def test_broken_programs_fail_and_keep_no_reproducer(project):
     )
     expected = {
         "test_client": ["ProgramRuns", "dying", "KeyError: 'missing'", "--seedbed-seed 1"],
-        "test_hangs": ["ProgramRuns", "test_it.py hanging", "of real time"],
+        "test_hangs": ["ProgramRuns", "test_it.py hanging", "hung for 1000 ms"],
         "test_random": ["nondeterminism", "--seedbed-seed 1"],
         "test_checker": ["CheckerRuns", "dying_checker", "ZeroDivisionError"],
         "test_returns": ["CheckerRuns", "must call run.always() or run.report()"],

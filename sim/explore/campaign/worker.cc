@@ -199,7 +199,7 @@ class Jobs {
   Runner runner_;
   std::vector<std::unique_ptr<Explorer>> explorers_;  // by scenario; made at its first trial
   std::optional<Scenario> resolved_;
-  std::set<size_t> conclusive_;  // the scenarios of which a run has had a verdict
+  std::set<size_t> conclusive_;               // the scenarios of which a run has had a verdict
   std::chrono::nanoseconds reported_time_{};  // the sum of core_ns in all reports
 };
 

@@ -52,7 +52,7 @@ class Tracee {
   void detach_stopped(pid_t process);
   // Blocks in real time until the thread stops, or until the next tick.
   Stop wait();
-  // Like wait(), but ignores ticks. Throws ChildFailure if the thread sleeps in the kernel for good.
+  // Like wait(), but ignores ticks. Throws ChildFailure if the thread sleeps in the kernel.
   Stop wait_for_stop();
   // Collects the exit status of a thread that has been killed.
   static void reap(pid_t id);
