@@ -28,6 +28,7 @@ if not os.environ.get("SEEDBED_RECORDS"):  # the program may run with a cleared 
 
 TYPE_CHECKING = False  # importing `typing` would cost each start of a client several milliseconds
 if TYPE_CHECKING:
+    from collections.abc import Iterator
     from typing import Literal
 
     import seedbed
@@ -50,8 +51,21 @@ number: int = int(name[1:])  # 4
 role: str = _node.role
 address: str = _node.addresses(role)[_node.roles[role].index(name)]  # "10.0.0.4"
 
-Turn = seedbed.Turn
-turns = _node.turns
+
+class Turn:
+    """One step of a client, as a rule one operation. `final` is true after the faults."""
+
+    def __init__(self, line: str) -> None:
+        count, phase, seed = line.split()
+        self.number, self.final, self.seed = int(count), phase == "final", int(seed)
+        self.unique: int = number * 1_000_000 + self.number  # no other turn of the run has it
+        self.unique_text = f"{name}.{self.number}"
+
+
+def turns() -> Iterator[Turn]:
+    """Yields each turn when it is due, and seeds `random` for it."""
+    for turn in _node.turns():
+        yield Turn(f"{turn.number} {'final' if turn.final else 'normal'} {turn.seed}")
 
 
 def addresses(of_role: str) -> list[str]:

@@ -119,7 +119,7 @@ class GapFinder {
       if (fired > 0 || due == 0 || is_declared(kNoFault, fault)) continue;
       is_explained = true;
       add(fmt::format(
-              "no {} fired{}: {} of them fell into the set-up, which took {} ms; faults "
+              "no {} fired{}: {} were due during the set-up, which took {} ms; faults "
               "begin at {} ms and end at {} ms. Add faults {{ after_setup: true }}, so that "
               "those times count from the end of the set-up",
               fault, in_runs(), due, count(GapSign::kSetupMs, fault) / due,

@@ -69,11 +69,14 @@ class Case(unittest.TestCase):
         return self.seedbed(code, "run", f"{name}.textproto", "--seed", "1", "--json",
                             sets=(*sets, "options.show_stderr=true"))
 
-    def run_server(self, script, fault="crash", fields="", more=""):
-        """Runs a shell script as the only server. It starts twice, and its log is kept."""
+    def write_server(self, script, fault="crash", fields="", more=""):
+        """The scenario s has a shell script as its only server, which starts twice."""
         self.write("s.sh", script)
         self.write("s.textproto", f"""protocol: "servers" {JUDGE} {one_fault(fault)} {more}
             role {{ name: "s" command: "sh s.sh" {fields} }}""")
+
+    def run_server(self, *arguments, **options):
+        self.write_server(*arguments, **options)
         return self.run_once("s")
 
 
@@ -150,9 +153,9 @@ class Work(Case):
 class Faults(Case):
     def test_a_set_up_that_swallows_the_faults_is_named(self):
         sentence = self.gap("slow_setup")
-        self.assertIn("no crash fired in 2 runs: 4 of them fell into the set-up", sentence)
+        self.assertIn("no crash fired in 2 runs: 4 were due during the set-up", sentence)
         self.assertIn("after_setup", sentence)
-        self.assertIn("fell into the set-up", self.run_once("slow_setup")["warnings"][0])
+        self.assertIn("due during the set-up", self.run_once("slow_setup")["warnings"][0])
 
     def test_a_rate_that_fires_does_not_hide_that(self):
         self.assertIn("no crash fired", self.gap("slow_setup", "network.duplicate_permille=500"))
@@ -188,10 +191,9 @@ class OutsideData(Case):
 
     def test_a_shared_path_is_outside_too(self):
         self.write("host/keep", "")
-        script = "echo 1 >host/new; test -e /data/up && cat host/f; mv -n host/new host/f; " \
-                 "touch /data/up; sync; sleep 99"
-        result = self.run_server(script, more="options { supervision { shared_path: 'host' } }")
-        self.assertIn("host/f", result["warnings"][0])
+        script = "cat host/f; echo 1 >host/new; mv host/new host/f; sleep 99"
+        self.write_server(script, more="options { supervision { shared_path: 'host' } }")
+        self.assertIn("host/f", self.gap("s", seeds=1))
 
     def test_locks_logs_caches_and_what_the_set_up_wrote_are_no_data(self):
         script = """
@@ -288,7 +290,7 @@ class Roles(Case):
         from seedbed import Node
         node = Node()
         node.on("echo")(lambda request: {{"echo": request["echo"]}})
-        def main(_):
+        async def main():
             {main}
         node.on_turn(lambda turn: node.always(True, "runs"))
         node.run(main)"""
@@ -315,7 +317,8 @@ class Roles(Case):
         self.run_once("s", "role[a].env=WHO=other", code=FOUND)
 
     def test_a_node_on_stdin_has_files_and_a_set_up(self):
-        main = 'node.always(open("/data/a").read() + open("b").read() == node.id * 2, "is set up")'
+        main = ('node.always(node.role == "c" or '
+                'open("/data/a").read() + open("b").read() == node.id * 2, "is set up")')
         role = """role { name: 'a' count: 2 file { path: 'a' text: '{name}' }
                          setup: 'cp /data/a b' setup: 'sleep 30' }"""
         faults = one_fault("crash").replace("faults {", "faults { after_setup: true")

@@ -133,6 +133,8 @@ class UsersChecks final : public RecordsCheck {
     check.status = CheckStatus::kViolation;
     check.evaluated = std::max<uint64_t>(check.evaluated, 1);
     check.message = one_line(message.get_ref<const std::string&>(), kMaxMessageBytes);
+    if (const Json& place = field(finding, "place"); place.is_string())
+      check.message += fmt::format(" (at {})", clean_name(place.get_ref<const std::string&>()));
     check.facts = std::move(facts);
     if (check.facts.empty()) return;
     check.event = check.facts.back().event;

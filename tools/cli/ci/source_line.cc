@@ -20,12 +20,13 @@ namespace fs = std::filesystem;
 
 using SourceFiles = std::set<fs::path>;
 
-// The first " at FILE:LINE" of a message.
+// The "(at FILE:LINE)" that ends a checker's message, or else the first " at FILE:LINE".
 SourceLine place_in_message(std::string_view message) {
-  constexpr std::string_view kAt = " at ";
-  const size_t at = message.find(kAt);
+  constexpr size_t kAtBytes = 4;
+  size_t at = message.ends_with(')') ? message.rfind("(at ") : std::string_view::npos;
+  if (at == std::string_view::npos) at = message.find(" at ");
   if (at == std::string_view::npos) return {};
-  message.remove_prefix(at + kAt.size());
+  message.remove_prefix(at + kAtBytes);
   for (size_t colon = message.find(':'); colon != std::string_view::npos;
        colon = message.find(':', colon + 1)) {
     uint32_t line = 0;
