@@ -1,7 +1,6 @@
 #include "tools/cli/ci/source_line.h"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
@@ -21,20 +20,18 @@ namespace fs = std::filesystem;
 
 using SourceFiles = std::set<fs::path>;
 
-// The first " at FILE:LINE" of a message whose FILE has an extension of letters.
+// The "(at FILE:LINE)" that ends a checker's message, or else the first " at FILE:LINE".
 SourceLine place_in_message(std::string_view message) {
-  constexpr std::string_view kAt = " at ";
-  const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0; };
+  constexpr size_t kAtBytes = 4;
+  size_t at = message.ends_with(')') ? message.rfind("(at ") : std::string_view::npos;
+  if (at == std::string_view::npos) at = message.find(" at ");
+  if (at == std::string_view::npos) return {};
+  message.remove_prefix(at + kAtBytes);
   for (size_t colon = message.find(':'); colon != std::string_view::npos;
        colon = message.find(':', colon + 1)) {
     uint32_t line = 0;
     std::from_chars(message.data() + colon + 1, message.data() + message.size(), line);
-    const size_t at = message.rfind(kAt, colon);
-    if (line == 0 || at == std::string_view::npos) continue;
-    const std::string file(message.substr(at + kAt.size(), colon - at - kAt.size()));
-    const std::string extension = fs::path(file).extension();
-    if (extension.size() > 1 && std::all_of(extension.begin() + 1, extension.end(), is_letter))
-      return {.file = file, .line = line};
+    if (line > 0) return {.file = std::string(message.substr(0, colon)), .line = line};
   }
   return {};
 }
@@ -96,7 +93,7 @@ bool mentions_near(const fs::path& file, uint32_t line, std::string_view check) 
 SourceLine source_line_of(const CheckFailure& failure, const run::Scenario& scenario) {
   const SourceLine place = place_in_message(failure.message);
   const fs::path name = place.file;
-  if (name.empty() || !runs_programs(scenario)) return {};
+  if (!name.has_extension() || !runs_programs(scenario)) return {};
   SourceFiles named;
   SourceFiles below;
   SourceFiles in_repository;
