@@ -132,7 +132,8 @@ ProtocolSpec spec() {
   spec.earlier = {{"earlier", "each role runs its earlier_command", server_of(Version::kEarlier)}};
   spec.make_client_program = [](Env& env, const Setup& setup, const ClientTask& task) {
     if (is_composer(*setup.scenario, *role_of(*setup.scenario, env.self())))
-      return make_composer(env, setup, shared_run(env, setup), task);
+      return make_composer(env, setup, shared_run(env, setup), setup.views->get<ComposerState>(),
+                           task);
     return make_client_host(env, setup, shared_run(env, setup), task);
   };
   spec.part = [](const Setup& setup, NodeId server) {

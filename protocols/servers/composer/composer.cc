@@ -39,12 +39,6 @@ using CommandKind = TestCommand::Kind;
 // The last command starts this long after the faults end, so that it never races with the healing.
 constexpr Duration kAfterHealing = 1ms;
 
-// Outlives the composer's crashes.
-struct ComposerState {
-  bool has_started_work = false;  // a driver, or an anytime_ command of a template without one
-  size_t unended = 0;             // commands that run, or that a crash has killed
-};
-
 struct Execution {
   const TestCommand* command = nullptr;
   uint64_t turn = 0;
@@ -73,11 +67,12 @@ wire::CommandEnd end_of(const Execution& execution) {
 
 class Composer final : public Process {
  public:
-  Composer(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run, ClientTask task)
+  Composer(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run,
+           std::shared_ptr<ComposerState> state, ClientTask task)
       : env_(env),
         machine_(env, setup, std::move(run)),
         task_(std::move(task)),
-        state_(*setup.views->get<ComposerState>()) {}
+        state_(std::move(state)) {}
 
   void start() override {
     if (task_.progress.done) return;
@@ -200,11 +195,11 @@ class Composer final : public Process {
 
   void run_last_command() {
     const TestCommand* last = schedule_->last();
-    const bool crash_killed_some = state_.unended > running_.size();
+    const bool crash_killed_some = state_->unended > running_.size();
     if (last != nullptr && last->kind == CommandKind::kFinally && crash_killed_some)
       last = schedule_->eventually();
     const uint64_t turn = task_.plan.operations + 1;
-    if (!state_.has_started_work) last = nullptr;
+    if (!state_->has_started_work) last = nullptr;
     if (last != nullptr && last->kind == CommandKind::kEventually) kill_running();
     await_running();
     if (last == nullptr || !begin_turn(turn)) return;
@@ -258,9 +253,9 @@ class Composer final : public Process {
                                     .directory = command.command.directory,
                                     .environment = {"ANTITHESIS_STOP_FAULTS"},
                                     .log_prefix = fmt::format("#{}: ", execution.turn)});
-    state_.has_started_work |=
+    state_->has_started_work |=
         command.is_driver() || (execution.turn > 0 && !schedule_->command_of(1)->is_driver());
-    ++state_.unended;
+    ++state_->unended;
     return running_.emplace_back(std::move(execution)).job;
   }
 
@@ -271,7 +266,7 @@ class Composer final : public Process {
       env_.probe(probe);
       machine_.log(fmt::format("({})", in_words(probe)));
     }
-    state_.unended -=
+    state_->unended -=
         std::erase_if(running_, [](const Execution& one) { return one.job->status.has_value(); });
   }
 
@@ -297,7 +292,7 @@ class Composer final : public Process {
   Env& env_;
   Machine machine_;
   ClientTask task_;
-  ComposerState& state_;
+  std::shared_ptr<ComposerState> state_;
   std::unique_ptr<Schedule> schedule_;
   std::shared_ptr<Job> entrypoint_;
   bool setup_is_complete_ = false;
@@ -308,8 +303,9 @@ class Composer final : public Process {
 }  // namespace
 
 std::unique_ptr<Process> make_composer(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run,
+                                       std::shared_ptr<ComposerState> state,
                                        const ClientTask& task) {
-  return std::make_unique<Composer>(env, setup, std::move(run), task);
+  return std::make_unique<Composer>(env, setup, std::move(run), std::move(state), task);
 }
 
 std::optional<Objection> objection_to_composer(const run::Scenario& data) {

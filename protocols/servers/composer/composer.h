@@ -10,8 +10,15 @@
 
 namespace seedbed::servers {
 
+// Outlives the composer's crashes.
+struct ComposerState {
+  bool has_started_work = false;  // a driver, or an anytime_ command of a template without one
+  size_t unended = 0;             // commands that run, or that a crash has killed
+};
+
 std::unique_ptr<Process> make_composer(Env& env, const Setup& setup,
                                        std::shared_ptr<programs::SharedRun> run,
+                                       std::shared_ptr<ComposerState> state,
                                        const ClientTask& task);
 
 // The first mistake in the composer's role.

@@ -11,33 +11,25 @@
 #include "sim/guest/file_tree.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
-#include "sim/programs/node/placeholders.h"
-#include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
 namespace {
 
-FileSystemOptions file_system_options(const DataOptions& wanted, const Setup& setup, NodeId node,
-                                      const ChildLimits& limits) {
+FileSystemOptions file_system_options(const NodeDiskOptions& wanted, const ChildLimits& limits) {
   FileSystemOptions options{.file_sync_saves_name = wanted.file_sync_saves_name};
   if (wanted.capacity_bytes) options.capacity_bytes = *wanted.capacity_bytes;
-  const auto image = wanted.image_commands.find(role_of(*setup.scenario, node)->name());
-  if (image == wanted.image_commands.end()) return options;
-  ChildCommand command = command_of_node(setup, node);
-  command.line = fill_in(image->second, setup, node);
-  options.image = image_made_by(command, limits);
+  if (wanted.image) options.image = image_made_by(*wanted.image, limits);
   return options;
 }
 
-// The canonical paths of the role's data_path. Throws ChildFailure.
-std::set<std::string> further_folders(const Setup& setup, NodeId node) {
-  const run::Role& role = *role_of(*setup.scenario, node);
-  const std::filesystem::path start = command_of(*setup.scenario, &role).directory;
+// `paths` are relative to `start`. Throws ChildFailure.
+std::set<std::string> canonical_folders(const std::vector<std::string>& paths,
+                                        const std::string& start) {
   const ChildDoor door;
   std::set<std::string> folders;
-  for (const std::string& path : role.data_path()) {
+  for (const std::string& path : paths) {
     std::error_code error;
-    const auto absolute = std::filesystem::current_path(error) / start / fill_in(path, setup, node);
+    const auto absolute = std::filesystem::current_path(error) / start / path;
     std::string folder = weakly_canonical(absolute, error);
     while (folder.ends_with('/')) folder.pop_back();
     if (error || !may_lie_on_disk(folder))
@@ -54,9 +46,8 @@ bool may_lie_on_disk(const std::string& folder) {
          !guest::is_within(folder, "/proc") && !guest::is_within(folder, "/sys");
 }
 
-NodeDisk::NodeDisk(Env& env, const Setup& setup, const DataOptions& wanted,
-                   std::function<void()> wake)
-    : env_(env), setup_(setup), wanted_(wanted), wake_(std::move(wake)) {}
+NodeDisk::NodeDisk(Env& env, NodeDiskOptions wanted, std::function<void()> wake)
+    : env_(env), wanted_(std::move(wanted)), wake_(std::move(wake)) {}
 
 NodeDisk::~NodeDisk() {
   try {
@@ -72,12 +63,12 @@ void NodeDisk::fill_in(guest::GuestOptions& options) {
     throw ChildFailure("needs a simulated disk of its own, so it cannot be a component");
   DiskVolume* volume = DiskVolume::mounted_on(disk);
   if (volume == nullptr) {
-    volume = &DiskVolume::mount(std::make_unique<FileSystem>(
-        disk, file_system_options(wanted_, setup_, env_.self(), options.limits)));
+    volume = &DiskVolume::mount(
+        std::make_unique<FileSystem>(disk, file_system_options(wanted_, options.limits)));
   }
   file_system_ = &dynamic_cast<FileSystem&>(*volume);
   options.data = data_ = std::make_shared<guest::DataDirectory>(
-      *file_system_, options.files, further_folders(setup_, env_.self()));
+      *file_system_, options.files, canonical_folders(wanted_.folders, options.command.directory));
   stores_collected_ = env_.now();
 }
 

@@ -1,7 +1,7 @@
 // NodeDisk: connects the data directory of a node's programs to the FileSystem on the node's disk,
 // for one incarnation.
 //
-//   NodeDisk disk(env, setup, data, wake);
+//   NodeDisk disk(env, wanted, wake);
 //   disk.fill_in(options);             // before the Guest is made
 //   guest.run(port);
 //   disk.flush();                      // last, after the records and the packets
@@ -10,13 +10,15 @@
 // operation, and a crash that the operation triggers finds nothing later.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/guest/guest.h"
-#include "sim/programs/node/node_options.h"
-#include "sim/run/protocol.h"
+#include "sim/world/env.h"
 
 namespace seedbed::programs {
 
@@ -25,11 +27,18 @@ class FileSystem;
 // False for the root, and for the folders that the supervisor makes up. `folder` is absolute.
 bool may_lie_on_disk(const std::string& folder);
 
+struct NodeDiskOptions {
+  std::optional<uint64_t> capacity_bytes;
+  bool file_sync_saves_name = false;
+  std::optional<ChildCommand> image = std::nullopt;  // fills /data, once for all runs
+  std::vector<std::string> folders = {};  // beside /data; relative to the working directory
+};
+
 class NodeDisk {
  public:
-  // Calls `wake`, which must not block, when an operation is complete. `setup` and `wanted` must
-  // outlive this object, and the Guest must not.
-  NodeDisk(Env& env, const Setup& setup, const DataOptions& wanted, std::function<void()> wake);
+  // Calls `wake`, which must not block, when an operation is complete. The Guest must not outlive
+  // this object.
+  NodeDisk(Env& env, NodeDiskOptions wanted, std::function<void()> wake);
   ~NodeDisk();
   NodeDisk(const NodeDisk&) = delete;
   NodeDisk& operator=(const NodeDisk&) = delete;
@@ -48,8 +57,7 @@ class NodeDisk {
   void complete(const Result<Nothing>& result);
 
   Env& env_;
-  const Setup& setup_;
-  const DataOptions& wanted_;
+  NodeDiskOptions wanted_;
   std::function<void()> wake_;
   FileSystem* file_system_ = nullptr;  // belongs to the disk
   std::shared_ptr<guest::DataDirectory> data_;

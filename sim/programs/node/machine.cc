@@ -45,6 +45,20 @@ std::string describe_node(const Setup& setup, NodeId self) {
   return to_line(description) + "\n";
 }
 
+NodeDiskOptions disk_of_node(const DataOptions& data, const Setup& setup, NodeId node) {
+  const run::Role& role = *role_of(*setup.scenario, node);
+  NodeDiskOptions disk{.capacity_bytes = data.capacity_bytes,
+                       .file_sync_saves_name = data.file_sync_saves_name};
+  if (const auto image = data.image_commands.find(role.name());
+      image != data.image_commands.end()) {
+    disk.image = command_of_node(setup, node);
+    disk.image->line = fill_in(image->second, setup, node);
+  }
+  for (const std::string& path : role.data_path())
+    disk.folders.push_back(fill_in(path, setup, node));
+  return disk;
+}
+
 guest::Location locate_data_directory(const guest::FileTree& files) {
   return files.resolve(kDataDirectory, guest::Follow::kNo, {});
 }
@@ -72,7 +86,8 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
       changed_(env.scheduler()) {
   if (!run_->options.data) return;
   network_.emplace(env, setup, [this] { pacer_.wake(); });
-  disk_.emplace(env, setup, *run_->options.data, [this] { pacer_.wake(); });
+  disk_.emplace(env, disk_of_node(*run_->options.data, setup, env.self()),
+                [this] { pacer_.wake(); });
   for_debugger_.emplace(env.scheduler(), env.self(), [this] {
     return guest_ == nullptr ? std::vector<pid_t>() : guest_->freeze();
   });

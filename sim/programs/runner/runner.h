@@ -80,7 +80,7 @@ class ProgramRunner {
 
 // True if the options ask for the supervisor, and the program is not known to cooperate without it.
 bool wants_supervisor(const RunnerOptions& options);
-// What keeps the supervisor from running, here or where the run was recorded. Empty if nothing does.
+// What keeps the supervisor from running, here or where the run was recorded; empty if nothing.
 const std::string& obstacle_to_supervisor(const RunnerOptions& options);
 
 // Starts the program. `options` must outlive the runner.
