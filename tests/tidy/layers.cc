@@ -50,7 +50,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/explore/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
         "sim/workload/", "sim/run/", "sim/guest/run_state.h", "sim/child/process_tree.h",
-        "sim/child/usage_clock.h"},
+        "sim/child/usage_clock.h", "sim/child/command.h"},
        {"fmt/", "google/protobuf/", "sqlite3.h", "sys/", "unistd.h", "signal.h"}},
       {"sim/report/",
        {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/", "sim/world/",
@@ -82,7 +82,7 @@ std::vector<Layer> layers_above_sim() {
       {"tools/",
        {"sim/", "protocols/", "tools/"},
        {"CLI/", "fmt/", "google/protobuf/", "nlohmann/", "sqlite3.h", "sys/", "unistd.h",
-        "signal.h"}},
+        "signal.h", "boost/uuid/"}},
       // The consumer lives outside the repository, as far as its includes go.
       {"tests/consumer/",
        {"sim/", "tools/cli/cli.h", "protocols/raft/spec.h", "protocols/saga/spec_business.h",

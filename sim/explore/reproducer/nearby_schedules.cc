@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "sim/core/hash.h"
-#include "sim/explore/explorers/dense_run.h"
 #include "sim/explore/reproducer/program_paths.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/defaults.h"
@@ -290,6 +289,7 @@ NearbySchedule NearbySchedules::scripted_variant(uint32_t number) const {
 // variants have both kinds, with other seeds.
 NearbySchedule NearbySchedules::whole_variant(uint32_t number) const {
   constexpr uint32_t kIdOffset = 2'000'000'000;  // beyond the ids of doses and branches
+  constexpr int32_t kMostWritesPercent = 90;
   constexpr Duration kShiftStep = 37ms;
   NearbySchedule variant{.scenario = whole_,
                          .seed = recorded_.seed,
@@ -305,8 +305,12 @@ NearbySchedule NearbySchedules::whole_variant(uint32_t number) const {
     variant.seed = other_seed(variant.seed, number);
     shift_fault_times(variant, kShiftStep * alternating_offset(number - 2));
   }
-  if (number % 2 == 0 && has_choice_at(recorded_.script, sites::kUnsyncedWrite.name()))
-    variant.scenario = with_more_lost_writes(std::move(variant.scenario));
+  const int32_t lost_percent = VALUE_OR_DEFAULT(whole_.data.disk(), lose_unsynced_percent);
+  if (number % 2 == 0 && lost_percent > 0 &&
+      has_choice_at(recorded_.script, sites::kUnsyncedWrite.name())) {
+    variant.scenario.data.mutable_disk()->set_lose_unsynced_percent(
+        std::max(lost_percent, kMostWritesPercent));
+  }
   return variant;
 }
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <utility>
 
-#include "sim/explore/campaign/results.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/limit_endings.h"
 #include "sim/explore/reproducer/nearby_schedules.h"
@@ -81,7 +81,7 @@ class RegressionEvidence {
     }
     has_verdict_ = true;
     if (schedule.is_whole) {
-      for (const auto& [sign, count] : run.gap_signs) add_to(gap_signs_, sign, count);
+      for (const auto& [sign, count] : run.gap_signs) gap_signs_[sign] += count;
     }
     if (!was_evaluated(run, schedule.scenario)) return;
     was_evaluated_ = true;
@@ -105,10 +105,11 @@ class RegressionEvidence {
 
   // Without those about faults: these runs leave out the kinds that were not recorded.
   std::vector<std::string> gaps(const Scenario& scenario) const {
+    const Tally signs(gap_signs_.begin(), gap_signs_.end());
     const Tally no_faults;
     return gaps_in(
         scenario.data,
-        {.signs = gap_signs_, .faults = no_faults, .runs = whole_runs_ - inconclusive_whole_runs_});
+        {.signs = signs, .faults = no_faults, .runs = whole_runs_ - inconclusive_whole_runs_});
   }
 
  private:
@@ -132,7 +133,7 @@ class RegressionEvidence {
   bool was_evaluated_ = false;
   bool was_evaluated_under_faults_ = false;
   std::string reason_;  // of a run without a verdict
-  Tally gap_signs_;
+  std::map<std::string, uint64_t> gap_signs_;
 };
 
 // Call it right after the run.
