@@ -17,8 +17,7 @@ import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SKIPPED = 77
-INCONCLUSIVE = 7
-LEVELS = ("unmodified", "cooperative", "supervised")
+INCONCLUSIVE = 2
 
 # An echo node, which calls first() when its first request comes. It cooperates if told to.
 NODE = """
@@ -58,7 +57,7 @@ class Case(unittest.TestCase):
         (self.folder / name).write_text(template % body)
 
     def scenario(self, level, code, more="", name="s"):
-        """Writes a scenario whose node runs `code` once; at the level "checker" its checker does."""
+        """Writes a scenario whose node runs `code` once, or at the level "checker" its checker."""
         self.write(f"{name}.py", NODE, "pass" if level == "checker" else code)
         if level == "checker":
             self.write("check.py", CHECKER, code)
@@ -80,7 +79,7 @@ class Case(unittest.TestCase):
     def result_of(self, process):
         result = json.loads(process.communicate()[0])
         self.code = process.returncode
-        if self.level == "supervised" and "maelstrom.no_supervisor" in result["probes"]:
+        if self.level == "supervised" and result["probes"].get("maelstrom.no_supervisor"):
             self.skipTest("the supervisor cannot run here")
         return result
 
@@ -189,8 +188,8 @@ class Hangs(Case):
     BUSY, WAITS = "it is busy", "it waits for something"
 
     def test_each_kind_is_a_violation(self):
-        in_child = "if os.fork(): os.wait()\nwhile True: pass"
-        in_many_children = "while True: os.system('i=0; while [ $i -lt 3000 ]; do i=$((i+1)); done')"
+        in_child = "if os.fork(): os.wait()\nsum(range(10**15))"
+        in_many_children = "while True: os.system('while [ $((i += 1)) -lt 3000 ]; do :; done')"
         for level, code, how in (
             ("unmodified", "while True: pass", self.BUSY),
             ("cooperative", in_child, self.BUSY),
@@ -207,9 +206,11 @@ class Hangs(Case):
                 self.scenario(level, code, self.LIMIT)
                 self.expect(self.run_it(), "violation", how)
 
-    def test_an_endless_loop_has_one_hash(self):
+    def test_an_endless_loop_is_reported_at_one_place(self):
         self.scenario("supervised", "while True: str(12345).split('3')", self.LIMIT)
-        self.assertEqual(self.run_it()["trace_hash"], self.run_it()["trace_hash"])
+        first, second = self.run_it(), self.run_it()
+        self.expect(first, "violation", "a loop without system calls", second["reason"])
+        self.assertEqual(first["trace_hash"], second["trace_hash"])
 
     def test_a_hunt_ends_a_run_whose_program_spins_or_sleeps(self):
         for level, code in (("cooperative", "while True: pass"), ("supervised", "while True: pass"),
