@@ -45,7 +45,8 @@ func (w *watchedOutput) Write(text []byte) (int, error) {
 		if record := w.poll(); record != nil {
 			line, err := json.Marshal(Body{"src": w.source, "dest": "sim", "body": record})
 			must(err)
-			written = bytes.Join([][]byte{text[:lastLine], line, []byte("\n"), text[lastLine:]}, nil)
+			line = append(line, '\n')
+			written = bytes.Join([][]byte{text[:lastLine], line, text[lastLine:]}, nil)
 		}
 	}
 	w.withinLine = !bytes.HasSuffix(text, []byte("\n"))

@@ -193,6 +193,8 @@ func TestTwoHunts(t *testing.T) {
 	seedbedtest.Hunt(t, scenario(user))
 }
 
+type Scenario = seedbedtest.Scenario
+
 // The ways in which Go tests fail, by name.
 var failures = map[string]func(t *testing.T){
 	"Error":     func(t *testing.T) { t.Error("a wrong", "balance") },
@@ -217,28 +219,28 @@ func TestFailure(parent *testing.T) {
 		}()
 		<-done
 	}
-	inChecker := func(act func()) seedbedtest.Scenario {
+	inChecker := func(act func()) Scenario {
 		return withChecker(seedbedtest.Checker{Func: func(run *seedbed.Run) {
 			run.Examined("history", len(run.History))
 			act()
 		}})
 	}
-	inTurn := func(act func()) seedbedtest.Scenario {
+	inTurn := func(act func()) Scenario {
 		return inEachTurn(func(node *seedbed.Node) { holds(node); act() })
 	}
-	for name, build := range map[string]func(t *testing.T) seedbedtest.Scenario{
-		"turn":      func(t *testing.T) seedbedtest.Scenario { return inTurn(func() { fail(t) }) },
-		"parent":    func(*testing.T) seedbedtest.Scenario { return inTurn(func() { fail(parent) }) },
-		"goroutine": func(t *testing.T) seedbedtest.Scenario { return inTurn(func() { inGoroutine(t) }) },
-		"checker":   func(t *testing.T) seedbedtest.Scenario { return inChecker(func() { fail(t) }) },
-		"unawaited": func(t *testing.T) seedbedtest.Scenario { return inChecker(func() { go fail(t) }) },
-		"running": func(t *testing.T) seedbedtest.Scenario {
+	for name, build := range map[string]func(t *testing.T) Scenario{
+		"turn":      func(t *testing.T) Scenario { return inTurn(func() { fail(t) }) },
+		"parent":    func(*testing.T) Scenario { return inTurn(func() { fail(parent) }) },
+		"goroutine": func(t *testing.T) Scenario { return inTurn(func() { inGoroutine(t) }) },
+		"checker":   func(t *testing.T) Scenario { return inChecker(func() { fail(t) }) },
+		"unawaited": func(t *testing.T) Scenario { return inChecker(func() { go fail(t) }) },
+		"running": func(t *testing.T) Scenario {
 			s := inTurn(func() { fail(t) })
 			setHandlers := s.Roles[1].Func
 			s.Roles[1].Func = func(node *seedbed.Node) { setHandlers(node); node.Run() }
 			return s
 		},
-		"start": func(t *testing.T) seedbedtest.Scenario {
+		"start": func(t *testing.T) Scenario {
 			s := inEachTurn(holds)
 			s.Roles[0].Func = func(*seedbed.Node) { fail(t) }
 			return s

@@ -1,4 +1,4 @@
-// A client and a checker of server.py. They are correct, unless the variable MISTAKE says otherwise.
+// A client and a checker of server.py. They are correct, unless MISTAKE says otherwise.
 package mistakes
 
 import (
@@ -137,9 +137,11 @@ func TestWorkload(t *testing.T) {
 			{Name: "register", Command: "python3 -S server.py"},
 			{Name: "user", Func: user, Client: true},
 		},
-		Turns:  20,
-		Faults: &seedbedtest.Faults{EndMs: 2000, Doses: []seedbedtest.Dose{{Fault: "crash", Slots: 2}}},
-		Seeds:  2,
+		Turns: 20,
+		Faults: &seedbedtest.Faults{
+			EndMs: 2000, Doses: []seedbedtest.Dose{{Fault: "crash", Slots: 2}},
+		},
+		Seeds: 2,
 	}
 	if mistake != "no_check" {
 		scenario.Checkers = []seedbedtest.Checker{{Func: func(run *seedbed.Run) { check(t, run) }}}

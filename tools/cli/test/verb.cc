@@ -24,7 +24,7 @@ namespace {
 
 struct TestArguments {
   std::string scenario;
-  // The limit is well above those of nodes and checkers, whose messages name the program that hangs.
+  // The limit is well above those of nodes and checkers, whose messages say which program hangs.
   HuntArguments hunt{.twice = "100", .run_timeout = "5m"};
   std::optional<std::string> seed;
   std::optional<std::string> generated;

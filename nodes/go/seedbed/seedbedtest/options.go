@@ -71,8 +71,8 @@ func readOptions(scenario Scenario) (options, error) {
 	}
 	switch o.gaps = gapsSetting.value(); {
 	case o.gaps == "fail" || o.gaps == "warn":
-	case o.gaps == "" && (scenario.AllowGaps || !o.replaysKept): // one run may have any gap by chance
-		o.gaps = "warn"
+	case o.gaps == "" && (scenario.AllowGaps || !o.replaysKept):
+		o.gaps = "warn" // a single run may have any gap by chance
 	case o.gaps == "" && o.seeds.last-o.seeds.first < count-1:
 		o.gaps = "warn-coverage" // the test does not promise its coverage with fewer seeds
 	case o.gaps == "":

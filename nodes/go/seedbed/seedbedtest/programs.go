@@ -46,7 +46,7 @@ func runProgram(t *testing.T, scenario Scenario) {
 	defer explainPanic()
 	watcher := newTestWatcher(t)
 	if found := watcher.poll(); found != nil {
-		fmt.Fprintln(os.Stderr, "the test failed before it called Hunt:", found.place, found.message)
+		fmt.Fprintln(os.Stderr, "the test failed before Hunt:", found.place, found.message)
 		os.Exit(1)
 	}
 	os.Stdout = messages
@@ -115,7 +115,8 @@ func commandLine(command, name, testName string) string {
 		return command
 	}
 	// In the command of a real server, braces are placeholders.
-	pattern := strings.NewReplacer(`\\`, `\\`, `\{`, `\x7b`, `\}`, `\x7d`).Replace(testPattern(testName))
+	withoutBraces := strings.NewReplacer(`\\`, `\\`, `\{`, `\x7b`, `\}`, `\x7d`)
+	pattern := withoutBraces.Replace(testPattern(testName))
 	return fmt.Sprintf("%s %s -test.run=%s", binaryName,
 		shellWord("-"+programFlag+"="+name), shellWord(pattern))
 }

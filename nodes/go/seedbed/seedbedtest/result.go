@@ -53,7 +53,8 @@ func (r result) judge(t *testing.T, scenario Scenario) error {
 		return nil
 	}
 	var parts []string
-	for _, part := range []string{r.Message, remedies[r.Outcome], r.Report, r.commands(t, scenario)} {
+	remedy, commands := remedies[r.Outcome], r.commands(t, scenario)
+	for _, part := range []string{r.Message, remedy, r.Report, commands} {
 		if part != "" {
 			parts = append(parts, part)
 		}

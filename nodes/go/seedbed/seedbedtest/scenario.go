@@ -216,7 +216,8 @@ func (s Scenario) text(testName, folder string) string {
 }
 
 func (r Role) addTo(text *textBuilder, testName string) {
-	text.add("role {\n  name: %s count: %d client: %t", quoted(r.Name), orDefault(r.Count, 1), r.Client)
+	text.add("role {\n  name: %s count: %d client: %t",
+		quoted(r.Name), orDefault(r.Count, 1), r.Client)
 	text.addStrings("  command", commandLine(r.Command, r.Name, testName))
 	text.addStrings("  env", r.Env...)
 	for _, file := range r.Files {
