@@ -68,7 +68,8 @@ TEST_F(GoTest, EachWayToFailAGoTestFailsItWithItsMessageInEachPlace) {
   const auto hunt_in = [&](const std::string& place, const std::string& how) {
     return hunt("TestFailure$/^" + place, "SEEDBED_SHRINK_TIME=1ms SEEDBED_SEED=1 HOW=" + how);
   };
-  for (const char* place : {"turn", "parent", "goroutine", "checker", "unawaited", "running", "start"}) {
+  for (const char* place :
+       {"turn", "parent", "goroutine", "checker", "unawaited", "running", "start"}) {
     expect(hunt_in(place, "Unchanged"), 0, {"--- PASS: TestFailure/" + std::string(place)});
     for (const char* how : {"Error", "Errorf", "Fatal", "Fatalf", "Fail", "FailNow", "Skip"})
       expect(hunt_in(place, how), 1, {"seed 1: testing.T: ", "hunts_test.go:", "a wrong balance"});
