@@ -7,9 +7,9 @@
 #include <charconv>
 
 #include "sim/run/options.h"
-#include "sim/run/options_text.h"
 #include "sim/run/scenario.pb.h"
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/options_text.h"
+#include "sim/run/text/text_blocks.h"
 
 namespace seedbed {
 

@@ -7,12 +7,12 @@
 #include "sim/run/components/composed_protocol.h"
 #include "sim/run/field_place.h"
 #include "sim/run/mistakes.h"
-#include "sim/run/options_text.h"
 #include "sim/run/other_notation.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/scenario.h"
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/options_text.h"
+#include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {

@@ -16,7 +16,7 @@
 #include "sim/run/options.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/simulation.h"
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"

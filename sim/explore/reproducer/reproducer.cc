@@ -18,7 +18,7 @@
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/simulation.h"
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
 #include "sim/trace/frame.h"
 

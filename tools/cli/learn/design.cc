@@ -15,7 +15,7 @@
 #include "sim/report/chart/scale.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/text_blocks.h"
 #include "tools/cli/common/selection.h"
 
 namespace seedbed::learn {

@@ -1,9 +1,9 @@
-#include "sim/run/options_text.h"
+#include "sim/run/text/options_text.h"
 
 #include <fmt/format.h>
 
 #include "sim/run/components/components.h"
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/text_blocks.h"
 
 namespace seedbed {
 namespace {

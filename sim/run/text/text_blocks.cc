@@ -1,4 +1,4 @@
-#include "sim/run/text_blocks.h"
+#include "sim/run/text/text_blocks.h"
 
 #include <fmt/format.h>
 
