@@ -109,12 +109,14 @@ Duration time_left_for_setup(const Machine& machine) {
 
 void fail_as_late(Machine& machine, const std::string& what) {
   const run::Scenario& data = *machine.setup().scenario;
-  machine.break_down({.what = what,
-                      .due = counts_from_setup(data)
-                                 ? fmt::format("a set-up that is over before limits.setup_ms = {}",
-                                               setup_bound(data) / 1ms)
-                                 : fmt::format("a set-up that is over before faults.end_ms = {}",
-                                               faults_end(data) / 1ms)});
+  machine.break_down(
+      {.what = what,
+       .due = counts_from_setup(data)
+                  ? fmt::format("a set-up that is over before limits.setup_ms = {}",
+                                setup_bound(data) / 1ms)
+                  : fmt::format("a set-up that is over before faults.end_ms = {}; with faults {{ "
+                                "after_setup: true }} the faults wait for it",
+                                faults_end(data) / 1ms)});
 }
 
 JobOptions job_of_role(const Machine& machine, std::string_view command) {
