@@ -13,7 +13,6 @@ const std::vector<Exception>& exceptions() {
       {"sim/core/guard/guard_symbols.cc", "banned-word",
        "is what stands behind these words in a run"},
       {"protocols/maelstrom/harness/", "shared-state", "runs a world of its own, as sim/run does"},
-      {"sim/programs/node/role_files.cc", "banned-word", "reads the user's templates"},
       {"nodes/cpp/", "rooted-include", "is copied into a folder of the user's"},
       {"tests/learn/solutions/", "rooted-include", "is copied into a learner's folder"},
       {"docs/examples/libraft/", "rooted-include", "is the root of a project of its own"},

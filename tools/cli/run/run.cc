@@ -21,6 +21,7 @@
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
@@ -145,6 +146,7 @@ Reproducer make_reproducer(const Selection& selection, uint64_t seed, const RunR
   if (recorded.trace_hash != result.trace_hash) {
     throw OutputError("the run was not the same when it was recorded: it is nondeterministic");
   }
+  note_origin(reproducer, selection);
   return reproducer;
 }
 
