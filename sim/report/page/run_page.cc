@@ -1,5 +1,7 @@
 #include "sim/report/page/run_page.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -57,6 +59,8 @@ PageJson page_verdict(const ReportInput& input, EventIndex noticed) {
                         {"Operations", operations_text(result.operations)},
                         {"Faults", tally_text(result.faults)},
                         {"Provenance", printable(provenance(input))}};
+  for (size_t i = 0; i < result.warnings.size(); ++i)
+    verdict["details"][fmt::format("Warning {}", i + 1)] = printable(result.warnings[i]);
   for (const std::string& line : input.schedule) {
     verdict["schedule"].push_back(printable(schedule_text(line)));
   }

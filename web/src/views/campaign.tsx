@@ -11,7 +11,7 @@ function Verdicts({ data: { hunt, lost } }: { data: CampaignData }) {
     hunt.failure,
     ...lost,
     hunt.interrupted && "The hunt was interrupted.",
-    hunt.missing.length > 0 && `Required, but never reached: ${hunt.missing.join(", ")}`,
+    ...hunt.missing.map((gap) => `Gap: ${gap}`),
   ];
   return (
     <section class="card">
