@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "protocols/maelstrom/body.h"
+#include "sim/child/command.h"
 #include "sim/core/hash.h"
 #include "sim/programs/channels/messages.h"
 
