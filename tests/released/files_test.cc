@@ -170,7 +170,7 @@ TEST(FilesOfbda2e7a5, AreJudgedAsTheirReadmeSays) {
       {"seedbed replay kv.repro", 1, {"VIOLATION", "\n  Linearizable: "}},
       {"seedbed replay spanner.repro", 1, {"VIOLATION"}},
       {"seedbed replay guided.repro", 1, {"VIOLATION", "\n  CommitTermRule: "}},
-      {"seedbed merge shard1.sqlite shard2.sqlite", 1, {"FOUND", " 30 "}},
+      {"seedbed merge shard1.sqlite shard2.sqlite", 1, {"", "\nFOUND", " 30 "}},
       {"seedbed list findings --store guided.sqlite", 0, {"", "violation", "CommitTermRule"}}};
   expect_all_of_readme_among(commands, kFilesBda2e7a5);
   for (const Documented& then : commands) expect_as_documented(then, kFilesBda2e7a5);
