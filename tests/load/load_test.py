@@ -133,14 +133,15 @@ class Starved(Case):
         self.assertEqual(self.stop_for_longer_than(1000, hunt)["verdicts"]["pass"], 1)
 
     def test_a_supervised_program_among_busy_loops_keeps_verdict_and_hash(self):
-        # Each half of the step takes an eighth of the limit, and the program a tenth of a core.
+        # Each half of the step takes a sixteenth of the limit, and the program gets a twentieth of
+        # a core. Context switches add to its processor time, so a narrower margin would not hold.
         self.scenario("supervised", f"""
             sum(range({additions_in(0.04)}))
             for _ in range(20): sum(range({additions_in(0.002)})), os.write(1, b"")""",
-                      "options { step_limit_ms: 320 }")
+                      "options { step_limit_ms: 640 }")
         idle = self.run_it()
         cores = {max(os.sched_getaffinity(0))}
-        for _ in range(9):
+        for _ in range(19):
             loop = self.enterContext(subprocess.Popen(
                 ["sh", "-c", "while kill -0 $PPID; do :; done"],
                 preexec_fn=lambda: os.sched_setaffinity(0, cores)))
