@@ -32,7 +32,7 @@ class Spawned;
 class UsageClock;
 
 struct ChildLimits {
-  // The first step may take so many times as long, by `step` and by `real_step`.
+  // Multiplies `step` and `real_step` for the first step, in which the program starts.
   static constexpr int kStartFactor = 4;
 
   // The processor time of all its processes, and the real time in which they all sleep.

@@ -41,7 +41,7 @@ using RealClock = std::chrono::steady_clock;
 
 // A hang takes many seconds. If nothing but hangs has been seen so often, nothing else will be.
 constexpr uint64_t kHopeless = 10;
-// A run may last so many times CampaignOptions::run_timeout in real time.
+// The real-time limit of a run, as a multiple of CampaignOptions::run_timeout.
 constexpr int kRealTimeFactor = 30;
 
 // A worker, as its parent sees it.

@@ -1,4 +1,4 @@
-// How much work a judgement may take: so many steps, or as many as fit into a processor time.
+// The budget of a check: a number of steps, or a limit on its processor time.
 //
 //   const auto opinion = within(effort, 4'000'000, terminal,
 //                               [&](uint64_t steps) { return judge(history, steps); },

@@ -1,4 +1,4 @@
-// Where the assertion of a user's program stands in its source.
+// Finds the file and line of a failed assertion in the source of a user's program.
 #pragma once
 
 #include <string_view>
