@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Measures `hunt --explorer auto` beside uniform hunting, for the table of results/mutants.md.
+"""Measures `hunt --explorer auto` beside uniform hunting, for results/mutants.md.
 
     tests/mutants/explorers.py SEEDBED RESULTS.jsonl [--jobs 1] [--only PREFIX] [--print]
+        [--named-only] [--ranges N] [--limit SECONDS]
 
 Hunts each planted bug of reproducers.txt with both explorers, by its named check and by the checks
 of clients. Each measurement is appended to RESULTS.jsonl, and one that is there is not repeated.
@@ -50,6 +51,8 @@ class Hunt:
     bug: Bug
     clients_only: bool
     explorer: str
+    given_ranges: int = 0  # 0: depends on the bug
+    given_limit: int = 0
 
     def key(self) -> str:
         return f"{self.bug.mutant} {'clients' if self.clients_only else 'named'} {self.explorer}"
@@ -63,12 +66,16 @@ class Hunt:
         return 1 if self.explorer == "auto" else 3
 
     def ranges(self) -> int:
+        if self.given_ranges:
+            return self.given_ranges
         if self.clients_only:
             return 1
         return 10 if self.bug.is_slow else 1
 
     def limit(self) -> int:
         """The core-seconds of one range, at most."""
+        if self.given_limit:
+            return self.given_limit
         if not self.clients_only:
             return 10
         return 30 if self.bug.was_unseen and not self.bug.mutant.startswith(INVISIBLE) else 1
@@ -117,16 +124,17 @@ def cell(hunt: Hunt, times: Times | None) -> str:
     return f"over {hunt.limit()}" if median == math.inf else f"{median:.2g}"
 
 
-def print_table(bugs: list[Bug], results: dict[str, Times]) -> None:
+def print_table(bugs: list[Bug], results: dict[str, Times], limit: int) -> None:
     print("| mutant | scenario | named check: uniform | auto | clients: uniform | auto |")
     print("|---|---|---|---|---|---|")
     for bug in bugs:
-        hunts = [Hunt(bug, clients, name) for clients in (False, True) for name in EXPLORERS]
+        hunts = [Hunt(bug, clients, name, given_limit=limit)
+                 for clients in (False, True) for name in EXPLORERS]
         cells = " | ".join(cell(hunt, results.get(hunt.key())) for hunt in hunts)
         print(f"| {bug.mutant} | {bug.scenario} | {cells} |")
 
 
-def print_figures(bugs: list[Bug], results: dict[str, Times]) -> None:
+def print_figures(bugs: list[Bug], results: dict[str, Times], limit: int) -> None:
     for explorer in EXPLORERS:
         keys = [Hunt(bug, True, explorer).key() for bug in bugs if bug.was_unseen]
         unseen = [results[key] for key in keys if key in results]
@@ -137,7 +145,7 @@ def print_figures(bugs: list[Bug], results: dict[str, Times]) -> None:
     for bug in (bug for bug in bugs if bug.is_slow):
         spent: dict[str, float] = {}
         for explorer in EXPLORERS:
-            hunt = Hunt(bug, False, explorer)
+            hunt = Hunt(bug, False, explorer, given_limit=limit)
             times = [hunt.limit() if time is None else time for time in results[hunt.key()]]
             spent[explorer] = statistics.mean(times)
             totals[explorer] += spent[explorer]
@@ -156,13 +164,18 @@ def main() -> None:
     parser.add_argument("--jobs", type=int, default=1)
     parser.add_argument("--only", default="", help="the mutants whose names begin with this")
     parser.add_argument("--print", action="store_true", help="only print what has been measured")
+    parser.add_argument("--named-only", action="store_true", help="skip the checks of clients")
+    parser.add_argument("--ranges", type=int, default=0, help="the ranges of every hunt")
+    parser.add_argument("--limit", type=int, default=0, help="the core-seconds of every range")
     arguments = parser.parse_args()
     bugs = [bug for bug in planted_bugs() if bug.mutant.startswith(arguments.only)]
     results: dict[str, Times] = {}
     arguments.results.touch()
     for line in arguments.results.read_text().splitlines():
         results.update(json.loads(line))
-    hunts = [Hunt(bug, only, name) for bug in bugs for only in (False, True) for name in EXPLORERS]
+    kinds = (False,) if arguments.named_only else (False, True)
+    hunts = [Hunt(bug, only, name, arguments.ranges, arguments.limit)
+             for bug in bugs for only in kinds for name in EXPLORERS]
     hunts = [hunt for hunt in hunts if hunt.key() not in results and not arguments.print]
     hunts.sort(key=Hunt.urgency)
     with ThreadPoolExecutor(arguments.jobs) as pool, arguments.results.open("a") as file:
@@ -171,8 +184,8 @@ def main() -> None:
             results[hunt.key()] = times
             print(json.dumps({hunt.key(): times}), file=file, flush=True)
             print(f"[{done}/{len(hunts)}] {hunt.key()}: {cell(hunt, times)}", file=sys.stderr)
-    print_table(bugs, results)
-    print_figures(bugs, results)
+    print_table(bugs, results, arguments.limit)
+    print_figures(bugs, results, arguments.limit)
 
 
 if __name__ == "__main__":
