@@ -102,7 +102,7 @@ def grading(options: Options) -> None:
                      "docs/examples/seats", "--seeds", seeds, "--key", "winter", "--jobs", 1,
                      "--csv", folder / "grades.csv", accept=(0, 1))
         with (folder / "grades.csv").open(encoding="utf-8-sig") as file:
-            grades = Counter((re.sub(r"-\d+$", "", Path(row["submission"]).name), row["points"])
+            grades = Counter((re.sub(r"-\d+$", "", Path(row["name"]).name), row["points"])
                              for row in csv.DictReader(file))
     fill("grading", grades=table(
         ["submission", "copies", "points"],
