@@ -25,9 +25,9 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::chrono::nanoseconds kWeighEvery = 20ms;
-// A nap this early in a step may be the runtime's, before the program begins to spin.
+// A timed sleep this early in a step may be the runtime's, before the program begins to spin.
 constexpr std::chrono::milliseconds kEarlyInStep = 100ms;
-// From the end of a program's stdout to its exit.
+// How long a program may take to exit after it has closed its stdout.
 constexpr std::chrono::milliseconds kTimeToExit = 1s;
 // Half of a pipe. A program that moves as much between two samples may be waiting for Seedbed.
 constexpr size_t kStreamingBytes = 32 << 10;
@@ -85,10 +85,10 @@ std::string Child::next_line() {
 
 std::vector<std::string> Child::lines_until_idle() {
   const ChildDoor door;
-  // One that has started, and then never sleeps, polls its input.
+  // A program that never sleeps after it has started is polling its input.
   bool restless = steps_ == 1;
   restart_clock(limits_.step);
-  // Most print something soon, and to look before that is in vain.
+  // Most programs print something soon. Inspecting their threads before that is wasted work.
   exchange(200us);
   for (std::chrono::nanoseconds pause = 20us; !is_out_of_time();) {
     if (!output_open_) died();
@@ -105,7 +105,7 @@ std::vector<std::string> Child::lines_until_idle() {
 
 std::vector<std::string> Child::lines_within(std::chrono::nanoseconds passed) {
   const ChildDoor door;
-  // Time that was lost, while another child started, is not made up for in a rush.
+  // After a delay, such as the start of another child, the pace catches up by at most 50 ms.
   paced_until_ = std::max(paced_until_, RealClock::now() - 50ms) + passed;
   printed_ = output_.size() - taken_;
   do {
@@ -151,7 +151,7 @@ bool Child::may_have_timer() const {
   return has_pending_timer(threads_->processes());
 }
 
-// The newest process comes first: its ancestors are wrappers as a rule, or fork the node's lives.
+// The newest process comes first: its ancestors are usually wrappers or fork servers.
 std::vector<pid_t> Child::freeze() {
   const ChildDoor door;
   std::vector<pid_t> frozen;
@@ -180,7 +180,7 @@ void Child::write_input() {
   moved_ += static_cast<size_t>(written);
 }
 
-// False at the end of the file.
+// Returns false at the end of the file.
 bool Child::read_into(int descriptor, std::string* text) {
   std::array<char, 4096> buffer;
   while (printed_ <= limits_.output_bytes) {

@@ -1,12 +1,12 @@
-// Child: a program that a run talks to in lines, within limits on time, memory and output.
+// Child: a program that exchanges lines with a run, within limits on time, memory and output.
 //
 //   Child child({.line = "./node.py"}, {});
 //   child.tell("a line");                    // begins a step
-//   child.next_line();                       // if it says itself when it is done, or
-//   child.lines_until_idle();                // if it must be watched
+//   child.next_line();                       // if the program reports the end of its step, or
+//   child.lines_until_idle();                // if its threads must be watched
 //
-// Waiting for it takes real time and no virtual time. Each function goes through the guard's
-// ChildDoor. The limits catch mistakes; they are no sandbox. They do not depend on the machine's
+// Waiting for the program takes real time and no virtual time. Each function opens the guard's
+// ChildDoor. The limits catch mistakes; they are not a sandbox. They do not depend on the machine's
 // load, except for ChildLimits::real_step.
 #pragma once
 
@@ -35,7 +35,7 @@ struct ChildLimits {
   // Multiplies `step` and `real_step` for the first step, in which the program starts.
   static constexpr int kStartFactor = 4;
 
-  // The processor time of all its processes, and the real time in which they all sleep.
+  // The processor time of the program's processes, and the real time in which they all sleep.
   std::chrono::milliseconds step = std::chrono::seconds(5);
   size_t memory_bytes = size_t{1} << 30;   // resident in all its processes; shared pages count once
   size_t output_bytes = size_t{16} << 20;  // on stdout and stderr, in one step
@@ -46,13 +46,13 @@ struct ChildLimits {
   bool operator==(const ChildLimits&) const = default;
 };
 
-// It died or went beyond a limit. what() is a predicate: "exited with status 1".
+// The program died or exceeded a limit. what() is a verb phrase: "exited with status 1".
 class ChildFailure : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// It polls, or wakes up by itself, so watching it never shows that it is done.
+// The program polls, or wakes up by itself, so its threads never show the end of a step.
 class ChildNeverIdle : public ChildFailure {
  public:
   using ChildFailure::ChildFailure;
@@ -65,45 +65,46 @@ class ChildStarved : public ChildFailure {
   using ChildFailure::ChildFailure;
 };
 
-// All that waits for it throws ChildFailure, as does the constructor.
+// The constructor, and every function that waits for the program, may throw ChildFailure.
 class Child {
  public:
   Child(ChildCommand command, const ChildLimits& limits);
-  // Kills it.
+  // Kills the program.
   ~Child();
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
 
+  // Sends `line` to the program, and begins a step.
   void tell(std::string_view line);
   std::string next_line();
-  // What it prints until it has read its input, and all its threads sleep.
+  // Returns the program's output once it has read its input and all its threads sleep.
   std::vector<std::string> lines_until_idle();
-  // What it prints until `passed` has gone by in real time, from the end of the last such call.
+  // Returns the program's output until `passed` of real time after the end of the previous call.
   std::vector<std::string> lines_within(std::chrono::nanoseconds passed);
   // Gives the program `line` as its whole stdin, and returns its stdout. Throws ChildFailure unless
   // the program exits with status 0.
   std::string run_to_end(std::string_view line);
   // What an Antithesis SDK in the program has written since the last call (record_file.h).
   std::string take_records();
-  // The last 16 KiB that it has written to stderr since the last call.
+  // The last 16 KiB that the program has written to stderr since the last call.
   std::string take_errors();
-  // What it has printed after its last newline, once all lines have been taken.
+  // What the program has printed after its last newline, once all lines have been taken.
   std::string_view unfinished_line() const { return std::string_view(output_).substr(taken_); }
-  // After lines_until_idle(): false if nothing but input can wake it.
+  // After lines_until_idle(): false if nothing but input can wake the program.
   bool may_have_timer() const;
   // Stops the program and all that it has started, for a debugger (node_programs.h).
   std::vector<pid_t> freeze();
 
-  // A child that can make itself as good as new is kept for the next who needs the same, in this
-  // run or a later one: starting an interpreter costs more than a whole run.
+  // Caches a child that can reset its state, for reuse in this run or a later one. Starting an
+  // interpreter costs more than a whole run.
   static void keep(std::unique_ptr<Child> child);
-  // nullptr: none is kept.
+  // Takes a child with the same command and limits from the cache. Null if there is none.
   static std::unique_ptr<Child> kept(const ChildCommand& command, const ChildLimits& limits);
 
  private:
   using RealClock = std::chrono::steady_clock;
 
-  // Moves bytes in both directions, after waiting at most so long for any. True if some moved.
+  // Waits at most `most` for a ready pipe, then reads and writes. True if a pipe was ready.
   bool exchange(std::chrono::nanoseconds most);
   void write_input();
   bool read_into(int descriptor, std::string* text);
@@ -123,11 +124,11 @@ class Child {
   std::optional<Threads> threads_;
   std::string unwritten_;
   std::string output_;
-  size_t taken_ = 0;  // of output_
+  size_t taken_ = 0;  // length of the consumed prefix of output_
   std::string errors_;
   bool output_open_ = true;
   bool errors_open_ = true;
-  size_t printed_ = 0;  // in this step
+  size_t printed_ = 0;  // bytes of output in this step
   size_t moved_ = 0;    // bytes through all pipes since the last sample of clock_
   uint64_t steps_ = 0;
   std::unique_ptr<UsageClock> clock_;

@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The system says of all these that the file is missing, or has the wrong format.
+// Explains the mistakes for which execve reports only a missing file or a wrong format.
 std::string complaint_about_first_line(const fs::path& file) {
   std::string start(256, '\0');
   std::ifstream(file, std::ios::binary).read(start.data(), std::ssize(start));

@@ -2,7 +2,7 @@
 //
 //   words_of({.line = "java -cp 'my classes' Main"})   // java, -cp, my classes, Main
 //
-// No shell reads it. Quotes keep blanks within a word; every other character stands for itself.
+// No shell is involved. Quotes keep blanks within a word; every other character is literal.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace seedbed {
 
 struct ChildCommand {
   std::string line;
-  std::string directory;  // in which it starts; empty: the current one
+  std::string directory;  // the working directory; empty: the current one
   // Changes to Seedbed's environment, in order: "NAME=VALUE" sets a variable, "NAME+=FOLDER"
   // appends to a list such as PATH, and "NAME" removes a variable.
   std::vector<std::string> environment = {};
@@ -20,13 +20,13 @@ struct ChildCommand {
   bool operator==(const ChildCommand&) const = default;
 };
 
-// None if a quote is left open.
+// Splits the command into words. Returns none if a quote is left open.
 std::vector<std::string> words_of(const ChildCommand& command);
 
-// Whether it names a shared object ("./node.so"), which is loaded instead of started.
+// True if the command names a shared object ("./node.so"), which is loaded instead of started.
 bool is_shared_object(const ChildCommand& command);
 
-// Why it cannot be run, and what to do about it; empty if nothing is in the way.
+// Explains why the command cannot run, and how to fix that. Empty if it can run.
 std::string complaint_about(const ChildCommand& command);
 
 }  // namespace seedbed

@@ -25,11 +25,11 @@
 namespace seedbed {
 namespace {
 
-// Out of the way of the descriptors that scripts use.
+// Higher than the descriptors that scripts use.
 constexpr int kLifelineDescriptor = 99;
 
-// What makes runtimes repeat themselves, unless the user has set otherwise. With one processor, Go
-// also goes to sleep within microseconds instead of 10 ms.
+// Defaults that make runtimes deterministic; the user's environment overrides them. With one
+// processor, Go also goes to sleep within microseconds instead of 10 ms.
 constexpr std::array<std::pair<const char*, const char*>, 5> kSteadying{
     {{"PYTHONHASHSEED", "0"},
      {"PYTHONDONTWRITEBYTECODE", "1"},
@@ -84,7 +84,7 @@ Spawned::Spawned(const ChildCommand& command, const std::string& variable) : par
   start(command, variable);
   const rlimit no_core{0, 0};
   prlimit(pid_, RLIMIT_CORE, &no_core, nullptr);
-  // When our end closes, however we die, the kernel kills the child's whole process group.
+  // When our end closes, even by a crash, the kernel kills the child's whole process group.
   fcntl(lifeline_.read_end, F_SETOWN, -pid_);
   fcntl(lifeline_.read_end, F_SETSIG, SIGKILL);
   fcntl(lifeline_.read_end, F_SETFL, O_ASYNC);
@@ -122,7 +122,7 @@ void Spawned::start(const ChildCommand& command, const std::string& variable) {
 Spawned::~Spawned() {
   if (!is_ours()) return;
   kill(-pid_, SIGKILL);
-  kill(pid_, SIGKILL);  // if it has left its group
+  kill(pid_, SIGKILL);  // in case the child has left its group
   while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
   // After adopt_orphans(), the rest of its group are our children now.
@@ -141,7 +141,7 @@ void Spawned::close_input() { close(std::exchange(input_.write_end, -1)); }
 
 std::optional<std::string> Spawned::how_it_ended() const {
   siginfo_t info{};
-  // It is not reaped yet, so that its number stays its own until the destructor.
+  // The child is not reaped here, so its pid cannot be reused before the destructor runs.
   waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT);
   if (info.si_pid == 0) return std::nullopt;
   if (info.si_code == CLD_EXITED) return fmt::format("exited with status {}", info.si_status);

@@ -1,5 +1,5 @@
-// Spawned: a process of the operating system with pipes to it. It and all that it starts end with
-// this object, and also when Seedbed is killed. Within a run, the caller holds the door.
+// Spawned: a child process with pipes to it. The child and its descendants end with this object,
+// and also when Seedbed is killed. Within a run, the caller must hold a ChildDoor.
 #pragma once
 
 #include <sys/types.h>
@@ -20,10 +20,10 @@ class Spawned {
   Spawned& operator=(const Spawned&) = delete;
 
   pid_t pid() const { return pid_; }
-  // False in a fork of the process that started it, which must leave it alone.
+  // False in a fork of the child's parent. Such a fork must not use or kill the child.
   bool is_ours() const;
 
-  // Our ends of its stdin, stdout and stderr; they never block.
+  // Our ends of the child's stdin, stdout and stderr; they never block.
   int input() const { return input_.write_end; }
   int output() const { return output_.read_end; }
   int errors() const { return errors_.read_end; }
@@ -31,7 +31,7 @@ class Spawned {
   // The process then reads the end of its stdin. input() is invalid afterwards.
   void close_input();
 
-  // "exited with status 1"; nothing while it lives.
+  // Returns a phrase such as "exited with status 1", or nothing while the child runs.
   std::optional<std::string> how_it_ended() const;
 
  private:

@@ -1,7 +1,7 @@
-// Threads: those of a process and of all its descendants, as Linux shows them in /proc.
+// Threads: the threads of a process and of all its descendants, as Linux shows them in /proc.
 //
-// If every thread sleeps, and none has run since an earlier look, there was an instant at which all
-// of them slept. Unless input or a timer comes, that is how they stay.
+// If every thread sleeps, and none has run since the previous sample, then all slept at the same
+// instant. Only input or a timer can wake them.
 #pragma once
 
 #include <sys/types.h>
@@ -17,7 +17,7 @@ class Threads {
  public:
   enum class State {
     kBusy,
-    kNapping,  // one will wake up by itself (nanosleep): Go's runtime hands out waiting work so
+    kNapping,  // a thread is in nanosleep, as when Go's runtime is about to schedule work
     kAsleep,
   };
 
@@ -28,11 +28,11 @@ class Threads {
   void refresh();
   // The sum over the processes, in which shared memory counts several times.
   size_t resident_bytes();
-  // The process and its descendants, as of the last look.
+  // The process and its descendants, as of the last sample.
   const std::set<pid_t>& processes() const { return processes_; }
 
  private:
-  // It stays open: a look at a JVM reads sixty of them, and opening costs most.
+  // A file of /proc, kept open: a sample of a JVM reads sixty, and open() is the main cost.
   class File {
    public:
     explicit File(const std::string& path);
@@ -50,12 +50,12 @@ class Threads {
         : status(folder + "/stat"), statistics(folder + "/schedstat") {}
     File status;
     File statistics;
-    std::string run_time;  // the same text as long as it does not run
+    std::string run_time;  // unchanged while the thread does not run
     bool naps = false;
   };
 
   void note_who_ran();
-  // True if threads have come or gone.
+  // True if threads have started or ended.
   bool list_anew();
 
   std::set<pid_t> processes_;

@@ -5,7 +5,7 @@
 #include <google/protobuf/text_format.h>
 
 #include <algorithm>
-#include <cstdio>
+#include <cerrno>
 #include <cstdlib>
 #include <map>
 
@@ -120,7 +120,7 @@ Attempt Course::attempt(const Assignment& assignment, const std::string& languag
                                    assignment.exercise.language().end());
   if (allowed.empty()) {
     allowed = languages();
-    // Code over Env runs in the process that judges it.
+    // A solution written against Env runs inside the grader's process, so it must be trusted.
     if (!assignment.in_course) std::erase(allowed, "env");
   }
   if (std::count(allowed.begin(), allowed.end(), language_name) == 0) {
@@ -201,15 +201,9 @@ ScratchFolder::~ScratchFolder() {
   fs::remove_all(path_, ignored);
 }
 
-Finished run_in(const fs::path& folder, const std::string& line) {
-  const std::string whole =
-      fmt::format("cd {} && {{ {}; }} </dev/null", shell_word(fs::absolute(folder).string()), line);
-  std::FILE* const pipe = popen(whole.c_str(), "r");
-  if (pipe == nullptr) throw std::system_error(errno, std::generic_category(), "sh");
-  Finished finished;
-  for (int c = 0; (c = std::fgetc(pipe)) != EOF;) finished.output += static_cast<char>(c);
-  finished.succeeded = pclose(pipe) == 0;
-  return finished;
+ShellResult run_in(const fs::path& folder, const std::string& line) {
+  return run_shell_line(fmt::format("cd {} && {{ {}; }} </dev/null",
+                                    shell_word(fs::absolute(folder).string()), line));
 }
 
 }  // namespace seedbed::learn

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/child/forked.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/learn/learn.pb.h"
 
@@ -23,15 +24,15 @@ inline constexpr const char* kDesignFile = "design.textproto";
 struct Assignment {
   std::filesystem::path exercise_folder;
   std::string name;
-  Exercise exercise;       // with the mistakes that can be made in every exercise after its own
-  bool in_course = false;  // it came with the program
+  Exercise exercise;       // its own mistakes are followed by those of Course::common()
+  bool in_course = false;  // the exercise came with the program
 
   bool has_program() const { return exercise.prepare().empty() && !exercise.design(); }
   bool has_questions() const { return !exercise.prepare().empty(); }
   int64_t max_points() const;
 };
 
-// A learner's folder, with what it is an attempt at.
+// A learner's folder, and the exercise that it solves.
 struct Attempt : Assignment {
   std::filesystem::path folder;
   // Both are empty for an exercise of questions, and for a design.
@@ -51,7 +52,7 @@ class Course {
   const Context& context() const { return context_; }
   const std::filesystem::path& root() const { return root_; }
 
-  // In the order of the course.
+  // The names of the exercises, in course order.
   std::vector<std::string> exercises() const;
   std::vector<std::string> languages() const;
   Language language(const std::string& name) const;
@@ -61,14 +62,14 @@ class Course {
   // The mistakes that can be made in every exercise.
   Exercise common() const;
 
-  // An exercise of the course by its name, or any exercise by its folder. The name wins.
+  // Finds a course exercise by name, or any exercise by folder. A name takes precedence.
   Assignment find(const std::string& name_or_folder) const;
   Attempt attempt(const Assignment& assignment, const std::string& language_name,
                   const std::filesystem::path& folder) const;
-  // Of a folder that `learn start` has made. The folder decides which exercise that is.
+  // Opens a folder that `learn start` has made. Its kSubmissionFile names the exercise.
   Attempt open(const std::filesystem::path& folder) const;
 
-  // "tools/seedbed learn watch echo"
+  // Formats a command line for a message: "tools/seedbed learn watch echo"
   std::string command(std::string_view verb, const std::string& argument) const;
 
  private:
@@ -85,7 +86,7 @@ std::filesystem::path scenario_file(const std::string& part);
 // The last component of a path, also of "." and of "name/".
 std::string name_of_folder(const std::filesystem::path& folder);
 
-// Without a byte order mark and carriage returns.
+// Returns the text of a file, without its byte order mark and carriage returns.
 std::string read_text(const std::filesystem::path& path);
 void read_message(const std::filesystem::path& path, google::protobuf::Message* message);
 void write_text(const std::filesystem::path& path, std::string_view text);
@@ -105,11 +106,7 @@ class ScratchFolder {
   std::filesystem::path path_;
 };
 
-struct Finished {
-  bool succeeded = false;
-  std::string output;
-};
-// Runs a line of the course's own in a shell, in that folder.
-Finished run_in(const std::filesystem::path& folder, const std::string& line);
+// Blocks. Runs `line` in a shell in `folder`. The line must come from an exercise, not a learner.
+ShellResult run_in(const std::filesystem::path& folder, const std::string& line);
 
 }  // namespace seedbed::learn
