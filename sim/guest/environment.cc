@@ -34,11 +34,6 @@ std::string start_directory(const ChildCommand& command) {
   return std::filesystem::canonical(command.directory.empty() ? "." : command.directory);
 }
 
-std::string find_executable(const std::string& name, const std::string& directory,
-                            const std::vector<std::string>& changes) {
-  return find_on_path(name, directory, changes);
-}
-
 std::vector<std::string> program_environment(const std::string& directory, uint64_t random_bits,
                                              const std::vector<std::string>& changes) {
   // With one processor, Go's scheduler makes a fraction of the system calls. The idle workers of

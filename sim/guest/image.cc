@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/variables.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/trace/affinity.h"
@@ -154,7 +155,7 @@ void start_command(Kernel& kernel, const ChildCommand& line,
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
     how.directory = start_directory(line);
-    how.executable = find_executable(how.arguments.front(), how.directory, line.environment);
+    how.executable = find_on_path(how.arguments.front(), how.directory, line.environment);
     how.environment = program_environment(how.directory, kernel.random_bits(), line.environment);
     pin_supervisor();
     const Tracee tracee = launch(how);

@@ -102,7 +102,7 @@ Outcome sys_sched_getparam(const Call& call) {
 }
 
 Outcome user_id(const Call& /*call*/) { return kUserId; }
-Outcome succeed(const Call& /*call*/) { return 0; }
+Outcome no_groups(const Call& /*call*/) { return 0; }
 
 }  // namespace
 
@@ -115,7 +115,7 @@ Family machine_calls() {
       {"getcpu", sys_getcpu},
       {"getrlimit", sys_getrlimit},
       {"prlimit64", [](const Call& call) { return sys_getrlimit(call.with(call[1], call[3])); }},
-      {"setrlimit", succeed},
+      {"setrlimit", ignore_call},
       // The kernel returns 20 minus the nice value.
       {"getpriority", [](const Call&) -> Outcome { return 20; }},
       {"prctl", sys_prctl},
@@ -125,7 +125,7 @@ Family machine_calls() {
       {"getegid", user_id},
       {"getresuid", sys_getresuid},
       {"getresgid", sys_getresuid},
-      {"getgroups", succeed},
+      {"getgroups", no_groups},
       {"capget", sys_capget}};
 }
 

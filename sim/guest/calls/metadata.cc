@@ -182,10 +182,6 @@ Outcome sys_fstatfs(const Call& call) {
 
 Outcome sys_umask(const Call& call) { return std::exchange(call.process.umask, call[0] & 0777); }
 
-// There is one user, who owns all files.
-Outcome keep_owner(const Call& /*call*/) { return 0; }
-Outcome no_extended_attributes(const Call& /*call*/) { return -EOPNOTSUPP; }
-
 }  // namespace
 
 Family metadata_calls() {
@@ -209,11 +205,12 @@ Family metadata_calls() {
       {"statfs", sys_statfs},
       {"fstatfs", sys_fstatfs},
       {"umask", sys_umask}};
+  // There is one user, who owns all files.
   for (const char* name : {"chown", "lchown", "fchown", "fchownat"})
-    family.push_back({name, keep_owner});
+    family.push_back({name, ignore_call});
   for (const char* name : {"getxattr", "lgetxattr", "fgetxattr", "setxattr", "lsetxattr",
                            "fsetxattr", "listxattr", "llistxattr", "flistxattr"})
-    family.push_back({name, no_extended_attributes});
+    family.push_back({name, refuse_call});
   return family;
 }
 

@@ -11,23 +11,14 @@ namespace {
 
 using Handle = Outcome (*)(const Call& call);
 
-std::vector<Family> common_families() {
-  return {clock_calls(),     descriptor_calls(),    directory_calls(), entropy_calls(),
-          epoll_calls(),     file_calls(),          futex_calls(),     io_calls(),
-          machine_calls(),   metadata_calls(),      pipe_calls(),      poll_calls(),
-          process_calls(),   shared_memory_calls(), signal_calls(),    socket_calls(),
-          socket_io_calls(), socket_option_calls(), sync_calls(),      timer_calls()};
-}
-
 std::vector<Handle> handlers_by_number(const std::vector<Family>& families) {
   std::vector<Handle> handlers;
   for (const Family& family : families) {
     for (const Handler& handler : family) {
-      const std::optional<int64_t> number = arch::call_number(handler.name);
-      if (!number) continue;  // this processor has only the call's newer form
-      handlers.resize(std::max<size_t>(handlers.size(), *number + 1));
-      CHECK(handlers[*number] == nullptr);
-      handlers[*number] = handler.handle;
+      const int64_t number = arch::call_number(handler.name);
+      handlers.resize(std::max<size_t>(handlers.size(), number + 1));
+      CHECK(handlers[number] == nullptr);
+      handlers[number] = handler.handle;
     }
   }
   return handlers;
@@ -45,6 +36,17 @@ Handle handler_of(const Call& call) {
 }
 
 }  // namespace
+
+std::vector<Family> common_families() {
+  return {clock_calls(),     descriptor_calls(),    directory_calls(), entropy_calls(),
+          epoll_calls(),     file_calls(),          futex_calls(),     io_calls(),
+          machine_calls(),   metadata_calls(),      pipe_calls(),      poll_calls(),
+          process_calls(),   shared_memory_calls(), signal_calls(),    socket_calls(),
+          socket_io_calls(), socket_option_calls(), sync_calls(),      timer_calls()};
+}
+
+Outcome ignore_call(const Call& /*call*/) { return 0; }
+Outcome refuse_call(const Call& /*call*/) { return -EOPNOTSUPP; }
 
 Outcome dispatch_call(const Call& call) {
   const Handle handle = handler_of(call);

@@ -1,6 +1,6 @@
 // The table of system calls. Each family has a file in this folder, and lists its handlers by the
 // kernel's names, so that none depends on the processor. Calls that never reach the supervisor are
-// in trace/filter.cc.
+// in trace/filter.cc. A test writes docs/reference/syscalls.md from both tables.
 #pragma once
 
 #include <string_view>
@@ -36,6 +36,12 @@ Family socket_io_calls();
 Family socket_option_calls();
 Family sync_calls();
 Family timer_calls();
+// All of the families above.
+std::vector<Family> common_families();
+
+// Handlers that do nothing. The first succeeds, and the second fails with EOPNOTSUPP.
+Outcome ignore_call(const Call& call);
+Outcome refuse_call(const Call& call);
 
 // Runs the handler of `call`.
 Outcome dispatch_call(const Call& call);

@@ -63,7 +63,8 @@ uint32_t audit_architecture();
 
 // The kernel's name of a system call; empty if the number is unknown.
 std::string_view call_name(int64_t number);
-std::optional<int64_t> call_number(std::string_view name);
+// CHECK-fails unless a system call has that `name`. Allocates nothing.
+int64_t call_number(std::string_view name);
 // The machine code that makes a system call.
 std::string_view call_instruction();
 // The position of `child_tid` among the arguments of clone(2).

@@ -1,6 +1,5 @@
 #include "sim/guest/trace/filter.h"
 
-#include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -9,17 +8,13 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
+#include <initializer_list>
 
+#include "sim/core/check.h"
 #include "sim/guest/trace/arch.h"
 
 namespace seedbed::guest {
 namespace {
-
-struct FilterRule {
-  std::string_view call;
-  uint32_t action;
-};
 
 constexpr uint32_t kSucceed = SECCOMP_RET_ERRNO;
 constexpr FilterRule kFilterRules[] = {
@@ -57,39 +52,61 @@ constexpr FilterRule kFilterRules[] = {
     {"get_mempolicy", SECCOMP_RET_ERRNO | ENOSYS},
 };
 
-sock_filter load_word(size_t offset) {
-  return BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<uint32_t>(offset));
+using Bpf = std::vector<sock_filter>;
+
+Bpf in_sequence(std::initializer_list<Bpf> parts) {
+  Bpf code;
+  for (const Bpf& part : parts) code.insert(code.end(), part.begin(), part.end());
+  return code;
 }
-sock_filter decide(uint32_t action) { return BPF_STMT(BPF_RET | BPF_K, action); }
-// Skips the next `count` instructions unless the loaded word is `value`.
-sock_filter only_if(int64_t value, uint8_t count) {
-  return BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(value), 0, count);
+
+Bpf load_word(size_t offset) {
+  return {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<uint32_t>(offset))};
+}
+Bpf load_argument(size_t index) {
+  return load_word(offsetof(seccomp_data, args) + index * sizeof(uint64_t));
+}
+Bpf decide(uint32_t action) { return {BPF_STMT(BPF_RET | BPF_K, action)}; }
+
+enum class WordTest { kEquals, kDiffersFrom, kHasBits };
+
+// Runs `body` only if the loaded word passes `test`. The body must end in a decision, so the code
+// that follows still finds the same word loaded.
+Bpf only_if(WordTest test, int64_t value, std::initializer_list<Bpf> body) {
+  const Bpf code = in_sequence(body);
+  CHECK(!code.empty() && code.size() <= UINT8_MAX && BPF_CLASS(code.back().code) == BPF_RET);
+  const int comparison = test == WordTest::kHasBits ? BPF_JSET : BPF_JEQ;
+  sock_filter jump = BPF_JUMP(BPF_JMP | comparison | BPF_K, static_cast<uint32_t>(value), 0, 0);
+  (test == WordTest::kDiffersFrom ? jump.jt : jump.jf) = static_cast<uint8_t>(code.size());
+  return in_sequence({Bpf{jump}, code});
 }
 
 }  // namespace
 
+std::vector<FilterRule> filter_rules() {
+  return {std::begin(kFilterRules), std::end(kFilterRules)};
+}
+
 std::vector<sock_filter> make_filter(bool traps_file_mappings) {
-  std::vector<sock_filter> filter{
-      load_word(offsetof(seccomp_data, arch)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, arch::audit_architecture(), 1, 0),
-      decide(SECCOMP_RET_ERRNO | ENOSYS), load_word(offsetof(seccomp_data, nr))};
+  using enum WordTest;
+  const Bpf allow = decide(SECCOMP_RET_ALLOW);
+  const Bpf trace = decide(SECCOMP_RET_TRACE);
+  Bpf filter = in_sequence(
+      {load_word(offsetof(seccomp_data, arch)),
+       only_if(kDiffersFrom, arch::audit_architecture(), {decide(SECCOMP_RET_ERRNO | ENOSYS)}),
+       load_word(offsetof(seccomp_data, nr))});
+  const auto on_call = [&](std::string_view name, std::initializer_list<Bpf> body) {
+    filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
+  };
   if (traps_file_mappings) {
-    filter.insert(filter.end(),
-                  {only_if(SYS_msync, 1), decide(SECCOMP_RET_TRACE), only_if(SYS_mmap, 4),
-                   load_word(offsetof(seccomp_data, args) + 3 * sizeof(uint64_t)),
-                   BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_ANONYMOUS, 0, 1),
-                   decide(SECCOMP_RET_ALLOW), decide(SECCOMP_RET_TRACE)});
+    on_call("msync", {trace});
+    on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow}), trace});
   }
-  for (const FilterRule& rule : kFilterRules) {
-    if (const auto number = arch::call_number(rule.call))
-      filter.insert(filter.end(), {only_if(*number, 1), decide(rule.action)});
-  }
+  for (const FilterRule& rule : kFilterRules) on_call(rule.call, {decide(rule.action)});
   // After MADV_FREE a page keeps or loses its content, depending on the host's memory pressure.
-  filter.insert(filter.end(), {only_if(SYS_madvise, 4),
-                               load_word(offsetof(seccomp_data, args) + 2 * sizeof(uint64_t)),
-                               only_if(MADV_FREE, 1), decide(SECCOMP_RET_ERRNO | EINVAL),
-                               decide(SECCOMP_RET_ALLOW), decide(SECCOMP_RET_TRACE)});
-  return filter;
+  on_call("madvise", {load_argument(2),
+                      only_if(kEquals, MADV_FREE, {decide(SECCOMP_RET_ERRNO | EINVAL)}), allow});
+  return in_sequence({filter, trace});
 }
 
 bool install_filter(const std::vector<sock_filter>& filter) {

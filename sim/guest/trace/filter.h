@@ -3,10 +3,20 @@
 #pragma once
 
 #include <linux/filter.h>
+#include <linux/seccomp.h>
 
+#include <cstdint>
+#include <string_view>
 #include <vector>
 
 namespace seedbed::guest {
+
+struct FilterRule {
+  std::string_view call;
+  uint32_t action;  // SECCOMP_RET_ALLOW, or SECCOMP_RET_ERRNO with an error number or 0
+};
+// The calls that the filter decides by their number.
+std::vector<FilterRule> filter_rules();
 
 // With `traps_file_mappings`, the supervisor also gets msync(2), and mmap(2) of a file.
 std::vector<sock_filter> make_filter(bool traps_file_mappings);

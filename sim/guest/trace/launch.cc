@@ -46,10 +46,11 @@ void set_soft_limit(decltype(RLIMIT_STACK) resource, rlim_t value) {
 // Leaves only placeholders for the standard streams, and the vDSO.
 bool reset_descriptors(int vdso) {
   if (dup2(vdso, kVdsoDescriptor) < 0 || fcntl(kVdsoDescriptor, F_SETFD, 0) < 0) return false;
-  if (syscall(SYS_close_range, 0, kVdsoDescriptor - 1, 0) != 0) {
+  const int64_t close_range_call = arch::call_number("close_range");  // not in older headers
+  if (syscall(close_range_call, 0, kVdsoDescriptor - 1, 0) != 0) {
     for (int descriptor = 0; descriptor < kVdsoDescriptor; ++descriptor) close(descriptor);
   }
-  syscall(SYS_close_range, kVdsoDescriptor + 1, ~0U, 0);
+  syscall(close_range_call, kVdsoDescriptor + 1, ~0U, 0);
   return open("/dev/null", O_RDWR) == 0 && dup(0) == 1 && dup(0) == 2;
 }
 

@@ -11,9 +11,9 @@
 
 #include "sim/child/command.h"
 #include "sim/child/test_template.h"
+#include "sim/child/variables.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
-#include "sim/guest/environment.h"
 #include "sim/guest/guest.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/composer_role.h"
@@ -59,7 +59,7 @@ std::vector<CommandOfRole> commands_of_roles(const run::Scenario& data) {
 std::string executable_of(const CommandOfRole& named, const std::string& word) {
   std::vector<std::string> changes;
   if (named.role != nullptr) changes.assign(named.role->env().begin(), named.role->env().end());
-  return guest::find_executable(word, named.command.directory, changes);
+  return find_on_path(word, named.command.directory, changes);
 }
 
 std::string complaint_about_program(const CommandOfRole& named) {
