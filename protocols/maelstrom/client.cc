@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "protocols/maelstrom/requests.h"
+
 namespace seedbed::maelstrom {
 namespace {
 
@@ -41,6 +43,10 @@ Json Session::call(const std::string& type, Json fields) {
   Json reply = try_call(type, std::move(fields));
   if (is_error(reply)) throw AttemptEnded{response_after(reply)};
   return reply;
+}
+
+Json Session::result_of(const ClientRequest& request) {
+  return request.result_in(call(request.type, request.fields));
 }
 
 Json Session::try_call(const std::string& type, Json fields) {

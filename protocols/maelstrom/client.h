@@ -12,6 +12,8 @@
 
 namespace seedbed::maelstrom {
 
+struct ClientRequest;
+
 class Session final : public Client {
  public:
   using Ask = Response (*)(Session& session, const Operation& operation);
@@ -32,6 +34,8 @@ class Session final : public Client {
   // timeout, call() ends the attempt and does not return, while try_call() returns the error.
   Json call(const std::string& type, Json fields = Json::object());
   Json try_call(const std::string& type, Json fields);
+  // Blocks. Like call(), but returns only the result in the reply.
+  Json result_of(const ClientRequest& request);
   // Later requests of this attempt go to the next server.
   void move_on() { ++server_; }
   // State that the workload keeps between this client's operations.

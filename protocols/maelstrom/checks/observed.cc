@@ -71,7 +71,7 @@ void Observed::follow(const TraceEvent& event) {
   }
 }
 
-// Clients ignore stray messages, and take error 10 for a refusal. Either becomes a misdeed only if
+// Clients ignore stray messages, and take error 10 for a refusal. Either counts as a fault only if
 // it explains why no request of some type was served.
 void Observed::explain_unserved_types() {
   for (const Call* call : never_served()) {

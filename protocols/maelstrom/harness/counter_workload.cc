@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "protocols/maelstrom/harness/workload.h"
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/possible_sums.h"
 
 namespace seedbed::maelstrom::harness {
@@ -23,8 +24,8 @@ class CounterWorkload final : public Workload {
   }
 
   Json invoke(RpcClient& client, const Op& op) override {
-    if (op.f == "read") return client.call("read")["value"];
-    client.call("add", {{"delta", op.value}});
+    if (op.f == "read") return client.result_of(requests::read_counter());
+    client.call(requests::add_to_counter(op.value));
     return op.value;
   }
 

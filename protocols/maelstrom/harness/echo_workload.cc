@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "protocols/maelstrom/harness/workload.h"
+#include "protocols/maelstrom/requests.h"
 
 namespace seedbed::maelstrom::harness {
 namespace {
@@ -15,7 +16,7 @@ class EchoWorkload final : public Workload {
   }
 
   Json invoke(RpcClient& client, const Op& op) override {
-    return client.call("echo", {{"echo", op.value}});
+    return client.call(requests::echo(op.value));
   }
 
   Analysis check(const Ops& ops) const override {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "protocols/maelstrom/harness/workload.h"
+#include "protocols/maelstrom/requests.h"
 
 namespace seedbed::maelstrom::harness {
 namespace {
@@ -15,7 +16,7 @@ class IdsWorkload final : public Workload {
   Op next(Env& /*env*/, size_t /*thread*/) override { return {.f = "generate"}; }
 
   Json invoke(RpcClient& client, const Op& /*op*/) override {
-    return client.call("generate")["id"];
+    return client.result_of(requests::generate_id());
   }
 
   Analysis check(const Ops& ops) const override {

@@ -16,6 +16,7 @@
 
 #include "protocols/maelstrom/harness/key_pool.h"
 #include "protocols/maelstrom/harness/workload.h"
+#include "protocols/maelstrom/requests.h"
 #include "sim/check/workloads/log.h"
 
 namespace seedbed::maelstrom::harness {
@@ -111,7 +112,7 @@ class LogWorkload final : public Workload {
     if (op.f == "assign") return assign(client, op);
     if (op.f == "poll") return poll_and_commit(client);
     Json step = op.value[0];
-    step[2] = {client.call("send", {{"key", step[1]}, {"msg", step[2]}})["offset"], step[2]};
+    step[2] = {client.result_of(requests::send(step[1], step[2])), step[2]};
     return Json::array({std::move(step)});
   }
 
@@ -172,7 +173,7 @@ class LogWorkload final : public Workload {
 
   // Maelstrom asks for the committed offsets, but does not use them: a new key begins at 0.
   static Json assign(RpcClient& client, const Op& op) {
-    if (!op.is_final) client.call("list_committed_offsets", {{"keys", op.value}});
+    if (!op.is_final) client.call(requests::list_committed_offsets(op.value));
     Json positions = Json::object();
     for (const std::string key : op.value)
       positions[key] = op.is_final ? 0 : client.memory().value(key, int64_t{0});
@@ -182,7 +183,7 @@ class LogWorkload final : public Workload {
 
   static Json poll_and_commit(RpcClient& client) {
     Json& positions = client.memory();
-    Json messages = std::move(client.call("poll", {{"offsets", positions}})["msgs"]);
+    Json messages = client.result_of(requests::poll(positions));
     Json processed = Json::object();
     for (const auto& [key, pairs] : messages.items()) {
       int64_t last = -1;
@@ -190,7 +191,7 @@ class LogWorkload final : public Workload {
       positions[key] = std::max(positions.value(key, int64_t{0}), last + 1);
       if (!pairs.empty()) processed[key] = std::max<int64_t>(last, 0);
     }
-    if (!processed.empty()) client.call("commit_offsets", {{"offsets", processed}});
+    if (!processed.empty()) client.call(requests::commit_offsets(processed));
     return Json::array({Json::array({"poll", std::move(messages)})});
   }
 

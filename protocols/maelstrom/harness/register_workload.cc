@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocols/maelstrom/harness/workload.h"
+#include "protocols/maelstrom/requests.h"
 #include "sim/check/linear/linearizability.h"
 
 namespace seedbed::maelstrom::harness {
@@ -51,10 +52,9 @@ class RegisterWorkload final : public Workload {
   Json invoke(RpcClient& client, const Op& op) override {
     const Json& key = op.value[0];
     const Json& value = op.value[1];
-    if (op.f == "read") return {key, client.call("read", {{"key", key}}, timeout_)["value"]};
-    client.call(op.f,
-                op.f == "write" ? Json{{"key", key}, {"value", value}}
-                                : Json{{"key", key}, {"from", value[0]}, {"to", value[1]}},
+    if (op.f == "read") return {key, client.result_of(requests::read_register(key), timeout_)};
+    client.call(op.f == "write" ? requests::write_register(key, value)
+                                : requests::compare_and_set(key, value[0], value[1]),
                 timeout_);
     return op.value;
   }

@@ -53,9 +53,13 @@ RpcClient::RpcClient(Env& env, Net& net, std::string server, const Replies& repl
       inbox_(env.scheduler()),
       name_(net.open_client(inbox_)) {}
 
-Json RpcClient::call(const std::string& type, Json fields, Duration timeout) {
-  send(type, std::move(fields));
+Json RpcClient::call(const ClientRequest& request, Duration timeout) {
+  send(request.type, request.fields);
   return await_reply(timeout);
+}
+
+Json RpcClient::result_of(const ClientRequest& request, Duration timeout) {
+  return request.result_in(call(request, timeout));
 }
 
 void RpcClient::begin(const std::string& type, Json fields) {

@@ -9,6 +9,7 @@
 #include "protocols/maelstrom/harness/edn.h"
 #include "protocols/maelstrom/harness/net.h"
 #include "protocols/maelstrom/replies.h"
+#include "protocols/maelstrom/requests.h"
 
 namespace seedbed::maelstrom::harness {
 
@@ -43,7 +44,9 @@ class RpcClient {
   RpcClient& operator=(const RpcClient&) = delete;
 
   // Blocks. Returns the acknowledgement, or throws RpcFailure.
-  Json call(const std::string& type, Json fields = Json::object(), Duration timeout = kRpcTimeout);
+  Json call(const ClientRequest& request, Duration timeout = kRpcTimeout);
+  // Blocks. Like call(), but returns only the result in the acknowledgement.
+  Json result_of(const ClientRequest& request, Duration timeout = kRpcTimeout);
 
   // The two halves of call(), for requests to several servers at once.
   void send(const std::string& type, Json fields);

@@ -11,6 +11,7 @@
 
 #include "protocols/maelstrom/harness/key_pool.h"
 #include "protocols/maelstrom/harness/workload.h"
+#include "protocols/maelstrom/requests.h"
 #include "sim/check/isolation/isolation.h"
 
 namespace seedbed::maelstrom::harness {
@@ -132,7 +133,7 @@ class TxnWorkload final : public Workload {
   }
 
   Json invoke(RpcClient& client, const Op& op) override {
-    Json steps = std::move(client.call("txn", {{"txn", op.value}})["txn"]);
+    Json steps = client.result_of(requests::transaction(op.value));
     for (const Json& step : steps) {
       if (is_read_step(step) || step[0] == write_name()) continue;
       throw malformed_reply(fmt::format(R"(a reply to txn has the step {}; expected: "r" or "{}")",

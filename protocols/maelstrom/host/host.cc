@@ -21,8 +21,8 @@ using programs::Breakdown;
 using programs::parse_duration;
 
 constexpr Site kProgramSeed("maelstrom.seed", ChoiceClass::kAmbient);
-constexpr uint64_t kBriefingId = 2;  // its msg_id; that of `init` is 1
-constexpr uint64_t kTurnIds = 1000;  // the msg_id of a turn is its number above this
+constexpr uint64_t kBriefingId = 2;  // the briefing's msg_id; that of `init` is 1
+constexpr uint64_t kTurnIds = 1000;  // a turn's msg_id is this plus the turn's number
 constexpr Duration kTimeToInitialise = 10s;
 constexpr size_t kStderrKept = 16 << 10;
 constexpr size_t kBytesPerSecond = size_t{64} << 20;
@@ -42,7 +42,14 @@ programs::RunnerOptions runner_options(const HostOptions& options, const std::st
 }  // namespace
 
 void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due) {
-  // The two enums list the same kinds in the same order.
+  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::FAILED) == Breakdown::Kind::kFailed);
+  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::MISSPOKE) ==
+                Breakdown::Kind::kBadOutput);
+  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::HAS_TIMERS) ==
+                Breakdown::Kind::kHasTimers);
+  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::NOT_TESTED) ==
+                Breakdown::Kind::kNotTested);
+  static_assert(wire::Breakdown::Kind_MAX == wire::Breakdown::NOT_TESTED);
   programs::break_down(env, kDialect, {static_cast<Breakdown::Kind>(kind), what, due});
 }
 

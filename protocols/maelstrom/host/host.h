@@ -62,14 +62,14 @@ struct HostOptions {
   wire::Supervision supervision = {};
   // Shared by the hosts of one run. Without it, no program is supervised.
   std::shared_ptr<guest::RunState> run_state = nullptr;
-  // In a scenario with roles: the node's own, and the names of the nodes of each.
+  // In a scenario with roles: this node's role, and the names of the nodes of each role.
   std::string role = {};
   Json roles = nullptr;
   bool records_operations = false;                  // the scenario has no built-in workload
   std::optional<ClientTask> client = std::nullopt;  // set if the node is a client
   wire::Records records = wire::ALL;                // those of the node's records that count
   bool is_set_up = false;  // the node has private files that the program needs
-  Duration origin{};       // from which the times of its turns count
+  Duration origin{};       // the times of turns are relative to this
 };
 
 class Host final : public Process {
@@ -115,8 +115,8 @@ class Host final : public Process {
   std::unique_ptr<programs::Recorder> recorder_;
   std::optional<uint64_t> open_turn_;  // the msg_id of the turn that has yet to be answered
   bool takes_turns_ = true;
-  uint64_t latest_turn_ = 0;                     // the number of this client's
-  std::map<NodeId, uint64_t> turns_of_clients_;  // in which each sent its latest message here
+  uint64_t latest_turn_ = 0;                     // the number of this client's last turn
+  std::map<NodeId, uint64_t> turns_of_clients_;  // the turn of each client's latest message
   Signal turn_ended_;
   bool initialised_ = false;  // the program has sent init_ok
   bool serves_ = false;

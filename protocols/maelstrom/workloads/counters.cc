@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "protocols/maelstrom/workloads/possible_sums.h"
 
@@ -25,9 +26,9 @@ Operation draw_up_or_down(Draw& draw) {
 
 Response ask_counter(Session& session, const Operation& operation) {
   if (operation.function != kIncrement && operation.function != kDecrement)
-    return Response::number_is(session.call("read")["value"]);
-  session.call(
-      "add", {{"delta", operation.function == kDecrement ? -operation.amount : operation.amount}});
+    return Response::number_is(session.result_of(requests::read_counter()));
+  session.result_of(requests::add_to_counter(operation.function == kDecrement ? -operation.amount
+                                                                              : operation.amount));
   return Response::done();
 }
 
@@ -120,7 +121,7 @@ void no_increment_twice(const Observed& run, Judge& judge) {
 Kind g_counter_kind() {
   return {.name = "g-counter",
           .meaning = "a counter that only grows, and may lag",
-          .replies = {{"add", "{}"}, {"read", R"({"value": 0})"}},
+          .replies = requests::counter_replies(),
           .draw = draw_increment,
           .ask = ask_counter,
           .checks = {check("ReadsCatchUp",

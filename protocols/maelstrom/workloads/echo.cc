@@ -1,6 +1,7 @@
 // echo {echo} -> {echo}
 #include <fmt/format.h>
 
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/kind.h"
 
 namespace seedbed::maelstrom {
@@ -11,7 +12,7 @@ Operation draw_echo(Draw& draw) {
 }
 
 Response ask_echo(Session& session, const Operation& operation) {
-  const Json echo = session.call("echo", {{"echo", operation.argument}})["echo"];
+  const Json echo = session.result_of(requests::echo(operation.argument));
   return Response::found(echo.is_string() ? echo.get<std::string>() : to_line(echo));
 }
 
@@ -32,7 +33,7 @@ void echoes_back(const Observed& run, Judge& judge) {
 Kind echo_kind() {
   return {.name = "echo",
           .meaning = "a node sends back what it is sent",
-          .replies = {{"echo", R"({"echo": null})"}},
+          .replies = requests::echo_replies(),
           .draw = draw_echo,
           .ask = ask_echo,
           .checks = {check("EchoesBack", "an echo is what was sent", echoes_back)},

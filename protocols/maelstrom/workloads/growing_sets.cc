@@ -9,42 +9,35 @@
 #include <set>
 #include <vector>
 
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/kind.h"
 
 namespace seedbed::maelstrom {
 namespace {
 
-struct SetNames {
-  const char* add;
-  const char* element;
-  const char* elements;
-  bool adds_again;  // clients now and then add an element a second time
-};
-constexpr SetNames kBroadcastWords{"broadcast", "message", "messages", false};
-constexpr SetNames kGSetWords{"add", "element", "value", true};
-
-template <const SetNames& kWords>
+// With kAddsAgain, clients now and then add an element a second time.
+template <const requests::SetNames& kNames, bool kAddsAgain>
 struct GrowingSet {
   static Operation draw(Draw& draw) {
     if (draw.reads()) return Operation::read("");
     // As in Maelstrom, one element is 0.
     if (draw.client == 0 && draw.last_argument.empty())
-      return {.function = kWords.add, .argument = "0"};
-    if (kWords.adds_again && !draw.last_argument.empty() && draw.below(8) == 0)
-      return {.function = kWords.add, .argument = draw.last_argument};
-    return {.function = kWords.add, .argument = draw.unique_json(draw.unique())};
+      return {.function = kNames.add, .argument = "0"};
+    if (kAddsAgain && !draw.last_argument.empty() && draw.below(8) == 0)
+      return {.function = kNames.add, .argument = draw.last_argument};
+    return {.function = kNames.add, .argument = draw.unique_json(draw.unique())};
   }
 
   static Response ask(Session& session, const Operation& operation) {
-    if (operation.function != kWords.add)
-      return Response::found(to_line(session.call("read")[kWords.elements]));
-    session.call(kWords.add, {{kWords.element, Json::parse(operation.argument)}});
+    if (operation.function != kNames.add)
+      return Response::found(to_line(session.result_of(requests::read_set(kNames))));
+    session.result_of(requests::add_to_set(kNames, Json::parse(operation.argument)));
     return Response::done();
   }
 
   static Json serve(const Json& request, Json& state) {
-    if (type_of(request) == "read") return {{kWords.elements, state.value("all", Json::array())}};
-    state["all"].push_back(request[kWords.element]);
+    if (type_of(request) == "read") return {{kNames.elements, state.value("all", Json::array())}};
+    state["all"].push_back(request[kNames.element]);
     return Json::object();
   }
 
@@ -52,15 +45,15 @@ struct GrowingSet {
   static void keeps_what_was_read(const Observed& run, Judge& judge) {
     std::map<Json, const Call*> first_read;
     for (const Call* read : run.acknowledged("read")) {
-      for (const Json& element : read->reply[kWords.elements]) first_read.emplace(element, read);
+      for (const Json& element : read->reply[kNames.elements]) first_read.emplace(element, read);
     }
     for (const Call* last : run.final_reads()) {
-      const std::set<Json> found(last->reply[kWords.elements].begin(),
-                                 last->reply[kWords.elements].end());
+      const std::set<Json> found(last->reply[kNames.elements].begin(),
+                                 last->reply[kNames.elements].end());
       for (const auto& [element, read] : first_read) {
         if (found.contains(element) || !judge.has_spread(*read, *last)) continue;
         return judge.find({fmt::format("{} returned {} {}, and {} lacks it {} s later",
-                                       read->server, kWords.element, excerpt(element), last->server,
+                                       read->server, kNames.element, excerpt(element), last->server,
                                        (last->answered.time - read->answered.time) / 1s),
                            {read->answered, last->answered},
                            "every node has it, once the faults are over",
@@ -73,13 +66,13 @@ struct GrowingSet {
   static void reaches_all(const Observed& run, Judge& judge) {
     for (const Call* read : run.final_reads()) {
       judge.evaluated();
-      const std::set<Json> found(read->reply[kWords.elements].begin(),
-                                 read->reply[kWords.elements].end());
-      for (const Call* add : run.acknowledged(kWords.add)) {
-        const Json& element = add->request[kWords.element];
+      const std::set<Json> found(read->reply[kNames.elements].begin(),
+                                 read->reply[kNames.elements].end());
+      for (const Call* add : run.acknowledged(kNames.add)) {
+        const Json& element = add->request[kNames.element];
         if (found.contains(element) || !judge.has_spread(*add, *read)) continue;
         return judge.find({fmt::format("{} acknowledged {} {}, and {} still lacks it {} s later",
-                                       add->server, kWords.element, excerpt(element), read->server,
+                                       add->server, kNames.element, excerpt(element), read->server,
                                        (read->answered.time - add->answered.time) / 1s),
                            {add->answered, read->answered},
                            "every node has it, once the faults are over",
@@ -92,12 +85,12 @@ struct GrowingSet {
 
   static void nothing_invented(const Observed& run, Judge& judge) {
     std::map<Json, EventIndex> added;
-    for (const Call* add : run.calls(kWords.add)) {
-      if (add->may_have_happened()) added.emplace(add->request[kWords.element], add->arrived.event);
+    for (const Call* add : run.calls(kNames.add)) {
+      if (add->may_have_happened()) added.emplace(add->request[kNames.element], add->arrived.event);
     }
     for (const Call* read : run.acknowledged("read")) {
       judge.evaluated();
-      for (const Json& element : read->reply[kWords.elements]) {
+      for (const Json& element : read->reply[kNames.elements]) {
         if (added.contains(element) && added[element] < read->answered.event) continue;
         return judge.find({fmt::format("{} returned {}, which no client had added", read->server,
                                        excerpt(element)),
@@ -110,11 +103,11 @@ struct GrowingSet {
   // Catches nodes that share a real file, or anything else outside the simulated network.
   static void spreads_by_messages(const Observed& run, Judge& judge) {
     std::map<Json, std::vector<const Call*>> adds;
-    for (const Call* add : run.calls(kWords.add)) adds[add->request[kWords.element]].push_back(add);
+    for (const Call* add : run.calls(kNames.add)) adds[add->request[kNames.element]].push_back(add);
     for (const Call* read : run.acknowledged("read")) {
       judge.evaluated();
       const auto may_be_known = [&](const Call* add) { return read->may_know(*add); };
-      for (const Json& element : read->reply[kWords.elements]) {
+      for (const Json& element : read->reply[kNames.elements]) {
         const auto found = adds.find(element);
         if (found == adds.end() ||
             std::any_of(found->second.begin(), found->second.end(), may_be_known))
@@ -128,11 +121,11 @@ struct GrowingSet {
     }
   }
 
-  static Kind kind(std::string name, std::string meaning, Replies replies) {
+  static Kind kind(std::string name, std::string meaning) {
     return {
         .name = std::move(name),
         .meaning = std::move(meaning),
-        .replies = std::move(replies),
+        .replies = requests::set_replies(kNames),
         .draw = draw,
         .ask = ask,
         .checks = {check("NothingInvented", "a read finds only what clients have written",
@@ -144,7 +137,7 @@ struct GrowingSet {
                    each_type_is_served()},
         .serve = serve,
         .ends_with_reads = true,
-        .unordered = kWords.elements};
+        .unordered = kNames.elements};
   }
 };
 
@@ -180,16 +173,14 @@ Json topology_request(const Directory& directory, const wire::Options& options) 
 }  // namespace
 
 Kind broadcast_kind() {
-  Kind kind =
-      GrowingSet<kBroadcastWords>::kind("broadcast", "a message sent to one node reaches all nodes",
-                                        {{"broadcast", "{}"}, {"read", R"({"messages": [null]})"}});
+  Kind kind = GrowingSet<requests::kBroadcast, /*kAddsAgain=*/false>::kind(
+      "broadcast", "a message sent to one node reaches all nodes");
   kind.briefing = topology_request;
   return kind;
 }
 
 Kind g_set_kind() {
-  return GrowingSet<kGSetWords>::kind("g-set", "a set that only grows",
-                                      {{"add", "{}"}, {"read", R"({"value": [null]})"}});
+  return GrowingSet<requests::kGSet, /*kAddsAgain=*/true>::kind("g-set", "a set that only grows");
 }
 
 }  // namespace seedbed::maelstrom

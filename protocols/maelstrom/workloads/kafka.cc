@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/kind.h"
 
 namespace seedbed::maelstrom {
@@ -27,10 +28,10 @@ Operation draw_log_operation(Draw& draw) {
 // Polls the logs from the offsets in `*next`, and advances those past the messages returned.
 // Returns the last offset of each log that had new messages.
 Json poll_logs(Session& session, Json* next) {
-  const Json reply = session.call("poll", {{"offsets", *next}});
+  const Json messages = session.result_of(requests::poll(*next));
   Json last = Json::object();
   for (const auto& [key, offset] : next->items()) {
-    const Json& records = field(reply["msgs"], key);
+    const Json& records = field(messages, key);
     if (records.empty() || records.back()[0] < offset) continue;
     last[key] = records.back()[0];
     offset = records.back()[0].get<int64_t>() + 1;
@@ -52,15 +53,15 @@ Response ask_log(Session& session, const Operation& operation) {
   positions.emplace(key, 0);
   if (operation.function == "send") {
     return Response::number_is(
-        session.call("send", {{"key", key}, {"msg", Json::parse(operation.argument)}})["offset"]);
+        session.result_of(requests::send(key, Json::parse(operation.argument))));
   }
   if (operation.function == "resume") {
-    const Json reply = session.call("list_committed_offsets", {{"keys", Json::array({key})}});
-    positions[key] = std::max<int64_t>(reply["offsets"].value(key, int64_t{0}), 0);
+    const Json committed = session.result_of(requests::list_committed_offsets(Json::array({key})));
+    positions[key] = std::max<int64_t>(committed.value(key, int64_t{0}), 0);
   } else {
     Json next = operation.function == "poll_all" ? positions : Json{{key, positions[key]}};
     if (const Json last = poll_logs(session, &next); !last.empty())
-      session.call("commit_offsets", {{"offsets", last}});
+      session.result_of(requests::commit_offsets(last));
     positions.update(next);
   }
   return Response::number_is(positions[key]);
@@ -89,7 +90,7 @@ Json serve_log(const Json& request, Json& state) {
 }
 
 // A claim, in the reply to `said_in`, that a log has `message` at `offset`.
-struct LogRecord {
+struct LogClaim {
   std::string key;
   int64_t offset = 0;
   Json message;
@@ -97,8 +98,8 @@ struct LogRecord {
 };
 
 // The claims of all sends, followed by those of all polls.
-std::vector<LogRecord> log_records(const Observed& run) {
-  std::vector<LogRecord> records;
+std::vector<LogClaim> log_records(const Observed& run) {
+  std::vector<LogClaim> records;
   for (const Call* send : run.acknowledged("send"))
     records.push_back({send->request["key"], send->reply["offset"], send->request["msg"], send});
   for (const Call* poll : run.acknowledged("poll")) {
@@ -110,11 +111,11 @@ std::vector<LogRecord> log_records(const Observed& run) {
 }
 
 void offsets_agree(const Observed& run, Judge& judge) {
-  std::map<std::pair<std::string, int64_t>, const LogRecord*> by_offset;
-  std::map<Json, const LogRecord*> by_message;
-  for (const LogRecord& record : log_records(run)) {
+  std::map<std::pair<std::string, int64_t>, const LogClaim*> by_offset;
+  std::map<Json, const LogClaim*> by_message;
+  for (const LogClaim& record : log_records(run)) {
     judge.evaluated();
-    for (const LogRecord* other :
+    for (const LogClaim* other :
          {by_offset.try_emplace({record.key, record.offset}, &record).first->second,
           by_message.try_emplace(record.message, &record).first->second}) {
       if (other->offset == record.offset && other->message == record.message) continue;
@@ -133,7 +134,7 @@ void no_record_invented(const Observed& run, Judge& judge) {
   for (const Call* send : run.calls("send")) {
     if (send->may_have_happened()) sent.emplace(send->request["key"], send->request["msg"]);
   }
-  for (const LogRecord& record : log_records(run)) {
+  for (const LogClaim& record : log_records(run)) {
     judge.evaluated();
     if (sent.contains({record.key, record.message})) continue;
     return judge.find({fmt::format("{} returned {} from log {}, where no client had put it",
@@ -175,7 +176,7 @@ std::optional<Judge::Breach> flaw_of_poll(const Call& poll, const std::string& k
 
 void polls_skip_nothing(const Observed& run, Judge& judge) {
   std::map<std::string, KnownOffsets> logs;
-  for (const LogRecord& record : log_records(run))
+  for (const LogClaim& record : log_records(run))
     logs[record.key].emplace(record.offset, record.said_in);
   for (const Call* poll : run.acknowledged("poll")) {
     judge.evaluated();
@@ -239,10 +240,7 @@ Kind kafka_kind() {
   return {
       .name = "kafka",
       .meaning = "logs with offsets, which consumers poll",
-      .replies = {{"send", R"({"offset": 0})"},
-                  {"poll", R"({"msgs": {"*": [[0, null]]}})"},
-                  {"commit_offsets", "{}"},
-                  {"list_committed_offsets", R"({"offsets": {"*": 0}})"}},
+      .replies = requests::log_replies(),
       .draw = draw_log_operation,
       .ask = ask_log,
       .checks =

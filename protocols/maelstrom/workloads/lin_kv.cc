@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/services/stores.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/linear/linearizability_checker.h"
@@ -26,18 +27,20 @@ Operation draw_register(Draw& draw) {
 Response ask_register(Session& session, const Operation& operation) {
   const Json key = Json::parse(operation.key);
   if (operation.function == kGet) {
-    const Json reply = session.try_call("read", {{"key", key}});
+    const ClientRequest read = requests::read_register(key);
+    const Json reply = session.try_call(read.type, read.fields);
     if (is_error(reply) && !is_error(reply, ErrorCode::kNoSuchKey)) return response_after(reply);
-    return is_error(reply) || reply["value"].is_null() ? Response::absent()
-                                                       : Response::found(to_line(reply["value"]));
+    return is_error(reply) || reply[read.result].is_null()
+               ? Response::absent()
+               : Response::found(to_line(reply[read.result]));
   }
   const Json value = Json::parse(operation.argument);
   if (operation.function == kPut) {
-    session.call("write", {{"key", key}, {"value", value}});
+    session.result_of(requests::write_register(key, value));
     return Response::done();
   }
-  const Json reply = session.try_call(
-      "cas", {{"key", key}, {"from", std::stoll(*operation.expected)}, {"to", value}});
+  const ClientRequest cas = requests::compare_and_set(key, std::stoll(*operation.expected), value);
+  const Json reply = session.try_call(cas.type, cas.fields);
   if (is_error(reply, ErrorCode::kNoSuchKey) || is_error(reply, ErrorCode::kPreconditionFailed))
     return Response::mismatch();
   return is_error(reply) ? response_after(reply) : Response::done();
@@ -130,7 +133,7 @@ void reads_skip_disk(const Observed& run, Judge& judge) {
 Kind lin_kv_kind() {
   return {.name = "lin-kv",
           .meaning = "a linearizable store with read, write and cas",
-          .replies = {{"read", R"({"value": null})"}, {"write", "{}"}, {"cas", "{}"}},
+          .replies = requests::register_replies(),
           .draw = draw_register,
           .ask = ask_register,
           .checks = {{"Linearizable",

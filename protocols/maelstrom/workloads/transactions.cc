@@ -1,5 +1,6 @@
 // txn {txn} -> {txn}, whose steps are ["r", key, found], and ["append", key, element] or
 // ["w", key, value].
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/workloads/isolation_checker.h"
 
@@ -33,7 +34,7 @@ Response ask_transaction(Session& session, const Operation& operation) {
   std::vector<TransactionStep> steps = operation.steps;
   Json asked;
   for (const TransactionStep& step : steps) asked.push_back(step_json(step));
-  const Json answered = session.call("txn", {{"txn", asked}})["txn"];
+  const Json answered = session.result_of(requests::transaction(asked));
   for (size_t i = 0; i < steps.size(); ++i) {
     const Json& found = answered[i][2];
     if (found.is_null()) continue;
@@ -69,7 +70,7 @@ std::unique_ptr<Checker> isolation_checker(const Setup& setup) {
 Kind txn_rw_register_kind() {
   return {.name = "txn-rw-register",
           .meaning = "transactions that write registers and read them",
-          .replies = {{"txn", R"({"txn": [["", null, null]]})"}},
+          .replies = requests::transaction_replies(),
           .draw = draw_transaction<Act::kRead, Act::kWrite>,
           .ask = ask_transaction,
           .checks = {{"Isolated", "transactions keep the isolation level that the scenario names",

@@ -1,13 +1,14 @@
 // generate -> {id}
 #include <fmt/format.h>
 
+#include "protocols/maelstrom/requests.h"
 #include "protocols/maelstrom/workloads/kind.h"
 
 namespace seedbed::maelstrom {
 namespace {
 
 Response ask_for_id(Session& session, const Operation&) {
-  return Response::found(to_line(session.call("generate")["id"]));
+  return Response::found(to_line(session.result_of(requests::generate_id())));
 }
 
 Json serve_id(const Json&, Json& state) {
@@ -34,7 +35,7 @@ void ids_are_unique(const Observed& run, Judge& judge) {
 Kind unique_ids_kind() {
   return {.name = "unique-ids",
           .meaning = "nodes generate globally unique ids",
-          .replies = {{"generate", R"({"id": null})"}},
+          .replies = requests::id_replies(),
           .draw = [](Draw&) { return Operation{.function = "generate"}; },
           .ask = ask_for_id,
           .checks = {check("UniqueIds", "no id is given out twice", ids_are_unique)},
