@@ -47,7 +47,7 @@ complete -c {0} -a '(__{1})'
 
 using Words = std::vector<std::string>;
 
-// What shells take for the name of a function.
+// Converts `name` to a valid shell function name.
 std::string identifier(std::string name) {
   std::replace_if(
       name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
@@ -60,7 +60,7 @@ Words scenarios(const Context& context) {
   return names;
 }
 
-// Of the protocols of the scenarios that are named already, or of all.
+// The mutants of the protocols of the scenarios in `typed`, or of all protocols if it names none.
 Words mutants(const Words& typed, const Context& context) {
   Words names;
   for (const ProtocolSpec& protocol : context.protocols) {
@@ -89,7 +89,7 @@ Words column(std::string_view catalogue_name, const std::string& name, const Con
   return values;
 }
 
-// What the argument of an option can be; nothing: files, numbers, or whatever.
+// The possible values of `option`. Empty for free-form values such as files and numbers.
 Words values_of(const std::string& option, const Words& typed, const Context& context) {
   if (option == "--mutant") return mutants(typed, context);
   if (option == "--lang") return project_languages(context);

@@ -1,4 +1,4 @@
-// Completion of commands, as shells ask for it.
+// Shell completion.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ std::vector<std::string> verb_names(const CLI::App& app);
 // "--seed", "--trace", ...
 std::vector<std::string> option_names(const CLI::App& verb);
 
-// Prints what the last word may become, a line each. `words` are those behind the program's name.
+// Prints the completions of the last word, one per line. `words` excludes the program's name.
 int complete(const std::vector<std::string>& words, const CLI::App& app, const Context& context);
 
 }  // namespace seedbed

@@ -12,7 +12,7 @@ namespace {
 
 constexpr size_t kNames = 26;  // columns for names of options and verbs
 
-// Blanks within commands, in parentheses or backquotes, become hard ones.
+// Makes the spaces in commands, within parentheses or backquotes, non-breaking.
 std::string with_whole_commands(std::string text, std::string_view program) {
   for (const auto& [open, close] : {std::pair('(', ')'), {'`', '`'}}) {
     const std::string begin = fmt::format("{}{} ", open, program);
@@ -25,7 +25,7 @@ std::string with_whole_commands(std::string text, std::string_view program) {
   return text;
 }
 
-// A name, and what it is about beside it, or below it if the name is long.
+// Formats a name with its description beside it, or below it if the name is long.
 std::string entry(const std::string& name, std::string text) {
   std::replace(text.begin(), text.end(), '\n', ' ');
   Page page;

@@ -1,4 +1,4 @@
-// What `--help` looks like, and errors on a terminal: as wide as there is room, no word in two.
+// Formats `--help` and error messages, word-wrapped to the terminal's width.
 #pragma once
 
 #include <memory>
@@ -9,11 +9,11 @@
 
 namespace seedbed {
 
-// For the whole command line; verbs take it over.
+// The formatter of the top-level command. Subcommands inherit it.
 std::shared_ptr<CLI::Formatter> help_formatter();
 
-// "seedbed: error: ...": one line for programs, and as many as it takes for a terminal that has so
-// many columns. Commands in parentheses stay in one piece. `columns`: 0 for programs.
+// Formats "seedbed: error: ...", wrapped to `columns`, or on one line if `columns` is 0. Commands
+// in parentheses are never split.
 std::string message_text(std::string_view lead, std::string_view what, size_t columns);
 
 }  // namespace seedbed

@@ -4,8 +4,8 @@
 //                               [&](uint64_t steps) { return judge(history, steps); },
 //                               [](const Opinion& opinion) { return opinion.undecided; });
 //
-// Steps give the same result everywhere. With a time, what is undecided is tried again with four
-// times the steps, until there is an answer, or the next try would take longer than is left.
+// A step budget gives the same result on every machine. With a time limit, an undecided check is
+// retried with four times the steps until it is decided or the next try would exceed the limit.
 #pragma once
 
 #include <fmt/format.h>

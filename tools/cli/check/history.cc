@@ -32,7 +32,7 @@
 namespace seedbed {
 namespace {
 
-// What a history holds.
+// Summary counts of a history.
 struct Contents {
   uint64_t operations = 0, ok = 0, fail = 0, info = 0;
   uint64_t processes = 0, keys = 0, steps = 0, asides = 0;
@@ -111,14 +111,14 @@ Json findings_json(const std::vector<Finding>& findings) {
   return rows;
 }
 
-// What was read, and how.
+// A parsed history with its format and object type.
 struct Reading {
   std::string format;
   HistoryReading content;
   ObjectKind object = ObjectKind::kUnknown;
   std::string_view workload;  // the object, if it has a checker of its own; else empty
   Contents contents;
-  std::vector<std::string> notes;  // what is judged in other words than those of the file
+  std::vector<std::string> notes;  // how the file's operations were translated for the check
 
   std::string_view object_name() const { return workload.empty() ? to_string(object) : workload; }
 };
@@ -154,7 +154,7 @@ std::string contents_text(const Contents& contents) {
   return text;
 }
 
-// What was read, below its verdict.
+// Starts the report: the verdict, then a summary of the input.
 Page page_of(const HistoryFile& file, const Reading& reading, std::string_view verdict,
              const Context& context) {
   const History& history = *reading.content.history;
@@ -178,7 +178,7 @@ std::string verify_command(const HistoryFile& file, const std::string& certifica
                      file.path() == kStandardInput ? " FILE" : "");
 }
 
-// Where the files are that were asked for, or why there are none.
+// Adds the paths of the requested output files, or the reason why they were not written.
 void add_files(Page* page, const HistoryFile& file, const HistoryCheckOptions& options,
                const Opinion& opinion, const Context& context) {
   if (options.certificate && opinion.certificate) {
@@ -239,7 +239,7 @@ Reading read(const HistoryFile& file, const HistoryCheckOptions& options) {
   return reading;
 }
 
-// Of our own run: who answered, and what was wrong at that time.
+// For a Seedbed trace: which server answered `suspect`, and which faults were active at the time.
 std::vector<std::string> witness_of(const HistoryFile& file, const Entry& suspect,
                                     const Context& context) {
   TraceReader reader(file.bytes(), file.path());
@@ -256,7 +256,7 @@ void write_file(const std::string& path, const std::string& text) {
   file.commit();
 }
 
-// What must not be typed together, before anything is read.
+// Throws ConfigError for incompatible options, before the history is read.
 void expect_that_they_go_together(const HistoryCheckOptions& options, Consistency consistency) {
   if (options.order && *options.order != "lines" && *options.order != "times") {
     throw ConfigError(fmt::format("--order {}: expected lines or times", *options.order));
@@ -278,7 +278,7 @@ void expect_that_they_go_together(const HistoryCheckOptions& options, Consistenc
   }
 }
 
-// Where a verdict rests on what the file does not say.
+// Adds a hint that the history passes if its initial value was `first`.
 void add_first_value(const std::optional<std::string>& first, WeakOpinion* opinion) {
   if (!first) return;
   const std::string text = fmt::format("{} was there at first: it passes with --initial {}",
@@ -287,7 +287,7 @@ void add_first_value(const std::optional<std::string>& first, WeakOpinion* opini
   opinion->json["message"] = opinion->json["message"].get<std::string>() + "; unless " + text;
 }
 
-// Writes the proof, or says why there is none: `missing`, if that is known.
+// Writes the certificate, or reports why there is none. `missing` is the reason, if known.
 void add_proof(const HistoryFile& file, const std::string& path, std::string_view missing,
                std::optional<IsolationCertificate> certificate, const Context& context,
                WeakOpinion* opinion) {
@@ -320,7 +320,7 @@ WeakOpinion answer_levels(const HistoryFile& file, Reading& reading,
       [&](uint64_t max_steps) {
         steps = max_steps;
         IsolationOptions bounds{.max_steps = max_steps};
-        if (options.consistency) bounds.only = asked.level;  // the others may take much longer
+        if (options.consistency) bounds.only = asked.level;  // other levels may be much slower
         return question.judge(asked, bounds);
       },
       [](const LevelsOpinion& opinion) {
@@ -330,7 +330,7 @@ WeakOpinion answer_levels(const HistoryFile& file, Reading& reading,
     add_first_value(question.kept_if_first(asked, {.max_steps = steps}), &opinion);
   }
   if (options.certificate) {
-    // Whoever verifies it reads operations by the convention of their format.
+    // The verifier interprets operations by the default convention of their format.
     const bool unknown = operations && (options.nil_read || options.failed_cas);
     const std::string_view missing = unknown    ? "it would not know --nil-read, nor --failed-cas"
                                      : by_steps ? ""
@@ -391,7 +391,7 @@ bool asks_for_level(const HistoryCheckOptions& options) {
   return options.consistency && find_level(*options.consistency) != nullptr;
 }
 
-// Levels of isolation have names of their own, which only transactions understand.
+// Parses --consistency. An isolation level is handled elsewhere and yields the default here.
 Consistency consistency_asked(const HistoryCheckOptions& options) {
   if (asks_for_level(options)) return Consistency::kLinearizable;
   return consistency_from(options.consistency.value_or("linearizable"));
@@ -444,7 +444,7 @@ Json without_verdict(Json json, const std::string& reason) {
   return json;
 }
 
-// As answer_question(), unless the verdict rests on how the file was read (check_doubts.h).
+// Like answer_question(), but withholds a verdict that depends on how the file was read (doubts.h).
 WeakOpinion answer_with_doubts(const HistoryFile& file, Reading& reading,
                                const HistoryCheckOptions& options, const Context& context) {
   HistoryCheckOptions quiet = options;

@@ -26,7 +26,7 @@ std::string levels_text(const IsolationVerdict& verdict) {
   return text;
 }
 
-// Each level of registers takes a search of its own.
+// With register writes, each isolation level needs a separate search.
 bool is_too_large_for_all_levels(const History& history) {
   const std::vector<Step>& steps = history.parts().steps;
   return history.size() > kLargeHistory &&
@@ -139,7 +139,7 @@ const LevelInfo* level_asked(const History& history, const std::optional<std::st
     level = find_level(*name);
   }
   if (level == nullptr || !sessions || level->along != Along::kNothing) return level;
-  if (name && has_returns_only(history) && *name != "linearizable") return level;  // as Elle has it
+  if (name && has_returns_only(history) && *name != "linearizable") return level;  // as in Elle
   // AWDIT, Plume and dbcop call this read committed.
   const Strength strength = level->strength == Strength::kReadCommitted
                                 ? Strength::kMonotonicAtomicView

@@ -1,5 +1,5 @@
-// seedbed check of transactions: which isolation levels a history keeps, and what shows that it
-// breaks the others.
+// seedbed check for transactions: the isolation levels that a history satisfies, and the anomalies
+// that violate the others.
 #pragma once
 
 #include <optional>
@@ -10,23 +10,22 @@
 
 namespace seedbed {
 
-// The level that is asked for. Where a history knows no time but that of sessions, a plain name
-// means the level with session order, as the tools do that write such files. Without a name it is
-// strict serializability, or serializability where there is no time. nullptr: there is no such
-// level.
+// Returns the level called `name`, or nullptr if it is unknown. If the history has only session
+// order, a plain name means the level with session order, as in the tools that write such files.
+// The default is strict serializability, or serializability without real-time order.
 const LevelInfo* level_asked(const History& history, const std::optional<std::string>& name);
 
-// What is said of it, and what was found.
+// An isolation verdict and its report.
 struct LevelsOpinion {
   WeakOpinion said;
   IsolationVerdict verdict;
-  bool by_steps = true;  // of transactions, so that there can be a certificate
+  bool by_steps = true;  // transaction steps were checked, so a certificate is possible
 };
 LevelsOpinion judge_levels(const History& history, const LevelInfo& asked,
                            const IsolationOptions& options = {});
 
-// A verdict that was reached. What is kept passes only without a message: that says why it may not
-// be so. `only`: no other level was asked for.
+// Formats `verdict`. A satisfied level passes only if `message`, a reason to doubt it, is empty.
+// `only` means that no other level was requested.
 LevelsOpinion tell_levels(const History& history, const LevelInfo& asked, IsolationVerdict verdict,
                           const std::string& message, bool only);
 

@@ -12,16 +12,16 @@
 namespace seedbed {
 namespace {
 
-// Of transactions that write a value several times, which steps do not tell apart. More than these
-// would take too long.
+// Size limit for the slow search over whole transactions. That search is needed if a value is
+// written several times, so that a read does not identify its writer.
 constexpr size_t kMostWholeTransactions = 5000;
 
-// A transfer is followed from one account to the other, not only its sum.
+// For a bank, the model tracks each account's balance, not only the total.
 const Model* model_of(ObjectKind object) {
   return object == ObjectKind::kBank ? &accounts_model() : model_for(std::nullopt, object);
 }
 
-// What follows for the other levels.
+// Derives the status of the other levels from the result for `asked`.
 IsolationVerdict verdict_of(const WholeOrders& orders, const LevelInfo& asked) {
   IsolationVerdict verdict{.evaluated = orders.evaluated};
   verdict.levels.fill(LevelStatus::kUndecided);
@@ -33,7 +33,7 @@ IsolationVerdict verdict_of(const WholeOrders& orders, const LevelInfo& asked) {
   return verdict;
 }
 
-// The first value of a register that was read before anybody began to write it.
+// The first register value that was read before any write of it was invoked.
 std::optional<std::string> read_too_early(const History& history) {
   std::vector<std::tuple<ValueId, ValueId, EventIndex>> written;  // key, value and invocation
   for (const Entry& entry : history.entries()) {
@@ -81,7 +81,8 @@ const History& LevelQuestion::transactions() {
   return has_steps() && *translated_ ? **translated_ : history_;
 }
 
-// Linearizability is found out fast, and keeps all levels. Steps say more of what is broken.
+// Tries linearizability first: it is fast to check and implies every level. The check of
+// transaction steps explains a violation better.
 LevelsOpinion LevelQuestion::judge(const LevelInfo& asked, const IsolationOptions& options) {
   if (operations_ && !proof_ && model_ != nullptr && is_in_time()) {
     const LevelInfo& strictest = info_of(IsolationLevel::kStrictSerializable);

@@ -1,4 +1,4 @@
-// seedbed check --consistency LEVEL of operations that are no transactions: each is taken for one.
+// seedbed check --consistency LEVEL for single operations: each is treated as a transaction.
 #pragma once
 
 #include <optional>
@@ -9,21 +9,19 @@
 
 namespace seedbed {
 
-// A history that isolation levels are asked of, which must outlive this.
+// Checks isolation levels of a history, which must outlive this object.
 class LevelQuestion {
  public:
-  // `model` is the name of one that the user chose, if any. Throws ConfigError if there is none
-  // such. `proof`: what is kept must be kept by steps, so that there can be a certificate, and a
-  // page.
+  // `model` names the model that the user chose, if any; throws ConfigError if it is unknown. With
+  // `proof`, a level must be established from transaction steps, as a certificate or page requires.
   LevelQuestion(const History& history, ObjectKind object, const std::optional<std::string>& model,
                 bool proof);
 
   LevelsOpinion judge(const LevelInfo& asked, const IsolationOptions& options);
-  // What is judged by its steps: the history, or what its operations are in the words of
-  // transactions.
+  // The history whose steps are checked: the original, or its translation into transactions.
   const History& transactions();
-  // What may have been there at first, if the level would be kept then: a value that was read
-  // before anybody wrote it. Only asked if nothing is known of that.
+  // Returns an initial value with which the level would be satisfied: one that was read before it
+  // was written. Applies only if the initial value is unknown.
   std::optional<std::string> kept_if_first(const LevelInfo& asked, const IsolationOptions& options);
 
  private:
@@ -35,11 +33,11 @@ class LevelQuestion {
 
   const History& history_;
   ObjectKind object_;
-  bool operations_;  // they are no transactions, or a model judges them
-  bool by_model_;    // that the user chose
+  bool operations_;  // the entries are not transactions, or a model checks them
+  bool by_model_;    // the user chose the model
   bool proof_;
-  const Model* model_ = nullptr;                      // for what steps do not tell
-  std::optional<std::optional<History>> translated_;  // once that was tried
+  const Model* model_ = nullptr;                      // used where steps cannot decide
+  std::optional<std::optional<History>> translated_;  // set once translation was attempted
 };
 
 }  // namespace seedbed

@@ -24,7 +24,7 @@ class Doubts {
     return text;
   }
 
-  // A bank passes if no money appears or vanishes, as Jepsen has it.
+  // As in Jepsen, a bank history passes if the total balance is constant.
   std::string of_pass() const {
     if (options_.model || model_.name != bank_model().name) return "";
     if (check_linearizable(history_, accounts_model()).status != CheckStatus::kViolation) return "";
@@ -48,7 +48,7 @@ class Doubts {
     });
   }
 
-  // Of a value that was read, and that nobody wrote before.
+  // The hint for a read of a value that no earlier operation wrote.
   std::string about_beginning() const {
     const Response& answer = suspect().response;
     const bool reads =

@@ -1,5 +1,5 @@
-// What the user may have meant otherwise: a verdict that rests on a default which does not fit the
-// system is a false alarm, or says less than it seems to.
+// Hints at options that would change a verdict. A default that does not fit the system under test
+// causes a false alarm, or a pass that proves less than it seems to.
 //
 //   opinion.message += unless(&history, options, opinion);
 //   // ...; if "0" was there at first, it passes with --initial 0
@@ -12,8 +12,8 @@
 
 namespace seedbed {
 
-// A clause to be added to the message, or nothing. Options that were given are not called into
-// question. `history` is as it was afterwards.
+// Returns a clause to append to the message, or an empty string. Only options that the user did not
+// set are varied. `history` is restored before returning.
 std::string unless(History* history, const HistoryCheckOptions& options, const Opinion& opinion);
 
 }  // namespace seedbed

@@ -1,4 +1,4 @@
-// seedbed check --verify: proves a certificate again.
+// seedbed check --verify: verifies a certificate.
 #include <fmt/format.h>
 
 #include "sim/check/counterexample/certificate.h"
@@ -55,7 +55,7 @@ std::string effort(const Certificate& certificate, const Verification& result) {
   return fmt::format("{} by the model {}", count_text(result.evaluated, noun), certificate.model);
 }
 
-// What was proven again, and how.
+// The claim of a certificate and the result of verifying it.
 struct Proven {
   std::string history;
   std::string model;
@@ -79,7 +79,7 @@ Proven prove_model(const HistoryFile& text, const std::optional<std::string>& hi
           .result = result};
 }
 
-// What was judged: the history as it stands, in the words of models, or in those of transactions.
+// The history that the certificate covers: as read, or translated for a model or into transactions.
 History judged_by(const IsolationCertificate& certificate, const HistoryFile& file) {
   History history = read_again(file, certificate.format);
   Convention convention = history.convention();

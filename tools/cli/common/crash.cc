@@ -24,11 +24,11 @@
 namespace seedbed {
 namespace {
 
-// A signal handler can only find what is static.
+// A signal handler can reach only static data.
 constinit const DeathNotice* current_crash = nullptr;
 constinit const DeathNotice* current_hang = nullptr;
 constinit const std::string* current_interrupt = nullptr;
-// Where results and errors go, also while stdout and stderr are something else.
+// The descriptors for results and errors, valid even while stdout and stderr are redirected.
 constinit int results = STDOUT_FILENO;
 constinit int errors = STDERR_FILENO;
 // A fiber that ran out of stack has none left for the handler.
@@ -40,11 +40,11 @@ void flush_both() {
   std::fflush(stderr);
 }
 
-// From now on `file` is the same as `other`; `place` keeps what it was.
+// Redirects descriptor `file` to `other`, and saves a duplicate of the original in `place`.
 void divert(int file, int other, int* place) {
   flush_both();
   const int copy = fcntl(file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-  if (copy < 0) return;  // it is closed
+  if (copy < 0) return;  // `file` is closed
   *place = copy;
   dup2(other, file);
 }
@@ -68,7 +68,7 @@ void say(int file, std::string_view text, std::string_view why) {
   const size_t place = text.find(kWhy);
   if (place == std::string_view::npos) return say(file, text);
   say(file, text.substr(0, place));
-  for (const char c : why) {  // as it can stand in JSON, too
+  for (const char c : why) {  // keep the text valid inside a JSON string
     const bool good = c >= ' ' && c <= '~' && c != '"' && c != '\\';
     say(file, good ? std::string_view(&c, 1) : "'");
   }
@@ -76,7 +76,7 @@ void say(int file, std::string_view text, std::string_view why) {
 }
 
 void on_interrupt(int) {
-  const RunArena::Outside outside;  // the guard is down
+  const RunArena::Outside outside;  // disables the guard
   if (current_interrupt != nullptr) say(errors, *current_interrupt);
   remove_unfinished_output();
   _exit(kExitInterrupted);
@@ -84,8 +84,8 @@ void on_interrupt(int) {
 
 void on_fatal_signal(int signal, siginfo_t* info, void*) {
   const std::string_view words = last_words(signal, *info);
-  const bool in_run = Guard::up() || signal == SIGXCPU;  // which TurnWatch sends
-  const RunArena::Outside outside;                       // the guard is down
+  const bool in_run = Guard::up() || signal == SIGXCPU;  // TurnWatch sends SIGXCPU
+  const RunArena::Outside outside;                       // disables the guard
   const DeathNotice* notice = signal == SIGXCPU ? current_hang : current_crash;
   remove_unfinished_output();
   if (notice != nullptr) {
@@ -94,7 +94,7 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
     say(errors, notice->error, why);
   } else if (in_run) {
     say(errors, "seedbed: error: the code under test crashed: @why@\n", words);
-  } else if (signal != SIGABRT) {  // a failed CHECK has spoken already
+  } else if (signal != SIGABRT) {  // a failed CHECK has already printed its message
     say(errors, "seedbed: internal error: a fatal signal outside of any run\n");
   }
   _exit(notice != nullptr || in_run ? kExitFinding : kExitInternal);

@@ -1,4 +1,4 @@
-// Reproducers as the verbs use them: found, read, shown, and written so that none is ever lost.
+// Finding, reading, printing and atomically writing reproducers.
 #pragma once
 
 #include <filesystem>
@@ -12,46 +12,44 @@ namespace seedbed {
 
 inline constexpr std::string_view kReproducerSuffix = ".repro";
 
-// Its path, if `wanted` is the name of a kept reproducer ("raft.b01-commit-old-term"); else
-// `wanted` itself, which then is a path.
+// Returns the path of the stored reproducer named `wanted` ("raft.b01-commit-old-term"). If there
+// is none, `wanted` is treated as a path and returned unchanged.
 std::string find_reproducer(const std::string& wanted, const Context& context);
 
-// By path or name. Throws ConfigError if it cannot be read or understood.
+// Reads a reproducer by path or name. Throws ConfigError if it is unreadable or malformed.
 Reproducer read_reproducer(const std::string& wanted, const Context& context);
 
-// The same for the text of the file `path`, which has been read already.
+// Like read_reproducer(), but parses `text`, which was already read from `path`.
 Reproducer reproducer_in_text(std::string_view text, const std::string& path,
                               const Context& context);
 
-// Whether a reproducer of that name is kept.
+// Whether a reproducer called `name` is stored.
 bool is_kept(std::string_view name, const Context& context);
 
-// The name of a kept reproducer that is worth looking at after a run of this scenario: of its
-// mutant, if it has one; else of a planted bug of the protocol, shown in the same scenario if there
-// is such a one. Empty: none is kept.
+// Names a stored reproducer to suggest after a run of `scenario`: that of its mutant, or else of
+// another planted bug of the protocol, preferably in the same scenario. Empty if there is none.
 std::string kept_bug(const Scenario& scenario, const Context& context);
 
-// The file appears under its name, or replaces what stood there, only when it is complete.
-// Relative paths of programs are written relative to it. Call note_origin() (scenario_origin.h)
-// first if `regress` is to find the scenario's file.
+// Creates or replaces the file `path` atomically. Relative paths of programs are written relative
+// to it. Call note_origin() (scenario_origin.h) first if `regress` is to find the scenario's file.
 void write_reproducer(const std::string& path, const Reproducer& reproducer);
 
 // Where a project keeps its reproducers, as seen from its root.
 inline constexpr std::string_view kProjectReproducers = "scenarios/regressions";
 
-// Where reproducers are kept if nobody says otherwise: scenarios/regressions below the current
-// directory if it exists, and else that of the program's source tree.
+// The default folder for reproducers: scenarios/regressions in the current directory if it exists,
+// otherwise in the program's source tree.
 std::filesystem::path regressions_directory(const Context& context);
 
-// The path for a new reproducer with that file name: in the sub-folder of `directory` for its
-// system if there is one, and else in `directory` itself.
+// The path for a new reproducer called `name`: in the sub-folder of `directory` for its system if
+// there is one, and else in `directory` itself.
 std::filesystem::path place_in(const std::filesystem::path& directory, const std::string& name);
 
-// Those to replay if nobody says which: of that folder or, if there is none, those that came with
-// the program.
+// The folder to replay by default: regressions_directory() or, if it does not exist, the
+// reproducers installed with the program.
 std::filesystem::path kept_reproducers(const Context& context);
 
-// The lines of a script, as people read them.
+// Formats a script as readable lines.
 std::vector<std::string> schedule_of(const run::Script& script);
 
 }  // namespace seedbed

@@ -49,7 +49,7 @@ void reduce_to_client_checks(Selection& selection) {
   }
 }
 
-// On stderr, since the run goes on.
+// Prints warnings about doubtful settings to stderr. The run continues.
 void warn_of_doubts(const Scenario& scenario, const SelectionArguments& arguments,
                     std::string_view text, std::string_view place, const Context& context) {
   for (const Doubt& doubt : doubts_about(scenario)) {
@@ -62,7 +62,7 @@ void warn_of_doubts(const Scenario& scenario, const SelectionArguments& argument
   }
 }
 
-// A command in a file starts beside that file, and one that was typed starts here.
+// A command from a scenario file runs in that file's folder; --command runs in the current one.
 void locate_command(const SelectionArguments& arguments, const std::filesystem::path& file,
                     Selection& selection) {
   run::Scenario& data = selection.scenario.data;

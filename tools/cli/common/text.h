@@ -1,4 +1,4 @@
-// Results as text, for people.
+// Formats run results as text.
 #pragma once
 
 #include <chrono>
@@ -21,15 +21,15 @@ namespace seedbed {
 struct ReportFacts {
   std::span<const StoredEvent> events;
   std::string reproduce;
-  std::string trace_path;  // for a shell
-  std::string arguments;   // of this run but for its seed
+  std::string trace_path;  // shell-quoted
+  std::string arguments;   // the run's arguments without the seed
   std::chrono::nanoseconds wall{};
   std::string passes_without;
-  std::vector<NextStep> next;  // empty: the usual ones
-  std::string record_path;     // of the reproducer that was written, for a shell
+  std::vector<NextStep> next;  // empty: the default suggestions
+  std::string record_path;     // the written reproducer, shell-quoted
   const ReportInput* small = nullptr;
   bool reproducible = true;
-  const run::Script* script = nullptr;  // that the run followed, if any
+  const run::Script* script = nullptr;  // the script that the run followed, if any
 };
 
 // The input of a report about a run of the resolved `scenario`. It refers to the arguments.
@@ -39,8 +39,8 @@ ReportInput report_input(const Scenario& scenario, const RunResult& result,
 // If the run lacks progress, adds "waits" to `json`: [{"server", "state", "waits": [...]}].
 void add_waits(Json& json, const ReportInput& input);
 
-// What a run was, did and said (sim/report/report.h), and what its scenario expected instead.
-// `scenario` is resolved.
+// The report of a run (sim/report/report.h), with the scenario's expectation if it was not met.
+// `scenario` must be resolved.
 std::string result_text(const Scenario& scenario, const RunResult& result, const ReportFacts& facts,
                         const Context& context);
 
@@ -50,7 +50,7 @@ std::string expectation_text(const Scenario& scenario, const RunResult& result);
 // The settings that were drawn for a resolved scenario, each as "path=value".
 std::vector<std::string> drawn_in(const Scenario& resolved);
 
-// "PASS", "VIOLATION": in colour, where there is any.
+// "PASS", "VIOLATION": in colour if the terminal supports it.
 std::string verdict_text(std::string_view verdict, const Terminal& terminal);
 
 }  // namespace seedbed

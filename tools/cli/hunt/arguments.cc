@@ -154,7 +154,7 @@ CampaignOptions campaign_options(const HuntArguments& arguments) {
 }
 
 std::unique_ptr<Store> open_store(const HuntArguments& arguments, const Context& context) {
-  if (arguments.extremes) {  // of all runs: none may be left out because it was run before
+  if (arguments.extremes) {  // extremes cover all runs, so stored seeds must not be skipped
     if (arguments.store.value_or(std::string(kNowhere)) == kNowhere) return nullptr;
     throw ConfigError("--extremes and --store do not go together: it keeps nothing");
   }

@@ -1,5 +1,4 @@
-// What is typed after `seedbed hunt`, and what both of its kinds (hunt.cc, hunt_detect.cc) make of
-// it.
+// The arguments of `seedbed hunt`, and the helpers that its modes share.
 #pragma once
 
 #include <memory>
@@ -21,7 +20,7 @@ namespace seedbed {
 // Where a guided hunt writes its reproducers without --record.
 inline constexpr std::string_view kDefaultRecordFolder = ".seedbed/findings";
 
-// As typed.
+// The unparsed option values.
 struct HuntArguments {
   std::vector<std::string> scenarios;
   std::optional<std::string> seeds;
@@ -54,7 +53,7 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
 void add_output_options(CLI::App& verb, HuntArguments& arguments);
 void add_json_option(CLI::App& verb, HuntArguments& arguments);
 
-// What --explorer names. Throws ConfigError if it names nothing, or does not go with other options.
+// Parses --explorer. Throws ConfigError if the name is unknown or conflicts with other options.
 Strategy explorer_of(const HuntArguments& arguments);
 
 // Throws ConfigError if the explorer cannot guide runs of the scenario.
@@ -63,11 +62,11 @@ void require_explorable(const Scenario& scenario, Strategy explorer);
 // Workers, the explorer and the limits of a run.
 CampaignOptions campaign_options(const HuntArguments& arguments);
 
-// Where results go: what --store says, else the program's own place, which is made if it is not
-// there. Null: nowhere.
+// Opens the store that --store names, or else the default store, creating it if necessary. Returns
+// null if results are not to be stored.
 std::unique_ptr<Store> open_store(const HuntArguments& arguments, const Context& context);
 
-// What the store keeps the results of a selection under.
+// The key under which the results of `selection` are stored.
 StoreKey store_key(const Selection& selection, const std::string& code, Strategy explorer);
 
 // hunt --detections.

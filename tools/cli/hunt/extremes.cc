@@ -15,8 +15,8 @@ namespace {
 
 using Subject = Extreme::Subject;
 
-// A moment at which a machine may die: how JSON calls it, the two lines above its column, and what
-// is said of those at which none ever did.
+// A point at which a node may crash: its JSON field, the two lines of its column heading, and the
+// label for the rows that never had such a crash.
 struct MomentColumn {
   std::string_view field;
   std::string_view upper, lower;
@@ -75,21 +75,21 @@ std::string short_text(Duration duration) {
   return fmt::format("{:.1f} s", us / 1'000'000);
 }
 
-// How often, or how near the nearest came.
+// The number of crashes at this point or, if there was none, the distance of the nearest crash.
 std::string death_text(const Deaths& deaths) {
   if (!deaths.nearest) return "never";
   if (deaths.times > 0) return count_text(deaths.times);
   return fmt::format("({})", short_text(*deaths.nearest));
 }
 
-// Of a write, nothing else can be said to be synced.
+// Whether the column applies to the row. Only disk operations that modify can be unsynced.
 bool applies(const Section& section, size_t moment, const Extreme& extreme) {
   if (section.subject != Subject::kDisk || moment != Extreme::kUnsynced) return true;
   const auto begins = [&](std::string_view kind) { return extreme.name.starts_with(kind); };
   return begins("write") || begins("truncate") || begins("rename") || begins("remove");
 }
 
-// How much never occurred to it.
+// Counts the situations that never occurred for `extreme`.
 size_t gaps(const Section& section, const Extreme& extreme) {
   size_t count = section.has_copies && !extreme.oldest_copy ? 1 : 0;
   for (size_t i = 0; i < section.moments.size(); ++i) {
@@ -166,7 +166,7 @@ std::string without_package(std::string_view name, const std::string& protocol) 
   return std::string(name);
 }
 
-// Of the scenarios of one protocol together.
+// Merges the extremes of all scenarios of each protocol.
 std::map<std::string, Extremes> by_protocol(const Hunt& hunt) {
   std::map<std::string, Extremes> all;
   for (size_t i = 0; i < hunt.result.extremes.size(); ++i) {

@@ -1,4 +1,4 @@
-// hunt --extremes: what the runs have seen at most, as text and as JSON.
+// hunt --extremes: the most extreme conditions that the runs reached, as text and as JSON.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace seedbed {
 
-// A table for each kind of thing, what is mild first, and below it what never occurred.
+// One table per subject, least stressed rows first, followed by the situations that never occurred.
 std::string extremes_text(const Hunt& hunt);
 
 // {"raft": [{"subject": "message", "name": ..., ...}]}: by protocol.

@@ -27,7 +27,7 @@ namespace {
 
 constexpr size_t kLostShown = 5;
 
-// Seeds that a hunt which died was running, and that nobody has run since.
+// Seeds that were in progress when an earlier hunt died, and have not been run since.
 std::vector<uint64_t> unfinished(const Hunt& hunt, size_t scenario) {
   // The seed of a guided trial reproduces nothing.
   if (hunt.options.kept.empty() || is_guided(hunt)) return {};
@@ -69,7 +69,7 @@ std::string headline(const Hunt& hunt, const Terminal& terminal) {
   if (result.interrupted) return terminal.paint(Colour::kYellow, "INTERRUPTED");
   if (result.nondeterministic > 0) return terminal.paint(Colour::kRed, "NONDETERMINISM");
   if (result.unexpected > result.inconclusive) return terminal.paint(Colour::kRed, "FOUND");
-  if (has_failed(result)) return failed;  // nothing was found, and it cannot be kept
+  if (has_failed(result)) return failed;  // no findings, but the hunt itself failed
   const bool planted = !hunt.selections.front().scenario.mutant.empty();
   if (planted && result.unexpected == 0 && result.runs > 0) {
     return terminal.paint(Colour::kYellow, "NOT CAUGHT");
@@ -79,14 +79,14 @@ std::string headline(const Hunt& hunt, const Terminal& terminal) {
   return verdict_text("pass", terminal);
 }
 
-// What happened, with how often: the rarest first. So many lines of it.
+// Lists the entries of `tally` with their counts, rarest first, in about `lines` lines.
 std::string rarest_first(Tally tally, size_t lines) {
   std::stable_sort(tally.begin(), tally.end(),
                    [](const auto& a, const auto& b) { return a.second < b.second; });
   return list_text(tally_entries(tally), lines * (report_width() - 14) - 20 * lines);
 }
 
-// A message may have several lines: where two runs parted, and what led there.
+// A message may have several lines, such as where two runs diverged and the preceding events.
 void add_message(Page& page, const std::string& message) {
   constexpr int kMostLines = 24;
   std::istringstream lines(message);
@@ -119,7 +119,7 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
   page.line("    " + reproduce_line(selection, finding));
 }
 
-// As many as a screen has room for.
+// Adds as many findings as fit on a screen.
 void add_findings(Page& page, const Hunt& hunt) {
   constexpr size_t kMostLines = 20;
   std::vector<Group> groups = groups_of(hunt);
@@ -149,7 +149,7 @@ std::string verdicts_text(const EndingCounts& endings) {
   return text;
 }
 
-// What was there before, and where it is kept.
+// Adds the number of seeds that earlier hunts ran, and the path of the store.
 void add_store(Page& page, const Hunt& hunt) {
   const CampaignResult& result = hunt.result;
   if (result.runs_before > 0) {
@@ -177,7 +177,7 @@ void add_store(Page& page, const Hunt& hunt) {
   if (!hunt.store.empty()) page.verbatim("store", hunt.store);
 }
 
-// The run in which clients got least done, if all are of one scenario; of others --json tells.
+// Adds the lowest share of successful operations in a run. For several scenarios, see --json.
 void add_served(Page& page, const Hunt& hunt) {
   const LeastServed& least = hunt.result.least_served.front();
   if (hunt.selections.size() > 1 || least.ok == UINT64_MAX || least.planned == 0) return;
@@ -223,13 +223,13 @@ bool is_caught(const Hunt& hunt) {
   return std::any_of(findings.begin(), findings.end(), tells_of_a_bug);
 }
 
-// Whether the planted bug showed; null: none was planted.
+// Whether the planted bug was detected; null if none was planted.
 Json caught_json(const Hunt& hunt) {
   if (hunt.selections.front().scenario.mutant.empty()) return nullptr;
   return is_caught(hunt);
 }
 
-// Of the seeds that the hunt asked for, as `nondeterministic` is.
+// Counts repeated runs among the requested seeds, the range that `nondeterministic` also covers.
 uint64_t runs_twice(const Hunt& hunt) {
   uint64_t runs = 0;
   for (const CheckCounts& counts : hunt.result.checks) runs += counts.run_twice();
@@ -375,7 +375,7 @@ void add_coverage(Page& page, const Hunt& hunt) {
   const ScenarioTotals totals = hunt.result.totals();
   const std::string faults = rarest_first(totals.faults, 3);
   page.item("faults", faults.empty() ? "none fired" : faults);
-  // Where programs have probes of their own, the others only say how the programs were run.
+  // If programs have their own probes, omit the others, which only describe how they were run.
   Tally probes = totals.probes;
   std::erase_if(probes, [](const auto& probe) { return !is_goal(probe.first); });
   if (probes.empty()) probes = totals.probes;
@@ -444,7 +444,7 @@ std::string manner_text(const Hunt& hunt) {
   return text;
 }
 
-// Whether the same command goes on where this one was interrupted.
+// Explains whether the same command resumes an interrupted hunt.
 std::string how_to_go_on(const Hunt& hunt) {
   if (runs_programs(hunt.selections.front().scenario.data) && !guest::support().obstacle.empty()) {
     return "the same command starts over, since without the supervisor the program's files are "

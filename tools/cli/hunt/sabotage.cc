@@ -1,4 +1,4 @@
-// seedbed hunt --sabotage: which of the general mistakes the checks of a protocol notice.
+// seedbed hunt --sabotage: which generic injected bugs the checks of a protocol detect.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -29,7 +29,7 @@ void refuse_others(const HuntArguments& arguments) {
   }
 }
 
-// The command that shows it, or where it was looked for in vain.
+// The command for the run that detected the sabotage, or for the first run if none did.
 std::string reproduce_line(const Hunt& hunt, const Sabotaged& planted) {
   const size_t scenario = planted.noticed ? planted.noticed->scenario : 0;
   const uint64_t seed = planted.noticed ? planted.noticed->seed : hunt.options.first_seed;

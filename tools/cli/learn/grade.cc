@@ -1,4 +1,4 @@
-// seedbed learn grade: the points of one folder, by the exercise that the folder names.
+// seedbed learn grade: scores one folder against the exercise that it names.
 #include <fmt/format.h>
 
 #include "sim/report/text.h"

@@ -26,7 +26,7 @@
 namespace seedbed::learn {
 namespace {
 
-// So many of the first seeds of a scenario are run twice, as is one that fails.
+// The number of initial seeds per scenario that run twice. A failing seed also runs twice.
 constexpr uint64_t kSeedsRunTwice = 2;
 
 constexpr size_t kBuildMemoryBytes = size_t{4} << 30;
@@ -44,7 +44,7 @@ Mark grading_error(std::string message) {
   return mark;
 }
 
-// Calls `work` in a process of its own, which the submission's C++ may take along.
+// Calls `work` in a child process, because the submission's C++ may crash it.
 Mark mark_in_child(const std::function<Mark()>& work,
                    std::optional<std::chrono::milliseconds> limit, const Mark& if_late) {
   const std::optional<std::string> bytes = run_limited(limit, [&] {
@@ -111,8 +111,8 @@ std::optional<Mark> build_failure(const Course& course, const Attempt& attempt,
   return mark;
 }
 
-// True if a checker broke down, or a node whose role has a command of its own. The name of the
-// check does not tell, because the learner's program may give any name to an assertion.
+// True if a checker failed to run, or a node whose role has its own command. The check's name is
+// not enough, because the learner's program may give any name to an assertion.
 bool is_fault_of_exercise(const Scenario& scenario, const RunResult& result) {
   return std::any_of(result.checks.begin(), result.checks.end(), [&](const CheckResult& check) {
     if (check.name != result.reason_check || check.message != result.reason) return false;
@@ -144,7 +144,7 @@ Mark describe_failure(const Scenario& scenario, const RunResult& result, const A
     move_programs(reproducer.scenario.data, attempt, kCopyFolder);
     mark.set_reproducer(to_text(reproducer));
   }
-  // A program that broke down has said all there is, and to hang again would take as long.
+  // Do not shrink the run of a crashed or hung program: it adds nothing, and each hang is slow.
   if (options.explain_in_lines == 0 || mark.check() == "ProgramRuns" || mark.is_error() ||
       result.verdict == Verdict::kInconclusive)
     return mark;
@@ -175,7 +175,7 @@ Mark mark_scenario(const Course& course, const Attempt& attempt, const Part& par
   Scenario scenario = load_scenario(course, attempt, part);
   scenario.data.set_command(attempt.language.command());
   scenario.data.set_directory(attempt.folder);
-  // So nodes can neither talk through files, nor keep their state anywhere but in the `disk`
+  // Prevents nodes from communicating through files, and from persisting state outside the `disk`
   // service.
   set_field(scenario, "options.supervision.level=SUPERVISED");
   set_field(scenario, "options.supervision.crash_discards_files=true");

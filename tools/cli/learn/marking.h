@@ -1,4 +1,4 @@
-// Marking: how a submission does in each part of its exercise. It goes by the scenarios in the
+// Marking: how a submission does in each part of its exercise. Marking uses the scenarios in the
 // attempt's exercise folder, never by those in the learner's scenarios/.
 #pragma once
 
@@ -12,18 +12,18 @@
 
 namespace seedbed::learn {
 
-// In the place of a check's name.
+// Pseudo check names for failures that no checker reports.
 inline constexpr const char* kBuilds = "Builds";
 inline constexpr const char* kRepeats = "Deterministic";
 inline constexpr const char* kRightAnswer = "RightAnswer";
 inline constexpr const char* kInTime = "InTime";
 
 struct MarkingOptions {
-  std::optional<std::string> key;  // of the course; without it the seeds are 1, 2, 3 ...
-  std::optional<uint64_t> seeds;   // for each scenario, instead of what the exercise says
+  std::optional<std::string> key;  // the course's secret; without it seeds are 1, 2, 3 ...
+  std::optional<uint64_t> seeds;   // seeds per scenario; overrides the exercise
   size_t explain_in_lines = 0;     // 0: no explanation
-  bool record = false;             // a reproducer of each failure
-  // For the build, and for each part, as run_limited() counts time.
+  bool record = false;             // record a reproducer of each failure
+  // Time limits for the build and for each part, as run_limited() measures time.
   std::optional<std::chrono::milliseconds> build_limit;
   std::optional<std::chrono::milliseconds> time_limit;
 };
@@ -41,7 +41,7 @@ void mark_attempt(const Course& course, const Attempt& attempt, const MarkingOpt
 // Throws ConfigError if a program of the exercise has failed, and not the learner's.
 void require_working_exercise(const Mark& mark);
 
-// The mistake that a failure looks most like; nullptr: none.
+// The known mistake that best matches a failure, or nullptr.
 const Mistake* mistake_behind(const Mark& mark, const Exercise& exercise);
 
 }  // namespace seedbed::learn

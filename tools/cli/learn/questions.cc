@@ -13,7 +13,7 @@
 namespace seedbed::learn {
 namespace {
 
-// `"K3"` is k3, and `12,345` is 12345.
+// Normalises an answer: `"K3"` becomes k3, and `12,345` becomes 12345.
 std::string as_compared(std::string_view text) {
   std::string compared;
   for (const unsigned char c : text) {

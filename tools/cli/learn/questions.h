@@ -1,5 +1,5 @@
-// Questions: an exercise in which a given run is analyzed. No answer is stored: the run is made
-// again in a folder of its own, and the commands that the learner uses are asked.
+// Questions: an exercise in which a given run is analyzed. No answer is stored: the run is repeated
+// in a scratch folder, and the answers come from the commands that the learner uses.
 #pragma once
 
 #include <filesystem>
@@ -24,7 +24,7 @@ class Questions {
   Mark mark(const Part& part) const;
 
  private:
-  // Several, if rows tie.
+  // Returns the correct answers: several if rows tie.
   std::set<std::string> look_up(const Answer& answer) const;
 
   const Course& course_;

@@ -24,7 +24,7 @@ std::string language_meant(std::string typed) {
   return other_names.contains(typed) ? other_names.at(typed) : typed;
 }
 
-// What stands between the lines <each> and </each> is repeated for each type of request.
+// The text between the lines <each> and </each> is repeated for each request type.
 std::string filled_skeleton(const std::string& pattern, const Exercise& exercise) {
   constexpr std::string_view kOpen = "<each>\n";
   constexpr std::string_view kClose = "</each>\n";
@@ -47,7 +47,7 @@ std::string filled_skeleton(const std::string& pattern, const Exercise& exercise
 
 // A scenario that `seedbed run` runs with the learner's program.
 std::string learners_scenario(const Course& course, const Attempt& attempt, const Part& part) {
-  // As text, because the program that starts an exercise of the course may have no protocol.
+  // Edit the text without parsing it, because this executable may lack the scenario's protocol.
   if (attempt.in_course) {
     return fmt::format("{}command: \"{}\"\ndirectory: \"..\"\n",
                        read_text(attempt.exercise_folder / scenario_file(part.name())),

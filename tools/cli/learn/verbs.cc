@@ -1,4 +1,4 @@
-// seedbed learn: its words and their options.
+// seedbed learn: its subcommands and their options.
 #include "tools/cli/learn/verbs.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// What `seedbed learn` does, a function for each of its words. They return exit codes.
+// One function per subcommand of `seedbed learn`. Each returns an exit code.
 #pragma once
 
 #include <filesystem>

@@ -18,7 +18,7 @@ namespace {
 
 // The last failure, and how many hints were given on it.
 constexpr const char* kLastMarkFile = ".last-mark";
-// Of 24 lines, the others are for verdicts and what to do next.
+// The rest of a 24-line screen is for verdicts and next steps.
 constexpr size_t kLinesToExplain = 17;
 
 Mark last_mark(const Attempt& attempt) {
@@ -100,7 +100,7 @@ bool one_round(const Course& course, const Attempt& attempt) {
   return last.passed();
 }
 
-// Of the learner's own files: builds write below build/, and editors' files begin with a dot.
+// Modification times of the learner's files. Skips build/ and editors' dot files.
 std::map<std::string, std::filesystem::file_time_type> times_saved(const Attempt& attempt) {
   std::map<std::string, std::filesystem::file_time_type> times;
   std::error_code error;
@@ -116,7 +116,7 @@ std::map<std::string, std::filesystem::file_time_type> times_saved(const Attempt
   return times;
 }
 
-// What is typed within a moment.
+// Returns the keys typed, waiting briefly for input.
 std::string typed_keys(bool* input_open) {
   constexpr int kMomentMs = 200;
   pollfd input{*input_open ? STDIN_FILENO : -1, POLLIN, 0};
@@ -146,7 +146,7 @@ int watch_attempt(const Course& course, const Attempt& attempt, bool once) {
       page.verbatim("hint:", course.command("hint", attempt.folder));
     fmt::print("{}", page.take());
     if (once) return status;
-    // Editors that replace a file take it away for a moment.
+    // An editor that replaces a file may remove it briefly.
     while (times_saved(attempt) == saved || !std::filesystem::exists(attempt.source())) {
       std::fflush(stdout);
       for (const char key : typed_keys(&input_open)) {

@@ -10,7 +10,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// The folder of that name, as seen from the program's own. Empty if there is none.
+// Resolves the folder `name` relative to the executable's folder. Empty if it does not exist.
 fs::path beside_the_program(std::string_view name) {
   std::error_code error;
   const fs::path program = fs::read_symlink("/proc/self/exe", error);

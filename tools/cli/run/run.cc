@@ -47,17 +47,17 @@ struct RunArguments {
 struct Executed {
   Scenario scenario;  // resolved
   RunResult result;
-  std::string difference;  // when it was run again; empty: none, or it was not
+  std::string difference;  // how the second run differed; empty if identical or not repeated
   bool repeated = false;
   std::chrono::nanoseconds wall{};  // of the first run
   std::string trace;                // of the first run, if a page is wanted
 };
 
-// A run with no more is over in an instant, and so is another: if all is well it is made in any
-// case, since a run that is not repeatable shows nothing.
+// A run that ends as expected within this many events is always repeated: repeating it is cheap,
+// and a nondeterministic run proves nothing.
 constexpr uint64_t kFewEvents = 50'000;
 
-// No guard keeps a program from its clock, so only a second run shows that it can be reproduced.
+// The guard does not cover external programs, so only a second run shows that they are repeatable.
 bool is_worth_repeating(const Scenario& scenario, const RunResult& result) {
   if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return false;
   if (runs_programs(scenario.data)) return result.reason_check != kCheckerRuns;
@@ -108,7 +108,7 @@ bool tells_of_second_run(const RunArguments& arguments, const Scenario& scenario
   return arguments.twice || of_program || !executed.difference.empty();
 }
 
-// The causes of a difference are its second and further lines; they are of one width with it.
+// Prints the result of the second run. Lines after the first of `difference` give its causes.
 void print_difference(const std::string& difference) {
   if (difference.empty()) {
     fmt::print("run twice: the same\n\n");
@@ -136,7 +136,7 @@ std::string json_text(const RunArguments& arguments, const Selection& selection,
   return dump(json);
 }
 
-// The run again, with every choice written down.
+// Repeats the run and records every choice.
 Reproducer make_reproducer(const Selection& selection, uint64_t seed, const RunResult& result,
                            const Context& context) {
   Runner runner;
@@ -150,7 +150,7 @@ Reproducer make_reproducer(const Selection& selection, uint64_t seed, const RunR
   return reproducer;
 }
 
-// The run again, for somebody who reads it where it was called.
+// The command that repeats the run from the directory in which the user invoked the program.
 std::string as_called(const Context& context, const Selection& selection, uint64_t seed) {
   if (context.called.empty()) return selection.reproduce(seed);
   return fmt::format("{} run {} --seed {}", context.called, selection.arguments, seed_text(seed));

@@ -35,7 +35,7 @@ std::string absent_text(const Reproducer& reproducer) {
   return text;
 }
 
-// It breaks the promise of that check, and perhaps others.
+// Makes `check` the reported reason if it failed. Other checks may have failed too.
 void tell_of(std::string_view check, RunResult* result) {
   for (const CheckResult& one : result->checks) {
     const bool broken =

@@ -1,4 +1,4 @@
-// What explains a run that failed: the same in a small run, with its events, for the report.
+// A shrunk run that reproduces a failure, with its events, for the report.
 #pragma once
 
 #include <memory>
@@ -12,12 +12,12 @@ namespace seedbed {
 
 class SmallRun {
  public:
-  // Runs it. `scenario` must outlive it.
+  // Runs `reproducer`. Its protocol must outlive this object.
   SmallRun(Reproducer reproducer, const Context& context);
   SmallRun(const SmallRun&) = delete;
   SmallRun& operator=(const SmallRun&) = delete;
 
-  // Valid as long as this.
+  // The reference is valid for the lifetime of this object.
   const ReportInput& input() const { return *input_; }
   // False if the search left more operations or faults than a reader can follow.
   bool is_small() const;
@@ -29,7 +29,7 @@ class SmallRun {
   std::unique_ptr<ReportInput> input_;
 };
 
-// Takes a moment. nullptr if the run is one that explains itself, or nothing smaller was found.
+// Searches briefly for a smaller failing run. Returns nullptr if none is needed or found.
 std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& result,
                                   const Context& context);
 

@@ -126,7 +126,7 @@ std::string figure_text(const Json& value) {
   return value.is_string() && value != "" ? cut(plain(value.get<std::string>()), 24) : "-";
 }
 
-// Names to the left, figures to the right.
+// Adds a table with names aligned left and figures aligned right.
 void add_figures(Page& page, const Json& rows, size_t most) {
   if (rows.empty()) return;
   std::vector<std::string> lines(1 + std::min(rows.size(), most));

@@ -52,7 +52,7 @@ std::vector<std::string> keys_of(const History& history) {
   return {keys.begin(), keys.end()};
 }
 
-// The key that is meant: x also means the keyword :x, and a symbol. Throws ConfigError.
+// Resolves `wanted` to a key: x also matches the keyword :x and the symbol 'x. Throws ConfigError.
 std::string key_in(const History& history, const std::string& wanted) {
   const std::vector<std::string> keys = keys_of(history);
   if (keys.empty() || (keys.size() == 1 && keys[0].empty())) {
@@ -67,7 +67,7 @@ std::string key_in(const History& history, const std::string& wanted) {
       fmt::format("{}{}", fmt::join(keys.begin(), end, ", "), end == keys.end() ? "" : " ...")));
 }
 
-// The operations on one key, as those of an object without a name.
+// Extracts the operations on one key as the history of a single unnamed object.
 History only_key(History history, const std::string& wanted) {
   const std::string key = key_in(history, wanted);
   HistoryParts parts = std::move(history).parts();

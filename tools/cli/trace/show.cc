@@ -1,4 +1,4 @@
-// seedbed show, seedbed state: what stands in a trace, for people.
+// seedbed show, seedbed state: print the contents of a trace.
 #include <fmt/format.h>
 
 #include <memory>
