@@ -1,10 +1,10 @@
-// Asides: what a run tells beside its events, to somebody who measures it. They are no part of the
-// run: not numbered, not hashed, not recorded, and not even made while nobody listens.
+// Asides: measurement callbacks that a run makes in addition to its events. They are not numbered,
+// hashed or recorded, and are skipped if no listener is registered.
 //
 //   class Watch final : public EventSink, public Asides { ... };
 //   Watch watch;
 //   const Asides::Listening listening(watch);
-//   runner.run(scenario, seed, {.watchers = {&watch}});     // rehearsals are heard as well
+//   runner.run(scenario, seed, {.watchers = {&watch}});     // also observes rehearsals
 #pragma once
 
 #include <cstdint>
@@ -17,19 +17,15 @@
 
 namespace seedbed {
 
-// A task has waited with a timer set.
+// A task's completed wait with a timeout.
 struct TimedWait {
-  enum class For : uint8_t {
-    kTime,
-    kNews,
-    kAnswer
-  };  // a sleep, a wait that others may end, a call
+  enum class For : uint8_t { kTime, kNews, kAnswer };  // a sleep, a wait for a notification, an RPC
   enum class End : uint8_t { kFired, kNotified, kKilled };
-  const TaskGroup* group = nullptr;  // of the task; it may be gone soon
+  const TaskGroup* group = nullptr;  // the task's group; do not dereference it later
   std::string_view task;
   For reason{};
   End end{};
-  Duration timeout{};  // by the clock of the task
+  Duration timeout{};  // on the task's local clock
   Time begun{};
   Time over{};
 };
@@ -38,21 +34,21 @@ class Asides {
  public:
   virtual ~Asides() = default;
 
-  // These are the tasks of the incarnation that has just started there.
+  // Reports the task group of the incarnation that has just started on the node.
   virtual void on_tasks(NodeId /*of*/, const TaskGroup& /*tasks*/) {}
   virtual void on_timer(const TimedWait& /*wait*/) {}
-  // What the operation does whose disk_submit comes next: "write", "sync".
+  // Reports the kind of operation of the next disk_submit event: "write", "sync".
   virtual void on_disk_operation(std::string_view /*kind*/) {}
-  // The send that comes next is a request, made by that task.
+  // Reports that the next send event is a request made by `task`.
   virtual void on_request(std::string_view /*task*/) {}
 
   // A process or a program came within `distance` of something rare (Env::near_miss).
   virtual void on_near_miss(NodeId /*node*/, uint64_t /*name_hash*/, uint64_t /*distance*/) {}
 
-  // Who listens; nearly always null. Plain, because a run has one thread.
+  // The registered listener, usually null. Not synchronised, because a run has one thread.
   static Asides* listener() { return listener_; }
 
-  // While one exists, that one listens.
+  // Registers a listener for the lifetime of this object.
   class [[nodiscard]] Listening {
    public:
     explicit Listening(Asides& listener) { listener_ = &listener; }
@@ -65,7 +61,7 @@ class Asides {
   static constinit Asides* listener_;
 };
 
-// Made by a task that is about to wait: tells how that ended, also if the task is killed meanwhile.
+// Created by a task before it waits. Reports how the wait ended, even if the task is killed.
 class TimerTeller {
  public:
   TimerTeller(const Scheduler& scheduler, TimedWait::For reason, Duration timeout)
@@ -80,7 +76,7 @@ class TimerTeller {
   TimerTeller(const TimerTeller&) = delete;
   TimerTeller& operator=(const TimerTeller&) = delete;
 
-  // The task goes on: because its time is over, or because it was notified.
+  // Records that the task resumed, after a notification or a timeout.
   void ended(bool notified) {
     if (wait_) wait_->end = notified ? TimedWait::End::kNotified : TimedWait::End::kFired;
   }

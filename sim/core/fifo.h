@@ -1,12 +1,11 @@
-// Fifo: a queue in one piece of memory, for what comes and goes all the time. Unlike std::deque it
-// takes no memory before the first value, and begins at the same place whenever it was empty, so a
-// short queue stays in one line of the cache.
+// Fifo: a queue in a growable ring buffer. Unlike std::deque it allocates nothing before the first
+// push. It restarts at index 0 whenever it empties, so a short queue stays in one cache line.
 //
 //   Fifo<Ticket> in_flight;
 //   in_flight.push_back(7);
 //   while (!in_flight.empty() && in_flight.front() <= durable) in_flight.pop_front();
 //
-// Values move when it grows: an addition ends all references.
+// Growth moves the values, so a push invalidates all references.
 #pragma once
 
 #include <cstddef>
@@ -34,7 +33,7 @@ class Fifo {
 
   bool empty() const { return size_ == 0; }
   size_t size() const { return size_; }
-  // Counted from the oldest. There must be such a value.
+  // Index 0 is the oldest value. The accessed value must exist.
   T& operator[](size_t i) { return *place(i); }
   const T& operator[](size_t i) const { return *place(i); }
   T& front() { return ring_[first_]; }
@@ -42,7 +41,7 @@ class Fifo {
   T& back() { return *place(size_ - 1); }
   const T& back() const { return *place(size_ - 1); }
 
-  // The arguments must not refer to a value in here.
+  // The arguments must not refer to a value in this queue.
   template <class... Arguments>
   T& emplace_back(Arguments&&... arguments) {
     if (size_ == capacity_) [[unlikely]]
@@ -53,7 +52,7 @@ class Fifo {
   }
   void push_back(const T& value) { emplace_back(value); }
   void push_back(T&& value) { emplace_back(std::move(value)); }
-  // Only if it is not empty.
+  // The queue must not be empty.
   void pop_front() {
     std::destroy_at(ring_ + first_);
     first_ = --size_ == 0 ? 0 : (first_ + 1) & (capacity_ - 1);
@@ -62,7 +61,7 @@ class Fifo {
     while (!empty()) pop_front();
   }
 
-  // For loops over all values, from the oldest.
+  // An iterator for range-based for loops, oldest value first.
   struct Cursor {
     const Fifo* fifo;
     size_t at;

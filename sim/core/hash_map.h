@@ -1,4 +1,4 @@
-// HashMap and HashSet: std::map and std::set for what is looked up often and never walked. They
+// HashMap and HashSet: replacements for std::map and std::set where only lookups are needed. They
 // have no begin(), so no order can depend on a hash. References last until their entry is erased.
 //
 //   HashMap<std::pair<NodeId, TxnId>, Vote> votes;
@@ -49,7 +49,7 @@ template <class Key, class Value>
 class HashMap {
  public:
   using Entry = std::pair<const Key, Value>;
-  // How a key is asked for: a string without a copy.
+  // The parameter type of lookups. String keys are passed as views, to avoid a copy.
   using Asked = std::conditional_t<std::is_convertible_v<Key, std::string_view>, std::string_view,
                                    const Key&>;
 
@@ -67,16 +67,16 @@ class HashMap {
   bool empty() const { return size_ == 0; }
   size_t size() const { return size_; }
 
-  // What find() returns if there is none.
+  // The result of find() for a missing key.
   static constexpr std::nullptr_t end() { return nullptr; }
   Entry* find(Asked key) { return find(key, key_hash(key)); }
   const Entry* find(Asked key) const { return find(key, key_hash(key)); }
   bool contains(Asked key) const { return find(key) != nullptr; }
-  // Throws std::out_of_range if there is none.
+  // Throws std::out_of_range if `key` is missing.
   Value& at(Asked key) { return present(find(key))->second; }
   const Value& at(Asked key) const { return present(find(key))->second; }
 
-  // The entry, and whether it is new: then its value is made of the arguments.
+  // Returns the entry and whether it was inserted. A new value is constructed from `arguments`.
   template <class... Arguments>
   std::pair<Entry*, bool> try_emplace(Asked key, Arguments&&... arguments) {
     const uint64_t hash = key_hash(key);
@@ -85,7 +85,7 @@ class HashMap {
   }
   Value& operator[](Asked key) { return try_emplace(key).first->second; }
 
-  // False if there was none.
+  // Returns false if `key` was missing.
   bool erase(Asked key) {
     if (empty()) return false;
     const uint64_t hash = key_hash(key);
@@ -189,15 +189,15 @@ class HashMap {
     std::swap(shift_, other.shift_);
   }
 
-  std::vector<Link*> buckets_;  // a power of two; each owns its chain
+  std::vector<Link*> buckets_;  // the size is a power of two; each bucket owns its chain
   size_t size_ = 0;
-  int shift_ = 0;  // from a hash to its bucket
+  int shift_ = 0;  // bucket index = hash >> shift_
 };
 
 template <class Key>
 class HashSet {
  public:
-  // False if it was there.
+  // Returns false if `key` was already present.
   bool insert(const Key& key) { return keys_.try_emplace(key).second; }
   bool contains(const Key& key) const { return keys_.contains(key); }
   // `goes(key)` must depend on the key alone.

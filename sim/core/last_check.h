@@ -1,9 +1,9 @@
-// The CHECK that ends the program, for the handler of its last signal.
+// The failed CHECK that is aborting the program, for the fatal signal handler.
 #pragma once
 
 namespace seedbed {
 
-// As it stands in the source, or what it says; null: none has failed.
+// The source text or message of the failed CHECK; null if none has failed.
 extern constinit const char* last_check;
 
 }  // namespace seedbed

@@ -1,5 +1,5 @@
-// Whether the running code may wait: a task may, a handler of one-way messages and what else the
-// world calls may not.
+// Checks that the running code may block. Tasks may; handlers of one-way messages and other
+// simulator callbacks may not.
 #pragma once
 
 #include "sim/core/check.h"
@@ -8,7 +8,7 @@
 
 namespace seedbed {
 
-// Ends the run with a sentence for whoever wrote that code.
+// Ends the run with an invariant violation if the caller may not block.
 inline void require_task(const Scheduler& scheduler) {
   SEEDBED_INVARIANT(scheduler.current() != nullptr && !NoSuspend::active(),
                     "a message handler waits, which stops the world: let it take note and return, "

@@ -55,7 +55,7 @@ constexpr const char* kDefaults = R"(
 
 const run::Scenario& default_scenario() {
   static const run::Scenario defaults = [] {
-    RunArena::Outside outside;  // whoever asks first may be inside a run
+    RunArena::Outside outside;  // the first call may come from inside a run
     run::Scenario scenario;
     CHECK(google::protobuf::TextFormat::ParseFromString(kDefaults, &scenario));
     return scenario;

@@ -1,5 +1,5 @@
-// What holds where a scenario says nothing. The table in defaults.cc is the only place that knows
-// it; scenario.proto repeats it in brackets for readers, and a test compares the two.
+// Default values of scenario fields. The table in defaults.cc defines them; scenario.proto repeats
+// them in brackets for readers, and a test compares the two.
 //
 //   VALUE_OR_DEFAULT(scenario.data, servers)            // 3, if the scenario does not say
 //   VALUE_OR_DEFAULT(scenario.data.limits(), memory_mib)
@@ -16,7 +16,7 @@ namespace seedbed {
 // A scenario that sets every field that has a default, and has one dose and one draw.
 const run::Scenario& default_scenario();
 
-// The same part of it.
+// Each overload returns the part of default_scenario() that has the argument's type.
 inline const run::Scenario& defaults_of(const run::Scenario&) { return default_scenario(); }
 inline const run::Workload& defaults_of(const run::Workload&) {
   return default_scenario().workload();

@@ -1,4 +1,4 @@
-// Where a field of a scenario stands in its file, for messages about its value.
+// The location of a scenario field in its file, for error messages.
 //
 //   place_of_field(text, "my.textproto", "faults.dose[1].slots")   // "my.textproto:7:12"
 #pragma once
@@ -8,8 +8,8 @@
 
 namespace seedbed {
 
-// The place of the field or, if it is not there, of the nearest part around it that is; the
-// beginning of the file if none is. `text` has been parsed as a scenario before.
+// Returns the location of `field` or, if it is absent, of the nearest enclosing message, or else
+// the start of the file. `text` must parse as a scenario.
 std::string place_of_field(std::string_view text, std::string_view place, std::string_view field);
 
 }  // namespace seedbed

@@ -44,7 +44,7 @@ void look_at_workloads(const ProtocolSpec& protocol, Mistakes& mistakes) {
   }
 }
 
-// What a name is found by must have one, and no other may have the same.
+// Checks that every row has a unique, non-empty name.
 template <class Rows>
 void look_at_names(std::string_view field, const Rows& rows, Mistakes& mistakes) {
   std::set<std::string_view> names;

@@ -1,10 +1,10 @@
-// Mistakes: what is wrong with the description of a protocol, in words that say what to change.
+// Validation of a ProtocolSpec, with messages that say what to change.
 //
 //   for (const std::string& mistake : mistakes_in(spec)) ...
 //     // make_client is not set: without clients nobody asks the protocol for anything
 //
-// A scenario is refused if its protocol has one (parse_scenario); other protocols of the program
-// are not concerned.
+// parse_scenario() rejects a scenario whose protocol is invalid. The program's other protocols
+// remain usable.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@
 
 namespace seedbed {
 
-// A sentence for each; empty if runs can be made of it.
+// Returns one sentence per mistake; empty if the protocol is valid.
 std::vector<std::string> mistakes_in(const ProtocolSpec& protocol);
 
 }  // namespace seedbed

@@ -13,7 +13,7 @@
 namespace seedbed {
 namespace {
 
-// Without what stands behind a '#', unless that is quoted.
+// Strips the comment that begins at the first unquoted '#'.
 std::string without_comment(std::string_view line) {
   char quote = 0;
   for (size_t i = 0; i < line.size(); ++i) {
@@ -47,7 +47,7 @@ bool is_number(std::string_view word) {
   return !word.empty() && word.find_first_not_of("-0123456789") == std::string_view::npos;
 }
 
-// "5s" for a field in milliseconds: "5000".
+// Converts a duration to the field's unit: "5s" becomes "5000" for a field in milliseconds.
 std::string in_unit_of(std::string_view name, std::string_view value) {
   const Duration unit = name.ends_with("_ms") ? Duration(1ms) : Duration(1us);
   const auto duration = duration_from_words(value);
@@ -57,7 +57,7 @@ std::string in_unit_of(std::string_view name, std::string_view value) {
 
 std::string value_in_our_notation(std::string_view name, std::string value);
 
-// "[pass, violation]": each word quoted.
+// Quotes each word of a list such as "[pass, violation]".
 std::string list_in_our_notation(std::string_view name, std::string_view inside) {
   std::string list;
   while (!inside.empty()) {
@@ -79,7 +79,7 @@ std::string value_in_our_notation(std::string_view name, std::string value) {
   return '"' + value + '"';
 }
 
-// The last line before `at` that is further to the left and opens something: "dose:".
+// The name in the last line before `at` that opens a block, such as "dose:".
 std::string name_around(const std::vector<std::string>& lines, size_t at) {
   for (size_t i = at; i-- > 0;) {
     const std::string& line = lines[i];
@@ -90,7 +90,7 @@ std::string name_around(const std::vector<std::string>& lines, size_t at) {
   return {};
 }
 
-// "name: value", in whatever quotes; empty: it is nothing of the kind.
+// Converts "name: value", with any quoting, to text format. Empty if `line` has another form.
 std::string field_in_our_notation(std::string_view line) {
   const size_t colon = line.find(':');
   if (colon == std::string_view::npos) return {};
@@ -104,7 +104,7 @@ std::string field_in_our_notation(std::string_view line) {
   return fmt::format("{}: {}", name, value_in_our_notation(name, value));
 }
 
-// "- fault: crash", below "dose:"; empty: nobody knows what it is one of.
+// Converts a list item such as "- fault: crash" below "dose:". Empty if it has no parent field.
 std::string item_in_our_notation(const std::vector<std::string>& lines, size_t at) {
   const std::string name = name_around(lines, at);
   const std::string item = lines[at].substr(2);
@@ -132,7 +132,7 @@ Remedy in_our_notation(std::string_view text, int number) {
   const std::vector<std::string> lines = lines_of(text);
   if (number < 1 || static_cast<size_t>(number) > lines.size()) return {};
   size_t at = static_cast<size_t>(number) - 1;
-  // What a line before has left open is noticed here only.
+  // If the previous line lacks a value, the parser reports the error only on this line.
   size_t before = at;
   while (before > 0 && lines[before - 1].empty()) --before;
   if (before > 0 && lines[before - 1].ends_with(':')) at = before - 1;

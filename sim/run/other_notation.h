@@ -1,5 +1,4 @@
-// Scenarios that somebody wrote as YAML or JSON, out of habit: what the line that does not parse
-// should be.
+// Suggests the protobuf text format for a scenario line that was written as YAML or JSON.
 //
 //   in_our_notation("protocol: raft\nservers: 3\n", 1)   // write `protocol: "raft"`
 #pragma once
@@ -10,12 +9,12 @@
 namespace seedbed {
 
 struct Remedy {
-  std::string habit;   // "YAML", "JSON"; empty: it may be a slip
-  std::string advice;  // "write `servers: 3`"; empty: no idea
-  int line = 0;        // what it is about: a mistake may be noticed in a line behind it
+  std::string habit;   // "YAML" or "JSON"; empty if neither is recognised
+  std::string advice;  // "write `servers: 3`"; empty if there is no suggestion
+  int line = 0;        // the line to fix, which may precede the reported error
 };
 
-// `number` is that of the line with the first error, from 1.
+// `number` is the 1-based line number of the first parse error.
 Remedy in_our_notation(std::string_view text, int number);
 
 }  // namespace seedbed

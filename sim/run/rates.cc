@@ -33,14 +33,14 @@ Place place_of(std::string_view setting) {
   return place;
 }
 
-// The part of the scenario, if it sets that field of it.
+// The sub-message that `place` names, or null unless the scenario sets the field in it.
 const Message* part_with(const run::Scenario& data, const Place& place) {
   if (!data.GetReflection()->HasField(data, place.part)) return nullptr;
   const Message& part = data.GetReflection()->GetMessage(data, place.part);
   return part.GetReflection()->HasField(part, place.field) ? &part : nullptr;
 }
 
-// By the field of its own; null if it has none, or the scenario does not set it.
+// The range in the fault's dedicated field; null if there is no such field or it is unset.
 const run::Range* own_range(const run::Scenario& data, const FaultInfo& fault) {
   const Place place = place_of(fault.setting);
   const Message* part = place.is_range() ? part_with(data, place) : nullptr;
@@ -48,7 +48,7 @@ const run::Range* own_range(const run::Scenario& data, const FaultInfo& fault) {
   return &dynamic_cast<const run::Range&>(part->GetReflection()->GetMessage(*part, place.field));
 }
 
-// Something in the scenario, for whoever may change it.
+// The mutable range that holds the fault's rate, created if necessary.
 run::Range& mutable_range(run::Scenario& data, const FaultInfo& fault) {
   for (int i = 0; i < data.faults().rate_size(); ++i) {
     if (data.faults().rate(i).fault() != fault.name) continue;
@@ -97,7 +97,7 @@ bool doses(const run::Scenario& data, std::string_view fault) {
   return false;
 }
 
-// Of a setting that is the machine's.
+// Whether the scenario gives a positive value to the fault's integer machine setting.
 bool sets_number(const run::Scenario& data, const FaultInfo& fault) {
   const Place place = place_of(fault.setting);
   const Message* part = part_with(data, place);

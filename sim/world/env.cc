@@ -17,7 +17,7 @@ void Env::near_miss(ProbeName name, uint64_t distance) {
   if (Asides* listener = Asides::listener()) listener->on_near_miss(self(), name.hash(), distance);
 }
 
-// These are not pure, so that implementations of Env without components keep compiling.
+// Not pure virtual, so that implementations of Env without components keep compiling.
 Env& Env::component(std::string_view /*name*/) {
   throw std::logic_error("this implementation of Env has no components");
 }

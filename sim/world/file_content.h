@@ -1,11 +1,11 @@
-// FileContent: the bytes of a simulated file, as the page cache has them and as the platter does.
+// FileContent: the bytes of a simulated file, in the page cache and on stable storage.
 //
 //   content.write(0, "abc");            // cached() is "abc", durable() is empty
 //   content.write_durable(0, "ab");
 //   content.lose_cache();               // both are "ab"
 //
-// Most files only grow at their end, so that what is durable is a prefix of what is cached. As long
-// as that holds, the bytes are kept once.
+// Most files are append-only, so the durable bytes are a prefix of the cached bytes. While that
+// holds, only one copy is stored.
 #pragma once
 
 #include <cstdint>
@@ -27,16 +27,16 @@ class FileContent {
   // These change durable() alone.
   void write_durable(uint64_t offset, std::string_view bytes);
   void resize_durable(uint64_t size);
-  // cached() becomes what is durable.
+  // Resets cached() to the durable bytes.
   void lose_cache();
 
  private:
-  // From now on the durable bytes are a copy.
+  // Stores the durable bytes separately from now on, and returns them.
   std::string& durable_copy();
 
   std::string cached_;
-  std::optional<std::string> durable_;  // without it, they are
-  size_t prefix_ = 0;                   // so many of cached_
+  std::optional<std::string> durable_;  // unset while the durable bytes are a prefix of cached_
+  size_t prefix_ = 0;                   // the length of that prefix
 };
 
 }  // namespace seedbed

@@ -1,11 +1,11 @@
-// Sabotage: mistakes that can be planted in the code of any protocol without touching it. They lie
-// in the hands that a process has on its world: it asks for a sync, and its code "forgot" it.
+// Sabotage: generic bugs that can be injected into any protocol without changing its code. They act
+// in the interface between a process and the simulator, for example by skipping a requested sync.
 //
 //   set_mutant(scenario, "sabotage.skipped-sync");
 //
-// That differs from a fault. It is there on every machine, in every run, for the whole time; and as
-// it is the code that is wrong, nothing excuses what comes of it. Each time it does something, the
-// event `reached` says so under its name.
+// Unlike a fault, a sabotage is active on every node for the whole of every run. It models a bug,
+// so checkers excuse none of its consequences. Each time it takes effect, it emits a `reached`
+// event with its name.
 #pragma once
 
 #include <span>
@@ -33,16 +33,16 @@ enum class Sabotage : uint8_t {
 struct SabotageInfo {
   Sabotage sabotage{};
   std::string_view name;   // "sabotage.skipped-sync"
-  std::string_view wrong;  // what the code does, in a phrase
-  // Why it did nothing in any run, if it did not: a phrase about the protocol.
+  std::string_view wrong;  // the bug, in a phrase
+  // A phrase about the protocol, printed if the sabotage never took effect.
   std::string_view idle;
 };
 std::span<const SabotageInfo> sabotages();
 
-// Null if there is none of that name.
+// Returns null if no sabotage is called `name`.
 const SabotageInfo* find_sabotage(std::string_view name);
 
-// It has done something to that machine.
+// Records that `sabotage` took effect on `victim`.
 void strike(EventStream& stream, NodeId victim, Sabotage sabotage);
 
 }  // namespace seedbed

@@ -10,7 +10,7 @@ namespace {
 // Scope: disk; ordinal: the restart.
 constexpr Site kForgotten("sabotage.forgotten_file", ChoiceClass::kAmbient);
 
-// Images of the files, beside those that faults make: these count from 1.
+// Ids of the sabotage's disk images. They avoid the ids that faults use, which count from 1.
 constexpr uint32_t kOlder = UINT32_MAX;
 constexpr uint32_t kNewer = kOlder - 1;
 constexpr Duration kApart = 300ms;
@@ -22,7 +22,7 @@ bool SimDisk::overlooks(const Request& request, Error error) {
   return failed && (request.changes || request.syncs) && mistaken(Sabotage::kOverlookedError);
 }
 
-// Of what is durable now, at most so often. The disk was empty when the run began.
+// Snapshots the durable files, at most once per kApart. The initial image is an empty disk.
 void SimDisk::keep_files() {
   if (scheduler_.now() < files_kept_at_ + kApart) return;
   images_[kOlder] = std::move(images_[kNewer]);
@@ -32,7 +32,7 @@ void SimDisk::keep_files() {
 }
 
 void SimDisk::start_again() {
-  // If only the process died, names may still change: it makes its mistake another time.
+  // After a process crash, directory changes may still be pending: wait for a later restart.
   if (options_.sabotage == Sabotage::kNone || !name_changes_.empty()) return;
   ++starts_;
   if (options_.sabotage == Sabotage::kForgottenFile) forget_a_file();
@@ -52,7 +52,7 @@ void SimDisk::forget_a_file() {
 void SimDisk::take_old_files() {
   if (!images_.contains(kOlder) || !mistaken(Sabotage::kOldFiles)) return;
   restore(kOlder);
-  images_[kNewer].clear();  // that time has not been yet
+  images_[kNewer].clear();  // this image is newer than the restored state
   remember(kNewer);
   files_kept_at_ = scheduler_.now();
 }

@@ -1,9 +1,9 @@
-// What makes a function of the C library a guarded one. Private to guard*.cc.
+// Macros and helpers that interpose the guard on C library functions. Private to guard*.cc.
 //
 //   SEEDBED_DOOR int rand() noexcept { GUARDED(rand, kRandom, refused_number()); }
 //
-// Each asks one question, `is a run on?`, and passes the call on if not. They are weak: where the
-// C++ library is linked statically, its own stand in for ours.
+// Outside a run, each wrapper forwards the call. Wrappers are weak symbols, so the definitions of a
+// statically linked C++ library take precedence.
 #pragma once
 
 #include <dlfcn.h>
@@ -18,7 +18,7 @@
 
 namespace seedbed {
 
-// What to use instead.
+// The replacements that the guard's messages recommend.
 inline constexpr const char* kClock = "Env::now()";
 inline constexpr const char* kUtc = "gmtime_r() and timegm(), which know no time zone";
 inline constexpr const char* kSleep = "Env::sleep()";
@@ -34,14 +34,14 @@ inline constexpr const char* kOperate = "Process::operate()";
 
 inline bool in_a_run() { return guard_state::run != nullptr; }
 
-// The linker may remember something, which must not be in a run's memory.
+// The dynamic linker may keep allocations, which must not come from the run's arena.
 inline void* next_outside(const char* name) {
   const RunArena::Outside outside;
   return dlsym(RTLD_NEXT, name);
 }
 
-// The C library's own, found at the first call: the next after ours in the order of the linker. A
-// sanitizer may ask before anything of ours is set up: outside of runs nothing of ours is called.
+// Returns the C library's definition of `name`, looked up on the first call. A sanitizer may call
+// this before Seedbed is initialised, so outside a run it uses no other Seedbed code.
 template <class Function>
 Function* real(const char* name, Function*& known) {
   if (known == nullptr) [[unlikely]] {

@@ -1,10 +1,9 @@
-// The guarded functions that may fail: in a run they do, as their manuals say.
+// Guarded functions that can report failure. Inside a run they fail as their man pages describe.
 //
-// What they take and return are integers and pointers: words, which travel in registers or, from
-// the seventh on, on the stack. So one shape passes all of them on, whatever their prototypes are,
-// and none takes more than eight. Each is defined under a name of ours and linked under the C
-// library's. What it does not have in this version is never asked for. `tests/core/c_library.txt`
-// says why the others are not here.
+// Their arguments and results are integers or pointers, passed in registers or, from the seventh
+// on, on the stack. None takes more than eight, so one signature forwards them all. Each wrapper
+// has its own C++ name and the C library's symbol name. Symbols that this version of the library
+// lacks are never looked up. `tests/core/c_library.txt` says why other functions are not guarded.
 #include <cerrno>
 #include <string_view>
 
@@ -20,8 +19,8 @@ namespace {
 
 using Word = long;
 
-// A fortified compiler (-D_FORTIFY_SOURCE) calls `open` by the name `__open_2`, and `read` by
-// `__read_chk`; the C library has some more such names for itself.
+// Maps a symbol to its name in source code. With -D_FORTIFY_SOURCE, `open` becomes `__open_2` and
+// `read` becomes `__read_chk`; the C library has similar internal aliases.
 constexpr std::string_view as_written(std::string_view name) {
   if (name.starts_with("__")) name.remove_prefix(2);
   for (const std::string_view end : {"_chk", "_2"}) {
@@ -30,7 +29,7 @@ constexpr std::string_view as_written(std::string_view name) {
   return name;
 }
 
-// Sanitizers call these in runs, too: to see whether memory can be read, and whose stack it is.
+// Sanitizers call these functions inside runs, to probe memory and to identify stacks.
 constexpr bool sanitizer_needs(std::string_view name) {
 #ifdef SEEDBED_SANITIZED
   return name == "pipe" || name == "sigaltstack" || name == "getrlimit";
@@ -60,8 +59,8 @@ using seedbed::Word;
     return seedbed::failure(answer);                                                               \
   }
 
-// EACH(row, instead, answer, names...) is row(name, instead, answer) for each name: a macro that
-// names itself once more for each of the rest, and is expanded often enough.
+// EACH(row, instead, answer, names...) expands to row(name, instead, answer) for each name, by
+// deferred macro recursion.
 #define NOTHING_MORE ()
 #define AGAIN(...) AGAIN_2(AGAIN_2(__VA_ARGS__))
 #define AGAIN_2(...) AGAIN_3(AGAIN_3(__VA_ARGS__))
@@ -115,7 +114,7 @@ FAIL_WITH_NULL(kOption, dlmopen, dlopen)
 FAIL_WITH_CODE(kOption, pthread_getaffinity_np, pthread_setaffinity_np)
 ANSWER_ONE(kOption, get_avphys_pages, get_nprocs, get_nprocs_conf, get_phys_pages)
 
-// --- Who am I: processes, users and hosts ---
+// --- Identity of processes, users and hosts ---
 
 FAIL(kSelf, __getdomainname_chk, __getgroups_chk, __gethostname_chk, getdomainname, getgrouplist,
      getgroups, gethostid, gethostname, getpw, getresgid, getresuid, group_member, initgroups,

@@ -1,8 +1,8 @@
-// Functions that never return, and those that put another program in the place of this one and take
-// a list without end. In a run each would end the program as if all were well.
+// Guards for functions that never return, and for the variadic exec functions. Unguarded, each
+// would end the program in the middle of a run without reporting a failure.
 //
-// Who calls exit() has no code for a return, and none for an exception either. So the program is
-// aborted, and whoever runs it says why: Scheduler::end_message() has the sentence.
+// A caller of exit() expects neither a return nor an exception. The guard therefore aborts, and the
+// crash handler reports the reason from Scheduler::end_message().
 #include <unistd.h>
 
 #include <cstdarg>
@@ -53,7 +53,7 @@ EXIT(quick_exit)
 EXIT(pthread_exit)
 EXIT(thrd_exit)
 
-// The others of this family are in guard_doors.cc.
+// The other exec functions are in guard_doors.cc.
 #define EXECUTE(name)                                                     \
   if (seedbed::in_a_run()) [[unlikely]] {                                 \
     seedbed::refuse(#name, seedbed::kSpawn, __builtin_return_address(0)); \

@@ -1,6 +1,6 @@
-// Locks, which a run may take but never has to wait for. It has one thread, so one that is taken
-// already was taken by another task, which cannot go on before this one does: without the guard the
-// program would stand still for ever. Libraries lock what nobody else holds, and do not notice.
+// Guards for locks. A run may acquire a free lock, but must not wait for one: it has one thread, so
+// the task that holds the lock cannot resume and the program would deadlock. Uncontended locking in
+// libraries is unaffected.
 #include <cerrno>
 
 #include "sim/core/guard/guard_door.h"
@@ -15,7 +15,7 @@ bool guard_locks_linked() { return true; }
 
 using Word = long;
 
-// `without_waiting` does the same, or fails. As in guard_doors.cc, everything is a word.
+// `without_waiting` is the try-lock variant. As in guard_doors.cc, each argument is a machine word.
 #define LOCK(name, without_waiting)                                                    \
   Word unguarded_##name(Word) __asm__(#without_waiting);                               \
   SEEDBED_DOOR Word guarded_##name(Word, Word, Word) __asm__(#name);                   \
