@@ -19,7 +19,11 @@ namespace seedbed {
 
 // A task's completed wait with a timeout.
 struct TimedWait {
-  enum class For : uint8_t { kTime, kNews, kAnswer };  // a sleep, a wait for a notification, an RPC
+  enum class For : uint8_t {
+    kTime,
+    kNews,
+    kAnswer
+  };  // a sleep, a wait for a notification, an RPC call
   enum class End : uint8_t { kFired, kNotified, kKilled };
   const TaskGroup* group = nullptr;  // the task's group; do not dereference it later
   std::string_view task;

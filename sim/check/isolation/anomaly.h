@@ -2,8 +2,8 @@
 //
 //   info_of(AnomalyKind::kAbortedRead).name;      // "G1a"
 //
-// Some can be seen in a read and its transaction alone; the others are circles of transactions, of
-// which each came before the next (sim/check/isolation/circle.h).
+// Some anomalies are visible in a single read and its transaction. The others are cycles in the
+// dependency graph (sim/check/isolation/circle.h).
 #pragma once
 
 #include <cstdint>
@@ -14,30 +14,30 @@
 namespace seedbed {
 
 enum class AnomalyKind : uint8_t {
-  kThinAirRead,        // of what nobody wrote
+  kThinAirRead,        // a read of a value that was never written
   kDuplicateElements,  // one read has an element twice
-  kAbortedRead,        // of what a transaction wrote that failed
-  kIntermediateRead,   // of what its transaction has overwritten
-  kFutureRead,         // of what the reader itself writes later
-  kIncompatibleOrder,  // two reads of a list, neither of which begins with the other
-  kDirtyUpdate,        // built upon what was aborted
-  kOwnWriteMissed,     // a transaction does not find what it has written itself
-  kInternal,           // it finds something else the second time
-  kLostUpdate,         // two overwrite what both had read
+  kAbortedRead,        // a read of an aborted transaction's write
+  kIntermediateRead,   // a read of a value that its own writer later overwrote
+  kFutureRead,         // a read of the reader's own later write
+  kIncompatibleOrder,  // two reads of a list, neither a prefix of the other
+  kDirtyUpdate,        // a write based on an aborted write
+  kOwnWriteMissed,     // a transaction does not see its own write
+  kInternal,           // a repeated read in one transaction returns a different value
+  kLostUpdate,         // two transactions read the same version and both overwrite it
 
-  kWriteCircle,      // of what overwrites alone
-  kReadCircle,       // and of what reads
-  kSingleAnti,       // one of them did not find what the next wrote
-  kNonadjacentAnti,  // several did not, but no two that follow each other
-  kAdjacentAnti,     // two that follow each other did not
-  kUnorderable,      // no order of the writes can explain what was read
+  kWriteCircle,      // a cycle of ww edges
+  kReadCircle,       // a cycle of ww and wr edges
+  kSingleAnti,       // a cycle with exactly one rw edge
+  kNonadjacentAnti,  // a cycle with several rw edges, no two adjacent
+  kAdjacentAnti,     // a cycle with two adjacent rw edges
+  kUnorderable,      // no version order explains the reads
 };
 
 struct AnomalyInfo {
   AnomalyKind kind{};
   std::string_view name;   // "G1a"
   std::string_view gloss;  // "aborted read"
-  // The weakest of those that forbid it; of circles, if neither sessions nor time had to tell.
+  // The weakest level that forbids the anomaly; for a cycle, assuming that it has only data edges.
   IsolationLevel refutes{};
 };
 

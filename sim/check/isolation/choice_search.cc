@@ -1,9 +1,9 @@
 // Invariants
 // 1. An arc leads from a lower rank to a higher one.
-// 2. after_ and before_ have the arcs from the first, then those of added_, in its order.
+// 2. after_ and before_ hold the initial arcs, then those of added_, in order.
 // 3. Each clause is watched by its first two literals. If one of these is false, the other is true,
 //    or the clause is about to be visited.
-// 4. An open choice before scanned_ has a set that fits the ranks, or it is in stale_.
+// 4. An unassigned choice before scanned_ has a set that fits the ranks, or it is in stale_.
 #include "sim/check/isolation/choice_search.h"
 
 #include <algorithm>
@@ -73,7 +73,7 @@ ChoiceSearch::Outcome ChoiceSearch::run(uint64_t max_steps) {
       marks_.push_back(static_cast<uint32_t>(trail_.size()));
       if (take(next, kNone)) continue;
     }
-    while (true) {  // until what was learnt does not contradict what is left
+    while (true) {  // until the learnt clause causes no further conflict
       ++conflicts_;
       if (level() == 0) return Outcome::kImpossible;
       Clause learnt = learn();
@@ -88,8 +88,8 @@ ChoiceSearch::Outcome ChoiceSearch::run(uint64_t max_steps) {
   }
 }
 
-// A choice of which both sets contradict the order of the nodes as it is; all others are made by
-// that order. First those that were part of a conflict.
+// Picks a choice whose two sets both contradict the current topological order; the order decides
+// all other choices. Prefers choices that took part in conflicts.
 ChoiceSearch::Literal ChoiceSearch::next_literal() {
   while (!next_.empty()) {
     const auto [activity, inverse] = next_.top();
@@ -112,8 +112,8 @@ ChoiceSearch::Literal ChoiceSearch::next_literal() {
   return unmet();
 }
 
-// What is open in a demand that the order does not meet: clauses have seen to it that there is
-// something.
+// Returns an unassigned literal of a required clause that the order does not satisfy. Unit
+// propagation guarantees that such a clause has one.
 ChoiceSearch::Literal ChoiceSearch::unmet() {
   for (size_t i = 0; i < demands_; ++i) {
     if (++last_unmet_ >= demands_) last_unmet_ = 0;
@@ -193,7 +193,7 @@ bool ChoiceSearch::add(const Arc& arc, Literal by) {
   return true;
 }
 
-// Walks from the end of the arc, as far as its beginning can lie.
+// Searches for a path from `arc.to` back to `arc.from`, bounded by the rank of `arc.from`.
 bool ChoiceSearch::leads_back(const Arc& arc, Literal by, std::vector<uint32_t>* reached) {
   ++walk_;
   reached->assign(1, arc.to);
@@ -221,7 +221,7 @@ bool ChoiceSearch::leads_back(const Arc& arc, Literal by, std::vector<uint32_t>*
   return true;
 }
 
-// All on the circle, and whose order the choices were about that closed it.
+// Marks as guilty the nodes on the cycle, and the nodes ordered by the choices that closed it.
 void ChoiceSearch::accuse(const Arc& arc) {
   last_cycle_.clear();
   for (uint32_t node = arc.from; node != kNone; node = from_[node].first) {
@@ -242,7 +242,7 @@ std::vector<uint32_t> ChoiceSearch::guilty() const {
   return nodes;
 }
 
-// Gives the ranks of all that lies between to those before the arc first, then to those behind it.
+// Reassigns the ranks between the arc's ends: first to its predecessors, then to its successors.
 void ChoiceSearch::reorder(const Arc& arc, std::vector<uint32_t> ahead) {
   ++walk_;
   std::vector<uint32_t> behind = {arc.from};
@@ -311,7 +311,7 @@ bool ChoiceSearch::visit_clauses(Literal now_false) {
   return true;
 }
 
-// The first unique implication point.
+// Learns the conflict clause at the first unique implication point.
 ChoiceSearch::Clause ChoiceSearch::learn() {
   std::vector<Literal> open = why_;
   Clause learnt = {kNone};
@@ -353,19 +353,19 @@ void ChoiceSearch::undo(uint32_t level) {
   added_.resize(added_from_[mark]);
   for (size_t i = mark; i < trail_.size(); ++i) {
     const uint32_t choice = trail_[i] / 2;
-    choices_[choice].first = static_cast<uint8_t>(trail_[i] % 2);  // it was right until now
+    choices_[choice].first = static_cast<uint8_t>(trail_[i] % 2);  // phase saving
     value_[choice] = kOpen;
     if (activity_[choice] > 0) next_.emplace(activity_[choice], ~choice);
   }
-  look_again(trail_.back() / 2);  // the arcs of the others were all added, so they fit
+  look_again(trail_.back() / 2);  // earlier choices had all their arcs added, so they fit
   trail_.resize(mark);
   added_from_.resize(mark);
   marks_.resize(level);
   propagated_ = mark;
 }
 
-// The first literal is about to become true; the second must be one of the highest level of the
-// others.
+// The first literal is about to become true. The second must have the highest decision level among
+// the rest.
 uint32_t ChoiceSearch::add_clause(Clause clause) {
   const auto number = static_cast<uint32_t>(clauses_.size());
   if (clause.size() > 1) {

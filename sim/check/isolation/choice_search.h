@@ -1,14 +1,14 @@
-// ChoiceSearch: whether arcs can be added to a graph without a circle, if of each pair of sets of
-// arcs one must be added.
+// ChoiceSearch: decides whether a graph can stay acyclic if, for each pair of arc sets (a choice),
+// one of the two sets must be added.
 //
 //   ChoiceSearch search(ranks, arcs, choices);
 //   search.demand({ChoiceSearch::made(0, 1), ChoiceSearch::made(1, 0)});  // one of these at least
 //   search.run(1'000'000);         // kFound: search.ranks() has an order
 //
-// It learns from each circle: of the choices that closed it, one must be made otherwise. These
-// clauses are treated as solvers for satisfiability do (Marques-Silva, Sakallah: "GRASP", 1999;
-// Moskewicz et al.: "Chaff", 2001), and an order of the nodes is kept up to date as arcs come
-// (Pearce, Kelly: "A Dynamic Topological Sort Algorithm", 2006). The result is always the same.
+// Each cycle yields a conflict clause: one of the choices that closed it must be reversed. Clauses
+// are handled as in SAT solvers (Marques-Silva, Sakallah: "GRASP", 1999; Moskewicz et al.: "Chaff",
+// 2001), and a topological order is maintained incrementally (Pearce, Kelly: "A Dynamic Topological
+// Sort Algorithm", 2006). The search is deterministic.
 #pragma once
 
 #include <array>
@@ -25,12 +25,12 @@ class ChoiceSearch {
  public:
   struct Choice {
     std::array<std::vector<Arc>, 2> arcs;
-    uint8_t first = 0;  // which is tried first
-    // The order of the nodes does not tell which was made: the second, unless the first is
-    // demanded.
+    uint8_t first = 0;  // the set to try first
+    // The node order does not decide this choice. It takes the second set unless a clause requires
+    // the first.
     bool untold = false;
   };
-  // A choice, and which of its sets.
+  // Encodes a choice and one of its two sets.
   using Literal = uint32_t;
   using Clause = std::vector<Literal>;
   static Literal made(size_t choice, uint32_t set) {
@@ -38,21 +38,20 @@ class ChoiceSearch {
   }
   enum class Outcome : uint8_t { kFound, kImpossible, kGivenUp };
 
-  // `rank` has the place of each node in an order that fits the arcs.
+  // `rank` gives each node's position in a topological order of `arcs`.
   ChoiceSearch(std::vector<uint32_t> rank, const std::vector<Arc>& arcs,
                std::vector<Choice> choices);
 
-  // One more. It may come after run() had found an order, which then goes on from there.
+  // Adds a choice. If run() has already found an order, the next run() continues from that order.
   void add(Choice choice);
-  // One of these must be made so. Call it before run().
+  // Requires at least one literal of `clause` to hold. Call before run().
   void demand(Clause clause);
-  // Looks at no more than so many arcs.
+  // Searches for an order, visiting at most `max_steps` arcs.
   Outcome run(uint64_t max_steps);
-  // After kFound: the place of each node in an order that fits all arcs, and one set of each
-  // choice.
+  // After kFound: each node's position in a topological order of the initial arcs and one set of
+  // each choice.
   const std::vector<uint32_t>& ranks() const { return rank_; }
-  // After kImpossible: the nodes that it takes to see that. Without all others, there is still no
-  // order.
+  // After kImpossible: an unsatisfiable core. These nodes have no order even without the others.
   std::vector<uint32_t> guilty() const;
   // After kImpossible: the nodes of the last cycle, near which the contradiction lies.
   const std::vector<uint32_t>& last_cycle() const { return last_cycle_; }
@@ -64,20 +63,20 @@ class ChoiceSearch {
 
   struct Edge {
     uint32_t to = 0;
-    Literal by = kNone;  // kNone: it was there from the first
+    Literal by = kNone;  // kNone for an initial arc
   };
 
   // An entry in the list of the choices that have an arc at a node.
   struct Use {
     uint32_t choice = 0;
-    uint32_t next = kNone;  // in uses_
+    uint32_t next = kNone;  // index into uses_
   };
 
   bool is_true(Literal one) const { return value_[one / 2] == one % 2; }
   bool is_false(Literal one) const { return value_[one / 2] == 1 - one % 2; }
 
-  // Each gives false if it closes a circle, or contradicts a clause: why_ has a clause then of
-  // which every literal is false.
+  // A cycle or a falsified clause is a conflict. take(), add(), propagate() and visit_clauses()
+  // then return false and leave a clause in why_ whose literals are all false.
   bool take(Literal one, uint32_t reason);
   bool add(const Arc& arc, Literal by);
   bool leads_back(const Arc& arc, Literal by, std::vector<uint32_t>* reached);
@@ -86,7 +85,7 @@ class ChoiceSearch {
   bool propagate();
   bool visit_clauses(Literal now_false);
 
-  // Of why_ a clause with a single literal of the present level, which comes first.
+  // Derives from why_ a clause with one literal of the current decision level, which comes first.
   Clause learn();
   void undo(uint32_t level);
   uint32_t add_clause(Clause clause);
@@ -96,36 +95,37 @@ class ChoiceSearch {
   bool must_be_made(uint32_t choice);
   void note_uses(uint32_t choice);
   void look_again(uint32_t choice);
-  bool holds(Literal one) const;  // by what was chosen, and where that is open, by the order
-  Literal unmet();                // that would meet a demand; kNone: all are met
+  bool holds(Literal one) const;  // by assignment or, if unassigned, by the node order
+  Literal unmet();                // a literal of an unsatisfied required clause, or kNone
   bool fits(uint32_t choice, uint8_t set) const;
 
   std::vector<Choice> choices_;
   std::vector<std::vector<Edge>> after_;
   std::vector<std::vector<uint32_t>> before_;
-  std::vector<uint32_t> rank_;  // of each node, in an order that fits all arcs
+  std::vector<uint32_t> rank_;  // each node's position in the topological order
 
-  std::vector<uint8_t> value_;  // of each choice
+  std::vector<uint8_t> value_;  // per choice: the chosen set, or kOpen
   std::vector<uint32_t> level_;
   std::vector<uint32_t> reason_;  // a clause, or kNone
   std::vector<uint64_t> activity_;
   std::priority_queue<std::pair<uint64_t, uint32_t>> next_;  // by activity; may be out of date
-  std::vector<uint64_t> marked_;                             // in which conflict
-  uint32_t scanned_ = 0;             // the choices from this one on have not been looked at yet
-  std::vector<uint32_t> first_use_;  // of each node, in uses_
-  std::vector<Use> uses_;            // of the choices before scanned_
+  // The last conflict that marked each choice.
+  std::vector<uint64_t> marked_;
+  uint32_t scanned_ = 0;             // index of the first choice that has not been examined
+  std::vector<uint32_t> first_use_;  // per node: the head of its list in uses_
+  std::vector<Use> uses_;            // covers the choices before scanned_
   std::vector<uint32_t> stale_;      // choices to look at again, as one of their nodes has moved
   std::vector<bool> is_stale_;
   std::vector<Literal> trail_;
   std::vector<uint32_t> marks_;       // where each level begins in the trail
-  std::vector<Arc> added_;            // in order
-  std::vector<uint32_t> added_from_;  // of each literal in the trail: where its arcs begin
+  std::vector<Arc> added_;            // in insertion order
+  std::vector<uint32_t> added_from_;  // per trail literal: index of its first arc in added_
   size_t propagated_ = 0;
 
-  std::vector<Clause> clauses_;  // those that were demanded come first
+  std::vector<Clause> clauses_;  // required clauses, then learnt clauses
   size_t demands_ = 0;
   size_t last_unmet_ = 0;
-  Clause certain_;  // demanded alone
+  Clause certain_;  // the literals of required unit clauses
   bool impossible_ = false;
   std::vector<std::vector<uint32_t>> watched_;  // by literal
   Clause why_;
@@ -133,11 +133,11 @@ class ChoiceSearch {
   uint64_t steps_ = 0;
   uint64_t conflicts_ = 0;
 
-  // Of the search for a circle.
+  // State of the cycle search.
   std::vector<uint32_t> seen_;
   std::vector<std::pair<uint32_t, Literal>> from_;
   uint32_t walk_ = 0;
-  std::vector<bool> guilty_;  // of each node: it lay on a circle
+  std::vector<bool> guilty_;  // per node: whether it took part in a conflict
   std::vector<uint32_t> last_cycle_;
 };
 

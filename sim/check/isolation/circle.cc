@@ -43,7 +43,7 @@ Along along_of(const std::vector<Circle::Step>& steps) {
 }  // namespace
 
 void Circle::name() {
-  // What a client did later, it did later than all before that.
+  // Session order is transitive, so consecutive session edges collapse into one.
   const auto asked = [](const Step& a, const Step& b) {
     return a.edge.kind == EdgeKind::kSession && b.edge.kind == EdgeKind::kSession;
   };
@@ -89,7 +89,8 @@ std::vector<Circle> CircleSearch::find(Strength strength, Along from, Along up_t
   return circles;
 }
 
-// Those that are graver than what is known of the same transactions: a place in kByGravity.
+// Finds cycles more severe than those already known for their transactions. `known` holds indices
+// into kByGravity.
 std::vector<Circle> CircleSearch::find(size_t rules, Along along, std::vector<size_t>* known) {
   std::vector<Circle> circles;
   const Tangles all(graph_, circle_rule(Strength::kSerializable, along));
@@ -118,7 +119,7 @@ std::vector<Circle> CircleSearch::find(size_t rules, Along along, std::vector<si
   return circles;
 }
 
-// Graver than `gravity`, which is set to that of what was found.
+// Finds a cycle more severe than `*gravity`, and updates `*gravity` to its severity.
 std::optional<Circle> CircleSearch::gravest(const Nodes& members,
                                             const std::vector<Tangles>& tangles, Along along,
                                             size_t* gravity) {
@@ -150,7 +151,7 @@ std::optional<Circle> CircleSearch::smallest(const CircleRule& rule) {
   return through(rule, starts, true);
 }
 
-// If it must be there, it is looked for until it is found, whatever that takes.
+// With `must_be`, a cycle is known to exist, and the budget applies only once one is found.
 std::optional<Circle> CircleSearch::through(const CircleRule& rule, const Nodes& starts,
                                             bool must_be) {
   std::optional<Circle> best;
@@ -191,15 +192,15 @@ Circle CircleSearch::close(uint32_t from, const OrderEdge& edge, Along along) {
   return circle;
 }
 
-// In breadth, so that the first way back is one of the shortest. Time is asked at the end alone:
-// of several edges of time in a circle all but one can be left out, for of two intervals that each
-// lie before another one, the first lies before the last, or the second before the third.
+// Breadth-first search, so the first cycle found is a shortest one. Only the closing edge may be a
+// real-time edge. One is enough, because real time is an interval order: if A precedes B and C
+// precedes D, then A precedes D or C precedes B.
 std::optional<Circle> CircleSearch::through(const CircleRule& rule, uint32_t start,
                                             size_t fewer_than) {
   ++walk_;
   queue_.assign(1, start * 2 + rule.start);
   const uint32_t back = start * 2 + rule.end;
-  size_t depth = 1;  // transactions on the way to those in the queue
+  size_t depth = 1;  // path length of the current level, in transactions
   size_t level_end = 1;
   for (size_t at = 0; at < queue_.size() && depth < fewer_than; ++at) {
     const uint32_t place = queue_[at];
@@ -230,7 +231,7 @@ void CircleSearch::expand(const CircleRule& rule, uint32_t place) {
   }
 }
 
-// From a waypoint on, perhaps over others, to transactions.
+// Visits the transactions that `waypoint` reaches, directly or through other waypoints.
 void CircleSearch::pass(uint32_t waypoint, uint8_t state, const Parent& parent) {
   waypoints_.assign(1, waypoint);
   while (!waypoints_.empty()) {

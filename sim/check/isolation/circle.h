@@ -1,5 +1,5 @@
-// Circles: transactions of which each came before the next, and the last before the first. They
-// contradict every order, and their edges say which level forbids them.
+// Cycles in the dependency graph of transactions. A cycle rules out every serial order, and the
+// kinds of its edges determine which isolation levels forbid it.
 //
 //   CircleSearch search(history, graph);
 //   for (const Circle& circle : search.find(strength, from, up_to)) ... name_of(circle) ...
@@ -19,38 +19,38 @@ namespace seedbed {
 struct Circle {
   struct Step {
     uint32_t transaction = 0;
-    OrderEdge edge;  // to the next: why it came before it
+    OrderEdge edge;  // the dependency that leads to the next step
   };
   std::vector<Step> steps;
   AnomalyKind kind = AnomalyKind::kWriteCircle;
-  Along along = Along::kNothing;  // what had to tell, beside the data
-  uint64_t count = 1;             // how many of its name there are, as far as they were looked for
+  Along along = Along::kNothing;  // the order that the cycle needs besides data edges
+  uint64_t count = 1;             // the number of cycles found with this name
 
-  // Sets kind and along by the edges.
+  // Derives `kind` and `along` from the edges.
   void name();
 };
 
 // "G-single-item-realtime", as Elle calls it.
 std::string name_of(const Circle& circle);
-// The weakest level that forbids it.
+// The weakest level that forbids the cycle.
 IsolationLevel refuted_by(const Circle& circle);
 
 class CircleSearch {
  public:
-  // Both must outlive it.
+  // `history` and `graph` must outlive this object.
   CircleSearch(const History& history, const OrderGraph& graph);
 
-  // Of each set of transactions that hang together by circles, one of the smallest of the gravest
-  // kind that `strength` forbids; if sessions or time tell of a graver one than the data alone, one
-  // of these, too.
+  // For each strongly connected component, returns a shortest cycle of the most severe kind that
+  // `strength` forbids. If session or real-time edges give a more severe cycle than data edges
+  // alone, returns that cycle too.
   std::vector<Circle> find(Strength strength, Along from, Along up_to);
-  // One of the smallest that the rule means; nullopt: there is none.
+  // A shortest cycle that matches `rule`, or nullopt.
   std::optional<Circle> smallest(const CircleRule& rule);
 
-  // One that begins with this edge; CHECK-fails if nothing leads back by what clients read and did.
+  // A cycle that begins with `edge`. CHECK-fails if no path of wr and session edges leads back.
   Circle close(uint32_t from, const OrderEdge& edge, Along along);
 
-  // So many edges are looked at, then the smallest that is known is taken.
+  // After visiting `edges` edges, a search returns the shortest cycle found so far.
   void set_budget(uint64_t edges) { budget_ = edges; }
 
  private:
@@ -62,13 +62,13 @@ class CircleSearch {
   };
   using Nodes = std::vector<uint32_t>;
 
-  // Where there is no circle, as mostly, nothing is walked through.
+  // Allocates the search state on demand, since most graphs have no cycle.
   void make_room();
   std::vector<Circle> find(size_t rules, Along along, std::vector<size_t>* known);
   std::optional<Circle> gravest(const Nodes& members, const std::vector<Tangles>& tangles,
                                 Along along, size_t* gravity);
   std::optional<Circle> through(const CircleRule& rule, const Nodes& starts, bool must_be);
-  // Through `start`, of fewer than so many transactions.
+  // A cycle through `start` with fewer than `fewer_than` transactions.
   std::optional<Circle> through(const CircleRule& rule, uint32_t start, size_t fewer_than);
   void visit(uint32_t node, uint8_t state, const Parent& parent);
   void expand(const CircleRule& rule, uint32_t place);
@@ -80,11 +80,11 @@ class CircleSearch {
   const OrderGraph& graph_;
   uint64_t budget_ = 20'000'000;
   uint64_t looked_ = 0;
-  Nodes group_;  // of each transaction: circles stay within one
+  Nodes group_;  // each transaction's strongly connected component
 
-  // Of the walk that goes on.
+  // State of the current traversal.
   uint32_t walk_ = 0;
-  Nodes seen_;  // by place, in which walk
+  Nodes seen_;  // per (node, state): the last traversal that visited it
   std::vector<Parent> parent_;
   Nodes queue_;
   Nodes waypoints_;

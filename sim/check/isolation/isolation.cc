@@ -63,7 +63,7 @@ class Judge {
   void decide(const LevelInfo& level);
   LevelStatus by_circles(const LevelInfo& level);
   LevelStatus by_visibility(const LevelInfo& level);
-  // Whether there is such a circle in what is known; it is shown then.
+  // Reports a cycle of known dependencies that matches `rule`. Returns false if there is none.
   bool shows_circle(const CircleRule& rule);
   LevelStatus by_open_reads(const LevelInfo& level);
   LevelStatus by_order(const LevelInfo& level);
@@ -99,7 +99,7 @@ IsolationVerdict Judge::judge() {
   return std::move(verdict_);
 }
 
-// Who knows no time cannot say that its order was kept.
+// Without real-time order in the history, no real-time level can be confirmed.
 void Judge::forget_time() {
   for (const LevelInfo& level : isolation_levels()) {
     if (level.along != Along::kTime || of(level.level) == LevelStatus::kBroken) continue;
@@ -114,8 +114,9 @@ void Judge::leave_undecided(std::string why) {
   if (verdict_.why_undecided.empty()) verdict_.why_undecided = std::move(why);
 }
 
-// So far, list elements that several transactions appended were left out. A level that seemed kept
-// is kept if some assignment of these elements to appends keeps it, and broken if none does.
+// So far, list elements that several transactions appended were left out. A level that seemed to
+// hold is satisfied if some assignment of these elements to appends satisfies it, and violated if
+// none does.
 void Judge::try_append_assignments() {
   std::vector<Level> open;
   for (const LevelInfo& level : isolation_levels()) {
@@ -138,13 +139,13 @@ void Judge::try_append_assignments() {
   for (const Level level : weakest(open)) {
     add(show_repeated_elements(history_, versions_, *likeliest->against(level), info_of(level)));
   }
-  // What the level that was asked for implies, was not looked at.
+  // The levels that the requested level implies were not checked.
   if (!options_.only || open.empty()) return;
   std::replace(verdict_.levels.begin(), verdict_.levels.end(), LevelStatus::kKept,
                LevelStatus::kUndecided);
 }
 
-// The strongest first: who keeps it, keeps those that it implies.
+// Checks the strongest level first: if it holds, so do all levels that it implies.
 void Judge::decide_all() {
   const bool has_time = history_.order() == Order::kRealTime;
   const Level top = has_time ? Level::kStrictSerializable : Level::kStrongSessionSerializable;
@@ -164,8 +165,8 @@ void Judge::decide_all() {
   }
 }
 
-// Where it is open what was read, stronger levels leave less to be searched, and most stores keep
-// them.
+// With ambiguous reads, tries stronger levels first: their search space is smaller, and most stores
+// satisfy them.
 void Judge::decide_one(const LevelInfo& level) {
   if (of(level.level) == LevelStatus::kBroken) return;
   const bool open = !versions_.open_reads().empty();
@@ -180,7 +181,7 @@ void Judge::decide_one(const LevelInfo& level) {
   decide(level);
 }
 
-// What can be seen without an order of transactions.
+// Reports the anomalies that need no dependency graph.
 void Judge::show_reads() {
   for (const Versions::Anomaly& anomaly : versions_.anomalies()) {
     const AnomalyInfo& info = info_of(anomaly.kind);
@@ -211,7 +212,7 @@ void Judge::show_early_reads() {
   if (first) add(*std::move(first));
 }
 
-// Of those with one name, the one that refutes the weaker level is kept, and then the smaller one.
+// Among anomalies with one name, keeps the one that refutes the weaker level, then the smaller one.
 void Judge::add(ShownAnomaly anomaly) {
   set(anomaly.refutes, LevelStatus::kBroken);
   for (ShownAnomaly& known : verdict_.anomalies) {
@@ -229,7 +230,7 @@ void Judge::add(ShownAnomaly anomaly) {
   verdict_.anomalies.push_back(std::move(anomaly));
 }
 
-// One of the smallest of each name, with the number of all.
+// Keeps a shortest cycle of each name, with the count of all cycles of that name.
 std::vector<Circle> Judge::by_name(std::vector<Circle> circles) {
   std::vector<Circle> kept;
   for (Circle& circle : circles) {
@@ -246,8 +247,8 @@ std::vector<Circle> Judge::by_name(std::vector<Circle> circles) {
   return kept;
 }
 
-// A broken level stays broken. As each anomaly breaks the levels that forbid it, no level is kept
-// beside such an anomaly.
+// A violated level stays violated, so no level is reported as satisfied together with an anomaly
+// that it forbids.
 void Judge::set(Level level, LevelStatus status) {
   for (const LevelInfo& other : isolation_levels()) {
     const bool follows =
@@ -287,7 +288,7 @@ bool Judge::shows_circle(const CircleRule& rule) {
   return circle.has_value();
 }
 
-// After all that is known was found to keep the level.
+// Resolves the ambiguous reads. The known dependencies must already satisfy `level`.
 LevelStatus Judge::by_open_reads(const LevelInfo& level) {
   const OpenReadsVerdict found = search_open_reads(history_, versions_, level, options_.max_steps);
   if (found.status == LevelStatus::kBroken) {
@@ -325,11 +326,11 @@ LevelStatus Judge::by_order(const LevelInfo& level) {
   return LevelStatus::kUndecided;
 }
 
-// A few transactions that have no order either: perhaps they contradict themselves at once.
+// Shrinks the history to a few transactions with no valid order, which may show a direct cycle.
 void Judge::explain_part(const LevelInfo& level, const WriteOrder& writes) {
   const History part =
       smallest_part(history_, level, writes.guilty(), writes.suspects(), options_.max_steps);
-  std::vector<uint32_t> places;  // of the entries of the part, which keep their order
+  std::vector<uint32_t> places;  // the index in history_ of each entry of `part`, ascending
   for (uint32_t i = 0; places.size() < part.size(); ++i) {
     if (history_.entries()[i].id == part.entries()[places.size()].id) places.push_back(i);
   }
@@ -347,12 +348,12 @@ void Judge::explain_part(const LevelInfo& level, const WriteOrder& writes) {
   add(std::move(anomaly));
 }
 
-// Looks for the weakest level that contradicts itself, so that it is told by its own circle.
+// Finds the weakest level whose inferred edges form a cycle, and reports that cycle.
 void Judge::explain(const LevelInfo& level) {
   show_known_circles();
   if (history_.size() > kLargeHistory && verdict_.against(level.level) != nullptr) return;
-  // A level that has an order does not contradict itself, nor does one that it implies. To find the
-  // order of strong snapshots takes less than to draw all conclusions for each of those.
+  // If a level has a valid order, neither it nor a level that it implies has a cycle. Finding an
+  // order for strong snapshot isolation is cheaper than running inference for each of those levels.
   const bool has_snapshots = level.strength == Strength::kSerializable &&
                              WriteOrder(versions_, known_, Strength::kSnapshot, Along::kTime)
                                      .find(options_.max_steps / 20) == WriteOrder::Outcome::kFound;
@@ -364,7 +365,7 @@ void Judge::explain(const LevelInfo& level) {
     WriteOrder writes(versions_, known_, weaker.strength, weaker.along);
     if (writes.find(0) != WriteOrder::Outcome::kContradiction) continue;
     set(weaker.level, LevelStatus::kBroken);
-    // Who did not find what, says more than who must have written when.
+    // Inferred rw edges explain more than inferred ww edges, so try without the latter first.
     for (const bool with_writes : {false, true}) {
       if (verdict_.against(weaker.level) == nullptr) {
         show_concluded_circles(writes.concluded(with_writes), weaker);
@@ -382,14 +383,14 @@ void Judge::show_known_circles() {
   }
 }
 
-// What was concluded for the level, contradicts no weaker one, whatever its edges look like.
+// Edges inferred under `level` refute no weaker level, whatever the shape of their cycle.
 void Judge::show_concluded_circles(const OrderGraph& graph, const LevelInfo& level) {
   const AnomalyKind mildest = level.strength == Strength::kSerializable ? AnomalyKind::kAdjacentAnti
                                                                         : AnomalyKind::kSingleAnti;
   CircleSearch search(history_, graph);
   std::vector<Circle> circles;
   if (level.strength == Strength::kPrefix) {
-    // Snapshots forbid each of these, too, but not only these.
+    // Snapshot isolation forbids a strict superset of these cycles.
     auto circle = search.smallest(circle_rule(Strength::kPrefix, level.along));
     if (!circle) circle = search.smallest(circle_rule(Strength::kReadCommitted, level.along));
     if (circle) circles.push_back(std::move(*circle));
@@ -408,7 +409,7 @@ void Judge::show_concluded_circles(const OrderGraph& graph, const LevelInfo& lev
 }
 
 LevelStatus Judge::by_visibility(const LevelInfo& level) {
-  // What was seen through others needs an order of them; what a reader saw itself does not.
+  // Transitive visibility needs a topological order of the transactions; direct reads do not.
   const bool through_others = level.strength == Strength::kCausal;
   const CircleRule reads = circle_rule(Strength::kReadCommitted, level.along);
   if (through_others && shows_circle(reads)) return LevelStatus::kBroken;
@@ -418,7 +419,7 @@ LevelStatus Judge::by_visibility(const LevelInfo& level) {
     circle = CircleSearch(history_, order.graph).smallest(reads);
     if (!circle) return LevelStatus::kKept;
   }
-  // One that read committed forbids, too, says more.
+  // Prefer a cycle that read committed also forbids.
   if (!through_others && shows_circle(reads)) return LevelStatus::kBroken;
   ShownAnomaly anomaly =
       show(history_, versions_,

@@ -1,16 +1,16 @@
-// Isolation: which levels a history of transactions keeps, and what shows that it breaks the
-// others.
+// Isolation: the levels that a history of transactions satisfies, and the anomalies that violate
+// the others.
 //
 //   const IsolationVerdict verdict = judge_isolation(history);
 //   verdict.of(IsolationLevel::kSnapshot);        // LevelStatus::kBroken
 //   verdict.anomalies[0].name;                    // "G-single-item"
 //   verdict.anomalies[0].shown[0].tie;            // "T1 did not find the 3 that T2 appended to x"
 //
-// Transactions read and write registers, or append to lists and read them. What was read tells
-// which came before which (Kingsbury, Alvaro: "Elle", VLDB 2020). Each level forbids some circles
-// in that order, and each circle is told with a reason for each of its edges.
+// Transactions read and write registers, or append to lists and read them. The values read reveal
+// their dependencies (Kingsbury, Alvaro: "Elle", VLDB 2020). Each level forbids some dependency
+// cycles, and each cycle is reported with a reason for every edge.
 //
-// A pure function of the history.
+// The verdict is a pure function of the history.
 #pragma once
 
 #include <array>
@@ -26,11 +26,11 @@
 
 namespace seedbed {
 
-// A transaction of those that show an anomaly, and how it is tied to the next of them.
+// One transaction of an anomaly, with its dependency edge to the next. The last links to the first.
 struct ShownTransaction {
-  uint32_t entry = 0;  // its place in the history
-  std::string edge;    // "rw": how it is tied to the next; empty if there is no circle
-  std::string tie;     // "T1 did not find the 3 that T2 appended to x"; of the last: to the first
+  uint32_t entry = 0;  // index in the history
+  std::string edge;    // the kind of edge, such as "rw"; empty if there is no cycle
+  std::string tie;     // "T1 did not find the 3 that T2 appended to x"
 };
 
 struct ShownAnomaly {
@@ -39,12 +39,12 @@ struct ShownAnomaly {
   std::string gloss;         // "read skew"
   std::string sentence;      // what happened, with concrete values
   IsolationLevel refutes{};  // the weakest level that forbids it
-  uint64_t count = 1;        // how often it was found, or in how many sets of transactions
+  uint64_t count = 1;        // the number of occurrences, or of components with such a cycle
   std::vector<ShownTransaction> shown;
-  // What would have been legal: find_legal_reads() fills it in.
+  // Read results that would have been legal. Set by find_legal_reads().
   std::vector<std::string> legal;
-  // How that was concluded, if no read shows it by itself, and who is named there beside those that
-  // are shown: find_reasons() fills it in.
+  // The derivation of edges that no read shows directly, and the transactions that it mentions in
+  // addition to `shown`. Set by find_reasons().
   std::vector<std::string> proof;
   std::vector<uint32_t> also;
 };
@@ -52,23 +52,23 @@ struct ShownAnomaly {
 enum class LevelStatus : uint8_t { kKept, kBroken, kUndecided };
 
 struct IsolationOptions {
-  // Only whether this level is kept has to be found out.
+  // If set, only this level needs to be decided.
   std::optional<IsolationLevel> only;
-  uint64_t max_steps = 200'000'000;  // of each search: some seconds
-  IsolationDefect defect;            // none
+  uint64_t max_steps = 200'000'000;  // per search; takes a few seconds
+  IsolationDefect defect;            // for tests only
 };
 
 struct IsolationVerdict {
   std::array<LevelStatus, kIsolationLevels> levels{};
-  std::vector<ShownAnomaly> anomalies;  // the gravest first
+  std::vector<ShownAnomaly> anomalies;  // most severe first
   uint64_t evaluated = 0;               // transactions that ended ok
   std::string why_undecided;            // a sentence, if a level is undecided
-  // Steps that are none of lists or registers, and elements that too many transactions appended:
-  // levels are kept as far as the others tell.
+  // The number of ignored steps (neither list nor register steps) and of ignored elements (appended
+  // by too many transactions). A satisfied level holds only for the rest of the history.
   uint64_t left_out = 0;
 
   LevelStatus of(IsolationLevel level) const { return levels[static_cast<size_t>(level)]; }
-  // The strongest that are kept, and the weakest that are broken.
+  // The strongest satisfied levels, and the weakest violated levels.
   std::vector<IsolationLevel> kept() const;
   std::vector<IsolationLevel> broken() const;
   // The anomaly that refutes the level; nullptr: none does.

@@ -1,4 +1,4 @@
-// Defects of the judge of isolation itself, for the tests that prove that they would be noticed.
+// Bugs planted in the isolation checker itself, to show that its tests would detect them.
 #pragma once
 
 #include <optional>
@@ -8,11 +8,11 @@
 
 namespace seedbed {
 
-// Mistakes that such a judge could make; only tests switch one on.
+// Only tests enable a defect.
 struct IsolationDefect {
-  std::optional<AnomalyKind> blind_to;  // a read that is wrong by itself
-  std::optional<EdgeKind> forgets;      // why one transaction came before another
-  // A level is taken for one of another strength.
+  std::optional<AnomalyKind> blind_to;  // a read anomaly to ignore
+  std::optional<EdgeKind> forgets;      // a kind of dependency to drop
+  // Checks `level` as if it had the strength `taken_for`.
   std::optional<IsolationLevel> level;
   Strength taken_for{};
 };

@@ -1,10 +1,10 @@
-// IsolationLevel: what a store may promise of transactions that run at the same time.
+// IsolationLevel: the guarantees that a store may give to concurrent transactions.
 //
 //   const LevelInfo* level = find_level("strict-serializable");
 //   implies(level->level, IsolationLevel::kSnapshot);        // true
 //
-// A level is what transactions must look like (its strength), and which order outside of the data
-// they must keep, too (Along). Each is one row of the table, with the tools that mean the same.
+// A level combines a Strength with the external order that transactions must respect (Along). Each
+// level is one row of a table, which also names its equivalents in other tools.
 #pragma once
 
 #include <cstdint>
@@ -18,20 +18,20 @@ namespace seedbed {
 // From weak to strong: each implies those before it.
 enum class Strength : uint8_t {
   kReadUncommitted,      // writes of transactions do not interleave (Adya: PL-1)
-  kReadCommitted,        // and what is read was committed, and final (PL-2)
-  kMonotonicAtomicView,  // and who has seen a part of a transaction, finds the rest from then on
-  kReadAtomic,           // and whoever sees one at all, sees all of it
-  kCausal,               // and what it had seen itself
-  kPrefix,               // and all that had been committed before it
-  kSnapshot,             // and of two that write the same, one sees the other
-  kSerializable,         // as if one ran after the other
+  kReadCommitted,        // reads see only committed, final writes (PL-2)
+  kMonotonicAtomicView,  // once a read sees part of a transaction, later reads see all of it
+  kReadAtomic,           // a transaction sees all or none of another's writes
+  kCausal,               // visibility is transitive
+  kPrefix,               // a transaction sees a prefix of the commit order
+  kSnapshot,             // of two transactions that write the same key, one sees the other
+  kSerializable,         // equivalent to a serial execution
 };
 
-// Which order must be kept beside that of the data.
+// The order that must be respected in addition to data dependencies.
 enum class Along : uint8_t {
   kNothing,
-  kSessions,  // that of each client's own transactions
-  kTime,      // of any two, one of which had returned before the other began
+  kSessions,  // session order: the order of each client's transactions
+  kTime,      // real-time order: one transaction returned before the other began
 };
 
 enum class IsolationLevel : uint8_t {
@@ -62,10 +62,10 @@ struct LevelInfo {
   std::string_view name;  // "snapshot-isolation"
   Strength strength{};
   Along along{};
-  std::string_view promise;  // a sentence without an end
+  std::string_view promise;  // the guarantee, as a sentence without a full stop
   // Other names, with blanks between them: "PL-SI SI".
   std::string_view aliases;
-  // Tools whose verdicts it gives, and what they call it; empty: none is known.
+  // The tools that check the same level, and their names for it; empty if none is known.
   std::string_view as_in;
 };
 
@@ -75,13 +75,13 @@ const LevelInfo& info_of(IsolationLevel level);
 std::string_view to_string(IsolationLevel level);
 std::string to_string(const std::vector<IsolationLevel>& levels);  // "prefix, causal"
 
-// By its name or one of its other names, in whatever case; nullptr if there is none.
+// Looks up a level by name or alias, ignoring case. Returns nullptr if there is none.
 const LevelInfo* find_level(std::string_view name);
 
-// Whoever keeps `a` keeps `b`.
+// Whether every history that satisfies `a` also satisfies `b`.
 bool implies(IsolationLevel a, IsolationLevel b);
 
-// Those of them that no other implies, in the order of the table.
+// The maximal and the minimal elements of `levels` under implies(), in table order.
 std::vector<IsolationLevel> strongest(const std::vector<IsolationLevel>& levels);
 std::vector<IsolationLevel> weakest(const std::vector<IsolationLevel>& levels);
 

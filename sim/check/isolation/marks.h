@@ -1,7 +1,7 @@
-// Marks: which of some marked moments can be reached from where, all found out in one walk.
+// Marks: reachability from every node to a set of marked nodes, computed in one traversal.
 //
 //   const Marks marks(graph, order, {{.node = 7, .bit = 0}}, 1);
-//   marks.is_ahead(3, 0);        // from node 3 some way leads to node 7
+//   marks.is_ahead(3, 0);        // node 7 is reachable from node 3
 #pragma once
 
 #include <cstdint>
@@ -13,20 +13,20 @@ namespace seedbed {
 
 struct Mark {
   uint32_t node = 0;
-  uint32_t bit = 0;  // several nodes may have the same
+  uint32_t bit = 0;  // several nodes may share a bit
 };
 
 class Marks {
  public:
-  // `order` has each node of the graph before those that it leads to.
+  // `order` is a topological order of `graph`.
   Marks(const MomentGraph& graph, const std::vector<uint32_t>& order,
         const std::vector<Mark>& marks, uint32_t bits);
 
-  // A node is not ahead of itself.
+  // Whether a non-empty path leads from `node` to a node marked with `bit`.
   bool is_ahead(uint32_t node, uint32_t bit) const {
     return (ahead_[size_t{node} * words_ + bit / 64] >> (bit % 64) & 1) != 0;
   }
-  // The same for 64 bits from that one on. Beyond the last there are zeros.
+  // is_ahead() for the 64 bits starting at `bit`, padded with zeros.
   uint64_t ahead_from(uint32_t node, uint32_t bit) const {
     const uint64_t* word = &ahead_[size_t{node} * words_ + bit / 64];
     const bool straddles = bit % 64 != 0 && bit / 64 + 1 < words_;

@@ -8,8 +8,9 @@
 namespace seedbed {
 
 MomentRule moment_rule(Strength strength) {
-  constexpr MomentRule::Ends kOneByOne = {1, 0};  // all of the one before all of the other
-  constexpr MomentRule::Ends kUnseen = {0, 1};    // the read before the write
+  constexpr MomentRule::Ends kOneByOne = {1, 0};  // the source commits before the target's snapshot
+  // The source's snapshot precedes the target's commit.
+  constexpr MomentRule::Ends kUnseen = {0, 1};
   //                                       ww          wr         rw       so         rt         on
   switch (strength) {
     case Strength::kPrefix:
@@ -55,7 +56,7 @@ MomentGraph::MomentGraph(uint32_t nodes, const std::vector<Arc>& arcs)
 std::vector<uint32_t> MomentGraph::order_by(const std::vector<uint64_t>& when) const {
   std::vector<uint32_t> waits(nodes(), 0);
   for (const uint32_t to : to_) ++waits[to];
-  using Ready = unsigned __int128;  // when, then the node: unlike a pair, compared without a branch
+  using Ready = unsigned __int128;  // (when, node); unlike a pair, compared without a branch
   std::priority_queue<Ready, std::vector<Ready>, std::greater<>> ready;
   for (uint32_t node = 0; node < nodes(); ++node) {
     if (waits[node] == 0) ready.push(Ready{when[node]} << 64 | node);

@@ -1,6 +1,6 @@
-// Moments: when a transaction read, and when what it wrote appeared. Serializable transactions have
-// one moment for both; under weaker levels the second may come later. A level is kept if all
-// moments can be put into one order.
+// Moments: the snapshot point at which a transaction reads, and the commit point at which its
+// writes become visible. They coincide under serializability; under weaker levels the commit may be
+// later. A level is satisfied if all moments can be totally ordered.
 //
 //   const MomentRule rule = moment_rule(Strength::kSnapshot);
 //   const Arc arc = rule.arc(one, other, EdgeKind::kAnti);     // from one's read to other's write
@@ -20,14 +20,14 @@ struct Arc {
   bool operator==(const Arc&) const = default;
 };
 
-// Between which moments of two transactions an edge lies (Cerone, Gotsman: "Analysing Snapshot
-// Isolation", PODC 2016; Biswas, Enea, OOPSLA 2019).
+// The moments of two transactions that each kind of edge connects (Cerone, Gotsman: "Analysing
+// Snapshot Isolation", PODC 2016; Biswas, Enea, OOPSLA 2019).
 struct MomentRule {
   struct Ends {
-    uint8_t leaves = 0;  // 0: the read, 1: the write
+    uint8_t leaves = 0;  // 0: snapshot, 1: commit
     uint8_t arrives = 0;
   };
-  uint32_t moments = 1;  // of each transaction
+  uint32_t moments = 1;  // per transaction
   std::array<Ends, kEdgeKinds> ends{};
 
   Arc arc(uint32_t from, uint32_t to, EdgeKind kind) const {
@@ -39,11 +39,11 @@ struct MomentRule {
 // For kPrefix, kSnapshot and kSerializable.
 MomentRule moment_rule(Strength strength);
 
-// All arcs of the graph whose edges count along with it, sessions and time, between moments and,
-// behind them, waypoints.
+// Converts the edges of `graph` to arcs between moments. `along` selects the session and real-time
+// edges. Waypoints are numbered after the moments.
 std::vector<Arc> arcs_of(const OrderGraph& graph, const MomentRule& rule, Along along);
 
-// A graph of moments, to be walked.
+// A graph of moments, stored as adjacency arrays.
 class MomentGraph {
  public:
   MomentGraph(uint32_t nodes, const std::vector<Arc>& arcs);
@@ -52,8 +52,7 @@ class MomentGraph {
   std::span<const uint32_t> after(uint32_t node) const {
     return std::span(to_).subspan(first_[node], first_[node + 1] - first_[node]);
   }
-  // Each before those that it leads to, and where that leaves a choice, by these numbers of all
-  // nodes. Empty if there is a circle.
+  // A topological order, with ties broken by `when[node]`. Empty if the graph has a cycle.
   std::vector<uint32_t> order_by(const std::vector<uint64_t>& when) const;
 
  private:

@@ -11,7 +11,7 @@
 namespace seedbed {
 namespace {
 
-// Of the search, for each step of the history that is judged again.
+// The search steps charged for each history step that is checked again.
 constexpr uint64_t kStepsOfStep = 20;
 
 class OpenReads {
@@ -49,9 +49,9 @@ class OpenReads {
   // Looks for sources of `reads`, and leaves the other open reads out.
   OpenReadsVerdict search(std::vector<uint32_t> reads) {
     std::vector<uint32_t> found(sources_.size(), Versions::kUnknown);
-    std::vector<size_t> next(reads.size(), 0);  // of each read: the source to try
+    std::vector<size_t> next(reads.size(), 0);  // per read: the next source to try
     size_t depth = 0;
-    size_t failed = 0;  // the search has failed at no depth from this one on
+    size_t failed = 0;  // all failures so far occurred at smaller depths
     while (depth < reads.size()) {
       if (steps_ > max_steps_) return {};
       const uint32_t read = reads[depth];
@@ -74,7 +74,7 @@ class OpenReads {
     return {.status = LevelStatus::kKept, .found = std::move(found)};
   }
 
-  // The last that was written before the read, then the others.
+  // The candidate sources of `read`, starting with the latest write before it.
   std::vector<uint32_t> by_likelihood(const Versions::OpenRead& read) const {
     const auto sources = versions_.sources(read);
     std::vector<uint32_t> sorted(sources.begin(), sources.end());

@@ -1,4 +1,5 @@
-// Levels that go by what is seen, where it is open which of several writes some reads found.
+// Checks the visibility-based levels for histories with open reads: reads of a value that several
+// transactions wrote, whose source is therefore ambiguous.
 #pragma once
 
 #include <cstdint>
@@ -10,17 +11,17 @@
 
 namespace seedbed {
 
-// Whether each open read can have found one of its sources so that the level is kept, which must be
-// below kPrefix. Tries one read after the other, the likeliest source first, and goes back where
-// the level is broken already: more reads never mend it. kUndecided: `max_steps` were looked at.
+// Whether each open read can be assigned a source so that `level`, which must be below kPrefix,
+// holds. Assigns one read at a time, likeliest source first, and backtracks on a violation, which
+// further reads cannot remove. Returns kUndecided after `max_steps`.
 LevelStatus judge_open_reads(const History& history, const Versions& versions,
                              const LevelInfo& level, uint64_t max_steps);
 
 struct OpenReadsVerdict {
   LevelStatus status = LevelStatus::kUndecided;
-  // If the level is kept: the source of each open read, for Versions::decided().
+  // If the level holds: the source of each open read, for Versions::decided().
   std::vector<uint32_t> found;
-  // If it is broken: a few places in Versions::open_reads() that have no valid sources together.
+  // If it is violated: a few indices into Versions::open_reads() with no valid joint assignment.
   std::vector<uint32_t> culprits;
 };
 

@@ -13,11 +13,11 @@ void make_set(Transactions* transactions) {
   transactions->erase(std::unique(transactions->begin(), transactions->end()), transactions->end());
 }
 
-// The writers that happened, as long as they are known in order, and behind them the others.
+// The committed writers of a key: those whose version order is known, then the rest.
 struct Written {
   Transactions ordered;
-  std::vector<uint32_t> place;  // of each: in the order of the key
-  Transactions later;           // nobody has found what they wrote; of registers all
+  std::vector<uint32_t> place;  // each ordered writer's position in the version order
+  Transactions later;           // writers of unread appends; for a register, all writers
 };
 
 Written written(const Versions& versions, const Versions::Key& key) {
@@ -54,19 +54,19 @@ void add_key(const Versions& versions, uint32_t number, OrderGraph* graph) {
     for (const uint32_t later : written.later)
       graph->add(beginning, {later, EdgeKind::kWrite, number});
   }
-  Transactions last_readers;  // who did not find what was written later
+  Transactions last_readers;  // readers that precede all of `written.later`
   for (const Versions::Read& read : versions.reads(key)) {
-    size_t next = 0;  // in ordered
+    size_t next = 0;  // index into `ordered`
     if (read.found != Versions::kInitial) {
       const uint32_t writer = versions.writes()[read.found].writer;
       graph->add(writer, {read.reader, EdgeKind::kRead, number});
-      if (!key.list) continue;  // of a register it is not known what came next
+      if (!key.list) continue;  // a register's next version is unknown
       const uint32_t place = versions.place(read.found);
       next =
           static_cast<size_t>(std::upper_bound(written.place.begin(), written.place.end(), place) -
                               written.place.begin());
     }
-    // What it appended itself comes next, and ties it to the others.
+    // If the reader itself appended next, its ww edge already orders it before the other writers.
     if (next < ordered.size()) {
       graph->add(read.reader, {ordered[next], EdgeKind::kAnti, number});
     } else {
@@ -76,8 +76,7 @@ void add_key(const Versions& versions, uint32_t number, OrderGraph* graph) {
   add_antis(std::move(last_readers), written.later, number, graph);
 }
 
-// Of a register: the order in which the store says that it was written. What has the same version
-// has no order.
+// Adds a register's version order as the store reported it. Equal versions stay unordered.
 void add_stored_order(const Versions& versions, uint32_t number, OrderGraph* graph) {
   const Versions::Key& key = versions.keys()[number];
   struct Stored {
@@ -92,7 +91,7 @@ void add_stored_order(const Versions& versions, uint32_t number, OrderGraph* gra
   }
   const auto before = [](const Stored& a, const Stored& b) { return a.version < b.version; };
   std::stable_sort(stored.begin(), stored.end(), before);
-  std::map<uint32_t, uint32_t> next;  // of a write: who wrote later
+  std::map<uint32_t, uint32_t> next;  // maps a write to the writer of the next version
   for (const Stored& one : stored) {
     const auto later = std::upper_bound(stored.begin(), stored.end(), one, before);
     if (later == stored.end()) break;
@@ -121,7 +120,7 @@ void add_sessions(const History& history, const Versions& versions, OrderGraph* 
     if (versions.happened(i)) order.emplace_back(number(entries[i].client), i);
   }
   std::sort(order.begin(), order.end());
-  const std::pair<uint32_t, uint32_t>* last = nullptr;  // that ended ok
+  const std::pair<uint32_t, uint32_t>* last = nullptr;  // the last transaction that ended ok
   for (const auto& one : order) {
     if (last != nullptr && last->first == one.first) {
       graph->add(last->second, {one.second, EdgeKind::kSession});
@@ -130,7 +129,7 @@ void add_sessions(const History& history, const Versions& versions, OrderGraph* 
   }
 }
 
-// Waypoints stand between those who have returned and those who begin later.
+// Waypoints connect the transactions that have returned to those that begin later.
 void add_time(const History& history, const Versions& versions, OrderGraph* graph) {
   if (history.order() != Order::kRealTime) return;
   const std::vector<Entry>& entries = history.entries();
@@ -148,7 +147,7 @@ void add_time(const History& history, const Versions& versions, OrderGraph* grap
             [](const Return& a, const Return& b) { return a.at < b.at; });
   size_t next = 0;
   uint32_t now = Versions::kUnknown;
-  bool asked = true;  // somebody began since the last waypoint was made
+  bool asked = true;  // a transaction began since the last waypoint was added
   for (uint32_t i = 0; i < entries.size(); ++i) {  // in the order in which they began
     if (!versions.happened(i)) continue;
     for (; next < returns.size() && returns[next].at < entries[i].invoked; ++next) {
@@ -182,7 +181,7 @@ OrderGraph without(const OrderGraph& graph, EdgeKind kind) {
   return rest;
 }
 
-// Each writer who is a reader, too, leads to those before it and to those behind it.
+// A reader that is also a writer gets edges to the writers before and after it, but not to itself.
 void add_antis(Transactions readers, Transactions writers, uint32_t key, OrderGraph* graph) {
   make_set(&readers);
   make_set(&writers);

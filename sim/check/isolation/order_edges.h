@@ -1,4 +1,4 @@
-// What versions, clients and time tell of the order of transactions, as edges of an OrderGraph.
+// Builds the data, session and real-time edges of an OrderGraph.
 #pragma once
 
 #include <vector>
@@ -9,24 +9,24 @@
 
 namespace seedbed {
 
-// Who read from whom, and, where the order of writes is known, who wrote behind whom, and who did
-// not find what was written next. The order of writes is known of lists; of registers it is only
-// known that whoever found nothing came before all who wrote.
+// Adds wr edges and, where the version order is known, ww and rw edges. List reads reveal the
+// version order. Register reads reveal only that a reader of the initial state precedes all
+// writers.
 void add_data(const Versions& versions, OrderGraph* graph);
-// Each client's transactions, one after the other; behind one whose end is unknown comes nothing.
+// Adds session order. A transaction of unknown outcome gets no outgoing session edge.
 void add_sessions(const History& history, const Versions& versions, OrderGraph* graph);
-// Whoever returned came before all who began later. Nothing, if the history knows no time.
+// Orders each transaction before all that began after it returned, if the history has real time.
 void add_time(const History& history, const Versions& versions, OrderGraph* graph);
 
-// All of these, sealed.
+// The sealed graph with data, session and real-time edges.
 OrderGraph known_order(const History& history, const Versions& versions);
 
-// From each of the readers to each of the writers, but not to itself, with as many edges as there
-// are readers and writers.
+// Adds an anti-dependency from each reader to each writer other than itself. Waypoints keep the
+// number of edges linear.
 void add_antis(std::vector<uint32_t> readers, std::vector<uint32_t> writers, uint32_t key,
                OrderGraph* graph);
 
-// For IsolationDefect: all but the edges of that kind.
+// For IsolationDefect: a copy of `graph` without the edges of `kind`.
 OrderGraph without(const OrderGraph& graph, EdgeKind kind);
 
 }  // namespace seedbed

@@ -42,10 +42,10 @@ CircleRule circle_rule(Strength strength, Along along) {
     case Strength::kReadUncommitted:
       return {.next = {{{0, kStop, kStop, sessions, time, kStop}, {}}}};
     case Strength::kReadCommitted: return {.next = {{{0, 0, kStop, sessions, time, kStop}, {}}}};
-    // Whom one has not seen, he follows only if he saw something right before.
+    // An rw edge must directly follow a wr, session or real-time edge.
     case Strength::kPrefix:
       return {.next = {{{1, 0, 1, sessions, time, 0}, {1, 0, kStop, sessions, time, 1}}}};
-    // No two that follow each other have not seen the next.
+    // No two rw edges are adjacent.
     case Strength::kSnapshot:
       return {.next = {{{0, 0, 1, sessions, time, 0}, {0, 0, kStop, sessions, time, 1}}}};
     case Strength::kSerializable: return {.next = {{{0, 0, 0, sessions, time, 0}, {}}}};
@@ -66,11 +66,11 @@ CircleRule single_anti_rule(Along along) {
           .end = 1};
 }
 
-// Tarjan's walk ("Depth-First Search and Linear Graph Algorithms", 1972), without recursion.
+// Tarjan's algorithm ("Depth-First Search and Linear Graph Algorithms", 1972), without recursion.
 struct Tangles::Walk {
   struct Frame {
     uint32_t place = 0;  // node * 2 + state
-    uint32_t edge = 0;   // the next to be looked at
+    uint32_t edge = 0;   // the next edge to visit
   };
 
   Walk(const OrderGraph& graph, const CircleRule& rule, const std::vector<uint8_t>* among,
@@ -117,7 +117,7 @@ struct Tangles::Walk {
       below = std::min(below, low[place]);
     }
     if (low[place] != seen[place]) return;
-    // All that were entered since lie on circles with it.
+    // `place` and the nodes above it on the stack form a strongly connected component.
     const bool circle = open.back() != place;
     if (!circle) to.order_.push_back(place / 2);
     while (true) {
@@ -136,8 +136,8 @@ struct Tangles::Walk {
   const CircleRule& rule;
   const std::vector<uint8_t>* among;
   Tangles& to;
-  std::vector<uint32_t> seen;  // when; 0: not yet
-  std::vector<uint32_t> low;   // the earliest that is open and can be reached
+  std::vector<uint32_t> seen;  // discovery index; 0 if unvisited
+  std::vector<uint32_t> low;   // lowlink: the earliest reachable node on the stack
   std::vector<uint32_t> open;
   std::vector<Frame> frames;
   uint32_t clock = 0;

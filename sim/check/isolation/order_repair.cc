@@ -36,7 +36,7 @@ bool OrderRepair::ask(const WrittenKey& key) {
   bool is_wrong = false;
   for (size_t i = 0; i + 1 < order.size(); ++i) {
     const WrittenKey::Version& version = key.versions[order[i].version];
-    // Where it was read last, and where by somebody else: whoever read it may write the next.
+    // Track the last two distinct readers, because one of them may write the next version.
     Reader last;
     Reader other;
     for (const uint32_t reader : version.readers) {

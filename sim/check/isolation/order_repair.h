@@ -1,6 +1,5 @@
-// OrderRepair: makes an order of moments right where it is wrong. Most are almost right, if
-// transactions are put where they returned: so only for pairs of writes that prove wrong it is
-// asked which came first.
+// OrderRepair: repairs a nearly valid order of moments. Ordering transactions by return time is
+// usually almost right, so only the pairs of writes that conflict become choices of the search.
 //
 //   OrderRepair repair(keys, rule, rank, arcs);
 //   repair.run(1'000'000);         // kFound: repair.rank() explains what was read
@@ -19,22 +18,22 @@ namespace seedbed {
 
 class OrderRepair {
  public:
-  // `rank` has an order that fits the arcs. All must outlive it.
+  // `rank` is a topological order of `arcs`. `keys` and `rule` must outlive this object.
   OrderRepair(const std::vector<WrittenKey>& keys, const MomentRule& rule,
               const std::vector<uint32_t>& rank, const std::vector<Arc>& arcs)
       : keys_(keys), rule_(rule), search_(rank, arcs, {}) {}
 
   ChoiceSearch::Outcome run(uint64_t max_steps);
   const std::vector<uint32_t>& rank() const { return search_.ranks(); }
-  // After kImpossible: the moments that it takes to see that.
+  // After kImpossible: the moments of an unsatisfiable core.
   std::vector<uint32_t> guilty() const { return search_.guilty(); }
   const std::vector<uint32_t>& last_cycle() const { return search_.last_cycle(); }
-  // The pairs of writes whose order has been asked for.
+  // The number of write pairs that became choices.
   size_t pairs() const { return search_.choices(); }
 
  private:
-  // Asks for the order of the versions of which one is still read behind the other. False: there
-  // are none.
+  // Adds a choice for pairs of versions where one is read after the other overwrote it. Returns
+  // false if there is no such pair.
   bool ask(const WrittenKey& key);
 
   const std::vector<WrittenKey>& keys_;

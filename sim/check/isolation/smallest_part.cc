@@ -14,7 +14,7 @@
 namespace seedbed {
 namespace {
 
-// Of the search, for each transaction that is looked at again.
+// The search steps charged for each transaction that is checked again.
 constexpr uint64_t kStepsOfTransaction = 100;
 
 class Parts {
@@ -90,7 +90,7 @@ bool has_no_order(const History& history, const LevelInfo& level, uint64_t max_s
          outcome == WriteOrder::Outcome::kImpossible;
 }
 
-// The places in a history of `size` entries that are within `radius` of one of `suspects`.
+// The indices in a history of `size` entries that are within `radius` of one of `suspects`.
 std::vector<size_t> neighbours(std::vector<uint32_t> suspects, size_t radius, size_t size) {
   std::sort(suspects.begin(), suspects.end());
   std::vector<size_t> near;

@@ -1,4 +1,4 @@
-// A few transactions of a history that no order explains, where the whole has none.
+// Shrinks a history with no valid order to a few transactions that still have none.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +9,10 @@
 
 namespace seedbed {
 
-// Leaves out transactions for as long as those that are left have no order that keeps the level,
-// which must be kPrefix or stronger. Reads stay if all who can have written what they found do: so
-// whatever explained the whole would explain the part. The entries keep their ids. Begins with the
-// guilty ones, if these have no order by themselves.
+// Removes transactions while the rest still violates `level`, which must be kPrefix or stronger. A
+// read is retained only with all its possible writers, so a valid order of the whole history would
+// also be valid for the part. Entries keep their ids. Starts from `guilty` if those transactions
+// alone have no valid order.
 History smallest_part(const History& history, const LevelInfo& level,
                       const std::vector<uint32_t>& guilty, uint64_t max_steps);
 

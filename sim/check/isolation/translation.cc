@@ -1,7 +1,7 @@
 // Invariants
-// 1. Only what an ok operation was told becomes a read; what others asked to write stays a write.
-// 2. A state in which an object has no value is the value "nil" where somebody took the value away,
-//    and no value elsewhere.
+// 1. Only the result of an ok operation becomes a read. Writes of other operations remain writes.
+// 2. An absent value is represented as "nil" if some operation removes the object's value, and as
+//    no value otherwise.
 #include "sim/check/isolation/translation.h"
 
 #include <algorithm>
@@ -21,7 +21,7 @@ namespace {
 constexpr std::string_view kNil = "nil";
 constexpr std::string_view kAdded = "added";
 
-// A read of nil that does not say what it found.
+// Whether `entry` is a nil read that the convention treats as an unknown result.
 bool tells_nothing(const History& history, const Entry& entry) {
   return history.convention().nil_read == Convention::NilRead::kUnknown &&
          entry.operation.function == kRead && !entry.response.output && !entry.found_collection &&
@@ -39,7 +39,7 @@ class Translator {
   Translator(const History& from, ObjectKind kind)
       : from_(from), kind_(kind), parts_(from.parts()), beginning_(&parts_) {
     parts_.steps.clear();
-    // Sets and lists hold nothing at first, whatever somebody says of registers.
+    // Sets and lists start empty, regardless of the initial value of registers.
     if (kind == ObjectKind::kSet || kind == ObjectKind::kList) parts_.convention.initial.reset();
   }
 
@@ -64,13 +64,13 @@ class Translator {
  private:
   const std::optional<std::string>& initial() const { return parts_.convention.initial; }
 
-  // An object that can be written alone: a key, or an element of the set that is there.
+  // Names an independently writable object: a key, or one element of the set at a key.
   using Name = std::string;
 
   struct Key {
-    std::set<std::string_view> elements;  // of a set: all that were ever named
+    std::set<std::string_view> elements;  // for a set: every element that the history mentions
     size_t reads = 0;
-    bool grows = false;  // texts are appended to its value
+    bool grows = false;  // strings are appended to its value
   };
 
   Name name_of(const std::string& key, std::string_view element) const {
@@ -78,7 +78,7 @@ class Translator {
     return key.empty() ? std::string(element) : key + ' ' + std::string(element);
   }
 
-  // --- What is known before the first step is written ---
+  // --- First pass: collect keys and elements ---
 
   void look() {
     for (const Entry& entry : from_.entries()) {
@@ -121,7 +121,7 @@ class Translator {
     return steps;
   }
 
-  // Whether it may have changed a value.
+  // Whether `entry` may have changed a value.
   bool changes(const Entry& entry) const {
     const std::string& function = entry.operation.function;
     const bool reads = function == kRead || function == kGet || function == kContains;

@@ -1,5 +1,5 @@
-// Operations on objects as transactions: each is one of its own, so that isolation levels can be
-// asked of histories that have none.
+// Translates each operation into a transaction of its own, so that isolation levels can be checked
+// on histories without transactions.
 //
 //   const std::optional<History> history = as_transactions(operations);
 //   if (history) judge_isolation(*history);
@@ -13,12 +13,12 @@
 //   read of a set      [read e added] [read f nothing] ...    of all elements ever named
 //   append to a list   [append x 5]
 //
-// What cannot be said so becomes a step that no level understands, and is counted as left out
-// (IsolationVerdict::left_out): a cas that found another value than it expected, a cas of unknown
-// outcome whose value was found, and whatever is done to a key to which texts are appended.
+// An untranslatable operation becomes a step that the checker ignores and counts in
+// IsolationVerdict::left_out: a cas that found an unexpected value, a cas of unknown outcome whose
+// value was read, and any operation on a key to which strings are appended.
 //
-// Objects may come back to what they held at first: see written_again.h. That concerns
-// transactions, too, so these are translated as well where they need it.
+// An object may be written with its initial value (written_again.h). Histories of transactions are
+// also translated if that occurs.
 #pragma once
 
 #include <optional>
@@ -30,9 +30,9 @@ namespace seedbed {
 // A read of a set takes a step for each element of it that was ever named.
 inline constexpr size_t kMostTranslatedSteps = 2'000'000;
 
-// Of registers, keys with values, sets and lists, by the convention of the history. Ids, times and
-// clients stay. nullopt: it speaks of something else, needs no translation, or would have more
-// steps than that.
+// Translates operations on registers, key-value maps, sets and lists by the history's convention,
+// preserving ids, times and clients. Returns nullopt for other objects, if no translation is
+// needed, or if the result would exceed `most_steps`.
 std::optional<History> as_transactions(const History& operations,
                                        size_t most_steps = kMostTranslatedSteps);
 

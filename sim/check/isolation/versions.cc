@@ -68,7 +68,7 @@ void VersionReader::read() {
   for (uint32_t key = 0; key < to_.keys_.size(); ++key) {
     Key& held = to_.keys_[key];
     held.reads.first = static_cast<uint32_t>(to_.reads_.size());
-    if (unsupported_[number(held.name)]) continue;  // no read of it can be explained
+    if (unsupported_[number(held.name)]) continue;  // reads of this key cannot be checked
     if (held.list && registers_[key]) {
       ++to_.foreign_;  // both a list and a register
     } else if (held.list) {
@@ -81,7 +81,7 @@ void VersionReader::read() {
   }
 }
 
-// Counts what there is of each key.
+// Numbers the keys, and counts the reads and writes of each.
 void VersionReader::number_keys() {
   const std::vector<Step>& steps = history_.parts().steps;
   number_.assign(history_.parts().values.size(), kNone);
@@ -108,7 +108,7 @@ void VersionReader::number_keys() {
   }
 }
 
-// Makes room. What was counted is counted again as it is filled in.
+// Allocates each key's ranges. Their counts restart at 0 and grow as the ranges are filled.
 void VersionReader::lay_out() {
   uint32_t writes = 0;
   uint32_t reads = 0;
@@ -191,8 +191,8 @@ void VersionReader::sort_writes() {
   to_.place_.assign(writes.size(), Versions::kUnknown);
 }
 
-// A transaction of unknown outcome has a placeholder step for each write that follows the
-// beginning. Key::beginning says the same, so these steps are not left out.
+// A transaction of unknown outcome has a placeholder step for each write that follows the initial
+// transaction. Key::beginning implies that order, so these steps do not count as ignored.
 void VersionReader::find_beginning() {
   for (Key& key : to_.keys_) {
     uint64_t placeholders = 0;
@@ -211,14 +211,14 @@ Range VersionReader::writes_of(const Key& key, ValueId value) const {
                                       [](const Write& a, ValueId b) { return a.value < b; });
   const auto same = [&](const Write& write) { return write.value == value; };
   auto end = first;
-  if (end != writes.end() && same(*end)) ++end;  // mostly there is just one
+  if (end != writes.end() && same(*end)) ++end;  // usually there is just one
   if (end != writes.end() && same(*end)) end = std::partition_point(end, writes.end(), same);
   return {.first = key.writes.first + static_cast<uint32_t>(first - writes.begin()),
           .count = static_cast<uint32_t>(end - first)};
 }
 
 void VersionReader::look_for_lost_updates(uint32_t key) {
-  std::vector<std::pair<uint32_t, uint32_t>> updates;  // what was found, and by whom
+  std::vector<std::pair<uint32_t, uint32_t>> updates;  // the write observed, and its reader
   for (const Read& read : to_.reads(to_.keys_[key])) {
     if (overwritten_[read.step]) updates.emplace_back(read.found, read.reader);
   }

@@ -1,16 +1,16 @@
-// Versions: what transactions wrote to each key, and which of it others found.
+// Versions: the writes to each key, and the write that each read observed.
 //
 //   const Versions versions(history);
 //   for (const Versions::Key& key : versions.keys()) {
 //     for (const Versions::Read& read : versions.reads(key)) ... read.found ...
 //   }
 //
-// Lists tell more than registers: whoever reads one finds all that was appended before, in order.
-// So the writes of a list that somebody has read are in order; those of a register are not.
+// A list read returns all earlier appends in order, so it reveals the version order. A register
+// read does not.
 //
-// Transactions go by their place in the history. Those take part that are known to have happened:
-// they ended ok, or somebody has read what they wrote. Made in time linear in the history, but for
-// the sorting of each key's writes.
+// Transactions are identified by their index in the history. Only those known to have committed
+// take part: they ended ok, or one of their writes was read. Construction takes linear time, apart
+// from sorting each key's writes.
 #pragma once
 
 #include <cstdint>
@@ -25,27 +25,27 @@ namespace seedbed {
 
 class Versions {
  public:
-  // Places in `writes`, or one of these.
+  // A write is identified by its index in writes(), or by one of these values.
   static constexpr uint32_t kInitial = ~0u;      // nothing had been written
-  static constexpr uint32_t kUnknown = ~0u - 1;  // it cannot be told which write it was
+  static constexpr uint32_t kUnknown = ~0u - 1;  // the write cannot be identified
 
   static constexpr uint64_t kNever = ~uint64_t{0};
 
   struct Write {
     ValueId value = kNoValue;
     uint32_t writer = 0;
-    uint32_t step = 0;  // of all steps of the history
-    bool last = true;   // of this transaction, to this key
-    // An append of what others appended, too, and somebody found: it is not known whose that was.
+    uint32_t step = 0;  // index among all steps of the history
+    bool last = true;   // the transaction's final write to this key
+    // The element was read, but other transactions also appended it, so its writer is ambiguous.
     bool unclear = false;
   };
   struct Read {
     uint32_t reader = 0;
     uint32_t step = 0;
-    // What others had written: the last of it, of a list. Never a write of the reader itself.
+    // The write observed; for a list, the last append. Never a write of the reader itself.
     uint32_t found = kInitial;
   };
-  // It found a value that several transactions wrote: one of these writes.
+  // An ambiguous read: several transactions wrote its value. `sources` lists the candidate writes.
   struct OpenRead {
     uint32_t key = 0;
     uint32_t reader = 0;
@@ -56,26 +56,26 @@ class Versions {
     ValueId name = kNoValue;
     bool list = false;
     Range writes;
-    Range reads;           // that looked at what others had written
-    uint32_t ordered = 0;  // of a list: of so many writes the order is known
-    // Of a register: the write that stands for its initial value (written_again.h), or kInitial.
+    Range reads;           // external reads only
+    uint32_t ordered = 0;  // for a list: the number of writes whose order is known
+    // For a register: the write that stands for its initial value (written_again.h), or kInitial.
     uint32_t beginning = kInitial;
   };
   // A list element that several transactions appended.
   struct RepeatedElement {
     uint32_t key = 0;
-    Range appends;       // places in writes(), of transactions that did not fail
+    Range appends;       // indices into writes(), excluding failed transactions
     uint32_t found = 0;  // how many of these the longest read has
   };
-  // What is wrong whatever the order of transactions.
+  // An anomaly that does not depend on the order of transactions.
   struct Anomaly {
     AnomalyKind kind{};
     uint32_t key = 0;
     ValueId value = kNoValue;
-    // Whose fault it is first, who shows it last.
+    // `one` is the transaction that caused the anomaly, and `other` the one that reveals it.
     uint32_t one = 0;
     uint32_t other = 0;
-    // The read of kOwnWriteMissed, kInternal and kDuplicateElements. Of kIncompatibleOrder, the
+    // The read of kOwnWriteMissed, kInternal and kDuplicateElements. For kIncompatibleOrder, the
     // append of `one` that was found ahead of its previous one, or kUnknown if two reads disagree.
     uint32_t step = kUnknown;
   };
@@ -93,28 +93,28 @@ class Versions {
   std::span<const Read> reads(const Key& key) const {
     return std::span(reads_).subspan(key.reads.first, key.reads.count);
   }
-  // Places in writes(), of a list first those in order, then those that nobody has read.
+  // Indices into writes(). For a list, the ordered appends come first, then the unread ones.
   std::span<const uint32_t> order(const Key& key) const {
     return std::span(order_).subspan(key.writes.first, key.writes.count);
   }
-  // Reads of registers which no other part of this has, as it is open what they found.
+  // The ambiguous register reads. They do not appear in reads().
   std::span<const OpenRead> open_reads() const { return open_reads_; }
-  // Places in writes().
+  // The candidate writes of `read`, as indices into writes().
   std::span<const uint32_t> sources(const OpenRead& read) const {
     return std::span(sources_).subspan(read.sources.first, read.sources.count);
   }
-  // The same, if each of the first open reads had found that one of its sources. The others are
-  // left out, as are those with kUnknown.
+  // A copy in which open read i observed the write `found[i]`. Open reads beyond the end of
+  // `found`, or with kUnknown, are dropped.
   Versions decided(std::span<const uint32_t> found) const;
-  // Where a write stands in the order of its key.
+  // The position of `write` in its key's order().
   uint32_t place(uint32_t write) const { return place_[write]; }
 
   bool happened(uint32_t transaction) const { return happened_[transaction] != 0; }
-  // When it began, and when it returned, as far as the history knows: a guess at when it read, and
-  // when what it wrote appeared. kNever: nobody knows its end.
+  // A transaction's invocation and return, as estimates of its snapshot and commit points. ended()
+  // is kNever if the outcome is unknown.
   uint64_t began(uint32_t transaction) const { return began_[transaction]; }
   uint64_t ended(uint32_t transaction) const { return ended_[transaction]; }
-  // By which its store orders what it wrote; nullopt: nobody knows.
+  // The version number that the store gave the transaction's writes, if known.
   std::optional<uint64_t> stored_as(uint32_t transaction) const {
     return stored_as_.empty() ? std::nullopt : stored_as_[transaction];
   }
@@ -127,9 +127,9 @@ class Versions {
   }
 
   uint64_t committed() const { return committed_; }  // transactions that ended ok
-  // Steps that are neither reads nor writes nor appends, which nothing here understands.
+  // The number of unsupported steps, such as those that are not reads, writes or appends.
   uint64_t foreign_steps() const { return foreign_; }
-  // Elements of lists that several transactions appended: it is not known whose they are.
+  // The number of list elements whose writer is ambiguous.
   uint64_t ambiguous_elements() const { return ambiguous_; }
   std::span<const RepeatedElement> repeated_elements() const { return repeated_; }
 

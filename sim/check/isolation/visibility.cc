@@ -8,7 +8,7 @@
 namespace seedbed {
 namespace {
 
-// So many sessions are looked at together, to bound the memory that their clocks take.
+// Sessions are processed in batches of this size, to bound the memory of the vector clocks.
 constexpr uint32_t kSessionsAtOnce = 64;
 
 bool counts(const Versions& versions, const Versions::Write& write) {
@@ -59,8 +59,8 @@ Visibility::Visibility(const History& history, const Versions& versions)
   number_sessions();
 }
 
-// A transaction whose end nobody knows comes behind what its client had done, and before nothing
-// that its client did later: it is a session of its own.
+// A transaction of unknown outcome follows its client's earlier transactions but need not precede
+// the later ones, so it gets a session of its own.
 void Visibility::number_sessions() {
   positions_.resize(history_.size());
   before_.assign(history_.size(), kNone);
@@ -120,12 +120,11 @@ bool Visibility::writes(uint32_t transaction, uint32_t key) const {
   return found != writes.end() && found->key == key;
 }
 
-// From whom it read, and what else it read; or, in order, what else it read later.
+// Compares each writer that `reader` read from with its other reads; only later ones if `in_order`.
 void Visibility::from_reads(uint32_t reader, bool in_order) {
   const std::span<const Read> reads = reads_of(reader);
   if (reads.size() < 2) return;
-  // The reads, by key, and of each key in the order of their steps. Of those that found the same,
-  // one after the other, the last.
+  // Sort the reads by key, then by step. Of consecutive reads of one version, keep the last.
   std::vector<Read>& by_key = by_key_;
   by_key.assign(reads.begin(), reads.end());
   std::sort(by_key.begin(), by_key.end(), [](const Read& a, const Read& b) {
@@ -138,7 +137,7 @@ void Visibility::from_reads(uint32_t reader, bool in_order) {
   const auto look = [&](uint32_t seen, const Read& from, uint32_t key) {
     const auto at = std::lower_bound(by_key.begin(), by_key.end(), key,
                                      [](const Read& a, uint32_t b) { return a.key < b; });
-    // The first is enough: what was found behind it comes behind it in the order of writes, too.
+    // The first such read is enough: later reads observe versions that are ordered after it.
     const auto found = std::find_if(at, by_key.end(), [&](const Read& read) {
       if (read.key != key) return true;
       return read.writer != seen && (!in_order || read.step > from.step);
@@ -164,7 +163,7 @@ void Visibility::from_reads(uint32_t reader, bool in_order) {
   }
 }
 
-// What its client had written last.
+// Compares each read with its session's latest write to the key.
 void Visibility::from_session() {
   struct Last {
     uint32_t session = ~0u;
@@ -187,7 +186,7 @@ void Visibility::from_session() {
   }
 }
 
-// A clock for each transaction: how many of each session it comes behind.
+// Computes a vector clock for each transaction: its number of causal predecessors in each session.
 void Visibility::from_causes(const std::vector<uint32_t>& order, uint32_t first_session,
                              uint32_t sessions) {
   if (written_.empty()) {
@@ -223,7 +222,7 @@ void Visibility::from_causes(const std::vector<uint32_t>& order, uint32_t first_
   }
 }
 
-// The last in each session that wrote what the reader reads.
+// Compares each read of `reader` with the last visible write to its key in each session.
 void Visibility::look_back(uint32_t reader, const uint32_t* clock, uint32_t first,
                            uint32_t sessions) {
   const auto before = [](const SessionWrite& a, const Position& b) {
@@ -276,7 +275,7 @@ VisibleOrder visible_order(const History& history, const Versions& versions,
 
 Circle seen_and_missed(const History& history, const OrderGraph& known, const LevelInfo& level,
                        const Conclusion& one) {
-  // What its client did before, a reader has seen only from kReadAtomic on.
+  // A reader must see its session's earlier transactions only at kReadAtomic and above.
   const bool by_reads = level.strength == Strength::kMonotonicAtomicView;
   return CircleSearch(history, known)
       .close(one.reader, {one.seen, EdgeKind::kAnti, one.key},

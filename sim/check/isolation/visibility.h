@@ -1,15 +1,15 @@
-// Visibility: what follows for the order of writes if whoever has seen a transaction finds nothing
-// older than what it wrote.
+// Visibility: infers version order from the rule that a reader that has seen a transaction reads
+// nothing older than that transaction's writes.
 //
 //   const VisibleOrder order = visible_order(history, versions, known, level);
 //   if (order.contradiction) ... order.contradiction->reader ...
 //
-// If a reader had seen T2, which wrote x, and yet found in x what T1 wrote, then T2 wrote x before
-// T1. Levels differ in whom a reader has seen (Biswas, Enea: "On the Complexity of Checking
-// Transactional Consistency", OOPSLA 2019): from whom it had read before (monotonic atomic view),
-// from whom it reads at all (read atomic), and whom these had seen, too (causal); and whatever its
-// client had done before, if sessions count. Of the transactions that a reader saw in one session
-// it is enough to look at the last that wrote the key (Møldrup, Pavlogiannis: "AWDIT", PLDI 2025).
+// If a reader had seen T2, which wrote x, and yet read x from T1, then T2 wrote x before T1. Levels
+// differ in which transactions are visible (Biswas, Enea: "On the Complexity of Checking
+// Transactional Consistency", OOPSLA 2019): the writers of earlier reads (monotonic atomic view),
+// the writers of all reads (read atomic), or their transitive closure (causal), plus session
+// predecessors if the level has session order. In each session, only the last visible writer of the
+// key matters (Møldrup, Pavlogiannis: "AWDIT", PLDI 2025).
 #pragma once
 
 #include <cstdint>
@@ -25,38 +25,38 @@
 
 namespace seedbed {
 
-// `seen` wrote the key before what `reader` found there was written.
+// The write of `seen` to `key` precedes the version that `reader` observed.
 struct Conclusion {
   uint32_t seen = 0;
-  uint32_t found = 0;  // a place in Versions::writes, or kInitial
+  uint32_t found = 0;  // an index into Versions::writes(), or kInitial
   uint32_t reader = 0;
   uint32_t key = 0;
 };
 
-// What a level between kReadCommitted and kPrefix makes of the order of transactions.
+// The transaction order that a level between kReadCommitted and kPrefix implies.
 struct VisibleOrder {
-  // Somebody had seen what it did not find, whatever the order of the writes.
+  // Set if a reader missed a visible write under every possible version order.
   std::optional<Conclusion> contradiction;
-  // Who read from whom, what clients did, and what followed; its edges name their witnesses. The
-  // level is broken if there is a circle.
+  // The wr, session and inferred edges; the latter name their witnesses. A cycle violates the
+  // level.
   OrderGraph graph;
 };
-// For kCausal `known` must have no circle that weaker levels forbid, too.
+// For kCausal, `known` must have no cycle that weaker levels forbid.
 VisibleOrder visible_order(const History& history, const Versions& versions,
                            const OrderGraph& known, const LevelInfo& level);
 
-// The reader, whom it had seen, and through whom.
+// The cycle for `one`: the reader, the writer that it missed, and the path that made it visible.
 Circle seen_and_missed(const History& history, const OrderGraph& known, const LevelInfo& level,
                        const Conclusion& one);
 
 class Visibility {
  public:
-  // Both must outlive it.
+  // `history` and `versions` must outlive this object.
   Visibility(const History& history, const Versions& versions);
 
-  // For kMonotonicAtomicView, kReadAtomic and kCausal. For kCausal `order` has each transaction
-  // behind all that it has read from, and those of its client. Of lists only those are handed out
-  // that contradict the order of its elements.
+  // For kMonotonicAtomicView, kReadAtomic and kCausal. For kCausal, `order` must be a topological
+  // order of the wr and session edges. For lists, returns only the conclusions that contradict the
+  // order of the elements.
   std::vector<Conclusion> conclude(Strength strength, Along along,
                                    const std::vector<uint32_t>& order);
 
@@ -67,13 +67,13 @@ class Visibility {
     uint32_t key = 0;
     uint32_t found = 0;
     uint32_t step = 0;
-    uint32_t writer = kNone;  // of what it found
+    uint32_t writer = kNone;  // the transaction that it read from
   };
   struct Write {
     uint32_t key = 0;
     uint32_t write = 0;
   };
-  struct Position {  // of a transaction in its session
+  struct Position {  // a transaction's position in its session
     uint32_t session = 0;
     uint32_t at = 0;
   };
@@ -101,14 +101,14 @@ class Visibility {
 
   const History& history_;
   const Versions& versions_;
-  std::vector<uint32_t> first_read_;  // of each transaction
+  std::vector<uint32_t> first_read_;  // per transaction
   std::vector<Read> reads_;           // in the order of their steps
   std::vector<uint32_t> first_write_;
-  std::vector<Write> writes_;        // the last to each key, by key
-  std::vector<Position> positions_;  // of each transaction
-  std::vector<uint32_t> before_;     // and what its client had done before, or kNone
+  std::vector<Write> writes_;        // the final write to each key, sorted by key
+  std::vector<Position> positions_;  // per transaction
+  std::vector<uint32_t> before_;     // its session predecessor, or kNone
   uint32_t sessions_ = 0;
-  std::vector<std::vector<SessionWrite>> written_;  // of each key, by session and position
+  std::vector<std::vector<SessionWrite>> written_;  // per key, by session and position
   std::vector<Conclusion> conclusions_;
   std::vector<Read> by_key_;    // for from_reads()
   std::vector<uint32_t> done_;  // for from_reads()

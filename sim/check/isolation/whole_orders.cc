@@ -26,7 +26,7 @@ bool has_single_writes(const Model& model) {
   return std::find(std::begin(kNames), std::end(kNames), model.name) != std::end(kNames);
 }
 
-// The same operations, each by a client of its own.
+// A copy without session order: each operation gets its own client.
 History apart(const History& history) {
   HistoryParts parts = history.parts();
   for (uint32_t i = 0; i < parts.entries.size(); ++i) parts.entries[i].client = NodeId{i};
@@ -50,10 +50,10 @@ std::string example_of(const History& history, const Model& model) {
 
 // --- What a single read shows ---
 
-// What amounts can make of a counter, if not all of them count.
+// Bounds on the sum of any subset of a counter's additions.
 struct Sums {
   int64_t least = 0, most = 0, unit = 0;
-  bool known = true;  // false: the sums do not fit into a number
+  bool known = true;  // false if the sums overflow
 
   void add(int64_t amount) {
     known = known &&
@@ -99,10 +99,10 @@ bool comes_before(const Entry& a, const Entry& b, Along along) {
   return own || (along == Along::kTime && precedes(a, b));
 }
 
-// Whether a transfer may have overwritten another one without having seen it, or somebody may have
-// seen a later one without the earlier.
+// Whether `level` allows a transfer to overwrite another unseen, or a reader to see a later
+// transfer without an earlier one.
 bool may_be_lost(const History& history, const LevelInfo& level) {
-  std::map<std::string_view, const Entry*> last;  // of each account
+  std::map<std::string_view, const Entry*> last;  // the last transfer per account
   for (const Entry& entry : history.entries()) {
     if (entry.operation.function != kTransfer || entry.outcome() == Outcome::kFail) continue;
     for (const std::string* account : {&entry.operation.key, &entry.operation.argument}) {
@@ -117,7 +117,7 @@ bool may_be_lost(const History& history, const LevelInfo& level) {
   return false;
 }
 
-// A read of accounts that hold less or more together than they should.
+// Describes a read whose balances have the wrong total; empty if there is none.
 std::string other_sum(const History& history) {
   const auto& initial = history.convention().initial;
   if (!initial) return "";
@@ -163,7 +163,7 @@ std::string doubt(const LevelInfo& level, bool single_writes) {
 
 // --- Orders of whole operations ---
 
-// What is asked first.
+// The result of a search for an order of whole operations.
 struct Asked {
   CheckStatus status = CheckStatus::kInconclusive;
   std::string why;

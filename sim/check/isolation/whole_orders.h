@@ -1,27 +1,25 @@
-// Isolation levels of operations by a model of their object: each operation is a transaction, and
-// an order of whole operations explains what they found, or there is none.
+// Checks isolation levels against a sequential model. Each operation is one transaction, and the
+// check searches for a serial order that explains all results.
 //
 //   const WholeOrders orders = judge_whole_orders(history, counter_model(), info_of(level));
 //   orders.status;                  // LevelStatus::kBroken
 //   orders.why;                     // "no order of these 3 operations explains them: ..."
 //
-// Which orders count depends on the level: all, those that keep each client's own (sequential
-// consistency), or those that keep time (linearizability). Where one explains everything, all
-// levels are kept that know no more of time. Where there is none, the history is not serializable.
+// The level determines the admissible orders: any order, those that respect session order
+// (sequential consistency), or those that respect real time (linearizability). A valid order
+// satisfies every level with no stricter ordering requirement. Without one, the history is not
+// serializable.
 //
-// Snapshot isolation is no weaker here, if each operation reads one object, or changes it, or both
-// (has_single_writes()). Let all commit with snapshots. Give who only reads the place of its
-// snapshot, and who writes that of its commit: what it read, it writes as well, or it reads
-// nothing; and nobody else has written that between its snapshot and its commit. So each finds in
-// that order what it had found.
+// Snapshot isolation equals serializability if each operation reads or updates a single object
+// (has_single_writes()). Proof: serialize read-only operations at their snapshots and writers at
+// their commits. A writer reads only what it also writes, and no other write to that object commits
+// between its snapshot and its commit. So every operation returns the same result in that order.
 //
-// Below that, updates may be lost, and what a counter or an account then holds is known only within
-// bounds:
-//   a counter   holds the sum of some additions, whatever the level: not less than all negative
-//               ones make, nor more than all positive ones, and a multiple of what divides them all
-//   accounts    hold together what they always held, if nobody can have lost a transfer: if of any
-//               two that touch one account, one came after the other in an order that the level
-//               keeps
+// Weaker levels allow lost updates, so only bounds can be checked:
+// - A counter holds the sum of some additions at every level: at least the sum of the negative
+//   ones, at most the sum of the positive ones, and a multiple of their greatest common divisor.
+// - Accounts keep a constant total if no transfer can be lost, that is, if any two transfers on one
+//   account are ordered in a way that the level respects.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +32,7 @@ namespace seedbed {
 
 struct WholeOrders {
   LevelStatus status = LevelStatus::kUndecided;
-  std::string why;         // a sentence, unless the level is kept
+  std::string why;         // the reason, unless the level is satisfied
   uint64_t evaluated = 0;  // operations that happened
 };
 

@@ -8,10 +8,10 @@
 namespace seedbed {
 namespace {
 
-// So many versions and reads are looked at together, to bound the memory that it takes.
+// Versions and reads are processed in batches of this size, to bound memory.
 constexpr uint32_t kNumbersAtOnce = 2048;
 constexpr uint32_t kMostConcluded = 30'000;
-// What it takes to repair the first guess of a history that keeps the level, with a margin.
+// The steps per write needed to repair the first guess for a valid history, with a margin.
 constexpr uint64_t kRepairStepsOfWrite = 400;
 
 std::vector<uint32_t> ranks(const std::vector<uint32_t>& order) {
@@ -63,7 +63,7 @@ WriteOrder::Outcome WriteOrder::find(uint64_t max_steps) {
     }
     if (rounds_.empty() && versions_.open_reads().empty()) {
       const Outcome outcome = repair(rank, max_steps);
-      // Of few, conclusions explain more. Of very many, they would take too long.
+      // Inference explains a small history better, but is too slow for a very large one.
       const uint32_t many = outcome == Outcome::kImpossible ? kNumbersAtOnce : kMostConcluded;
       if (outcome == Outcome::kFound || numbers_ > many) return outcome;
     }
@@ -82,9 +82,9 @@ WriteOrder::Outcome WriteOrder::find(uint64_t max_steps) {
   }
 }
 
-// Mostly little is wrong with the first guess, and there is no need to conclude anything.
+// The first guess is usually nearly valid, so it can be repaired without inference.
 WriteOrder::Outcome WriteOrder::repair(const std::vector<uint32_t>& rank, uint64_t max_steps) {
-  OrderRepair repair(keys_, rule_, rank, known_arcs_);  // nothing has been concluded yet
+  OrderRepair repair(keys_, rule_, rank, known_arcs_);  // nothing has been inferred yet
   const ChoiceSearch::Outcome outcome = repair.run(max_steps);
   open_pairs_ = repair.pairs();
   switch (outcome) {
@@ -103,8 +103,8 @@ WriteOrder::Outcome WriteOrder::repair(const std::vector<uint32_t>& rank, uint64
   return Outcome::kImpossible;
 }
 
-// Of moments. What comes through a waypoint, comes at once; and a transaction whose end nobody
-// knows right before somebody first finds what it wrote, or last of all.
+// Estimates the time of each moment. Waypoints come as early as possible. A transaction of unknown
+// outcome commits just before the first read of its writes, or else last.
 std::vector<uint64_t> WriteOrder::guessed_times() const {
   std::vector<uint64_t> when(nodes_, 0);
   for (uint32_t one = 0; one < known_.transactions(); ++one) {
@@ -126,8 +126,7 @@ std::vector<uint64_t> WriteOrder::guessed_times() const {
   return when;
 }
 
-// Whether the writes of a key can have come in the order of these moments: mostly the first guess
-// is right.
+// Whether `rank` gives a valid version order for `key`. The first guess usually does.
 bool WriteOrder::fits(const WrittenKey& key, const std::vector<uint32_t>& rank) const {
   const std::vector<uint32_t> sorted = in_order(key, rank);
   std::vector<Conclusion> pair;
@@ -140,7 +139,7 @@ bool WriteOrder::fits(const WrittenKey& key, const std::vector<uint32_t>& rank) 
          });
 }
 
-// Whether the last version before the read is one that it can have found.
+// Whether the last version before `read` is one of its candidate sources.
 bool WriteOrder::finds_source(const WrittenKey& key, const WrittenKey::OpenRead& read,
                               const std::vector<uint32_t>& sorted,
                               const std::vector<uint32_t>& rank) const {
@@ -165,7 +164,7 @@ std::vector<uint32_t> WriteOrder::in_order(const WrittenKey& key,
   return sorted;
 }
 
-// A round of conclusions walks the whole graph for every kNumbersAtOnce versions and reads. That is
+// A round of inference walks the whole graph for every kNumbersAtOnce versions and reads. That is
 // quadratic, so the bound on the search limits it, too.
 bool WriteOrder::can_conclude(uint64_t max_steps) const {
   constexpr uint64_t kAlwaysAllowed = 200'000'000;
@@ -188,8 +187,8 @@ bool WriteOrder::conclude(const MomentGraph& graph, const std::vector<uint32_t>&
   return news;
 }
 
-// Each version has two marks: where its writer is left by a later write, and where its readers are.
-// An open read has one. All first marks come before all second ones, so that a word holds one kind.
+// Each version has two marks: at the source of its ww edges, and at its readers. An open read has
+// one. All first marks precede all second marks, so that a word holds one kind.
 Marks WriteOrder::mark(uint32_t first, uint32_t count, const MomentGraph& graph,
                        const std::vector<uint32_t>& order) const {
   std::vector<Mark> marks;
@@ -211,13 +210,13 @@ Marks WriteOrder::mark(uint32_t first, uint32_t count, const MomentGraph& graph,
   return Marks(graph, order, marks, count * 2);
 }
 
-// Of two writers the one came first, if it leads to the other, or to somebody who read what the
-// other wrote. True if something new followed.
+// Infers that writer A precedes writer B if A reaches B or a reader of B's version. Returns true if
+// it inferred anything new.
 bool WriteOrder::order_versions(uint32_t first, uint32_t count, const Marks& marks,
                                 WrittenKey* key) const {
   bool news = false;
   const auto size = static_cast<uint32_t>(key->versions.size());
-  // Those of its versions that the marks are about.
+  // The range of this key's versions that `marks` covers.
   const uint32_t begin = std::max(first, key->first) - key->first;
   const uint32_t end = std::min(size, std::max(first + count, key->first) - key->first);
   for (uint32_t one = 0; one < size && begin < end; ++one) {
@@ -250,14 +249,14 @@ void WriteOrder::order_reads(uint32_t first, uint32_t count, const Marks& marks,
   }
 }
 
-// Only to those that come right behind it: the others follow.
+// Records edges only to each version's immediate successors; the rest follow by transitivity.
 void WriteOrder::write_down(const WrittenKey& key, const std::vector<uint32_t>& rank) {
   const std::vector<uint32_t> sorted = in_order(key, rank);
   for (const WrittenKey::ClosedRead& read : key.closed) {
     const uint32_t writer = key.versions[read.source].writer;
     conclusions_.push_back({writer, writer, {read.reader, EdgeKind::kRead, key.key}});
   }
-  VersionSet left(key.versions.size());  // later ones that follow from no pair yet
+  VersionSet left(key.versions.size());  // later versions not yet implied by a recorded pair
   for (uint32_t one = 0; one < key.versions.size(); ++one) {
     left = key.later[one];
     for (const uint32_t other : sorted) {

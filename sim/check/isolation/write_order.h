@@ -1,13 +1,12 @@
-// WriteOrder: whether there is an order in which transactions can have written the same keys, so
-// that all of them together keep a level.
+// WriteOrder: searches for a version order of each key under which the history satisfies a level.
 //
 //   WriteOrder writes(versions, known, Strength::kSerializable, Along::kTime);
 //   if (writes.find(1'000'000) == WriteOrder::Outcome::kFound) ... writes.order() ...
 //
-// A register does not show what it held before. But of two transactions that wrote it, one came
-// first, and so did all who read what that one wrote. Where this would close a circle, the other
-// came first; and what follows from that, may decide more (Huang et al.: "PolySI", VLDB 2023). What
-// is still open then, is searched (sim/check/isolation/choice_search.h).
+// Register reads do not reveal the version order. But of two writers of a key one comes first, and
+// its readers also precede the second. If one direction closes a cycle, the other is inferred,
+// which may decide further pairs (Huang et al.: "PolySI", VLDB 2023). A search decides the
+// remaining pairs (sim/check/isolation/choice_search.h).
 #pragma once
 
 #include <cstdint>
@@ -25,41 +24,39 @@ class WriteOrder {
  public:
   enum class Outcome : uint8_t {
     kFound,
-    kContradiction,  // what follows for sure has a circle: concluded() has it
+    kContradiction,  // the inferred edges form a cycle; see concluded()
     kImpossible,     // every order was refuted
     kGivenUp,
   };
 
-  // `known` must be sealed, and outlive it. kPrefix, kSnapshot or kSerializable.
+  // `known` must be sealed and outlive this object. `strength` must be kPrefix or stronger.
   WriteOrder(const Versions& versions, const OrderGraph& known, Strength strength, Along along);
 
   Outcome find(uint64_t max_steps);
-  // The same, but first whether there is an order that keeps sessions and time, too: these leave
-  // less to be searched, and histories mostly keep them.
+  // Like find(), but first tries orders that also respect sessions and real time. Their search
+  // space is smaller, and most histories have one.
   Outcome find_any(uint64_t max_steps);
 
-  // After kFound: when each transaction that happened read, and when its writes appeared, in one
-  // order. Of serializable ones the latter only.
+  // After kFound: the total order of the snapshot and commit points of committed transactions.
+  // Serializability has only commit points.
   struct Moment {
     uint32_t transaction = 0;
     bool reads = false;
   };
   std::vector<Moment> order() const;
-  // What was known, and what followed for sure: who did not find what was written next, and, if
-  // they are wanted, who wrote before whom.
+  // The known graph with the inferred edges. Includes inferred ww edges only if `with_writes`.
   OrderGraph concluded(bool with_writes) const;
-  // What followed for sure, in rounds, each from what the one before had concluded. A pair of
-  // writers in the one order; and everybody who read what the first wrote, came before the second,
-  // too.
+  // An inferred edge. Each round of inference builds on the previous one. Ordering two writers also
+  // orders every reader of the first before the second.
   struct Conclusion {
-    uint32_t first = 0;  // of the writers
+    uint32_t first = 0;  // the earlier of the two writers
     uint32_t from = 0;
     OrderEdge edge;
   };
   const std::vector<std::vector<Conclusion>>& rounds() const { return rounds_; }
-  // What was known, and what had followed after so many rounds.
+  // The known graph with the edges inferred in `rounds` rounds, and those of `assumed`.
   OrderGraph after_rounds(size_t rounds, const std::vector<Conclusion>& assumed = {}) const;
-  // What would follow if the one writer had come before the other.
+  // The edges that follow if `first` wrote `key` before `second`.
   std::vector<Conclusion> assume(uint32_t key, uint32_t first, uint32_t second) const;
 
   // After kImpossible: transactions that have no order by themselves; perhaps all.
@@ -67,8 +64,8 @@ class WriteOrder {
   // After kImpossible: a few transactions near which the contradiction lies; perhaps none.
   const std::vector<uint32_t>& suspects() const { return suspects_; }
 
-  // Pairs of writes of which neither was known to come first, when the search began; or, if
-  // the search asked for pairs one by one, those that it asked for.
+  // The number of unordered write pairs when the search began or, if the search added pairs lazily,
+  // the number that it added.
   uint64_t open_pairs() const { return open_pairs_; }
 
  private:
@@ -77,12 +74,12 @@ class WriteOrder {
   bool fits(const WrittenKey& key, const std::vector<uint32_t>& rank) const;
   bool finds_source(const WrittenKey& key, const WrittenKey::OpenRead& read,
                     const std::vector<uint32_t>& sorted, const std::vector<uint32_t>& rank) const;
-  // Its versions, by the moments at which they were written.
+  // The versions of `key`, sorted by the rank of their writes.
   std::vector<uint32_t> in_order(const WrittenKey& key, const std::vector<uint32_t>& rank) const;
   bool can_conclude(uint64_t max_steps) const;
-  // True if something new followed.
+  // Runs one round of inference. Returns true if it inferred anything new.
   bool conclude(const MomentGraph& graph, const std::vector<uint32_t>& order);
-  // About the versions and reads with so many numbers from `first` on.
+  // These functions cover the versions and open reads numbered [first, first + count).
   Marks mark(uint32_t first, uint32_t count, const MomentGraph& graph,
              const std::vector<uint32_t>& order) const;
   bool order_versions(uint32_t first, uint32_t count, const Marks& marks, WrittenKey* key) const;
@@ -90,7 +87,7 @@ class WriteOrder {
   void write_down(const WrittenKey& key, const std::vector<uint32_t>& rank);
   void add_pair(const WrittenKey& key, size_t one, size_t other, std::vector<Conclusion>* to) const;
   std::vector<Arc> arcs(const std::vector<Conclusion>& conclusions) const;
-  std::vector<Arc> all_arcs() const;  // what was known, and what followed
+  std::vector<Arc> all_arcs() const;  // known and inferred arcs
   Outcome search(const std::vector<uint32_t>& rank, uint64_t max_steps);
 
   const Versions& versions_;
@@ -101,10 +98,10 @@ class WriteOrder {
   uint32_t nodes_;
   std::vector<Arc> known_arcs_;
   std::vector<WrittenKey> keys_;
-  uint32_t numbers_ = 0;  // of versions and open reads
+  uint32_t numbers_ = 0;  // the count of versions and open reads
   std::vector<Conclusion> conclusions_;
   std::vector<std::vector<Conclusion>> rounds_;
-  std::vector<uint32_t> rank_;  // of each moment, when an order was found
+  std::vector<uint32_t> rank_;  // each moment's position, once an order is found
   std::vector<uint32_t> guilty_;
   std::vector<uint32_t> suspects_;
   uint64_t open_pairs_ = 0;

@@ -54,8 +54,8 @@ void WriteSearch::order_writes(const WrittenKey& key) {
   }
 }
 
-// Of each source a choice says that it was found. Then every other version was written before it,
-// or missed by the read.
+// Adds a choice for each candidate source of `read`. If a source is chosen, every other version
+// must precede it or follow the read.
 void WriteSearch::find_source(const WrittenKey& key, const WrittenKey::OpenRead& read) {
   missed_.clear();
   Clause some;
@@ -80,7 +80,7 @@ WriteSearch::Literal WriteSearch::before(const WrittenKey& key, uint32_t one,
   return ChoiceSearch::made(choice, one < other ? 0 : 1);
 }
 
-// The read came before the version was written.
+// The literal for "`read` precedes the write of `version`".
 WriteSearch::Literal WriteSearch::misses(const WrittenKey& key, const WrittenKey::OpenRead& read,
                                          uint32_t version) {
   if (read.later.has(version)) return kTrue;

@@ -1,8 +1,7 @@
-// WriteSearch: puts the writes into an order where nothing more follows for sure. Private to
-// write_order.cc.
+// WriteSearch: orders the writes that inference left unordered. Private to write_order.cc.
 //
-// Of two writes of a key one came first. If it is open which write a read found, one of the
-// possible ones was it; and then no other write came between.
+// The constraints: any two writes of a key are ordered, and each ambiguous read observes one of its
+// candidate writes, with no other write in between.
 #pragma once
 
 #include <cstdint>
@@ -16,14 +15,14 @@
 
 namespace seedbed {
 
-// That one of two versions was written before the other, and after all who had read it. The first
-// set is for `one`.
+// The choice of which of two versions, together with its readers, precedes the other. The first set
+// of arcs puts `one` first.
 ChoiceSearch::Choice first_of(const WrittenKey& key, uint32_t one, uint32_t other,
                               const MomentRule& rule, const std::vector<uint32_t>& rank);
 
 class WriteSearch {
  public:
-  // `rank` has an order of all moments that fits the arcs.
+  // `rank` is a topological order of all moments.
   WriteSearch(const std::vector<WrittenKey>& keys, const MomentRule& rule,
               const std::vector<uint32_t>& rank);
 
@@ -38,7 +37,7 @@ class WriteSearch {
  private:
   using Literal = ChoiceSearch::Literal;
   using Clause = ChoiceSearch::Clause;
-  // A literal, or what is known for sure.
+  // Constant literals, for facts that are already known.
   static constexpr Literal kTrue = ~0u;
   static constexpr Literal kFalse = ~0u - 1;
 
@@ -52,8 +51,8 @@ class WriteSearch {
   std::vector<uint32_t> rank_;
   std::vector<ChoiceSearch::Choice> choices_;
   std::vector<Clause> demands_;
-  std::map<std::pair<uint32_t, uint32_t>, uint32_t> pairs_;  // of the key at hand: their choices
-  std::map<uint32_t, Literal> missed_;                       // by the read at hand, by version
+  std::map<std::pair<uint32_t, uint32_t>, uint32_t> pairs_;  // the current key's choices
+  std::map<uint32_t, Literal> missed_;                       // the current read's, by version
   uint64_t open_pairs_ = 0;
   uint64_t literals_ = 0;
   bool too_large_ = false;

@@ -1,10 +1,10 @@
-// Objects that may come back to what they held at first. Whoever finds that value has either seen
-// the beginning or a later write, so the beginning becomes a write as well: a transaction that
-// precedes all others, and whose mark each later writer of such an object reads.
+// Handles objects that are written with their initial value. A read of that value saw either the
+// initial state or a later write. The initial state therefore becomes a write too: an initial
+// transaction precedes all others, and each later writer of such an object reads its marker.
 //
 //   Beginning beginning(&parts);
-//   beginning.returns("x");                      // "x" is written what it held at first
-//   beginning.come_after(entry, "x");            // among the steps of each that writes "x"
+//   beginning.returns("x");                      // "x" is written with its initial value
+//   beginning.come_after(entry, "x");            // for each transaction that writes "x"
 //   beginning.add("0");                          // at the end
 #pragma once
 
@@ -19,17 +19,17 @@ namespace seedbed {
 
 class Beginning {
  public:
-  // What it adds, it adds to `parts`, which must outlive it.
+  // Adds steps and entries to `parts`, which must outlive this object.
   explicit Beginning(HistoryParts* parts) : parts_(*parts) {}
 
   void returns(std::string name) { names_.insert(std::move(name)); }
   bool has(const std::string& name) const { return names_.count(name) > 0; }
   bool empty() const { return names_.empty(); }
 
-  // Appends a step, if the object comes back. A transaction of unknown outcome reads nothing, and
+  // Appends a read of the marker, if has(name). A transaction of unknown outcome reads nothing, and
   // gets a placeholder: the digests of stored certificates include it.
   void come_after(const Entry& entry, const std::string& name);
-  // Inserts the transaction, and moves all events, if there is such an object.
+  // Inserts the initial transaction and shifts all event indices, unless empty().
   void add(std::string_view initial);
 
  private:
@@ -44,9 +44,9 @@ bool has_beginning(const History& history);
 // dbcop, but follows the conventions of Elle.
 bool has_returns_only(const History& history);
 
-// Transactions on registers that are written what they hold at first, which the convention says.
-// nullopt: there are none, or the file is of a tool that records sessions only: such tools take a
-// value that was written for what was read.
+// Adds an initial transaction for the registers that are written with the convention's initial
+// value. Returns nullopt if there are none, or if the file comes from a tool that records only
+// sessions: such tools attribute a read to the explicit write of its value.
 std::optional<History> with_beginning(const History& transactions);
 
 // For a file of such a tool: the same transactions without an initial value, in which a read that

@@ -6,7 +6,7 @@
 namespace seedbed {
 namespace {
 
-// The last word of each transaction that happened; and who found it.
+// Collects each committed transaction's final write to the register, and its readers.
 std::optional<WrittenKey> register_key(const Versions& versions, uint32_t number) {
   const Versions::Key& key = versions.keys()[number];
   WrittenKey written{.key = number};
@@ -29,7 +29,7 @@ std::optional<WrittenKey> register_key(const Versions& versions, uint32_t number
   for (; read != open.end() && read->key == number; ++read) {
     std::vector<uint32_t> sources;
     for (const uint32_t write : versions.sources(*read)) sources.push_back(by_write[write]);
-    // A transaction that reads it again finds the same.
+    // A repeated read in one transaction observes the same version.
     const bool again = !written.open.empty() && written.open.back().reader == read->reader &&
                        written.open.back().sources == sources;
     const VersionSet none(written.versions.size());

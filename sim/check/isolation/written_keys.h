@@ -1,7 +1,7 @@
-// WrittenKey: the writes to one key, and what is known of their order and of who found which.
+// WrittenKey: the versions of one key, their readers, and what is known of their order.
 //
 //   std::vector<WrittenKey> keys = written_keys(versions, Strength::kSerializable);
-//   keys[0].put_later(1, 0);     // version 1 was written behind version 0
+//   keys[0].put_later(1, 0);     // version 1 was written after version 0
 //   keys[0].narrow();            // true: so some read cannot have found version 0
 #pragma once
 
@@ -16,8 +16,8 @@
 
 namespace seedbed {
 
-// Some of the versions of a key. It takes no memory until one is added, so that a key with very
-// many versions costs little unless their order has to be concluded.
+// A bit set of a key's versions. It takes no memory until one is added, so that a key with very
+// many versions costs little unless their order has to be inferred.
 class VersionSet {
  public:
   explicit VersionSet(size_t versions) : size_((versions + 63) / 64) {}
@@ -30,7 +30,7 @@ class VersionSet {
     words_.resize(size_);
     for (size_t i = 0; i < others.words_.size(); ++i) words_[i] |= others.words_[i];
   }
-  // Version `first + i` for each bit i, all below the next multiple of 64. True if one is new.
+  // Adds version `first + i` for each set bit i, all within one word. Returns true if any is new.
   bool add_bits(size_t first, uint64_t bits) {
     words_.resize(size_);
     uint64_t& word = words_[first / 64];
@@ -67,11 +67,11 @@ struct WrittenKey {
     uint32_t writer = 0;
     std::vector<uint32_t> readers;
   };
-  // It found one of these versions.
+  // An ambiguous read, which observed one of the versions in `sources`.
   struct OpenRead {
     uint32_t reader = 0;
     std::vector<uint32_t> sources;
-    VersionSet earlier;  // those that were written before it for sure
+    VersionSet earlier;  // versions known to precede the read
     VersionSet later;
     uint32_t number = 0;  // among all versions and open reads of all keys
   };
@@ -82,11 +82,11 @@ struct WrittenKey {
 
   bool is_later(size_t one, size_t than) const { return later[than].has(one); }
   void put_later(size_t one, size_t than) { later[than].add(one); }
-  // Looks which sources have become impossible: those behind the read, and those with another
-  // version between. True if there was one. A read with a single source left is closed.
+  // Removes impossible sources: versions written after the read, or overwritten before it. Returns
+  // true if it removed any. A read with one source left moves to `closed`.
   bool narrow();
-  // What it means that `one` was written before `other`: visit(from, writer, kind) for whoever came
-  // before the writer of `other` then, which are the writer of `one` and all who read it.
+  // Calls visit(from, writer, kind) for each edge implied by version `one` preceding `other`: from
+  // the writer and the readers of `one` to the writer of `other`.
   template <class Visit>
   void each_before(size_t one, size_t other, const Visit& visit) const {
     const uint32_t writer = versions[other].writer;
@@ -95,19 +95,19 @@ struct WrittenKey {
       if (reader != writer) visit(reader, writer, EdgeKind::kAnti);
     }
   }
-  // Some read can have found nothing.
+  // Whether some read has no possible source left.
   bool is_impossible() const;
 
   uint32_t key = 0;  // as in Versions
   std::vector<Version> versions;
-  std::vector<VersionSet> later;  // of each version
+  std::vector<VersionSet> later;  // per version: its known successors
   std::vector<OpenRead> open;
-  std::vector<ClosedRead> closed;  // that were open
+  std::vector<ClosedRead> closed;  // open reads that were resolved
   uint32_t first = 0;              // the number of its first version; the others follow
 };
 
-// Those whose order is open: registers and, under snapshots, the appends that nobody has found.
-// Where writes have one moment with what was read, any order of these will do.
+// The keys with unknown version order: registers and, under snapshot isolation, lists with unread
+// appends. Where snapshot and commit coincide, any order of unread appends is valid.
 std::vector<WrittenKey> written_keys(const Versions& versions, Strength strength);
 
 }  // namespace seedbed

@@ -11,7 +11,7 @@ namespace {
 constexpr size_t kMostInProof = 40;
 constexpr size_t kMostProofSteps = 2000;
 
-// Without `source`, or with it alone.
+// Makes `source` the read's only source if `found`; otherwise removes it from the candidates.
 void decide(WrittenKey* key, size_t read, uint32_t source, bool found) {
   std::erase_if(key->open[read].sources, [&](uint32_t one) { return (one == source) != found; });
   key->narrow();
@@ -25,7 +25,7 @@ CaseProof::CaseProof(const History& history, const LevelInfo& level)
       versions_(history),
       known_(known_order(history, versions_)) {}
 
-// The last step is a circle, which ends the case at hand.
+// On success, the last step is a cycle that closes the current case.
 bool CaseProof::refute(Keys keys) {
   if (history_.size() > kMostInProof) return false;
   while (steps_.size() < kMostProofSteps) {
@@ -53,7 +53,7 @@ bool CaseProof::conclude(Keys* keys) {
   return false;
 }
 
-// `other` was written behind `one`, if the contrary closes a circle.
+// Infers that `other` was written after `one`, if the opposite order closes a cycle.
 bool CaseProof::conclude_order(Keys* keys, size_t key, uint32_t one, uint32_t other) {
   WrittenKey& written = (*keys)[key];
   if (written.is_later(one, other) || written.is_later(other, one)) return false;
@@ -82,7 +82,7 @@ bool CaseProof::conclude_source(Keys* keys, size_t key, size_t read) {
   return false;
 }
 
-// Looks at one case, and goes on with the other.
+// Splits into two cases: refutes one, and leaves the other in `keys`.
 bool CaseProof::split(Keys* keys) {
   for (size_t key = 0; key < keys->size(); ++key) {
     WrittenKey& written = (*keys)[key];

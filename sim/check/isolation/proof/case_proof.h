@@ -1,4 +1,5 @@
-// CaseProof: why no order explains a few transactions, case by case. Each case ends with a circle.
+// CaseProof: proves by cases that a few transactions have no valid order. Each case ends in a
+// cycle.
 //
 //   CaseProof proof(history, level);
 //   if (proof.find()) ... proof.steps() ...
@@ -19,10 +20,10 @@ namespace seedbed {
 
 class CaseProof {
  public:
-  // The history must outlive it. For kPrefix and stronger levels.
+  // `history` must outlive this object. `level` must be kPrefix or stronger.
   CaseProof(const History& history, const LevelInfo& level);
 
-  // False: there is an order, or the proof would be too long.
+  // Returns false if a valid order exists or the proof would be too long.
   bool find() { return refute(written_keys(versions_, level_.strength)); }
   const std::vector<ProofStep>& steps() const { return steps_; }
 
@@ -30,7 +31,7 @@ class CaseProof {
   using Keys = std::vector<WrittenKey>;
 
   bool refute(Keys keys);
-  // Concludes what follows from a single circle. True if there was something.
+  // Infers facts whose negation directly closes a cycle. Returns true if it inferred any.
   bool conclude(Keys* keys);
   bool conclude_order(Keys* keys, size_t key, uint32_t one, uint32_t other);
   bool conclude_source(Keys* keys, size_t key, size_t read);

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view kTitle = "seedbed isolation certificate 1";
 
-// Reads that are wrong by themselves. The words stand in files.
+// The names of read anomalies. They are part of the certificate file format.
 struct ReadWord {
   AnomalyKind kind{};
   std::string_view word;
@@ -30,7 +30,7 @@ constexpr std::array<ReadWord, 10> kReadWords = {{
     {AnomalyKind::kLostUpdate, "lost-update"},
 }};
 
-// Steps of proofs by their kinds.
+// The keyword for each ProofStep::Kind.
 constexpr std::array<std::string_view, 4> kStepWords = {"first", "unread", "case", "case-read"};
 
 std::string_view word_for(AnomalyKind kind) {

@@ -1,14 +1,14 @@
-// Certificates of isolation: a verdict about transactions, with all that is needed to believe it.
+// Isolation certificates: a verdict about transactions, with the evidence needed to verify it.
 //
 //   const auto certificate = prove_isolation(history, IsolationLevel::kSnapshot);
-//   verify(*certificate, history).status;              // kTrue: proven again
+//   verify(*certificate, history).status;              // kTrue: verified
 //
-// That a level is kept is proven by an order of the transactions; that it is broken, by a read that
-// no level explains, or by a tree of cases. Of two transactions that wrote the same key one came
-// first: in each case there is a circle that the level forbids. The verifier
-// (isolation_verify.cc) is small and uses nothing of what found the verdict.
+// A satisfied level is proven by an order of the transactions. A violation is proven by an
+// anomalous read, or by a tree of cases on which of two writers of a key came first, each ending in
+// a cycle that the level forbids. The verifier (sim/check/isolation/verifier) is small and
+// independent of the search that found the verdict.
 //
-// docs/reference/certificates.md has the text.
+// docs/reference/certificates.md describes the text format.
 #pragma once
 
 #include <cstdint>
@@ -26,22 +26,22 @@
 
 namespace seedbed {
 
-// One transaction came before another. They are known by their ids in the history.
+// A dependency between two transactions, identified by their ids in the history.
 struct ProvenEdge {
   EdgeKind kind{};
   uint64_t from = 0;
   uint64_t to = 0;
-  std::string key;  // of kWrite, kRead and kAnti
+  std::string key;  // set for kWrite, kRead and kAnti
 };
 
-// A step of a proof, which stands before those that rest on it. Without a key it is a circle, which
-// ends the innermost case that is open: so what the case supposed is wrong.
+// A proof step, listed before the steps that depend on it. A step without a key is a cycle that
+// closes the innermost open case and so refutes its assumption.
 struct ProofStep {
   enum class Kind : uint8_t {
-    kFirst,     // `first` wrote the key before `second`, or else there would be the circle
-    kUnread,    // `second` did not find what `first` wrote there, or else ...
+    kFirst,     // `first` wrote the key before `second`; the opposite closes the cycle
+    kUnread,    // `second` did not read the key from `first`; the opposite closes the cycle
     kCase,      // supposes that `first` wrote the key before `second`
-    kCaseRead,  // supposes that `second` found what `first` wrote there
+    kCaseRead,  // supposes that `second` read the key from `first`
   };
 
   std::string key;
@@ -61,32 +61,32 @@ struct IsolationCertificate {
   IsolationLevel level{};
   bool kept = false;
 
-  // If it is kept: a moment at which a transaction read, or at which its writes appeared. Levels
-  // below kPrefix have the latter only.
+  // If the level holds: the order of snapshot and commit points. Levels below kPrefix have only
+  // commit points.
   struct Moment {
     uint64_t id = 0;
     bool reads = false;
   };
   std::vector<Moment> order;
 
-  // If not: a read that is wrong by itself, or steps of which the last is a circle.
+  // If the level is violated: an anomalous read, or proof steps that end in a cycle.
   std::optional<AnomalyKind> read;
   std::string key;
-  std::optional<std::string> value;  // nullopt: nothing
-  uint64_t one = 0, other = 0;       // who wrote, and who read it
+  std::optional<std::string> value;  // nullopt: no value
+  uint64_t one = 0, other = 0;       // the writer and the reader
   std::vector<ProofStep> steps;
 
-  // If a level below kPrefix is kept: whose write a read of a repeated value has found.
+  // If a level below kPrefix holds: the writer that each read of a repeated value observed.
   struct Source {
     uint64_t reader = 0;
-    uint64_t step = 0;  // of the reader, from 0
+    uint64_t step = 0;  // 0-based index among the reader's steps
     uint64_t writer = 0;
   };
   std::vector<Source> sources;
 };
 
-// nullopt: the verdict is in doubt, or its proof would be too long. The certificate names no file
-// yet.
+// Returns nullopt if the level is undecided or the proof would be too long. The caller sets the
+// name of the history file.
 std::optional<IsolationCertificate> prove_isolation(const History& history, IsolationLevel level,
                                                     uint64_t max_steps = 200'000'000);
 

@@ -65,7 +65,7 @@ class Prover {
   }
 
   // An order shows by itself which appends repeated elements stand for. There is no proof that no
-  // assignment keeps the level.
+  // assignment satisfies the level.
   std::optional<IsolationCertificate> prove_by_assignment() const {
     AppendAssignments assignments(history_, versions_, max_steps_);
     do {
@@ -141,8 +141,8 @@ class Prover {
     return alike;
   }
 
-  // What was read is open, and only an order says what it can have been. A certificate for a
-  // stronger level is one for this level, too.
+  // The reads are ambiguous, and only an order can resolve them. A certificate for a stronger level
+  // also proves this level.
   std::optional<IsolationCertificate> prove_by_stronger() {
     for (const IsolationLevel stronger :
          {IsolationLevel::kStrictSerializable, IsolationLevel::kStrongSessionPrefix}) {
@@ -187,7 +187,7 @@ class Prover {
     return proven(circle, history_, versions_);
   }
 
-  // --- Levels that go by what is visible ---
+  // --- Levels defined by visibility ---
 
   bool by_visibility() {
     const CircleRule rule = circle_rule(Strength::kReadCommitted, level_.along);
@@ -222,7 +222,7 @@ class Prover {
     return true;
   }
 
-  // --- Levels that go by moments ---
+  // --- Levels defined by snapshot and commit points ---
 
   bool by_order() {
     WriteOrder writes(versions_, known_, level_.strength, level_.along);
@@ -251,8 +251,8 @@ class Prover {
     return {from, edge.to, edge.key, edge.kind};
   }
 
-  // Adds the circle that follows after so many rounds if also that is assumed; and before it all
-  // that it rests on. `step` says what the circle proves.
+  // Adds the cycle that `assumed` closes after `round` rounds of inference, preceded by the steps
+  // that it depends on. `step` is the claim that the cycle proves.
   bool contradict(const WriteOrder& writes, size_t round, const std::vector<Conclusion>& assumed,
                   const ProofStep* step) {
     if (to_.steps.size() > kMostSteps) return false;
@@ -283,7 +283,7 @@ class Prover {
     return true;
   }
 
-  // That `first` wrote the key before `second`.
+  // Proves that `first` wrote `key` before `second`.
   bool conclude(const WriteOrder& writes, size_t round, uint32_t key, uint32_t first,
                 uint32_t second) {
     if (!concluded_.insert({key, first, second}).second) return true;

@@ -28,7 +28,7 @@ class LegalReads {
     for (size_t shown = 0; shown < anomaly_.shown.size(); ++shown) {
       const uint32_t reader = anomaly_.shown[shown].entry;
       const Range steps = part_.entries[place_of(reader)].steps;
-      std::set<ValueId> known;  // keys that it has touched
+      std::set<ValueId> known;  // keys that the transaction has accessed
       for (uint32_t i = steps.first; i < steps.first + steps.count; ++i) {
         const bool first = known.insert(part_.steps[i].key).second;
         if (!first || part_.steps[i].kind != StepKind::kRead) continue;
@@ -55,7 +55,8 @@ class LegalReads {
     return static_cast<size_t>(std::distance(chosen_.begin(), chosen_.find(entry)));
   }
 
-  // Of registers: a read whose writer is not there says nothing.
+  // Adds the writers of the register values read, since a read without its writer constrains
+  // nothing.
   void add_writers() {
     std::set<std::pair<ValueId, ValueId>> found;
     for (const uint32_t one : chosen_) {
@@ -140,7 +141,7 @@ class LegalReads {
     return std::nullopt;
   }
 
-  // More of the list that somebody found, with what nobody has found behind it, or less.
+  // Tries longer and shorter results for a list read: the longest list read, then unread appends.
   std::optional<std::string> other_list(uint32_t read) {
     const Step was = part_.steps[read];
     const Elements found = elements(was);
@@ -172,7 +173,7 @@ class LegalReads {
 
   const History& history_;
   const ShownAnomaly& anomaly_;
-  std::set<uint32_t> chosen_;  // entries
+  std::set<uint32_t> chosen_;  // indices of history entries
   std::set<std::pair<ValueId, ValueId>> written_;
   HistoryParts part_;
 };

@@ -1,4 +1,4 @@
-// What the transactions of an anomaly could have found instead, so that there were none.
+// Suggests read results that would have avoided an anomaly.
 #pragma once
 
 #include <string>
@@ -9,12 +9,12 @@
 
 namespace seedbed {
 
-// "T1 could have read x=3", "T2 could have found the 8 in y": each alone would do. Looks at these
-// transactions and at those that wrote what they found, and at no others. Empty: that is no circle
-// of few transactions, or no single read could mend it.
+// Returns alternatives such as "T1 could have read x=3", each sufficient by itself. Considers only
+// the anomaly's transactions and the writers that they read from. Empty if the anomaly is not a
+// short cycle, or if changing one read cannot remove it.
 std::vector<std::string> legal_reads(const History& history, const ShownAnomaly& anomaly);
 
-// Of each anomaly of the verdict.
+// Sets `legal` in each anomaly of `verdict`.
 void find_legal_reads(const History& history, IsolationVerdict* verdict);
 
 }  // namespace seedbed

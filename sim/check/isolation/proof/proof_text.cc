@@ -7,8 +7,8 @@
 namespace seedbed {
 namespace {
 
-constexpr size_t kMostTold = 12;             // steps
-constexpr size_t kMostTransactions = 5'000;  // or it may take long to find the proof
+constexpr size_t kMostTold = 12;             // proof steps to print
+constexpr size_t kMostTransactions = 5'000;  // larger histories may be slow to prove
 
 class ProofTeller {
  public:
@@ -86,7 +86,7 @@ ProofText tell_proof(const History& history, const ShownAnomaly& anomaly,
                      const IsolationCertificate& certificate) {
   const std::vector<ProofStep>& steps = certificate.steps;
   if (steps.size() < 2 || steps.size() > kMostTold) return {};
-  // There may be several contradictions: it must be the one that is shown.
+  // A history may have several cycles. The proof must end in the reported one.
   const auto& circle = steps.back().circle;
   const bool same = std::all_of(circle.begin(), circle.end(), [&](const ProvenEdge& edge) {
     return std::any_of(

@@ -1,4 +1,4 @@
-// A proof in words, for anomalies whose edges had to be concluded.
+// Formats the proof of an anomaly whose edges were inferred.
 #pragma once
 
 #include <string>
@@ -10,16 +10,16 @@
 namespace seedbed {
 
 struct ProofText {
-  std::vector<uint32_t> also;      // entries that are named, too: behind the shown ones, as T4, ...
+  std::vector<uint32_t> also;      // further entries, numbered after the shown ones: T4, ...
   std::vector<std::string> steps;  // "T2 wrote x before T1, or else: T1 read x from T2; ..."
 };
 
-// Why each edge of the anomaly's circle holds that no read shows by itself. Empty if all do, or if
-// the proof is too long to be read.
+// Justifies each edge of the anomaly's cycle that no read shows directly. Empty if there is no such
+// edge, or if the proof is too long to read.
 ProofText tell_proof(const History& history, const ShownAnomaly& anomaly,
                      const IsolationCertificate& certificate);
 
-// Of each anomaly of the verdict, unless the history is large.
+// Sets `proof` and `also` in each anomaly of `verdict`, unless the history is large.
 void find_reasons(const History& history, IsolationVerdict* verdict);
 
 }  // namespace seedbed

@@ -1,5 +1,5 @@
-// Proves again that a level is broken: each edge of each circle is shown by the history, or by what
-// was proven before.
+// Verifies a violation: every edge of every cycle must follow from the history or from an earlier
+// proof step.
 #include <tuple>
 
 #include "sim/check/isolation/verifier/facts.h"
@@ -32,7 +32,8 @@ class Refutation {
   }
 
  private:
-  // Who wrote a key before whom; or whose write of it somebody found, or did not find.
+  // Claims that `first` wrote `key` before `second` or, with `about_read`, that `second` read `key`
+  // from `first`.
   struct Claim {
     bool about_read = false;
     ValueId key = kNoValue;
@@ -65,7 +66,7 @@ class Refutation {
       cases_.push_back({claim, known_});
       return suppose(claim);
     }
-    // One of two came first: if it cannot be the second, it is the first.
+    // Proof by contradiction: assume the opposite, verify its cycle, then exclude it.
     const Claim contrary{about_read, claim.key, about_read ? claim.first : claim.second,
                          about_read ? claim.second : claim.first};
     Known before = known_;
@@ -107,7 +108,7 @@ class Refutation {
     }
   }
 
-  // By what was supposed or proven, or by what the store says.
+  // Whether `from` wrote `key` before `to`, by assumption, proof or the store's version numbers.
   bool is_before(ValueId key, uint32_t from, uint32_t to) const {
     if (known_.before.contains({key, from, to})) return true;
     if (from == 0 && facts_.has_beginning(key)) return !facts_.written(to, key).empty();
@@ -117,7 +118,7 @@ class Refutation {
     return !facts_.is_list(key) && version && later && *version < *later && both_write;
   }
 
-  // Whose write the reader found; nullopt: that is open.
+  // The writer that `read` observed; nullopt if it is ambiguous.
   std::optional<uint32_t> source(uint32_t reader, const Step& read) const {
     std::vector<uint32_t> sources = facts_.observed(reader, read).sources;
     std::erase_if(sources, [&](uint32_t one) {
@@ -157,7 +158,7 @@ class Refutation {
     return false;
   }
 
-  // The longest read has an append of `from`, and some append of `to` does not stand before it.
+  // For a list: the longest read has an append of `from` that some append of `to` does not precede.
   bool wrote_before(ValueId key, uint32_t from, uint32_t to) const {
     if (is_before(key, from, to)) return true;
     if (!facts_.is_list(key)) return false;
@@ -175,7 +176,7 @@ class Refutation {
   bool missed(ValueId key, uint32_t from, uint32_t to) const {
     return some_read(key, from, [&](const Step& step) { return misses(step, from, to); });
   }
-  // The step found what stood there before `writer` wrote.
+  // Whether `step` read a version older than the write of `writer`.
   bool misses(const Step& step, uint32_t reader, uint32_t writer) const {
     const Content its = facts_.written(writer, step.key);
     if (its.empty()) return false;
@@ -198,8 +199,8 @@ class Refutation {
     size_t antis = 0;
     size_t writes = 0;
     size_t reads = 0;
-    bool adjacent = false;     // two who did not find what the next wrote
-    bool after_write = false;  // one of them, right behind an edge of writes
+    bool adjacent = false;     // two rw edges are adjacent
+    bool after_write = false;  // an rw edge directly follows a ww edge
     for (size_t i = 0; i < edges.size(); ++i) {
       const EdgeKind kind = edges[i].kind;
       const EdgeKind last = edges[(i + edges.size() - 1) % edges.size()].kind;
@@ -227,7 +228,7 @@ class Refutation {
     return true;
   }
 
-  // The reader had read from the other before it missed what that had written.
+  // Whether the reader had already read from the writer when it missed one of that writer's writes.
   bool in_order(const std::vector<ProvenEdge>& edges) const {
     if (edges.size() != 2) return false;
     const ProvenEdge& anti = edges[edges[0].kind == EdgeKind::kAnti ? 0 : 1];
