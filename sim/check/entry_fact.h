@@ -1,4 +1,4 @@
-// How checkers show an operation among their facts.
+// Converts an operation to a Fact for a checker's report.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace seedbed {
 
-// At the moment when it returned or, if it never did, when it began.
+// A fact dated at the operation's return, or at its invocation if it never returned.
 inline Fact entry_fact(const Entry& entry, std::string text) {
   const bool returned = entry.returned != kNoEvent;
   return {.event = returned ? entry.returned : entry.invoked,
@@ -18,7 +18,7 @@ inline Fact entry_fact(const Entry& entry, std::string text) {
           .text = std::move(text)};
 }
 
-// With what was asked, and the answer.
+// As above, with the request and response as its text.
 inline Fact entry_fact(const Entry& entry) {
   return entry_fact(entry,
                     to_string(entry.operation) + ' ' + describe(entry.operation, entry.response));

@@ -7,8 +7,8 @@
 
 namespace seedbed {
 
-// The first key that only one of them has, or that has two values; nullptr: they are equal. Valid
-// as long as both maps are.
+// The first key that is missing from one map or has different values; nullptr if the maps are
+// equal. The result points into `a` or `b`.
 template <class Map>
 const typename Map::key_type* first_difference(const Map& a, const Map& b) {
   auto x = a.begin();

@@ -1,5 +1,5 @@
-// RunHistory: what clients have asked and been told, as the checkers of a run read it together. A
-// checker has one of its own until it is given the run's (Checker::share), and uses both alike:
+// RunHistory: the history of client operations, shared by the checkers of a run. A checker has a
+// private one until Checker::share gives it the run's, and uses both in the same way:
 //
 //   void share(const std::shared_ptr<RunHistory>& history) override { history_ = history; }
 //   void on_event(const TraceEvent& event) override { history_->follow(event); }
@@ -12,15 +12,15 @@ namespace seedbed {
 
 class RunHistory {
  public:
-  // Whoever reads the history shows it every invocation and every return first. The first to do so
-  // does the work: the same event again changes nothing. Throws what HistoryBuilder does.
+  // Every checker must pass each invocation and return here before reading the history. Repeating
+  // the last event has no effect. Throws the exceptions of HistoryBuilder.
   void follow(const TraceEvent& event) {
     if (event.index == last_.index && event.kind == last_.kind && event.id == last_.id) return;
     last_ = {.index = event.index, .kind = event.kind, .id = event.id};
     builder_.on_event(event);
   }
 
-  // What still runs is info.
+  // Pending operations have the outcome info.
   const History& so_far() const { return builder_.so_far(); }
   // The entry that the last event, a return, has completed.
   const Entry& last_returned() const { return builder_.last_returned(); }

@@ -1,4 +1,4 @@
-// Values of stores that keep texts, for people: numbers, lists and texts as what they are.
+// Formats the encoded values of string stores as numbers, lists or text.
 //
 //   stored_text(encode_number(36))      // 36
 //   stored_text(appended("", "c7.1"))   // [c7.1]
@@ -9,7 +9,7 @@
 
 namespace seedbed {
 
-// A long one is cut.
+// Long values are truncated.
 std::string stored_text(std::string_view value);
 
 }  // namespace seedbed

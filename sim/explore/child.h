@@ -1,4 +1,4 @@
-// A process that runs code under test for this one, which may take it along.
+// Runs code under test in a child process, so that a crash does not kill the caller.
 #pragma once
 
 #include <functional>
@@ -6,13 +6,13 @@
 
 namespace seedbed {
 
-// To be called first behind fork(). The child dies with its parent, and of whatever it does itself,
-// without leaving a core file. Ctrl-C reaches every process of the terminal; the parent decides
-// what it means.
+// Call in the child right after fork(). The child then dies with its parent, and on its own fatal
+// signals, without a core file. Ctrl-C reaches every process of the terminal; only the parent
+// handles it.
 void become_child();
 
-// Blocks. What `work` returns in a fork of this process; empty if it threw or died. What it prints
-// goes to stderr.
+// Blocks. Runs `work` in a forked child and returns its result, or an empty string if it threw or
+// died. The child's output goes to stderr.
 std::string in_child(const std::function<std::string()>& work);
 
 }  // namespace seedbed

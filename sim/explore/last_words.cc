@@ -1,4 +1,4 @@
-// Everything that a handler uses is static: it may run on any stack, in the middle of anything.
+// All state is static, because a signal handler may run on any stack at any time.
 #include "sim/explore/last_words.h"
 
 #include <fmt/format.h>
@@ -19,7 +19,7 @@
 namespace seedbed {
 namespace {
 
-// Whose turn it is, and since when. Handlers have no task; theirs end when something has happened.
+// Identifies the running task's turn. Message handlers have no task; any new event ends their turn.
 struct Turn {
   const Task* task = nullptr;
   Time since{};
@@ -43,8 +43,8 @@ std::string_view say(fmt::format_string<Arguments...> format, Arguments&&... arg
   return {words.data(), std::min(end.size, words.size() - 1)};
 }
 
-// Where fibers have their stacks nothing else is, and what is no stack there is a guard. A large
-// variable may lie far below.
+// Whether `address` is in the region of fiber stacks, which holds only stacks and guard pages. A
+// large local variable may reach far below the region.
 bool is_in_stacks(const void* address) {
   constexpr size_t kBelow = size_t{1} << 30;
   const StackPoolOptions options;
@@ -53,7 +53,7 @@ bool is_in_stacks(const void* address) {
          place < options.base + 4 * options.limit * options.usable_bytes;
 }
 
-// A condition may end in `&& "a sentence"`, which says more.
+// Extracts the message of a condition that ends in `&& "a sentence"`; else returns the condition.
 std::string_view sentence_of(std::string_view condition) {
   const size_t begin = condition.find('"');
   const size_t end = condition.rfind('"');
@@ -62,8 +62,8 @@ std::string_view sentence_of(std::string_view condition) {
 
 void leave(int signal, siginfo_t* info, void*) {
   const std::string_view text = last_words(signal, *info);
-  const RunArena::Outside outside;               // and the guard is down
-  if (!text.empty() && last_check == nullptr) {  // which has spoken already
+  const RunArena::Outside outside;               // also disables the guard
+  if (!text.empty() && last_check == nullptr) {  // a failed CHECK prints its own message
     [[maybe_unused]] ssize_t ignored = write(STDERR_FILENO, text.data(), text.size());
     ignored = write(STDERR_FILENO, "\n", 1);
   }

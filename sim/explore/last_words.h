@@ -1,11 +1,10 @@
-// Last words: why a run takes its program along, in a sentence that says what to change.
+// Crash diagnostics: why a run killed the process, in a sentence that says what to change.
 //
 //   the task main overflowed its stack of 64 KiB: keep large variables on the heap, and recursion
 //   short
 //
-// Some code under test ends the program that runs it: it reads where nothing is, calls exit(), or
-// never lets go. Whoever handles the signal asks here for the sentence. To a task that never lets
-// go somebody has to send a signal first: TurnWatch does.
+// Code under test may access invalid memory, call exit() or never yield. The signal handler gets
+// the diagnostic from last_words(). For a task that never yields, TurnWatch raises the signal.
 #pragma once
 
 #include <signal.h>
@@ -15,16 +14,16 @@
 
 namespace seedbed {
 
-// Why this signal came. Safe in a signal handler, and valid until the next call. Empty if no run is
-// going on.
+// Explains `signal`. Async-signal-safe; the result is valid until the next call. Empty outside a
+// run.
 std::string_view last_words(int signal, const siginfo_t& info);
 
-// In a process that others watch over: from now on fatal signals leave their last words on stderr,
-// and then end the process as they would have.
+// For child processes: installs handlers that print the diagnostic of a fatal signal to stderr, and
+// then let the signal end the process.
 void leave_last_words();
 
-// While it lives, the process gets SIGXCPU when one task has had its turn for so long, in processor
-// time. Whoever makes one handles that signal, on a stack of its own. One at a time.
+// A watchdog that raises SIGXCPU when a task uses `patience` of processor time without yielding.
+// The caller must handle the signal on an alternate stack. Only one instance may exist at a time.
 class TurnWatch {
  public:
   explicit TurnWatch(std::chrono::seconds patience = kPatience);
@@ -32,7 +31,7 @@ class TurnWatch {
   TurnWatch(const TurnWatch&) = delete;
   TurnWatch& operator=(const TurnWatch&) = delete;
 
-  // Turns take microseconds, and a second where a check has much to think about.
+  // A turn usually takes microseconds, but an expensive check can take a second.
   static constexpr std::chrono::seconds kPatience{5};
 };
 

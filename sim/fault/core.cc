@@ -13,8 +13,7 @@ size_t links_missing(const Remains& remains, const std::vector<NodeId>& servers,
   }));
 }
 
-// Servers that all reach each other: whoever misses most of the others leaves, until nobody is
-// missed.
+// Finds a fully connected set of servers by repeatedly removing the one with most missing links.
 std::vector<NodeId> find_core(const Remains& remains) {
   std::vector<NodeId> core = remains.servers;
   while (!core.empty()) {

@@ -1,7 +1,8 @@
-// Who can still work when the faults are over, where servers and links are lost for good.
+// Determines which nodes must make progress after the faults end, when some servers and links are
+// permanently lost.
 //
-// Progress can be asked of servers that all reach each other, if there are enough of them, and of
-// clients that reach all of these. Nothing can be asked of anybody else.
+// Progress is required only of a large enough set of fully connected servers (the core), and of
+// clients that reach all of them.
 #pragma once
 
 #include <functional>
@@ -12,19 +13,19 @@
 namespace seedbed {
 
 struct Remains {
-  std::vector<NodeId> servers;  // those that are not lost themselves
+  std::vector<NodeId> servers;  // the surviving servers
   std::vector<NodeId> clients;
-  // So many servers that reach each other can work.
+  // The minimum size of a core that can make progress.
   size_t least = 1;
-  std::vector<NodeId> vital;  // and none without these
-  // The protocol's own checks know what lost links excuse: something may be asked of every server;
-  // and where there is no core, of clients that reach all of them.
+  std::vector<NodeId> vital;  // servers that the core must include
+  // The protocol's own checks account for lost links. Progress may then be required of every server
+  // and, if there is no core, of clients that reach all servers.
   bool judged_by_protocol = false;
   // Whether messages will always pass between two nodes, in both directions.
   std::function<bool(NodeId one, NodeId other)> linked;
 };
 
-// Those of whom nothing can be asked, servers first, in the order in which they were given.
+// The nodes that are exempt from progress: servers, then clients, in the given order.
 std::vector<NodeId> cut_off(const Remains& remains);
 
 }  // namespace seedbed

@@ -1,12 +1,12 @@
-// What a read of all balances may find beside balances.
+// The marker for a malformed read of all balances.
 #pragma once
 
 #include <string_view>
 
 namespace seedbed {
 
-// The output of such a read begins with this if it found something that no bank has: an account
-// without a number, or one that had not been there. A clause follows that says which.
+// The output of a read begins with this prefix if it found an account without a numeric balance, or
+// an unknown account. A description follows the prefix.
 inline constexpr std::string_view kWrongAccounts = "wrong accounts: ";
 
 }  // namespace seedbed

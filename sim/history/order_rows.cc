@@ -15,7 +15,7 @@ namespace {
 // What each item costs.
 constexpr std::array<int64_t, kItems> kPrices{3, 5, 7, 11, 13, 17, 19, 23, 29, 31};
 
-// Cuts off what comes before the next of these, which goes too.
+// Removes and returns the prefix of `text` before `end`. Also removes the delimiter.
 std::string_view cut(std::string_view& text, char end) {
   const size_t at = std::min(text.find(end), text.size());
   const std::string_view piece = text.substr(0, at);
@@ -29,7 +29,7 @@ class Words {
   explicit Words(std::string_view text) : rest_(text) {}
 
   bool more() const { return !rest_.empty(); }
-  // Whether there were as many as were read, and numbers where these were.
+  // Whether every token requested so far was present and well-formed.
   bool good() const { return good_; }
   bool all_good() const { return good_ && rest_.empty(); }
 
@@ -54,7 +54,7 @@ std::optional<Payment> payment_from(std::string_view text) {
   return words.all_good() ? std::optional(std::move(payment)) : std::nullopt;
 }
 
-// The number behind the last letter of that kind: 3 in "w1.d2.c3".
+// The number after `letter` in the key's last component: 3 in "w1.d2.c3".
 std::optional<int64_t> number_behind(std::string_view key, char letter) {
   const std::string_view last = key.substr(key.rfind('.') + 1);
   if (last.empty() || last.front() != letter) return std::nullopt;
@@ -88,7 +88,7 @@ std::string index_key(std::string_view district, std::string_view name) {
   return fmt::format("{}.{}", district, name);
 }
 
-// --- Texts ---
+// --- Values ---
 
 void Stock::sell(int64_t quantity) {
   left -= quantity;
@@ -96,7 +96,7 @@ void Stock::sell(int64_t quantity) {
   sold += quantity;
 }
 
-// It is one of kMore numbers in a row, and falls by what is sold.
+// The stock level cycles through kMore consecutive values, so only `sold` modulo kMore matters.
 int64_t Stock::left_after(int64_t sold) {
   Stock stock;
   stock.sell(sold % kMore);
@@ -221,9 +221,9 @@ std::optional<int64_t> price_of(std::string_view stock) {
   return kPrices[static_cast<size_t>(item - 1)];
 }
 
-// --- Many of them ---
+// --- Sets of rows ---
 
-// A line each. A key without a value stands alone.
+// One line per row: "key=value", or only the key if it has no value.
 std::string to_text(const Rows& rows) {
   std::string text;
   for (const auto& [key, value] : rows) {

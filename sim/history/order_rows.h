@@ -1,17 +1,17 @@
-// The rows of a shop (sim/history/orders.h): under which keys they stand, and what their texts say.
+// The rows of a shop (sim/history/orders.h): their keys and the format of their values.
 //
-//   w1              280                            the warehouse has taken in so much
-//   w1.i4           95 5                           it has so much of the item, and has sold so much
-//   w1.d2           18 130                         the district's next order, what it has taken in
+//   w1              280                            the warehouse's total payments
+//   w1.i4           95 5                           an item's stock level and quantity sold
+//   w1.d2           18 130                         the district's next order and total payments
 //   w1.d2.payments  c7.2 w2.d1.c1 30;c8.5 ...      each payment that was made there
 //   w1.d2.c3        Ash -30                        name; what was delivered less what was paid
 //   w1.d2.Ash       1 3                            the customers of that name: an index
-//   w1.d2.c3.last   17                             the customer's last order: another one
+//   w1.d2.c3.last   17                             the customer's last order: also an index
 //   w1.d2.o17       c7.1 w1.d2.c3 57 0 w1.i4:5     an order, which no carrier has delivered
-//   w1.d2.open17    w1.d2.c3                       is there until the order is delivered
-//   w1.d2.oldest    15                             the first order that may not be
+//   w1.d2.open17    w1.d2.c3                       exists until the order is delivered
+//   w1.d2.oldest    15                             the first order that may be undelivered
 //
-// Whoever has no value is as on the day when the shop was opened.
+// A key without a value represents the row's initial state.
 #pragma once
 
 #include <cstdint>
@@ -27,23 +27,23 @@ namespace seedbed::shop {
 
 // --- Keys ---
 
-// What the row belongs to: the district of a customer, the warehouse of a district or an item.
+// The row's parent: the district of a customer, the warehouse of a district or an item.
 std::string_view home_of(std::string_view key);
 std::string customer_key(std::string_view district, int64_t number);
-// Of "w1.d2.c3"; nothing for "w1.d2.Ash".
+// Returns 3 for "w1.d2.c3", and nullopt for "w1.d2.Ash".
 std::optional<int64_t> number_of_customer(std::string_view key);
 std::string payments_of(std::string_view district);
 std::string oldest_of(std::string_view district);
 std::string order_key(std::string_view district, int64_t number);
-// Of "w1.d2.o17"; nothing if it is no order.
+// Returns 17 for "w1.d2.o17", and nullopt if `key` is not an order.
 std::optional<int64_t> number_of_order(std::string_view key);
 std::string open_key(std::string_view district, int64_t number);
 std::string last_order_of(std::string_view customer);
 std::string index_key(std::string_view district, std::string_view name);
 
-// --- Texts ---
+// --- Values ---
 
-// What a key holds; nothing: it has no value.
+// The value of a key; nullopt if it has none.
 using Value = std::optional<std::string>;
 
 struct District {
@@ -57,10 +57,10 @@ struct Customer {
 };
 
 struct Stock {
-  static constexpr int64_t kReserve = 10;  // when fewer are left, more of them come
+  static constexpr int64_t kReserve = 10;  // below this level, kMore items are restocked
   static constexpr int64_t kMore = 91;
 
-  // So many are left once so many were sold, whatever the order of the sales.
+  // The stock level after selling `sold` items, in any order.
   static int64_t left_after(int64_t sold);
   void sell(int64_t quantity);
 
@@ -77,7 +77,7 @@ std::string to_text(const Order& order);
 std::string to_text(const std::vector<Payment>& payments);
 std::string to_text(const std::vector<int64_t>& numbers);
 
-// Nothing: the value is something else. What stands there at first depends on the key.
+// These parsers return nullopt for a malformed value. Some need `key` to derive the initial state.
 std::optional<Line> line_from(std::string_view text);
 std::optional<int64_t> number_in(const Value& value, int64_t at_first);
 std::optional<District> district_in(const Value& value);
@@ -87,17 +87,17 @@ std::optional<std::vector<Payment>> payments_in(const Value& value);
 std::optional<std::vector<int64_t>> indexed_in(const Value& value, std::string_view key);
 std::optional<Order> order_in(const Value& value);
 
-// What one of that item costs; nothing: it is not in the catalogue.
+// The item's unit price; nullopt if it is not in the catalogue.
 std::optional<int64_t> price_of(std::string_view stock);
 
-// --- Many of them ---
+// --- Sets of rows ---
 
 // Rows that were read, by key.
 using Rows = std::map<std::string, Value, std::less<>>;
 
-// As the answers of operations have them.
+// Encodes rows for an operation's response.
 std::string to_text(const Rows& rows);
-// Nothing if that is not what was answered.
+// Decodes the rows of a response; nullopt if it is not an encoding of rows.
 std::optional<Rows> rows_in(const Response& answer);
 
 }  // namespace seedbed::shop

@@ -23,7 +23,7 @@ void add(const std::vector<std::string>& more, std::vector<std::string>& keys) {
   keys.insert(keys.end(), more.begin(), more.end());
 }
 
-// The customer, or whoever may have that name.
+// The customer's key or, for a name, the index key and all customers of the district.
 std::vector<std::string> meant_by(const std::string& customer) {
   if (number_of_customer(customer)) return {customer};
   std::vector<std::string> keys = customers_of(home_of(customer));
@@ -152,7 +152,7 @@ std::vector<std::string> touched_by(const Operation& what) {
   return keys;
 }
 
-// --- For people ---
+// --- Formatting ---
 
 std::string in_words(const Operation& what) {
   const std::string& function = what.function;

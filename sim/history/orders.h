@@ -1,21 +1,20 @@
-// A shop with warehouses: what clients ask of a store whose transactions learn only on their way
-// which keys they need (the workload "orders").
+// The operations of the workload "orders": a shop with warehouses, whose transactions discover
+// their read and write sets as they execute.
 //
 //   shop::new_order({.reference = "c7.1", .customer = "w1.d2.c3", .lines = {{"w1.i4", 5}}})
 //   shop::pay({.reference = "c7.2", .customer = "w2.d1.Ash", .amount = 30}, "w1.d2")
 //   shop::deliver("w1", 6)               // the oldest order of each district, by the sixth carrier
 //   shop::order_status("w1.d2.Ash")      // what became of the customer's last order
 //   shop::stock_level("w1.d2", 40)       // how many items of the latest orders run out
-//   shop::rename("w1.d2.c3", "Birch")    // who is found by that name from then on
-//   shop::inspect(shop::warehouses(2))   // reads all there is
+//   shop::rename("w1.d2.c3", "Birch")    // changes the customer's name
+//   shop::inspect(shop::warehouses(2))   // reads every row
 //
 // Warehouse w1 has the districts w1.d1 and w1.d2, each with customers of its own, who may pay in
-// others, and get items of other warehouses. order_rows.h says what stands in the store.
+// others, and get items of other warehouses. order_rows.h describes the stored rows.
 //
-// What is asked, and what it does, is that of TPC-C on a small scale (Transaction Processing
-// Performance Council: TPC Benchmark C, Standard Specification, revision 5.11). Changes of names
-// are added, and references, which no two requests share: by them what stands in the store is held
-// against what clients have asked.
+// The operations are a scaled-down TPC-C (Transaction Processing Performance Council: TPC Benchmark
+// C, Standard Specification, revision 5.11). Two things are added: renaming customers, and a unique
+// reference per request, by which checkers match stored rows to requests.
 #pragma once
 
 #include <array>
@@ -39,8 +38,8 @@ inline constexpr std::string_view kInspect = "inspect";
 
 // --- The shop ---
 
-inline constexpr int64_t kDistricts = 2;  // of a warehouse
-inline constexpr int64_t kCustomers = 3;  // of a district
+inline constexpr int64_t kDistricts = 2;  // per warehouse
+inline constexpr int64_t kCustomers = 3;  // per district
 inline constexpr int64_t kItems = 10;     // in the catalogue: i1, i2, ...
 
 std::vector<std::string> warehouses(uint64_t count);
@@ -52,7 +51,7 @@ std::string missing_from(std::string_view warehouse);
 // The names that customers have, and may take.
 inline constexpr std::array<std::string_view, 3> kNames{"Ash", "Birch", "Cedar"};
 
-// --- What is asked ---
+// --- Requests ---
 
 struct Line {
   std::string stock;  // "w1.i4": an item, and the warehouse that supplies it
@@ -64,7 +63,7 @@ struct Line {
 struct Order {
   std::string reference;
   std::string customer;
-  int64_t total = 0;    // nobody asks for it
+  int64_t total = 0;    // computed, not part of the request
   int64_t carrier = 0;  // 0: it is not delivered
   std::vector<Line> lines;
 
@@ -73,44 +72,44 @@ struct Order {
 
 struct Payment {
   std::string reference;
-  std::string customer;  // or "w1.d2.Ash": one of those who have that name
+  std::string customer;  // a key, or a name to look up: "w1.d2.Ash"
   int64_t amount = 0;
 
   bool operator==(const Payment&) const = default;
 };
 
-// Answers the number of the order. It is refused, and changes nothing, if an item is not in the
+// The response is the order number. The order is refused, without effect, if an item is not in the
 // catalogue.
 Operation new_order(const Order& order);
-// The customer pays in any district. Answers who has paid; nothing if nobody has the name.
+// Pays in any district. The response is the paying customer, or absent if none has the name.
 Operation pay(const Payment& payment, std::string district);
-// Answers the orders that were delivered, if there were any.
+// The response lists the delivered orders, if any.
 Operation deliver(std::string warehouse, int64_t carrier);
-// Answers the rows that it has read, as inspect does: the customer, and the last order.
+// The response has the rows read, as for inspect: the customer and their last order.
 Operation order_status(std::string customer);
-// Answers of how many items that were ordered lately the warehouse has fewer than that, and rows.
+// The response counts the recently ordered items with stock below `fewer_than`, and has the rows
+// read.
 Operation stock_level(std::string district, int64_t fewer_than);
 Operation rename(std::string customer, std::string name);
-// Must be given all warehouses that there are.
+// `warehouses` must list every warehouse.
 Operation inspect(std::vector<std::string> warehouses);
 
-// Whether that is one of them; and whether it changes nothing.
+// Whether `what` is a shop operation, and whether it is read-only.
 bool concerns(const Operation& what);
 bool only_reads(const Operation& what);
 
-// What new_order and pay have been asked; an order has its total.
+// Decodes the arguments of new_order and pay. The order's total is filled in.
 Order order_asked(const Operation& what);
 Payment payment_asked(const Operation& what);
 
-// The answer to an order of an item that is not in the catalogue; and whether it is that.
+// Builds and recognises the refusal of an order for an item that is not in the catalogue.
 Response refused_for(std::string stock);
 bool is_refused(const Operation& question, const Response& answer);
 
-// What an operation may touch of that which the shop has from the beginning: warehouses, districts,
-// customers, and stock.
+// The initial rows that `what` may access: warehouses, districts, customers and stock.
 std::vector<std::string> touched_by(const Operation& what);
 
-// What to_string and describe (operation.h) say of these; of answers, if they are ok.
+// Formats shop operations and their ok responses for to_string and describe (operation.h).
 std::string in_words(const Operation& what);
 std::string in_words(const Operation& question, const Response& answer);
 

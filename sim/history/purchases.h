@@ -1,9 +1,9 @@
 // Orders in a shop, which several services carry out together (the workload "purchases").
 //
 //   order("k1", "a2", 3)            // a2 buys three pieces of k1
-//   order_in_haste("k1", "a2", 3)   // and cancels, unless it is certain soon that he gets them
+//   order_in_haste("k1", "a2", 3)   // and cancels unless the order is confirmed soon
 //
-// Answers: kShipped, or the reason why he gets nothing, and pays nothing.
+// The response is kShipped, or the reason why the order was neither shipped nor charged.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// How clients use a system, by a history of ours or of another tool: what they ask, how long that
-// takes, and on which keys they meet.
+// The access pattern of a history from Seedbed or another tool: operation mix, latencies and
+// contention per key.
 //
 //   profile_access(history).keys.front()       // the key that is used most
 #pragma once
@@ -16,7 +16,7 @@ struct FunctionProfile {
   std::string function;
   uint64_t calls = 0;
   uint64_t ok = 0;
-  Duration median{};  // of those that ended ok
+  Duration median{};  // latency of the operations that ended ok
   Duration longest{};
 };
 
@@ -26,7 +26,7 @@ struct KeyProfile {
   uint64_t reads = 0;
   uint64_t writes = 0;
   uint64_t clients = 0;
-  // Operations that began while another on this key was running, of which one was a write.
+  // Operations that began during another on this key, where at least one of the two was a write.
   uint64_t conflicts = 0;
 };
 

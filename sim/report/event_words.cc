@@ -17,7 +17,7 @@ bool is_octal(std::string_view text) {
   return text.size() == 4 && text[0] == '\\' && text[1] >= '0' && text[1] <= '3';
 }
 
-// A message on one line. Bytes that nobody can read are two dots, however many there are.
+// Formats a message on one line. Each run of unprintable bytes becomes two dots.
 std::string readable(const google::protobuf::Message& message) {
   const std::string text = message_text(message, kPayloadWidth);
   std::string readable;

@@ -1,9 +1,9 @@
-// EventWords: the events of a run in words, for people who read its trace.
+// EventWords: formats the events of a trace as sentences.
 //
 //   EventWords words({"n1", "n2", "c1"}, &protocol);
 //   words.tell(event)        // "7.204 s  c1 asks put(k1,"5")"
 //
-// Events must come in their order, none left out.
+// Pass every event, in order.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ namespace seedbed {
 
 class EventWords {
  public:
-  // Without the protocol its probes have no captions.
+  // If `protocol` is null, probes have no captions.
   EventWords(std::vector<std::string> nodes, const ProtocolSpec* protocol);
 
   std::string tell(const TraceEvent& event);

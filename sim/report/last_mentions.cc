@@ -20,7 +20,7 @@ struct Mention {
   uint64_t times = 0;
 };
 
-// What is done again moves to the end.
+// A repeated mention moves to the end of `list`.
 void note_mention(std::vector<Mention>& list, const std::string& text, Time time) {
   auto same =
       std::find_if(list.begin(), list.end(), [&](const Mention& one) { return one.text == text; });

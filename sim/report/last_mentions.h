@@ -1,5 +1,5 @@
 // Where a piece of work was last seen on each server. A diagram shows what happened; when a
-// transaction or a saga is stuck, what matters is who had it last, and then did nothing more.
+// transaction or a saga is stuck, what matters is which server handled it last.
 #pragma once
 
 #include <string>
@@ -16,7 +16,7 @@ struct LastMentions {
   std::string text;
 };
 
-// Of the servers whose messages or writes name `topic`, by id.
+// One entry for each server whose messages or writes name `topic`, sorted by id.
 std::vector<LastMentions> last_mentions(const ReportInput& input, std::string_view topic);
 
 }  // namespace seedbed

@@ -57,7 +57,7 @@ void NodeStates::on_event(const TraceEvent& event) {
     case EventKind::kResume: node.paused.reset(); break;
     case EventKind::kOutside: node.outside = std::string(event.name); break;
     case EventKind::kClock:
-      if (!event.name.empty()) break;  // that of the time of day
+      if (!event.name.empty()) break;  // ignore the time-of-day clock
       node.clock.emplace(Duration(static_cast<int64_t>(event.id)) - (event.time - kStart));
       node.clock->set_drift(event.time, static_cast<int64_t>(event.value));
       break;

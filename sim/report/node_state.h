@@ -24,7 +24,7 @@ namespace seedbed {
 
 class NodeStates final : public EventSink {
  public:
-  // Without the protocol nothing is known of who leads, nor of what nodes say of themselves.
+  // If `protocol` is null, leadership and the nodes' own status reports are omitted.
   NodeStates(std::vector<std::string> nodes, const ProtocolSpec* protocol);
 
   void on_event(const TraceEvent& event) override;
@@ -33,9 +33,9 @@ class NodeStates final : public EventSink {
     std::string label;  // "process", "clock", "fault", "disk"
     std::string text;
   };
-  // All that is known of the node at `now`, which must not lie before the last event.
+  // The known state of `node` at `now`, which must not precede the last event.
   std::vector<Fact> tell(NodeId node, Time now) const;
-  // Those that started, or did something.
+  // The nodes that have started or produced an event.
   std::vector<NodeId> nodes() const;
 
  private:
@@ -50,18 +50,18 @@ class NodeStates final : public EventSink {
     Time since{};
   };
   struct Node {
-    std::optional<Time> started;  // and not ended since
+    std::optional<Time> started;  // set while the process is running
     std::optional<Time> ended;
     std::optional<Time> paused;
     uint64_t incarnation = 0;
-    std::string why;  // it ended
+    std::string why;  // why the process ended
     std::optional<bool> leads;
     Time leads_since{};
-    std::vector<std::string> said;  // lately
+    std::vector<std::string> said;  // the node's recent status reports
     std::optional<Clock> clock;
     DurableImage disk;
-    std::map<uint64_t, Running> running;  // operations
-    std::string outside;                  // what it stays for good
+    std::map<uint64_t, Running> running;  // pending operations
+    std::string outside;                  // its permanent condition, from kOutside
   };
 
   void hear(const TraceEvent& event, Node* node);
@@ -71,7 +71,7 @@ class NodeStates final : public EventSink {
   const ProtocolSpec* protocol_;
   OperationWords operations_;
   std::map<NodeId, Node> nodes_;
-  std::map<uint64_t, Fault> faults_;  // by their place in the plan
+  std::map<uint64_t, Fault> faults_;  // by index in the fault plan
 };
 
 }  // namespace seedbed

@@ -1,4 +1,4 @@
-// OperationWords: what clients ask, and what they are told.
+// OperationWords: formats client requests and responses.
 //
 //   OperationWords words;
 //   words.tell(invocation)       // put(x,"5")
@@ -16,7 +16,7 @@ namespace seedbed {
 
 class OperationWords {
  public:
-  // Of an `invoke` or a `return` event; they must come in their order.
+  // Formats an `invoke` or `return` event. Events must be passed in order.
   std::string tell(const TraceEvent& event);
 
  private:

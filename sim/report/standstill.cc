@@ -14,7 +14,7 @@ namespace {
 constexpr size_t kMostKinds = 3;
 constexpr size_t kLongest = 70;
 
-// Things of one shape, of which the last stands for all.
+// A group of similar events, represented by the last one.
 struct Kind {
   uint64_t count = 0;
   std::string last;
@@ -74,7 +74,7 @@ std::vector<Doings> doings_of_servers(const ReportInput& input) {
       kind.last = text;
     }
     std::string state = state_of(input, NodeId{id});
-    if (state == "never started") continue;  // it was left out
+    if (state == "never started") continue;  // the server took no part in the run
     list.push_back({.node = NodeId{id}, .state = std::move(state), .most = most_of(kinds)});
   }
   return list;

@@ -1,4 +1,4 @@
-// Standstill: what servers did while nobody got anything done, for reports.
+// Summarises what each server did during a stall, for liveness reports.
 //
 //   n1  LEADER t5    AppendEntries to n2: t5 heartbeat, round 212 (211 like it)
 //   n3  down since 7.204 s
@@ -17,7 +17,7 @@ struct Doings {
   std::string most;   // what it did most often
 };
 
-// Of each server, from the end of the faults on. Empty if nobody recorded the events.
+// Each server's activity since the faults ended. Empty if the events were not recorded.
 std::vector<Doings> doings_of_servers(const ReportInput& input);
 
 }  // namespace seedbed

@@ -4,7 +4,7 @@
 //   replay(reader, {&profile});
 //   profile.nodes()[0].peak_bytes
 //
-// It goes by what disks made durable. What processes keep in memory, no event shows.
+// Only durable disk contents are counted, because events do not show in-memory state.
 #pragma once
 
 #include <array>
@@ -19,9 +19,9 @@ namespace seedbed {
 
 struct NodeProfile {
   NodeId node{};
-  std::array<uint64_t, 4> bytes_after_quarter{};  // of the run
+  std::array<uint64_t, 4> bytes_after_quarter{};  // size after each quarter of the run
   uint64_t peak_bytes = 0;
-  uint64_t written_bytes = 0;  // also what was overwritten or deleted since
+  uint64_t written_bytes = 0;  // includes bytes later overwritten or deleted
   uint64_t files = 0;          // at the end
   uint64_t messages_sent = 0;
 };
@@ -29,7 +29,7 @@ struct NodeProfile {
 class StateProfile final : public EventSink {
  public:
   void on_event(const TraceEvent& event) override;
-  // All but clients, by id.
+  // All nodes except clients, sorted by id.
   std::vector<NodeProfile> nodes() const;
 
  private:

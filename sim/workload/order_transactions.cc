@@ -17,13 +17,13 @@ namespace {
 
 using Keys = std::vector<std::string>;
 
-// What the transaction has read so far. Each of its functions that say how a row reads ends the run
-// if the store has made something else of it.
+// The rows that a transaction has read so far. The typed accessors end the run if the store
+// returned a malformed row.
 class Sheet {
  public:
   explicit Sheet(Transaction& transaction) : transaction_(transaction) {}
 
-  // Blocks. A key that stands there twice is read once.
+  // Blocks. Duplicate keys are read once.
   std::optional<Error> read(Keys keys, Intent intent) {
     std::sort(keys.begin(), keys.end());
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
@@ -54,7 +54,7 @@ class Sheet {
   std::vector<int64_t> index(const std::string& key) const {
     return sound(key, indexed_in(value(key), key));
   }
-  // Nothing: there is no such order.
+  // Returns nullopt if the order does not exist.
   std::optional<Order> order(const std::string& key) const {
     if (!value(key)) return std::nullopt;
     return sound(key, order_in(value(key)));
@@ -73,7 +73,7 @@ class Sheet {
 
 // --- Customers ---
 
-// Blocks. Finds out who is meant: of those who have the name, the one in the middle. "": nobody.
+// Blocks. Resolves a name to the middle one of the customers who have it, or to "" if none does.
 Result<std::string> find_customer(const std::string& customer, Sheet& sheet) {
   if (number_of_customer(customer)) return customer;
   if (const auto error = sheet.read({customer}, Intent::kRead)) return *error;
@@ -107,7 +107,7 @@ Result<Response> run_payment(const Operation& what, Sheet& sheet) {
   return Response::found(*customer);
 }
 
-// The index follows in the same transaction.
+// Updates the name index in the same transaction.
 Result<Response> run_rename(const Operation& what, Sheet& sheet) {
   if (const auto error = sheet.read({what.key}, Intent::kWrite)) return *error;
   Customer customer = sheet.customer(what.key);
@@ -130,8 +130,8 @@ Result<Response> run_rename(const Operation& what, Sheet& sheet) {
 
 // --- Orders ---
 
-// Nothing is written before all items are known to be in the catalogue: what is refused then leaves
-// nothing, though all that it needs is locked by now.
+// Validates all items before the first write, so a refused order changes nothing, although it has
+// already taken its locks.
 Result<Response> run_new_order(const Operation& what, Sheet& sheet) {
   const Order order = order_asked(what);
   const std::string district(home_of(order.customer));
@@ -204,7 +204,7 @@ Result<Response> run_deliver(const Operation& what, Sheet& sheet) {
   return Response::found(std::move(delivered));
 }
 
-// --- What only reads ---
+// --- Read-only transactions ---
 
 Result<Response> run_order_status(const Operation& what, Sheet& sheet) {
   const Result<std::string> customer = find_customer(what.key, sheet);
@@ -221,7 +221,7 @@ Result<Response> run_order_status(const Operation& what, Sheet& sheet) {
 }
 
 Result<Response> run_stock_level(const Operation& what, Sheet& sheet) {
-  constexpr int64_t kLatest = 5;  // orders that are looked at
+  constexpr int64_t kLatest = 5;  // the number of recent orders to examine
   const std::string& district = what.key;
   if (const auto error = sheet.read({district}, Intent::kRead)) return *error;
   const int64_t next = sheet.district(district).next;
@@ -259,7 +259,7 @@ Keys all_of(const std::string& district) {
   return keys;
 }
 
-// Also where the next order will be: nothing ought to be there.
+// Also reads the key of the next order, which should be absent.
 Result<Response> run_inspect(const Operation& what, Sheet& sheet) {
   Keys districts;
   Keys keys;

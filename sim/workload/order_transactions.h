@@ -1,6 +1,5 @@
-// What the operations on a shop (sim/history/orders.h) do in a transaction of any store. Each
-// depends on what is asked and on what it reads, and on nothing else; and so does which keys it
-// needs.
+// Executes the shop's operations (sim/history/orders.h) in a transaction of any store. The effects
+// and the keys accessed depend only on the request and the values read.
 #pragma once
 
 #include "sim/core/result.h"
@@ -9,7 +8,7 @@
 
 namespace seedbed::shop {
 
-// Blocks. Does what the operation says, but for the commit.
+// Blocks. Executes `what` in `transaction`, without committing.
 Result<Response> carry_out(const Operation& what, Transaction& transaction);
 
 }  // namespace seedbed::shop

@@ -1,5 +1,5 @@
-// The words of certificates: lines of words with blanks between them. Private to what writes and
-// reads certificates.
+// The lexical format of certificates: lines of space-separated tokens. Private to the readers and
+// writers of certificates.
 #pragma once
 
 #include <charconv>
@@ -9,8 +9,8 @@
 
 namespace seedbed {
 
-// Texts stand as they are, but for what is not a letter, a digit or one of "._=/:-": %2b. The empty
-// text is "-", one that is left out "*".
+// Percent-encodes (%2b) everything except letters, digits and "._=/:-". The empty string is written
+// as "-", and an omitted one as "*".
 std::string escaped(std::string_view text);
 
 // Reads line by line, word by word; each failure is a ConfigError that names the line.
@@ -20,9 +20,9 @@ class CertificateWords {
 
   [[noreturn]] void fail(const std::string& what) const;
 
-  // Lines that begin with # are for people.
+  // Lines that begin with # are comments.
   std::string_view next_line();
-  // Of the line, what is left of it.
+  // The unread part of the current line.
   std::string_view rest() const { return words_; }
   std::string_view word();
   std::string unescaped(std::string_view word) const;
@@ -37,13 +37,13 @@ class CertificateWords {
     if (!whole) fail("expected a number");
     return value;
   }
-  // Nothing more is in the line; or, after the last, in the text.
+  // done() fails unless the line is fully read; end() fails unless the whole text is.
   void done() const;
   void end() const;
 
-  // The next line must begin so.
+  // Reads the next line, which must begin with `name`.
   void expect(std::string_view name);
-  // And have a single text behind it.
+  // Like expect(), and returns the single string that must follow `name`.
   std::string text_after(std::string_view name);
 
  private:

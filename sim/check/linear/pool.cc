@@ -1,11 +1,11 @@
-// Unordered queues, by what covers a take that found nothing: (1) and (2) of queue.cc are all that
-// is asked, for values may leave in any order.
+// Linearizability of unordered queues. Values may leave in any order, so only conditions (1) and
+// (2) of queue.cc apply: the check looks for values that cover an empty dequeue.
 //
-// The order: a value that surely is there is put as late and taken as early as it can be, so that
-// it is there at no moment at which something was found empty; any other is put and taken at one
-// moment. Takes of unknown outcome are given to values as in queue.cc. They take what is left at
-// the next moment at which something was found empty, all of it, so that it does not matter who
-// takes which; after the last such moment they are not needed.
+// To build the linearization, a value that is certainly present for some time is enqueued as late
+// and dequeued as early as possible, so that it overlaps no empty dequeue. Any other value is
+// enqueued and dequeued at one moment. Dequeues of unknown outcome are matched to values as in
+// queue.cc. They remove all remaining values at the next empty dequeue, so the matching does not
+// matter. After the last empty dequeue they are not needed.
 #include <algorithm>
 
 #include "sim/check/linear/stays.h"
@@ -14,7 +14,7 @@
 namespace seedbed {
 namespace {
 
-// Among those that leave at one moment.
+// Tie-breakers among values that are dequeued at the same moment.
 constexpr int64_t kKnown = 0;
 constexpr int64_t kLeftOver = 1;
 

@@ -22,7 +22,7 @@ constexpr size_t kMostFacts = 6;
 struct StaleRead {
   const Entry* read = nullptr;
   const Entry* found = nullptr;   // wrote what the read returned
-  const Entry* missed = nullptr;  // the first that replaced it
+  const Entry* missed = nullptr;  // the first write that overwrote that value
 };
 
 bool writes(const Entry& entry, const std::string& key) {
@@ -51,7 +51,7 @@ StaleRead stale_read(const History& history, const KeyStaleness& key, Duration b
   return stale;
 }
 
-// The latest that was asked of the key.
+// The last operations on the key that had returned by `key.at`.
 std::vector<Fact> last_operations(const History& history, const KeyStaleness& key) {
   std::vector<Fact> facts;
   for (const Entry& entry : history.entries()) {
@@ -70,7 +70,7 @@ void StalenessChecker::judge(const History& history) {
   for (const KeyStaleness& key : staleness_of(history, key_value_model())) {
     evaluated(key.operations);
     if (key.time && *key.time <= bound_) continue;
-    if (!key.time && !key.unbounded) continue;  // nobody can tell
+    if (!key.time && !key.unbounded) continue;  // the staleness is unknown
     const std::string found = key.time ? fmt::format("a value that was {} ms old", *key.time / 1ms)
                                        : std::string("what nobody had written");
     std::vector<Fact> facts;

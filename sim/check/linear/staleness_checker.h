@@ -10,7 +10,7 @@
 
 namespace seedbed {
 
-// For keys with values.
+// Applies to key-value histories.
 class StalenessChecker final : public HistoryChecker {
  public:
   StalenessChecker(std::string name, Duration bound)

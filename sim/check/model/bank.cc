@@ -1,4 +1,4 @@
-// Accounts of a bank, by what they hold together, and by what each of them holds.
+// Bank models that track either the total balance or each account's balance.
 #include "sim/check/model/bank.h"
 
 #include <fmt/core.h>
@@ -15,7 +15,7 @@ namespace {
 
 bool reads(const Exchange& exchange) { return exchange.is(kRead); }
 
-// No state of a bank explains what it found.
+// Whether a read returned malformed accounts, which no state can explain.
 bool is_wrong(const Exchange& exchange) {
   return exchange.known() && exchange.response()->output &&
          exchange.response()->output->starts_with(kWrongAccounts);
@@ -28,7 +28,7 @@ bool knows(const Exchange& exchange) {
 
 std::optional<std::string> observed(const Exchange&) { return std::nullopt; }
 
-// --- What they hold together. A state is "" as long as that is not known, and then stays. ---
+// --- Total balance. The state is "" until the total is known, and constant afterwards. ---
 
 std::optional<std::string> holding(std::string_view text) {
   const std::optional<WideNumber> sum = wide_number(text);
@@ -54,8 +54,8 @@ bool step_bank(std::string_view state, const Exchange& exchange, std::string* ne
 
 OperationKind kind_bank(const Exchange&) { return OperationKind::kPure; }
 
-// --- What each of them holds. A state is "" until something was read: whatever was moved before
-// that, the accounts can have held something at first that explains what was found. ---
+// --- Per-account balances. The state is "" until the first read: whatever transfers preceded that
+// read, some initial balances explain its result. ---
 
 using Balances = std::map<std::string_view, WideNumber>;
 
@@ -107,7 +107,7 @@ OperationKind kind_accounts(const Exchange& exchange) {
   return reads(exchange) && !exchange.known() ? OperationKind::kPure : OperationKind::kOther;
 }
 
-// What they hold together says nothing of each.
+// An initial total does not determine the individual balances.
 std::optional<std::string> any_holding(std::string_view text) {
   return holding(text) ? std::optional(std::string()) : std::nullopt;
 }

@@ -1,11 +1,11 @@
-// Models of banks that are asked for by name only; the others are in sim/check/model/model.h.
+// Bank models that are only selected by name; the others are in sim/check/model/model.h.
 #pragma once
 
 #include "sim/check/model/model.h"
 
 namespace seedbed {
 
-// As bank_model(), but accounts may hold less than nothing.
+// Like bank_model(), but balances may be negative.
 const Model& indebted_bank_model();
 
 }  // namespace seedbed

@@ -10,7 +10,7 @@
 namespace seedbed {
 namespace {
 
-// What is remembered of each state: replicas that are further apart are not compared any more.
+// Bounds on the history retained per state. Replicas that are further apart are not compared.
 constexpr size_t kMostValues = 256;
 constexpr size_t kMostCauses = 4096;
 
@@ -78,7 +78,7 @@ void CoherenceChecker::on_event(const TraceEvent& event) {
   if (!received_.views.empty()) merge_received();
   views_.clear();
   switch (event.kind) {
-    case EventKind::kStart:  // what it still has is for checks of durability
+    case EventKind::kStart:  // durability checkers cover what survives a restart
       for (const auto* named : states_.in_order()) {
         State& state = states_.at(named->first);
         state.held.erase(event.node);
@@ -165,7 +165,7 @@ void CoherenceChecker::merge_received() {
     merged.version = std::move(version);
   }
   received_.views.clear();
-  marks_.erase(received_.by.node);  // a view that stays as it was may lack this
+  marks_.erase(received_.by.node);  // an unchanged view may lack the merged state
 }
 
 void CoherenceChecker::look(const TraceEvent& event, const ReplicaView& view) {
@@ -206,7 +206,7 @@ void CoherenceChecker::look(const TraceEvent& event, const ReplicaView& view) {
   take_down(view, &held);
 }
 
-// Where there was something, there is room for it.
+// Assigns field by field, to reuse the memory of `seen`.
 void CoherenceChecker::take_down(const ReplicaView& view, Seen* seen) const {
   seen->event = event_->index;
   seen->time = event_->time;
@@ -273,7 +273,7 @@ bool CoherenceChecker::report_differing_key(const Seen& earlier, const ReplicaVi
   return true;
 }
 
-// The states differ in something that no value shows. The latest change is the likely place.
+// The hashes differ but no listed value does. Reports the latest change as the likely cause.
 bool CoherenceChecker::report_equal_values(const Seen& earlier, const ReplicaView& view) {
   if (view.changed.empty()) return false;
   const auto& [key, value] = view.changed.back();

@@ -1,6 +1,6 @@
-// Coherence: whether what replicas hold of one state fits together, at every moment and not only
-// once all is quiet. Two views of a state are equal, one is behind the other, or they are
-// concurrent; each must be explained by what had happened.
+// Coherence: checks that the replicas of a state are consistent at every moment, not only at
+// quiescence. Two views of a state are equal, ordered or concurrent, and earlier events must
+// explain each view.
 //
 //   CoherenceChecker checker("Coherent", {.views = [](const TraceEvent& event, ReplicaViews* to) {
 //     const auto* applied = dynamic_cast<const wire::Applied*>(event.payload);
@@ -9,15 +9,15 @@
 //                    .value = applied->state_hash()});
 //   }});
 //
-// A version says how much a view has of each source: of a log, its position; of replicas that count
-// on their own, a vector clock (Mattern, 1989; Parker et al.: "Detection of Mutual Inconsistency in
-// Distributed Systems", 1983). An absent source is as good as 0. Broken are:
+// A version counts the updates that a view has from each source: a position for a log, or a vector
+// clock for independent replicas (Mattern, 1989; Parker et al.: "Detection of Mutual Inconsistency
+// in Distributed Systems", 1983). An absent source counts as 0. The violations are:
 //
-//   equal versions with different values;
-//   a replica that goes backwards while its process lives;
-//   an effect without its cause: more of a replica's updates than it has made itself, or an update
-//     without what its maker had seen;
-//   a merge that does not contain what was merged.
+// - equal versions with different values;
+// - a version that decreases within one incarnation of a replica;
+// - an effect without its cause: more updates from a replica than it has made, or an update without
+//   its causal dependencies;
+// - a merge result that does not contain the merged state.
 #pragma once
 
 #include <compare>
@@ -38,8 +38,9 @@
 
 namespace seedbed {
 
-// Sorted by source, without zeros. If sources are replicas, the lower half of the number is the
-// node's id, and the upper half tells apart several things that it counts.
+// One component of a StateVersion, which is sorted by source and omits zeros. If sources are
+// replicas, the low 32 bits of `source` are the node id and the high bits select one of its
+// counters.
 struct VersionPart {
   uint64_t source = 0;
   uint64_t count = 0;
@@ -50,18 +51,18 @@ struct VersionPart {
 using StateVersion = std::vector<VersionPart>;
 
 uint64_t count_of(const StateVersion& version, uint64_t source);
-// Whether `a` has all that `b` has. Neither of each other: they are concurrent.
+// Whether `a` >= `b` in every component. Versions are concurrent if neither contains the other.
 bool contains(const StateVersion& a, const StateVersion& b);
-// The least that contains both.
+// The least upper bound of `a` and `b`.
 StateVersion join(const StateVersion& a, const StateVersion& b);
 std::string to_string(const StateVersion& version);  // "{n1: 3, n2: 1}"
 
-// What a replica holds of a state, as a probe says, or a message that it has merged.
+// A replica's view of a state, taken from a probe or from a message that it merged.
 struct ReplicaView {
-  std::string state;  // which one, if there are several
+  std::string state;  // the state's name, if there are several
   StateVersion version;
   uint64_t value = 0;  // a hash: equal for equal values, and only for these
-  // It is a state that the replica has left behind, as in a checkpoint: only its value counts.
+  // The view describes an earlier state, such as a checkpoint. Only its value is checked.
   bool past = false;
   // The keys that have changed since the replica's last view of this state, with their new values.
   // List a deleted key with a value such as "nothing". Only reports use them: when two hashes
@@ -76,28 +77,28 @@ using ReplicaViews = std::vector<ReplicaView>;
 struct Coherence {
   using ViewsOf = std::function<void(const TraceEvent& event, ReplicaViews* to)>;
 
-  // Of probes of `event.node`.
+  // Extracts the views from a probe of `event.node`.
   ViewsOf views = {};
-  // What a delivered message brought to `event.node`, which the next view of it must contain.
-  // Values do not count. Empty: nothing is merged.
+  // Extracts the versions that a message delivered to `event.node`, which the node's next view must
+  // contain. Values are ignored. Leave unset if replicas do not merge.
   ViewsOf merged = {};
   // Sources are replicas, by their node ids, each of which counts its own updates.
   bool sources_are_replicas = false;
-  // Whoever has an update has what its maker had seen of the state.
+  // A replica that has an update must also have everything that the update's origin had seen.
   bool causal = false;
-  // What `event.node` had seen when it made the latest of its own updates: of an event that makes
-  // something durable. Empty: what it held when it first showed them.
+  // Extracts, from an event that makes data durable, what `event.node` had seen when it made its
+  // latest update. If unset, the first view that includes the update is used.
   ViewsOf made = {};
   // What a source counts, for reports ("added by n1"); empty: its updates.
   std::function<std::string(uint64_t source)> in_words = {};
-  // Instead of `views`, where a replica reports many states and few of them change. It may leave
-  // out those that are as in the replica's last report, and returns their number. `to` is empty;
-  // `mark` is its own to write, one for each replica, and is set to 0 when all views are needed.
+  // Replaces `views` where a replica reports many states and few of them change. The function may
+  // omit views that are unchanged since the replica's last report, and returns their number. `to`
+  // starts empty. `mark` is its per-replica state, reset to 0 when all views are needed.
   std::function<size_t(const TraceEvent& event, uint64_t* mark, ReplicaViews* to)> changed_views =
       {};
 };
 
-// Evaluates views.
+// Each view counts as one evaluation.
 class CoherenceChecker final : public Checker {
  public:
   CoherenceChecker(std::string name, Coherence coherence)
@@ -107,24 +108,24 @@ class CoherenceChecker final : public Checker {
   void on_event(const TraceEvent& event) override;
 
  private:
-  // Where something was seen; put into words only if it contradicts something.
+  // An observed view. It is formatted only if it takes part in a violation.
   struct Seen {
     EventIndex event{};
     Time time{};
     NodeId node{};
     StateVersion version;
     uint64_t value = 0;
-    NodeId from{};                          // of what was merged: who told it
-    std::optional<uint64_t> position = {};  // of the view in the node's KeyValueLog
+    NodeId from{};                          // the sender, for a merged view
+    std::optional<uint64_t> position = {};  // index in the node's KeyValueLog
   };
   struct State {
-    HashMap<StateVersion, Seen> values;  // the latest versions that anybody held, as keys only
-    Fifo<StateVersion> order;            // the same, in the order in which they were first seen
+    HashMap<StateVersion, Seen> values;  // recent versions of all replicas, stored only in the keys
+    Fifo<StateVersion> order;            // the keys of `values`, in insertion order
     HashMap<NodeId, Seen> held;
-    HashMap<NodeId, Seen> merged;  // and not yet in a view
-    // What each source had seen when it made its update of that number.
+    HashMap<NodeId, Seen> merged;  // versions received but not yet seen in a view
+    // The causal dependencies of each update, by source and sequence number.
     HashMap<std::pair<uint64_t, uint64_t>, Seen> causes;
-    HashMap<NodeId, KeyValueLog> key_values;  // of the replicas that list changed keys
+    HashMap<NodeId, KeyValueLog> key_values;  // for replicas that list changed keys
   };
 
   void look(const TraceEvent& event, const ReplicaView& view);
@@ -145,11 +146,11 @@ class CoherenceChecker final : public Checker {
 
   Coherence coherence_;
   HashMap<std::string, State> states_;
-  HashMap<NodeId, uint64_t> marks_;  // of Coherence::changed_views
+  HashMap<NodeId, uint64_t> marks_;  // for Coherence::changed_views
   ReplicaViews views_;
-  const TraceEvent* event_ = nullptr;  // the one that is looked at
-  std::optional<uint64_t> position_;   // of the current view in its node's KeyValueLog
-  // The last message, as long as its receiver may still turn out not to have listened.
+  const TraceEvent* event_ = nullptr;  // the current event
+  std::optional<uint64_t> position_;   // index of the current view in its node's KeyValueLog
+  // The last delivered message, held back while its receiver may still drop it.
   struct Received {
     uint64_t id = 0;
     Seen by;

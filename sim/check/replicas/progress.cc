@@ -32,7 +32,7 @@ void ProgressChecker::on_event(const TraceEvent& event) {
   follow_before(event);
   if (!healed_) return;
   if (event.kind == EventKind::kOutside && clients_.erase(event.node)) {
-    evaluated();  // nobody can serve it
+    evaluated();  // no server can serve this client
   }
   const auto client = clients_.find(event.node);
   if (client == clients_.end()) return;
@@ -55,7 +55,7 @@ void ProgressChecker::on_event(const TraceEvent& event) {
   }
 }
 
-// What a client had asked when it crashed, it does not wait for.
+// A client that crashed no longer waits for its pending operation.
 void ProgressChecker::follow_before(const TraceEvent& event) {
   const auto client = clients_.find(event.node);
   if (client == clients_.end()) return;

@@ -23,7 +23,7 @@ bool shows_balances(const Entry& entry) {
 
 bool withdraws(const Entry& entry) { return entry.operation.function == kWithdraw; }
 
-// From and to which accounts anything may have been transferred.
+// The (source, destination) accounts of all transfers that may have taken effect.
 using Transfers = std::set<std::pair<std::string, std::string>>;
 
 Transfers transfers(const History& history) {
@@ -35,7 +35,7 @@ Transfers transfers(const History& history) {
   return pairs;
 }
 
-// Whether all that is transferred from or to these accounts stays among them.
+// Whether no transfer crosses the boundary of `accounts`.
 bool closed(const std::vector<std::string>& accounts, const Transfers& pairs) {
   const std::set<std::string_view> all(accounts.begin(), accounts.end());
   return std::none_of(pairs.begin(), pairs.end(), [&](const auto& pair) {
@@ -43,7 +43,7 @@ bool closed(const std::vector<std::string>& accounts, const Transfers& pairs) {
   });
 }
 
-// Accounts by what backs a withdrawal from them; those from which nobody withdraws are in none.
+// The groups of accounts that back some withdrawal.
 std::set<std::vector<std::string>> backings(const History& history) {
   std::set<std::vector<std::string>> sets;
   for (const Entry& entry : history.entries()) {
@@ -67,7 +67,7 @@ const Balance* find(const std::vector<Balance>& balances, const std::string& acc
   return place == balances.end() ? nullptr : &*place;
 }
 
-// What all of them hold together; nothing if one of them was not read.
+// The total balance of `accounts`; nullopt if one of them was not read.
 std::optional<int64_t> sum_of(const std::vector<Balance>& balances,
                               const std::vector<std::string>& accounts) {
   int64_t sum = 0;
@@ -95,7 +95,7 @@ std::vector<const BackedWithdrawals::value_type*> groups_begun_by(
   return groups;
 }
 
-// Those that never ended come last.
+// Sorts facts by event. Operations that never returned come last.
 std::vector<Fact> in_order(std::vector<Fact> facts) {
   const auto place = [](const Fact& fact) {
     return fact.event == kNoEvent ? EventIndex{UINT64_MAX} : fact.event;
@@ -109,7 +109,7 @@ std::string list(const std::vector<std::string>& names) {
   return fmt::format("{}", fmt::join(names, " and "));
 }
 
-// Whether a machine may have paid by the time that a read ended.
+// Whether `entry` is a withdrawal that may have taken effect before `read` returned.
 bool may_have_paid(const Entry& entry, const Entry& read) {
   return withdraws(entry) && !entry.response.is_insufficient() &&
          entry.outcome() != Outcome::kFail && entry.invoked < read.returned;
@@ -117,12 +117,12 @@ bool may_have_paid(const Entry& entry, const Entry& read) {
 
 // Withdrawals from an account, as a read sees them.
 struct Withdrawn {
-  int64_t surely = 0;            // before it began
-  std::set<int64_t> perhaps{0};  // more than that: each sum that is possible
+  int64_t surely = 0;            // total completed before the read began
+  std::set<int64_t> perhaps{0};  // every possible total of the other withdrawals
   std::vector<Fact> facts;
 };
 
-// From one account, withdrawals are few: new accounts come all the time.
+// Enumerating sums is cheap: the workload keeps opening accounts, so each has few withdrawals.
 Withdrawn withdrawn(const std::vector<const Entry*>& from_it, const Entry& read) {
   Withdrawn seen;
   for (const Entry* entry : from_it) {
@@ -162,7 +162,7 @@ class AccountTransfers {
   bool is_uncertain(const Entry& read) const {
     return !open_.empty() && open_.front().entry->invoked < read.returned;
   }
-  // What such transfers may add together: some hundred of the sums at most.
+  // The subset sums of the uncertain transfers, limited to a few hundred.
   std::set<int64_t> possible_sums(const Entry& read) const {
     constexpr size_t kMostSums = 512;
     constexpr size_t kMostTransfers = 64;
@@ -175,7 +175,7 @@ class AccountTransfers {
     }
     return sums;
   }
-  // The last two that began before the read returned.
+  // The last two transfers that began before the read returned.
   std::vector<const Entry*> latest(const Entry& read) const {
     size_t end = next_;
     while (end > 0 && all_[end - 1].entry->invoked >= read.returned) --end;
@@ -191,7 +191,7 @@ class AccountTransfers {
   };
 
   std::vector<Change> all_;   // in the order of their invocations
-  size_t next_ = 0;           // those before it are open or settled
+  size_t next_ = 0;           // transfers before this index are open or settled
   std::vector<Change> open_;  // in the same order
   int64_t settled_ = 0;
 };
@@ -233,7 +233,7 @@ std::vector<std::string> suspect_accounts(const TransfersByAccount& accounts, co
   return suspects;
 }
 
-// Of balances whose sum is wrong: which of them are, and what they should be.
+// For a read with a wrong total: the wrong balances and their expected values.
 struct WrongBalances {
   std::vector<Fact> facts;
   Contrast contrast;

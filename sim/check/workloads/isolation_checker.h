@@ -1,11 +1,11 @@
-// IsolationChecker: whether the transactions of a run keep the isolation level that their store
+// IsolationChecker: whether the transactions of a run satisfy the isolation level that their store
 // promises.
 //
 //   IsolationChecker checker("StrictSerializable", {IsolationLevel::kStrictSerializable});
 //
-// Stores that promise less than strict serializability are judged by both: what their own level
-// forbids is a violation, and what it permits is the weakness that they document, and nothing else.
-// What is looked at, and how, is in sim/check/isolation/isolation.h.
+// A store that promises less than strict serializability is checked against both levels. An anomaly
+// that its own level forbids is a violation; one that it permits is a documented weakness.
+// sim/check/isolation/isolation.h describes the method.
 #pragma once
 
 #include <string>
@@ -18,11 +18,11 @@ namespace seedbed {
 
 struct PromisedIsolation {
   IsolationLevel level = IsolationLevel::kStrictSerializable;
-  // Of a weaker one: the id of the weakness, and why it shows.
+  // For a level below strict serializability: the id of the weakness, and its cause.
   std::string weakness = {};
   std::string because = {};
-  // To append is to read a list and to write it anew, so that an element can be lost where updates
-  // can. Then lists are judged as registers are (rewritten_lists.h).
+  // The store appends by read-modify-write, so a lost update can lose an element. Lists are then
+  // checked as registers (rewritten_lists.h).
   bool lists_are_rewritten = false;
   // What the level permits is a pass, not a weakness: the user asked for this level and no more.
   bool permitted_passes = false;

@@ -39,7 +39,7 @@ std::set<std::string, std::less<>> words_of(std::string_view text) {
   return words;
 }
 
-// Who has last changed what the text names, perhaps.
+// The latest operations that may have changed the rows that `wrong` names.
 std::vector<const Entry*> causes_of(const std::string& wrong, const Entry& seen,
                                     const History& history) {
   const auto named = words_of(wrong);
@@ -68,7 +68,7 @@ std::optional<Contradiction> judged(const shop::Look& look, shop::Records& recor
   return Contradiction{std::move(wrong), std::move(causes)};
 }
 
-// What the finding is made of, and who found it.
+// The operations involved in the contradiction, including `seen`, which revealed it.
 std::vector<Fact> facts_of(const Contradiction& wrong, const Entry& seen) {
   std::vector<Fact> facts;
   for (const Entry* other : wrong.others) facts.push_back(entry_fact(*other));

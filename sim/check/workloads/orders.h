@@ -1,10 +1,9 @@
-// Orders: whether a shop with warehouses knows what it has sold, and to whom (sim/history/orders.h;
-// the workload "orders").
+// Consistency checkers for the TPC-C-like workload "orders" (sim/history/orders.h).
 //
 //   OrdersChecker orders("Orders");
 //   AsAskedChecker asked("AsAsked");
 //
-// They are functions of the history alone, whatever store is behind it.
+// Both depend only on the history, so they apply to any store.
 #pragma once
 
 #include "sim/check/history_checker.h"
@@ -12,11 +11,10 @@
 
 namespace seedbed {
 
-// Whoever looks at the shop finds its rows in agreement (shop_conditions.h): orders are numbered
-// without gaps, sums are those of payments, customers owe what they have got and not paid, and what
-// left the stock was ordered. And each order, delivery and payment is there once, from the moment
-// on at which anybody knows of it (shop_records.h). So it asks for fresh reads. Evaluates what
-// operations tell that they have read.
+// Checks that every read sees consistent rows (shop_conditions.h): order numbers have no gaps,
+// totals match payments, balances match deliveries less payments, and stock matches orders. Also
+// checks that each order, delivery and payment appears exactly once after any client has observed
+// it (shop_records.h), which requires fresh reads. Evaluates the rows that operations return.
 class OrdersChecker final : public HistoryChecker {
  public:
   using HistoryChecker::HistoryChecker;
@@ -25,9 +23,9 @@ class OrdersChecker final : public HistoryChecker {
   void judge(const History& history) override;
 };
 
-// Whatever order, delivery or payment anybody finds, somebody has asked for it as it is, and was
-// neither refused nor told that it failed (shop_requests.h). That asks of a store only that it does
-// not show what is aborted. Evaluates the same.
+// Checks that every order, delivery or payment that is read matches a request that was not refused
+// and did not fail (shop_requests.h). The store only has to hide aborted writes. Evaluates the rows
+// that operations return.
 class AsAskedChecker final : public HistoryChecker {
  public:
   using HistoryChecker::HistoryChecker;

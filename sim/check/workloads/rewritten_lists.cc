@@ -7,7 +7,7 @@
 namespace seedbed {
 namespace {
 
-// What stood before an element of a list; kNoValue: it was the first.
+// The predecessor of each list element, by key and element; kNoValue for the first.
 using Before = std::map<std::pair<ValueId, ValueId>, ValueId>;
 
 Before before_each(const History& history) {

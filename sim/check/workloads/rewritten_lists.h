@@ -1,10 +1,10 @@
-// Lists of a store that appends by reading a list and writing it anew.
+// Checks the lists of a store that appends by read-modify-write.
 //
 //   judge_isolation(lists_as_registers(history))
 //
-// Where updates can be lost, so can elements, and then two reads of a list need not fit to each
-// other. But what a read found was written by whoever appended its last element, who had found what
-// stands before that. So the history is one of registers, each of whose values is known by its last
+// A lost update loses elements, so two reads of a list need not be prefixes of each other. But each
+// list value was written by the transaction that appended its last element, after reading the
+// preceding ones. The list is therefore a register whose values are identified by their last
 // element.
 #pragma once
 
@@ -12,7 +12,7 @@
 
 namespace seedbed {
 
-// Entries keep their places, and registers what they are.
+// Preserves the indices of entries, and leaves register steps unchanged.
 History lists_as_registers(const History& history);
 
 }  // namespace seedbed

@@ -1,9 +1,9 @@
-// Serializability: whether transactions happened as if one after the other, and those that did not
-// overlap, in the order in which they were seen to.
+// Strict serializability: whether transactions are equivalent to a serial execution that respects
+// their real-time order.
 //
 //   SerializabilityChecker checker("StrictSerializable");
 //
-// IsolationChecker (isolation_checker.h) asks the same, and for any other level.
+// IsolationChecker (isolation_checker.h) checks this or any other level.
 #pragma once
 
 #include <string>

@@ -11,7 +11,7 @@ namespace {
 
 // --- Orders ---
 
-// A district's orders are numbered from 1, without gaps, and the next number is that of no order.
+// A district's orders are numbered from 1, without gaps, and the next number is unused.
 std::string numbers_have_no_gaps(const Look& look) {
   for (const auto& [key, value] : look.rows) {
     const std::optional<int64_t> number = number_of_order(key);
@@ -30,7 +30,7 @@ std::string numbers_have_no_gaps(const Look& look) {
   return {};
 }
 
-// An order is open until it has a carrier, and deliveries go on with the first one that is open.
+// An order is open until it has a carrier, and delivery resumes at the first open order.
 std::string what_is_open_is_not_delivered(const Look& look) {
   for (const auto& [district, orders] : look.orders) {
     const std::string oldest = oldest_of(district);

@@ -1,5 +1,5 @@
-// What is true of a shop (sim/history/orders.h) at every moment, whatever clients ask. To add a
-// condition: a function and a row in shop_conditions.cc.
+// The invariants of a shop (sim/history/orders.h). To add a condition, add a function and a table
+// row in shop_conditions.cc.
 #pragma once
 
 #include <cstdint>
@@ -14,24 +14,24 @@
 
 namespace seedbed::shop {
 
-// What an operation has read, all at one moment.
+// The snapshot of rows that one operation read.
 struct Look {
   const Entry* entry = nullptr;
   Rows rows;
-  std::map<std::string, std::map<int64_t, Order>> orders;  // that are there, by district and number
+  std::map<std::string, std::map<int64_t, Order>> orders;  // existing, by district and number
   std::map<std::string, std::vector<Payment>> payments;    // by district, where they were read
 
   bool is_complete() const { return entry->operation.function == kInspect; }
   bool has_read(const std::string& key) const { return rows.contains(key); }
-  // Nothing: it was not read, or there is nothing.
+  // Returns nullopt if `key` was not read or has no value.
   Value value(const std::string& key) const;
 };
 
-// Nothing: the operation does not tell what it has read.
+// Returns nullopt if the operation's response has no rows.
 std::optional<Look> look_of(const Entry& entry);
 
-// The first condition that does not hold, in words; empty: all do. Of a look that is not complete,
-// those are judged that need no more.
+// Describes the first violated condition; empty if all hold. For a partial snapshot, checks only
+// the conditions that its rows can decide.
 std::string broken_condition(const Look& look);
 
 }  // namespace seedbed::shop

@@ -55,9 +55,9 @@ std::optional<Contradiction> Records::add(const Look& look) {
   return add_payments(look);
 }
 
-// --- Each is there once ---
+// --- Uniqueness ---
 
-// A number is that of one order, and an order has one number.
+// Order numbers and references correspond one to one.
 Records::Found Records::add_order(const std::string& key, const std::string& reference,
                                   const Entry& by) {
   const auto [known, is_new] = orders_.emplace(key, Known{.what = reference, .by = &by});
@@ -125,7 +125,7 @@ Records::Found Records::add_payments(const Look& look) {
   return std::nullopt;
 }
 
-// --- Who looks after somebody knew of it, finds it ---
+// --- A record that a client has observed is visible to later reads ---
 
 Records::Found Records::orders_stay(const Look& look) const {
   for (const auto& [key, known] : orders_) {

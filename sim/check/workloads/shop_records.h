@@ -1,5 +1,5 @@
-// What clients know of a shop (sim/history/orders.h) by what they were told and have seen: each
-// order, delivery and payment is there once, from the moment on at which anybody knows of it.
+// Tracks the records of a shop (sim/history/orders.h) that clients have observed. From then on,
+// each order, delivery and payment must appear exactly once.
 #pragma once
 
 #include <cstdint>
@@ -15,18 +15,17 @@ namespace seedbed::shop {
 
 class Records {
  public:
-  // The history must outlive it.
+  // `history` must outlive this object.
   explicit Records(const History& history) : requests_(history) {}
 
-  // What an operation that has ended was told, and what it has seen. They are shown in the order in
-  // which they have ended.
+  // Adds a completed operation's response, or the rows that it read. Call in order of completion.
   std::optional<Contradiction> add(const Entry& entry);
   std::optional<Contradiction> add(const Look& look);
 
  private:
   using Found = std::optional<Contradiction>;
 
-  // Somebody knows what has that key, or reference.
+  // An observed value, and the operation that observed it.
   struct Known {
     std::string what;
     const Entry* by = nullptr;
@@ -42,11 +41,11 @@ class Records {
   Found add_payments(const Look& look);
 
   Requests requests_;
-  Knowledge orders_;       // their references, by key
-  Knowledge places_;       // their keys, by reference
-  Knowledge carriers_;     // by the key of what they have delivered
-  Knowledge payers_;       // by the reference of what they have paid
-  Knowledge handed_over_;  // by carriers who say so, by key
+  Knowledge orders_;       // order references, by order key
+  Knowledge places_;       // order keys, by reference
+  Knowledge carriers_;     // carriers, by order key
+  Knowledge payers_;       // paying customers, by payment reference
+  Knowledge handed_over_;  // acknowledged deliveries, by order key
 };
 
 }  // namespace seedbed::shop

@@ -7,7 +7,7 @@
 namespace seedbed::shop {
 namespace {
 
-// Whether the payer is who was to pay, or one of those who may have had the name.
+// Whether `payer` is the requested customer, or may have had the requested name.
 bool may_be(const std::string& payer, const std::string& asked) {
   return payer == asked || (!number_of_customer(asked) && home_of(payer) == home_of(asked));
 }

@@ -1,5 +1,5 @@
-// What clients have asked of a shop (sim/history/orders.h), found again by what stands there. Also
-// a store that keeps nothing apart shows only what somebody has asked for, and has not failed.
+// Matches the rows of a shop (sim/history/orders.h) to client requests. Even a weakly isolated
+// store must show only the effects of requests that were made and did not fail.
 #pragma once
 
 #include <map>
@@ -13,24 +13,24 @@
 
 namespace seedbed::shop {
 
-// What cannot be, and who else knows of it.
+// A violation, and the other operations involved in it.
 struct Contradiction {
   std::string text;
   std::vector<const Entry*> others;
 };
 
-// Whether it was neither refused, nor failed.
+// Whether `entry` was not refused and did not fail.
 bool may_have_happened(const Entry& entry);
 
 class Requests {
  public:
-  // The history must outlive it.
+  // `history` must outlive this object.
   explicit Requests(const History& history);
 
-  // The order or payment of that reference; nullptr: there is none.
+  // The order or payment request with `reference`, or nullptr.
   const Operation* find(std::string_view reference) const;
 
-  // An order, delivery or payment in what was read that cannot be there; nothing: there is none.
+  // Finds an order, delivery or payment in `look` that no request explains; nullopt if none.
   std::optional<Contradiction> not_asked_for(const Look& look) const;
 
  private:

@@ -1,11 +1,11 @@
-// How checkers of transactions show one of them among their facts.
+// Converts a transaction to a Fact for a checker's report.
 #pragma once
 
 #include "sim/check/entry_fact.h"
 
 namespace seedbed {
 
-// The transaction, with what it asked and found, at the moment when it returned.
+// A fact with the transaction's steps and outcome, dated as by entry_fact().
 inline Fact transaction_fact(const History& history, const Entry& entry) {
   return entry_fact(entry, to_string(history, entry) + ' ' +
                                (entry.ok() ? "ended ok" : describe(history, entry)));

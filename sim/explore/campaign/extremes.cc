@@ -24,7 +24,7 @@ bool comes_before(const Extreme& a, const Extreme& b) {
 void merge(Extreme& all, const Extreme& more) {
   all.times += more.times;
   all.longest = std::max(all.longest, more.longest);
-  all.oldest_copy = std::max(all.oldest_copy, more.oldest_copy);  // none is less than any
+  all.oldest_copy = std::max(all.oldest_copy, more.oldest_copy);  // nullopt compares lowest
   for (size_t i = 0; i < Extreme::kMoments; ++i) {
     const Deaths& deaths = more.deaths[i];
     if (deaths.nearest) all.deaths[i].add(deaths.times, *deaths.nearest);

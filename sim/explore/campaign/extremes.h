@@ -1,5 +1,6 @@
-// Extremes: the most that runs have seen of each message, disk operation and timer. A test bed does
-// not find what never occurs: where no message is older than a lease, nobody tests the lease.
+// Extremes: the longest delays and closest crashes that runs reached for each message, disk
+// operation and timer. They reveal coverage gaps: if no message outlives a lease, the lease is
+// untested.
 //
 //   ExtremesWatch watch(servers);
 //   runner.run(scenario, seed, {.watchers = {&watch}});
@@ -17,11 +18,11 @@
 
 namespace seedbed {
 
-// Machines that died at a moment in the life of a message, operation or timer.
+// The node crashes at one point in the lifetime of a message, disk operation or timer.
 struct Deaths {
   uint64_t times = 0;
-  // How close to it the closest came. Where a moment lasts, such as "while it waited": how much of
-  // it was left, or had passed.
+  // The distance of the closest crash from that point. For an interval, such as a wait, this is the
+  // time remaining or elapsed.
   std::optional<Duration> nearest;
 
   void add(uint64_t more, Duration distance);
@@ -29,30 +30,30 @@ struct Deaths {
 
 struct Extreme {
   enum class Subject : uint8_t { kMessage, kDisk, kTimer };
-  // Moments at which machines die, a place in `deaths` each.
+  // Crash points, used as indices into `deaths`.
   enum Moment : size_t {
-    kSenderAfter = 0,     // of a message: so long after it had sent it
-    kReceiverBefore = 1,  // so long before it would have received it; it was on its way
-    kReceiverAfter = 2,   // so long after it received it
-    kDuring = 0,          // of the others: while the operation ran, or the timer had not fired yet
-    kAfter = 1,           // so long after it had completed, or fired
-    kUnsynced = 2,        // of what changes a disk: it had completed, and no sync covered it
+    kSenderAfter = 0,     // message: the sender crashed after sending
+    kReceiverBefore = 1,  // message: the receiver crashed while it was in flight
+    kReceiverAfter = 2,   // message: the receiver crashed after delivery
+    kDuring = 0,          // disk or timer: while the operation or timer was pending
+    kAfter = 1,           // disk or timer: after it completed or fired
+    kUnsynced = 2,        // disk: after a change completed, before a sync covered it
   };
   static constexpr size_t kMoments = 3;
-  // A death that follows something counts if it comes no later than that.
+  // A crash counts as following an event if it occurs within this time.
   static constexpr Duration kClose = 1ms;
 
   Subject subject{};
   std::string name;    // "raft.Vote.Request", "write wal/*", "sleep in checkpoint"
   uint64_t times = 0;  // sent, submitted, set
-  Duration longest{};  // from sending to delivery, from submission to completion; how late it fired
-  // Between the first delivery of a message and the last: of a copy, or of the same request when
-  // its client asked again. None: each came once at most.
+  Duration longest{};  // maximum latency of a message or disk operation, or lateness of a timer
+  // The longest time between a message's first delivery and that of a duplicate or client retry.
+  // Unset if no message was delivered twice.
   std::optional<Duration> oldest_copy;
   std::array<Deaths, kMoments> deaths{};
 };
 
-// By subject and name, each once.
+// One entry per subject and name, sorted.
 using Extremes = std::vector<Extreme>;
 
 // Adds what other runs have seen.

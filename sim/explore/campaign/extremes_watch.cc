@@ -14,10 +14,10 @@ namespace {
 using Subject = Extreme::Subject;
 using Moment = Extreme::Moment;
 
-// The task in which a client asks the same a second time (sim/workload/client_process.cc).
+// The task in which a client sends a duplicate request (sim/workload/client_process.cc).
 constexpr std::string_view kDuplicate = "duplicate";
 
-// "wal/000017" is "wal/*": files that follow each other are one.
+// Maps "wal/000017" to "wal/*", so that numbered files share one row.
 std::string without_numbers(std::string_view path) {
   std::string text;
   for (const char c : path) {
@@ -114,7 +114,7 @@ void ExtremesWatch::send(const TraceEvent& event) {
   request_by_ = {};
 }
 
-// A place of its own, unless a client asks again.
+// The message's index in contents_: a new entry, unless it repeats a client's request.
 size_t ExtremesWatch::content_of(const TraceEvent& event) {
   const uint64_t operation = machine(event.node).operation;
   const size_t next = contents_.size();
@@ -125,7 +125,7 @@ size_t ExtremesWatch::content_of(const TraceEvent& event) {
   serialize_canonically(*event.payload, &scratch_);
   const uint64_t asked = mix(mix(hash_bytes(scratch_), event.value), number(event.node));
   const auto [place, is_new] = requests_.try_emplace(asked, next);
-  // Two operations may well ask the same.
+  // Different operations may send identical requests.
   const bool again =
       !is_new && (request_by_ == kDuplicate || contents_[place->second].operation == operation);
   if (!again) {
@@ -150,7 +150,7 @@ void ExtremesWatch::receive(const TraceEvent& event) {
   happened(event.node, message.row, Moment::kReceiverAfter, event.time);
 }
 
-// It was on its way to a machine that died meanwhile; perhaps another incarnation receives it.
+// Records a message whose receiver crashed while it was in flight, even if it has restarted since.
 void ExtremesWatch::miss(const TraceEvent& event) {
   const NodeId receiver = event.kind == EventKind::kReceive ? event.node : event.peer;
   const std::optional<Time> died = machine(receiver).died;
@@ -180,7 +180,7 @@ void ExtremesWatch::complete(const TraceEvent& event) {
   Extreme& extreme = rows_[operation.row];
   extreme.longest = std::max(extreme.longest, event.time - operation.submitted);
   happened(event.node, operation.row, Moment::kAfter, event.time);
-  if (event.value != 0) return;  // it failed
+  if (event.value != 0) return;  // the operation failed
   const bool names = changes_names(operation.kind);
   if (names || changes_content(operation.kind)) {
     owner.unsynced.push_back({.place = names ? directory_of(operation.path) + "/" : operation.path,
@@ -200,7 +200,7 @@ void ExtremesWatch::die(const TraceEvent& event) {
     const Duration after = event.time - last.at;
     rows_[last.row].deaths[last.moment].add(after <= Extreme::kClose ? 1 : 0, after);
   }
-  // One death, however many operations of a kind it met.
+  // Count the crash once per row, however many operations it affected.
   std::set<std::pair<size_t, Moment>> met;
   const auto meet = [&](size_t row, Moment moment, Time since) {
     rows_[row].deaths[moment].add(met.insert({row, moment}).second ? 1 : 0, event.time - since);
@@ -215,14 +215,14 @@ void ExtremesWatch::die(const TraceEvent& event) {
 void ExtremesWatch::on_tasks(NodeId of, const TaskGroup& tasks) {
   if (!begun_ || over_) return;
   const RunArena::Outside outside;
-  // The place may have been another's, who is gone.
+  // The address may have belonged to a task group that has since been destroyed.
   for (Machine& one : machines_) {
     if (one.tasks == &tasks) one.tasks = nullptr;
   }
   machine(of).tasks = &tasks;
 }
 
-// That of a task which dies comes right after the crash event.
+// For a killed task, this call comes right after the crash event.
 void ExtremesWatch::on_timer(const TimedWait& wait) {
   if (!begun_ || over_) return;
   const auto owner = std::find_if(machines_.begin(), machines_.end(),

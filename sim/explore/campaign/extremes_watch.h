@@ -1,5 +1,5 @@
-// ExtremesWatch: takes the extremes (extremes.h) of one run, whose events it watches and whose
-// asides it hears (Asides::Listening). Make it outside the run's arena, one for each run.
+// ExtremesWatch: collects the extremes (extremes.h) of one run from its events and asides
+// (Asides::Listening). Create one per run, outside the run's arena.
 #pragma once
 
 #include <map>
@@ -17,11 +17,10 @@ namespace seedbed {
 
 class ExtremesWatch final : public EventSink, public Asides {
  public:
-  // The timers of nodes up to that one are of interest: the others are clients.
+  // Timers are tracked only for node ids up to `servers`; the other nodes are clients.
   explicit ExtremesWatch(size_t servers) : servers_(servers) {}
 
-  // By subject and name. Of what was seen until the end event: a world that is unwound goes on
-  // talking.
+  // The extremes by subject and name. Ignores the events of teardown, after the end event.
   Extremes extremes() const;
 
   EventKinds interests() const override;
@@ -32,7 +31,7 @@ class ExtremesWatch final : public EventSink, public Asides {
   void on_request(std::string_view task) override { request_by_ = task; }
 
  private:
-  // When something last happened on a node, to one row. Forgotten at its crash.
+  // The time of a row's latest event on a node. Cleared when the node crashes.
   struct Last {
     size_t row;
     Extreme::Moment moment;
@@ -51,23 +50,23 @@ class ExtremesWatch final : public EventSink, public Asides {
     std::string path;
   };
   struct Machine {
-    const TaskGroup* tasks = nullptr;  // of its last incarnation
+    const TaskGroup* tasks = nullptr;  // the tasks of its latest incarnation
     std::vector<Last> last;
-    std::optional<Time> died;  // most recently
-    uint64_t operation = 0;    // of a client: what it does
+    std::optional<Time> died;  // time of the latest crash
+    uint64_t operation = 0;    // a client's current operation
     std::map<uint64_t, DiskOperation> running;
     std::vector<Unsynced> unsynced;
-    std::set<size_t> missed;  // rows of messages that found it dead, or another
+    std::set<size_t> missed;  // rows of messages in flight at its crash
   };
-  // A message, and whatever else says the same: its copies, and a client's request made again.
+  // State shared by a message, its duplicates and the client's retries.
   struct Content {
-    uint64_t operation = 0;  // of the client that asks
+    uint64_t operation = 0;  // the requesting client's operation
     std::optional<Time> delivered;
   };
   struct Message {
     size_t row = 0;
     Time sent{};
-    std::optional<size_t> content;  // a place in contents_; none: it was never sent
+    std::optional<size_t> content;  // index into contents_; unset if never sent
   };
 
   size_t row(Extreme::Subject subject, const std::string& name);
@@ -91,7 +90,7 @@ class ExtremesWatch final : public EventSink, public Asides {
   std::vector<Machine> machines_;            // by number
   std::vector<Message> messages_;            // by number
   std::vector<Content> contents_;
-  std::map<uint64_t, size_t> requests_;  // of clients: the latest of a hash of what they ask
+  std::map<uint64_t, size_t> requests_;  // latest contents_ index, by hash of a client request
   std::string_view disk_kind_;
   std::string_view request_by_;
   std::string scratch_;

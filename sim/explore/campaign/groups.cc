@@ -12,7 +12,7 @@
 namespace seedbed {
 namespace {
 
-// Sets of findings, which only ever grow together.
+// Union-find over findings.
 class Sets {
  public:
   explicit Sets(size_t size) : parent_(size) { std::iota(parent_.begin(), parent_.end(), 0); }
@@ -27,10 +27,10 @@ class Sets {
   std::vector<size_t> parent_;
 };
 
-// What a finding may have in common with others: a check that broke, or how the run ended.
+// The keys by which a finding is grouped: its failed checks, or how the run ended.
 std::vector<std::string> marks_of(const CampaignFinding& finding, bool one_bug) {
   if (one_bug && tells_of_a_bug(finding)) return {"the planted bug"};
-  // A run that said nothing, or was not repeatable, is another matter than what it broke.
+  // An inconclusive or nondeterministic run is grouped apart from violations of the same check.
   if (!tells_of_a_bug(finding) || finding.check.empty()) {
     return {finding.verdict + ' ' + finding.check};
   }
@@ -65,7 +65,7 @@ std::vector<std::string> faults_of(const CampaignFinding& finding) {
 std::vector<Group> group_findings(const std::vector<CampaignFinding>& findings,
                                   const Kinship& kinship) {
   Sets sets(findings.size());
-  std::map<std::tuple<bool, size_t, std::string>, size_t> marked;  // and the first that has it
+  std::map<std::tuple<bool, size_t, std::string>, size_t> marked;  // first finding per key
   for (size_t i = 0; i < findings.size(); ++i) {
     const size_t scenario = findings[i].scenario;
     const bool akin = scenario < kinship.code.size();

@@ -1,6 +1,5 @@
-// Groups: findings that are probably one bug. One bug breaks several promises, in one run or in
-// another, and under whatever faults there were: findings belong together if the same check broke
-// in both, or if others lie between them of which that is true.
+// Groups findings that probably have one cause. A bug can violate several checks, in different runs
+// and under different faults. Groups are the transitive closure of "the same check failed in both".
 //
 //   for (const Group& group : group_findings(result.findings)) show(*group.first, group.count);
 #pragma once
@@ -12,25 +11,25 @@
 
 namespace seedbed {
 
-// The kinds of faults that fired before it, by name.
+// The names of the faults that fired before the finding.
 std::vector<std::string> faults_of(const CampaignFinding& finding);
 
 struct Group {
-  const CampaignFinding* first = nullptr;  // of the lowest seed; belongs to the caller's findings
+  const CampaignFinding* first = nullptr;  // lowest seed; points into the caller's findings
   uint64_t count = 0;
-  Tally checks;                     // behind the verdicts, the most frequent first
-  std::vector<std::string> faults;  // that fired in every one of its runs
+  Tally checks;                     // the checks that gave the verdicts, most frequent first
+  std::vector<std::string> faults;  // the faults that fired in every run of the group
 };
 
-// What the caller knows of the scenarios, by their position in the campaign. What is not there is
-// of its own kind.
+// How scenarios are related, indexed by position in the campaign. A scenario without an entry is
+// unrelated to all others.
 struct Kinship {
-  std::vector<size_t> code;     // the same number: the same code under test
-  std::vector<bool> one_bug{};  // whatever breaks there does so because of one planted bug
+  std::vector<size_t> code;     // equal numbers mean the same code under test
+  std::vector<bool> one_bug{};  // all failures of the scenario come from one planted bug
 };
 
-// The largest first; of two as large, the one that was found at the lower seed. Findings of
-// scenarios that are not akin are never in one group. The result points into `findings`.
+// Returns the groups, largest first, with ties broken by the lowest seed. Findings of unrelated
+// scenarios never share a group. The result points into `findings`.
 std::vector<Group> group_findings(const std::vector<CampaignFinding>& findings,
                                   const Kinship& kinship = {});
 

@@ -1,4 +1,4 @@
-// What a campaign should have seen: a test that never tries something proves nothing about it.
+// Coverage gaps: the verdicts, faults and work that a campaign was expected to reach but did not.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,11 +15,11 @@ namespace {
 // Fewer runs may leave out a fault that the scenario asks for, by chance.
 constexpr uint64_t kEnoughRuns = 20;
 
-// A fault that a swarm draws fires less surely: its rate may be next to nothing, its slots empty,
-// its target down already. The least that was measured is one in four of the runs into which it was
-// drawn (read errors in crdt/swarm; most fire in three of four). Even a fault that fires in one of
-// eight is silent in 100 such runs with a chance of 2 in a million. A fault is drawn into some 31
-// runs of 100, so that this takes a hunt of about 320.
+// A fault that a swarm draws is less likely to fire: its rate may be near zero, its slots empty,
+// its target down already. The lowest measured frequency is one in four of the runs into which it
+// was drawn (read errors in crdt/swarm; most fire in three of four). Even a fault that fires in one
+// of eight is silent in 100 such runs with a chance of 2 in a million. A fault is drawn into about
+// 31 runs of 100, so that this takes a hunt of about 320 runs.
 constexpr uint64_t kEnoughDraws = 100;
 
 std::string how_to_leave_out(std::string_view name) {
@@ -28,7 +28,7 @@ std::string how_to_leave_out(std::string_view name) {
   return fmt::format("set {} to 0", field_of(*fault));
 }
 
-// Verdicts that are accepted beside the expected one must not be all that there is.
+// The expected verdict must occur at least once, even if other verdicts are accepted.
 void miss_verdict(const Scenario& scenario, const ScenarioTotals& totals,
                   std::vector<std::string>& missing) {
   const uint64_t runs = totals.judged_runs();
@@ -94,7 +94,7 @@ void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
   }
 }
 
-// What only a swarm asks for, in some of the runs.
+// Reports faults that only a swarm enabled, and that never fired.
 void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals,
                 std::vector<std::string>& missing) {
   const std::vector<std::string_view> configured = configured_faults(scenario.data);

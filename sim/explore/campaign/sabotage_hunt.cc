@@ -13,7 +13,7 @@ const CampaignFinding* first_bug(const CampaignResult& campaign) {
   return found == campaign.findings.end() ? nullptr : &*found;
 }
 
-// What breaks in the protocol as it is, too, says nothing about the mistake.
+// Whether the seed also fails without the sabotage, in which case the finding proves nothing.
 bool breaks_without(const CampaignOptions& options, const CampaignFinding& finding) {
   CampaignOptions once = options;
   once.scenarios = {options.scenarios[finding.scenario]};
@@ -30,7 +30,7 @@ CampaignOptions with_mistake(CampaignOptions options, const SabotageInfo& sabota
   return options;
 }
 
-// Goes on behind a seed that proves nothing.
+// Hunts with one sabotage, continuing past seeds that also fail without it.
 Sabotaged plant(const CampaignOptions& options, const SabotageInfo& sabotage,
                 SabotageResult& result) {
   Sabotaged planted{.sabotage = &sabotage};

@@ -15,8 +15,8 @@ bool broke_anything(const RunResult& result) {
          result.verdict == Verdict::kAssumptionBroken;
 }
 
-// Whether the check that once broke has looked at the run and said nothing against it. What an
-// assertion or an exception ended has no check of that name, and went on this time.
+// Whether `check`, which originally failed, evaluated this run and found no violation. Assertions
+// and exceptions have no named check; for them it is enough that the run continued.
 bool was_checked(const RunResult& result, const std::string& check) {
   const bool cut_off =
       result.verdict == Verdict::kInconclusive && is_resource_limit(result.run_end);
@@ -29,7 +29,7 @@ bool was_checked(const RunResult& result, const std::string& check) {
   });
 }
 
-// In a few words: the check and what it says.
+// Summarises the verdict, the failed check and its message.
 std::string finding(const RunResult& result) {
   return fmt::format("{} {}: {}", to_string(result.verdict), result.reason_check, result.reason);
 }

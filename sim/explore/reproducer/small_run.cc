@@ -17,13 +17,13 @@
 namespace seedbed {
 namespace {
 
-// On a machine that is busy; and for code that never lets go.
+// The time limit, which matters on a busy machine or for code that never yields.
 constexpr std::chrono::seconds kMost(15);
 // Programs take a hundred times as long for an event, and some take long to start.
 constexpr std::chrono::seconds kMostForPrograms(3);
 constexpr unsigned kSecondsToDeath = 30;
 
-// What the code under test prints in worlds that nobody asked for is for nobody.
+// Discards what the code under test prints in the shrinker's trial runs.
 void be_quiet() {
   const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
   if (nowhere < 0) return;
@@ -31,8 +31,8 @@ void be_quiet() {
   dup2(nowhere, STDERR_FILENO);
 }
 
-// A run that shows the same much later, by another way, explains less than the one there is. What
-// stands still must be watched to the end.
+// The simulated time limit for trial runs: a run that fails much later explains less than the
+// original. There is no limit for a liveness failure, which shows only at the end.
 std::optional<Time> patience_with(const RunResult& result) {
   if (result.verdict != Verdict::kViolation) return std::nullopt;
   Time noticed = kStart;

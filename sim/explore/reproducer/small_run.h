@@ -1,9 +1,8 @@
-// A small run that breaks the same promise, found in a moment: what explains a violation.
+// Quickly shrinks a failing run to a small one that violates the same check, to explain it.
 //
 //   if (const auto small = find_small_run(scenario, seed, result)) show(replay(runner, *small));
 //
-// The search is made in a process of its own, since code under test may crash or hang in worlds
-// that nobody asked for.
+// The search runs in a child process, because code under test may crash or hang in trial runs.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +12,10 @@
 
 namespace seedbed {
 
-// A second or two of a core.
+// The default event budget: one or two seconds of processor time.
 inline constexpr uint64_t kSmallRunEvents = 1'000'000;
 
-// Blocks. None if the run can not be made again, or nothing could be left out of it.
+// Blocks. Returns nullopt if the run cannot be reproduced or cannot be shrunk.
 std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,
                                          const RunResult& result,
                                          uint64_t events = kSmallRunEvents);

@@ -13,12 +13,12 @@
 namespace seedbed {
 namespace {
 
-// An account is the same whether JSON made a string of its number or not.
+// Gives an account the same name whether JSON has it as a number or as a string.
 std::string account_name(const Datum& datum) {
   return datum.is_name() ? std::string(datum.text()) : canonical_text(datum);
 }
 
-// Calls use(key, value) for what a canonical text maps. False if it is no map.
+// Calls use(key, value) for each entry of the EDN map in `text`. Returns false if it is not a map.
 template <class Use>
 bool for_each_pair(const std::string& text, Use use) {
   if (!text.starts_with('{')) return false;
@@ -56,11 +56,11 @@ bool read_transfer(Operation* operation) {
   return true;
 }
 
-// What reads found of each account.
+// Parses the balances that reads returned.
 class Statements {
  public:
-  // {0 10 1 90}. An account without a balance, or one that the first read did not know, is said in
-  // the output. False if it is no map of balances.
+  // Parses {0 10 1 90}. An account without a balance, or one absent from the first read, is
+  // reported in the response's output. Returns false if the value is not a map of balances.
   bool read(Response* response) {
     std::vector<Balance> balances;
     std::string wrong;
@@ -91,7 +91,7 @@ class Statements {
   std::set<std::string> first_;  // accounts of the first read
 };
 
-// What all accounts hold together, as most reads found it.
+// The total balance that most reads returned.
 std::optional<std::string> usual_sum(const HistoryParts& parts) {
   std::map<__int128, size_t> times;
   for (const Entry& entry : parts.entries) {

@@ -1,5 +1,5 @@
-// Banks as Jepsen's maps tell them, in the words of models: a transfer has two accounts and an
-// amount, and a read has what each account holds.
+// Translates Jepsen's bank operations for the bank models: a transfer has two accounts and an
+// amount, and a read has each account's balance.
 //
 //   if (speaks_of_accounts(parts)) const auto note = open_bank(&parts);
 #pragma once
@@ -11,12 +11,12 @@
 
 namespace seedbed {
 
-// Whether there is nothing but transfers, and reads that found maps.
+// Whether the history has only transfers and reads that returned maps.
 bool speaks_of_accounts(const HistoryParts& parts);
 
-// What was concluded, as a clause, or an empty one; nullopt, and nothing has changed, if it is no
-// bank that models know. What all accounts hold together, as most reads found it, becomes what the
-// objects hold at first, unless that is given.
+// Translates `parts` and returns a note on what was inferred, possibly empty. Returns nullopt and
+// changes nothing if the history is not a supported bank. Unless an initial value is given, it
+// becomes the total that most reads returned.
 std::optional<std::string> open_bank(HistoryParts* parts);
 
 }  // namespace seedbed

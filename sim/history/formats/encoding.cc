@@ -10,11 +10,11 @@ namespace {
 enum class Encoding { kPlain, kMarked, kLittle16, kBig16 };
 
 constexpr std::string_view kMark = "\xef\xbb\xbf";
-constexpr size_t kEnough = 8;  // characters that tell UTF-16 without a mark
+constexpr size_t kEnough = 8;  // characters needed to detect UTF-16 without a byte-order mark
 
 bool begins_text(char c) { return (c >= 0x20 && c < 0x7f) || c == '\t' || c == '\r' || c == '\n'; }
 
-// Whether every second byte, from `zeros` on, is zero, and the others are of a text.
+// Whether every second byte, from `zeros` on, is zero, and the others are ASCII text.
 bool alternates(std::string_view bytes, size_t zeros) {
   if (bytes.size() < 2 * kEnough) return false;
   for (size_t i = 0; i < 2 * kEnough; ++i) {
@@ -23,7 +23,7 @@ bool alternates(std::string_view bytes, size_t zeros) {
   return true;
 }
 
-// A number in a binary file may look like a mark; behind a mark stands a text.
+// Binary data may resemble a byte-order mark, so a text character must follow the mark.
 Encoding encoding_of(std::string_view bytes) {
   const auto begins = [&](std::string_view mark, size_t character) {
     return bytes.starts_with(mark) && bytes.size() > character && begins_text(bytes[character]);

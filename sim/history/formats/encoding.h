@@ -1,10 +1,10 @@
-// Texts as other programs leave them: behind a byte-order mark, or in UTF-16, which `>` writes in
-// Windows PowerShell; with carriage returns for line ends; or inside a Markdown code fence.
+// Normalises input text that has a byte-order mark, UTF-16 encoding (which `>` writes in Windows
+// PowerShell), carriage returns as line ends, or a Markdown code fence.
 //
 //   const PlainInput plain(input);
 //   format.read(plain.input(), &findings);   // UTF-8 without a mark
 //
-// What is no text stays as it is.
+// Binary input is left unchanged.
 #pragma once
 
 #include <string>
@@ -15,12 +15,12 @@ namespace seedbed {
 
 class PlainInput {
  public:
-  // The bytes of `input` must outlive this.
+  // The bytes of `input` must outlive this object.
   explicit PlainInput(const Input& input);
   PlainInput(const PlainInput&) = delete;
   PlainInput& operator=(const PlainInput&) = delete;
 
-  // Valid as long as this.
+  // The reference is valid for the lifetime of this object.
   const Input& input() const { return input_; }
 
  private:

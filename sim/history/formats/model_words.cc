@@ -36,12 +36,12 @@ void rename_locks(HistoryParts* parts) {
 
 // --- Drains ---
 
-// Unknown drains may have taken whatever is left; so many dequeues stand for all of them.
+// A drain of unknown outcome may have removed all remaining values. This caps the dequeues added.
 constexpr size_t kMostUnknownTakes = 100'000;
 
-// Takes drains apart. All events get new numbers, so that there is room for the dequeues: they run
-// one after the other if nothing else begins or ends while the drain runs, and else all of that
-// time, for nobody knows when each of them was.
+// Splits drains into dequeues, renumbering all events to make room. The dequeues are sequential if
+// no other operation begins or ends during the drain. Otherwise each spans the whole drain, because
+// their times are unknown.
 class Drains {
  public:
   explicit Drains(HistoryParts parts) : parts_(std::move(parts)) {
@@ -74,12 +74,12 @@ class Drains {
   struct Point {
     EventIndex at{};
     What what{};
-    uint32_t number = 0;  // of the entry, or the aside
+    uint32_t number = 0;  // index of the entry or aside
   };
 
   EventIndex tick() { return EventIndex{++event_}; }
 
-  // How many values of each key nobody is known to have taken.
+  // Counts, per key, the values that are not known to have been dequeued.
   void count_left() {
     for (const Entry& entry : parts_.entries) {
       int64_t& left = left_[entry.operation.key];
@@ -104,7 +104,7 @@ class Drains {
     });
   }
 
-  // The entries that stand for this one. `alone`: they end as well, each before the next begins.
+  // Adds the entries that replace `entry`. With `alone`, each also returns before the next begins.
   Range begin(Entry entry, bool alone) {
     const auto first = static_cast<uint32_t>(parts_.entries.size());
     std::vector<Response> answers = {entry.response};
@@ -177,7 +177,7 @@ ModelWords in_model_words(History history) {
     parts = Drains(std::move(parts)).apart();
     note("a drain is a dequeue for each value, and one that found nothing");
   } else if (ours) {
-    // Seedbed's own clients call things what models call them.
+    // Seedbed's own clients already use the models' operation names.
   } else if (speaks_of_accounts(parts)) {
     note(open_bank(&parts));
   } else if (all_in(functions, {kRead, kWrite})) {

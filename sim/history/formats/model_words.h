@@ -1,5 +1,5 @@
-// The same history in the words that models know (sim/check/model/model.h). A file calls some
-// things by other names, or tells in one operation what were several:
+// Translates a history into the operations of the models (sim/check/model/model.h). A file may use
+// other names, or combine several operations into one:
 //
 //   lock, unlock            acquire, release
 //   drain                   dequeues: one for each value, and one that found nothing
@@ -10,8 +10,8 @@
 //   ModelWords words = in_model_words(std::move(history));
 //   check_linearizable(words.history, queue_model());
 //
-// A history that has none of them stays as it is. One that was changed is there to be judged, not
-// to be written: equal histories give equal ones.
+// Other histories are unchanged. The translation is deterministic, and its result is meant for
+// checking, not for export.
 #pragma once
 
 #include <string>

@@ -22,7 +22,7 @@ bool is_collection(std::string_view text) {
   return !text.empty() && std::string_view("[({#").find(text.front()) != std::string_view::npos;
 }
 
-// Whether it has writes of single values and reads of collections, and nothing else.
+// Whether the history consists of writes of single values and reads of collections.
 bool writes_and_collects(const HistoryParts& parts) {
   bool writes = false;
   bool reads = false;
@@ -41,7 +41,7 @@ bool writes_and_collects(const HistoryParts& parts) {
 
 // --- comments ---
 
-// The rows of one key that nobody wrote and that every read found.
+// The initial rows of one key: never written, but returned by every read.
 class FirstRows {
  public:
   void read(const std::vector<std::string_view>& found) {
@@ -101,7 +101,7 @@ std::optional<std::string> open_comments(HistoryParts* parts) {
 
 namespace {
 
-// What a read found of k: whether each of its keys was there, the last first.
+// The result of a read of k: whether each subkey was present, last subkey first.
 struct Subkeys {
   std::string key;
   std::vector<bool> there;
@@ -131,7 +131,7 @@ std::optional<Subkeys> subkeys_in(const HistoryParts& parts, const Entry& entry)
   return subkeys;
 }
 
-// Takes operations apart, each into those that its process did one after the other.
+// Splits each operation into the steps that its process performed in sequence.
 class Apart {
  public:
   explicit Apart(HistoryParts* parts) : parts_(*parts) {}
@@ -198,7 +198,7 @@ std::optional<std::string> open_subkeys(HistoryParts* parts) {
 
 namespace {
 
-// For so many events before the first one.
+// Shifts all event indices by `events`, to make room at the start.
 void make_room(HistoryParts* parts, uint64_t events) {
   for (Entry& entry : parts->entries) {
     entry.invoked = EventIndex{number(entry.invoked) + events};

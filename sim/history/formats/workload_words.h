@@ -1,14 +1,14 @@
-// Workloads of Jepsen and elle-cli whose operations mean something else than their names say, in
-// the words of models:
+// Translates, for the models, the workloads of Jepsen and elle-cli whose operations differ from
+// what their names suggest:
 //
 //   comments     a write adds a row, and a read finds all of them: a set
 //   sequential   a write of k writes k_0, k_1 ... one after the other, and a read looks for them in
 //                turn, the last first: registers, and only the order of each process counts
 //   long-fork    transactions that only read, where the file lacks those that wrote: each value was
-//                written by one of its own, whose end nobody knows
+//                written by a separate transaction of unknown outcome
 //
-// Each gives what was changed, as a clause; nullopt, and nothing has changed, if it is another
-// workload.
+// Each function returns a note on what it changed. For any other workload, it returns nullopt and
+// changes nothing.
 #pragma once
 
 #include <optional>

@@ -13,7 +13,7 @@ namespace {
 constexpr size_t kMostDrawn = 16;
 constexpr double kPictureWidth = 640;
 constexpr double kPictureHeight = 320;
-constexpr double kFlatHeight = 120;  // of two side by side
+constexpr double kFlatHeight = 120;  // for two transactions side by side
 
 struct Point {
   double x = 0;
@@ -24,7 +24,7 @@ double height_of(size_t transactions) { return transactions == 2 ? kFlatHeight :
 
 Point place_of(size_t number, size_t of) {
   const double angle = 2 * M_PI * static_cast<double>(number) / static_cast<double>(of) - M_PI / 2;
-  const double turned = of == 2 ? angle - M_PI / 2 : angle;  // two stand side by side
+  const double turned = of == 2 ? angle - M_PI / 2 : angle;  // two boxes go side by side
   return {.x = kPictureWidth / 2 + std::cos(turned) * (kPictureWidth / 2 - 70),
           .y = height_of(of) / 2 + std::sin(turned) * (height_of(of) / 2 - 40)};
 }

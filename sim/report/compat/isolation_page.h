@@ -1,5 +1,4 @@
-// The anomalies of transactions as a page of HTML: each circle is drawn, with a reason for each of
-// its edges.
+// Renders isolation anomalies as HTML: each cycle is drawn, with a reason for each edge.
 #pragma once
 
 #include <string>
@@ -10,7 +9,7 @@
 
 namespace seedbed {
 
-// `title` is the name of the file, as a rule.
+// `title` is usually the history's file name.
 std::string to_html(const History& history, const IsolationVerdict& verdict,
                     std::string_view title);
 

@@ -1,8 +1,8 @@
-// Jepsen's history.txt: process, type, function and value in columns, separated by tabs, and
-// perhaps an error, which may be any text, also of several lines. Terminals and issue trackers make
-// blanks of the tabs. A jepsen.log has the same lines behind the name of the logger. So have the
-// logs of Jepsen's etcd test in Porcupine (https://github.com/anishathalye/porcupine,
-// test_data/jepsen), whose own tools mean something else by them.
+// Jepsen's history.txt: tab-separated columns for process, type, function and value, and an
+// optional error, which may span lines. Terminals and issue trackers may turn the tabs into spaces.
+// A jepsen.log has the same lines after the logger's name. So do the logs of Jepsen's etcd test in
+// Porcupine (https://github.com/anishathalye/porcupine, test_data/jepsen), which interprets them
+// differently.
 #include <fmt/core.h>
 
 #include "sim/history/formats/bad_input.h"
@@ -16,7 +16,7 @@ namespace seedbed {
 namespace {
 
 constexpr std::string_view kEtcdLogger = " jepsen.util - ";
-// Who prints operations; before the columns come ":", " -" or nothing, and blanks.
+// The loggers that print operations. An optional ":" or " -" and spaces precede the columns.
 constexpr std::string_view kLoggers[] = {"jepsen.util", "jepsen.print"};
 constexpr std::string_view kBlanks = " \t";
 constexpr int kTabs = 3;  // between the columns that every operation has
@@ -30,8 +30,8 @@ std::string_view take_word(std::string_view* rest) {
   return word;
 }
 
-// Whether a text begins as an operation does: a process and a type. What looks like one but for its
-// type is one too, so that a wrong type is noticed. A stack trace is none.
+// Whether `text` begins with a process and a type. An invalid type also matches, so that it can be
+// reported. A stack trace does not match.
 bool is_operation(std::string_view text) {
   std::string_view rest = text;
   const std::string_view process = take_word(&rest);
@@ -45,7 +45,7 @@ bool is_operation(std::string_view text) {
   return tab && (number || is_type(type));
 }
 
-// Where the columns begin behind the name of a logger; npos if it did not print an operation.
+// The offset of the columns after a logger's name; npos if the line is not an operation.
 size_t behind_logger(std::string_view line) {
   for (const std::string_view logger : kLoggers) {
     const size_t name = line.find(logger);
@@ -83,7 +83,7 @@ class TextOps {
         in_error_ = !op->error.is_nil();
         return true;
       }
-      // In a log, others have their say too; and an error may go on.
+      // A log also has lines from other loggers, and an error may span lines.
       const bool expected = source_ != Source::kText || in_error_ || trimmed(line).empty();
       if (!expected && findings_ != nullptr) {
         findings_->add(FindingKind::kSkippedLine, lines_.number(), "a line without columns",
@@ -110,8 +110,8 @@ class TextOps {
     return op;
   }
 
-  // Without tabs a column ends with its value, else at a tab: strings have theirs as \t. Gives
-  // where the next one begins.
+  // Parses one column and returns the offset of the next. A column ends at a tab (strings escape
+  // theirs as \t) or, in a line without tabs, at the end of its value.
   size_t read_column(size_t begin, size_t end, bool any_text, Form* form) {
     const uint64_t line = lines_.offset();
     EdnParser parser(text_.substr(0, line + end), Notation::kEdn, line + begin);
@@ -137,8 +137,8 @@ class TextOps {
   Source source_;
   Findings* findings_;
   Lines lines_;
-  bool loose_ = false;     // the columns of this line have blanks between them
-  bool in_error_ = false;  // what is no operation belongs to the error of the last one
+  bool loose_ = false;     // this line's columns are separated by spaces
+  bool in_error_ = false;  // other lines continue the last operation's error
   Form forms_[5];
 };
 
@@ -146,7 +146,7 @@ HistoryParts read(const Input& input, Source source, Findings* findings) {
   findings->set_places(Places::kLines);
   const std::string_view text = input.files[0].bytes;
   int opened = 0;
-  // What is skipped is noted in the second pass alone.
+  // Skipped lines are reported only in the second pass.
   const auto open = [&]() -> OpSource {
     auto ops = std::make_shared<TextOps>(text, source, ++opened > 1 ? findings : nullptr);
     return [ops](JepsenOp* op) { return ops->next(op); };
