@@ -43,7 +43,7 @@ class StormTest : public ::testing::Test {
     }
   }
 
-  // How many of the seeds break that check; counting ends once there are enough of them.
+  // The number of seeds that violate `check`. Counting stops at `enough`.
   uint64_t broken(const Scenario& scenario, std::string_view check, uint64_t seeds,
                   uint64_t enough = 1) {
     uint64_t count = 0;

@@ -60,7 +60,7 @@ Contender partitions() {
   return contender;
 }
 
-// A coordinator and two participants: each a server, or a group of so many.
+// A coordinator and two participants, each one server or a group of `replicas`.
 Contender committers(uint32_t replicas) {
   ProtocolSpec spec = two_phase_commit::spec();
   auto options = std::make_unique<two_phase_commit::wire::Options>();
@@ -73,7 +73,7 @@ Contender committers(uint32_t replicas) {
 }
 
 void contend(benchmark::State& state, const Contender& contender) {
-  constexpr Duration kWarmUp = 3s;  // until all know who leads
+  constexpr Duration kWarmUp = 3s;  // until every node knows its leader
   const auto hot = static_cast<uint64_t>(state.range(0));
   const Duration length = kWarmUp + state.range(2) * 1ms;
   const WorldWork work = run_worlds(
@@ -99,7 +99,7 @@ void BM_ContentionCalvin(benchmark::State& state) { contend(state, partitions())
 void BM_ContentionGroups(benchmark::State& state) { contend(state, committers(3)); }
 void BM_ContentionAlone(benchmark::State& state) { contend(state, committers(1)); }
 
-// The small one is for the test that all of this still runs.
+// The short run is for the smoke test of this benchmark.
 void near(benchmark::internal::Benchmark* benchmark) {
   benchmark->Unit(benchmark::kMillisecond)->Args({1, 0, 100});
   for (const int64_t hot : {10'000, 100, 10, 1}) benchmark->Args({hot, 0, 5000});

@@ -1,4 +1,4 @@
-// Nodes whose clients call each other through World, Env and Network: what a kernel is measured by.
+// The kernel's benchmark: nodes whose clients call each other through World, Env and Network.
 //
 //   StackPool stacks(many_stacks());
 //   EchoWorld world({.nodes = 5, .peers = 4, .active = 5}, {}, stacks);

@@ -23,7 +23,7 @@ void judge(benchmark::State& state, ToyStore store, IsolationLevel keeps) {
 void BM_IsolationListsSerial(benchmark::State& state) {
   judge(state, {.keys = 10, .appends_per_key = 100}, IsolationLevel::kStrictSerializable);
 }
-// Of a store that has write skew.
+// The history comes from a store that allows write skew.
 void BM_IsolationListsSnapshots(benchmark::State& state) {
   judge(state, {.strength = Strength::kSnapshot, .keys = 10, .appends_per_key = 100},
         IsolationLevel::kStrongSnapshot);

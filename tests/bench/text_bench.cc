@@ -1,7 +1,7 @@
-// What a text costs: everything that its authors did, again. SEEDBED_TEXT_TRACE names a file with a
-// line for each edit: its author (1 or 2), where, how many characters are erased, and the typed
-// text in hexadecimal digits. tools/dev/text_results makes such files, and has other libraries
-// replay them. Without one, a made-up author types.
+// Measures the text CRDT by replaying an editing trace. SEEDBED_TEXT_TRACE names a file
+// with a line for each edit: its author (1 or 2), the position, the number of erased
+// characters, and the typed text in hexadecimal. tools/dev/text_results makes such
+// files and replays them in other libraries. Without a file, the trace is synthetic.
 #include <benchmark/benchmark.h>
 #include <fmt/format.h>
 #include <malloc.h>
@@ -50,7 +50,7 @@ std::vector<Edit> read_trace(const char* path) {
   return edits;
 }
 
-// Types words, takes back a letter now and then, and goes elsewhere.
+// A synthetic author types words, and sometimes deletes a letter or moves the cursor.
 std::vector<Edit> made_up(size_t count) {
   Random random(1);
   std::vector<Edit> edits;
@@ -115,7 +115,7 @@ void text_write(benchmark::State& state) {
 }
 BENCHMARK(text_write)->Unit(benchmark::kMillisecond);
 
-// The first author hears of all that the second has written meanwhile.
+// The first author merges all concurrent edits of the second.
 void text_merge(benchmark::State& state) {
   const std::array<Text, 2> texts = write();
   for (auto _ : state) {

@@ -10,7 +10,7 @@
 namespace seedbed {
 namespace {
 
-// "raft" of raft_test, unless the test says that it is of another protocol.
+// The protocol that a test is charged to: "raft" in raft_test, unless the test sets kCountsFor.
 std::string whose(const ::testing::TestInfo& test) {
   const ::testing::TestResult& result = *test.result();
   for (int i = 0; i < result.test_property_count(); ++i) {

@@ -1,6 +1,6 @@
-// What the tests of each protocol cost. With SEEDBED_PROCESSOR_TIME=FILE every test adds a row:
-// whose it is, seconds of processor time, its name. tools/dev/budgets adds them up and compares
-// them with tests/budget/budgets.txt.
+// Records what the tests of each protocol cost. With SEEDBED_PROCESSOR_TIME=FILE every
+// test adds a row: its protocol, seconds of processor time, its name. tools/dev/budgets
+// adds them up and compares them with tests/budget/budgets.txt.
 //
 //   RecordProperty(kCountsFor, spec.name);   // a test of a protocol, outside the protocol's folder
 #pragma once
@@ -11,7 +11,7 @@ namespace seedbed {
 
 inline constexpr const char* kCountsFor = "protocol";
 
-// Of this process and those that it waited for, so far.
+// Processor time used so far by this process and the children that it waited for.
 double processor_seconds();
 void note_processor_time(std::string_view whose, double seconds, std::string_view test);
 

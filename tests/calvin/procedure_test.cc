@@ -11,7 +11,7 @@
 namespace seedbed::calvin {
 namespace {
 
-// The footprint is declared from the current contents of the table.
+// The read and write sets are declared from the current contents of the table.
 Request declared(uint64_t number, const Operation& operation, const Data& data) {
   const Request request{.name = {.client = 7, .number = number},
                         .home = partition_of(home_key(operation), 2),
@@ -79,7 +79,7 @@ TEST(Procedure, ARequestThatIsLoggedTwiceIsExecutedOnce) {
   EXPECT_EQ(interpreter.data(), once);
 }
 
-// The customer's address has changed since the footprint was declared.
+// The customer's address has changed since the read and write sets were declared.
 TEST(Procedure, OnlyRecordsARestartIfItsKeysHaveChanged) {
   Interpreter interpreter(2);
   interpreter.run(declared(1, claim("customer1", "mail1"), {}));

@@ -1,4 +1,4 @@
-// How many small histories a test compares with the truth: SEEDBED_TRUTH=1000000 tries a million.
+// The number of small histories that a test checks by brute force. SEEDBED_TRUTH overrides it.
 #pragma once
 
 #include <cstdint>

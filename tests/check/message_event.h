@@ -1,5 +1,5 @@
-// An event with a message in it, as checks see it when a node sends one, or says something of
-// itself.
+// Builds the event that checks see when a node sends a message or reports its
+// state.
 //
 //   checker.on_event(message_event(EventKind::kSend, server, response, client));
 #pragma once

@@ -29,7 +29,7 @@ void play_two_operations(Checker& checker) {
   script.play(checker);
 }
 
-// Shows everything to several, one after the other, as a run does.
+// Forwards each event to several checkers in turn, as a run does.
 class Company final : public Checker {
  public:
   explicit Company(std::vector<Checker*> members) : Checker("Company"), members_(members) {}

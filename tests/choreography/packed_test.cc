@@ -1,4 +1,4 @@
-// What servers keep packed says the same as the maps of strings.
+// The servers' packed representation agrees with plain maps of strings.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -23,7 +23,7 @@ News news_for(uint64_t step) {
 
 TEST(Packed, TheSameIsKnownFromAStoreAsFromItsEvents) {
   services::Store store;
-  const Known of_map(store.heard(), "c7.1");  // made before, it knows what comes later
+  const Known of_map(store.heard(), "c7.1");  // a view: it sees later changes
   for (uint64_t step = 0; step < 300; ++step) {
     services::Transaction transaction;
     transaction.heard = {to_event(news_for(step))};

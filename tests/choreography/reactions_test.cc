@@ -1,4 +1,4 @@
-// What a service does when it hears of an order, whatever it has heard before.
+// How a service reacts to an order's event, given the events that it received earlier.
 #include "protocols/choreography/core/reactions.h"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 namespace seedbed::choreography {
 namespace {
 
-// A service with its inbox. Its deeds are said as "charge" and "undo charge".
+// A service with its inbox. Its actions are formatted as "charge" and "undo charge".
 class Ear {
  public:
   explicit Ear(std::string_view service) : service_(service) {}

@@ -1,4 +1,4 @@
-// Services that only hear of each other, as the testbed runs them: by scenario and seed.
+// Choreographed services as the testbed runs them: by scenario and seed.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -48,7 +48,7 @@ TEST_F(ScenarioTest, AFieldThatACheckpointOmitsIsMissedAfterRecovery) {
 
 TEST_F(ScenarioTest, MutantsAreCaughtByTheChecksThatNameThem) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
-    // They need a crash at the right moment, or dead letters: tests/mutants.
+    // These mutants need a well-timed crash or dead letters; tests/mutants covers them.
     const std::set<std::string> elsewhere{
         "choreography.b01-continues-in-memory", "choreography.b09-timer-in-memory",
         "choreography.b10-drops-dead-letters",  "choreography.monitor-looks-away",

@@ -1,5 +1,5 @@
-// What somebody is told who made a mistake in a first protocol: what to change. Never a crash of
-// the program without a word, never a hang, never a PASS.
+// A mistake in a user's first protocol gets a message that says what to change:
+// never a silent crash, a hang or a PASS.
 #include <gtest/gtest.h>
 
 #include "tests/shell/shell.h"

@@ -1,4 +1,4 @@
-// seedbed show, seedbed state: what stands in a trace, in words.
+// seedbed show and seedbed state, which print a trace as text.
 #include <gtest/gtest.h>
 
 #include <algorithm>

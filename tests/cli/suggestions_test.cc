@@ -1,5 +1,5 @@
-// Every command that a report suggests is typed as it stands there, and must do what the line above
-// it says. Only long ones are cut short, by options that bound their time.
+// Every command that a report suggests is run verbatim, and must do what the line above
+// it says. Only long commands get extra options, which bound their time.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -37,7 +37,7 @@ std::vector<Suggested> suggested_by(const std::string& report) {
   return found;
 }
 
-// Types all of them, one after the other, in the folder in which the report was made.
+// Runs the suggested commands in order, in the folder in which the report was made.
 void expect_all_work(const Shell& shell, const Ran& report) {
   const std::vector<Suggested> all = suggested_by(report.out);
   ASSERT_GE(all.size(), 2u) << report.out;

@@ -38,7 +38,7 @@ TEST(CausalInbox, GivesOutWhatNeedNotWaitAnyMore) {
   VersionVector seen;
   const auto is_ready = [&](const DottedVersion& held) { return seen.contains(held.seen); };
   EXPECT_TRUE(inbox.hold({.dot = {kB, 1}, .seen = VersionVector({{kA, 2}})}));
-  EXPECT_FALSE(inbox.hold({.dot = {kB, 1}, .seen = {}}));  // it came twice
+  EXPECT_FALSE(inbox.hold({.dot = {kB, 1}, .seen = {}}));  // a duplicate
   EXPECT_FALSE(inbox.next(is_ready));
   seen.add({kA, 2});
   EXPECT_TRUE(inbox.hold({.dot = {kA, 9}, .seen = VersionVector({{kA, 8}})}));

@@ -10,7 +10,7 @@ namespace {
 constexpr uint64_t kVote = 11;
 constexpr uint64_t kHeartbeat = 12;
 
-// Needs the sends of one type, or everything; writes its name down for each event that it is shown.
+// Subscribes to the sends of one type, or to everything, and records its name for each event.
 class Reader final : public EventSink {
  public:
   Reader(char name, std::string& shown, uint64_t type = 0)

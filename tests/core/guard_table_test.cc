@@ -44,7 +44,7 @@ std::vector<Symbol> functions_in(const std::string& arguments) {
   return symbols;
 }
 
-// Those that a program can be linked with.
+// The C library's functions that a program can link with.
 std::set<std::string> c_library() {
   Dl_info info{};
   EXPECT_NE(dladdr(reinterpret_cast<void*>(&gnu_get_libc_version), &info), 0);
@@ -57,7 +57,7 @@ std::set<std::string> c_library() {
   return names;
 }
 
-// By name, where they are in memory.
+// The addresses of the guarded functions, by name.
 std::map<std::string, uintptr_t> guarded() {
   uintptr_t base = 0;
   dl_iterate_phdr(
@@ -112,7 +112,7 @@ TEST_F(GuardTable, HasADecisionForEveryFunctionOfTheCLibrary) {
   }
 }
 
-// Those that answer, wait or never return have tests of their own in guard_test.cc.
+// Functions that return a value, wait or never return have their own tests in guard_test.cc.
 const std::set<std::string>& with_own_answers() {
   static const std::set<std::string> kNames{"time",
                                             "clock",

@@ -12,7 +12,7 @@
 namespace seedbed {
 namespace {
 
-// All have one hash.
+// A key type whose values all have the same hash.
 struct Colliding {
   uint64_t number = 0;
   static auto fields() { return std::tuple(7); }
@@ -85,7 +85,7 @@ TEST(HashMap, SpreadsKeysThatAreNearlyTheSame) {
     of_names.insert(key_hash(std::string("accounts/").append(std::to_string(n))) >> 52);
     of_pairs.insert(key_hash(std::pair(n / 32, n % 32)) >> 52);
   }
-  // By chance, they would take 906 of the 4,096 buckets.
+  // A random hash would fill 906 of the 4,096 buckets.
   EXPECT_GT(of_names.size(), 800u);
   EXPECT_GT(of_pairs.size(), 800u);
 }

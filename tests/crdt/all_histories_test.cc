@@ -1,8 +1,8 @@
-// Every causal history of a few updates on three replicas: who makes which update, having seen
-// which others. At each point the type must hold what its definition says (protocols/crdt/checks/
-// true_history.h), and so must somebody who has seen everything.
+// Enumerates every causal history of a few updates on three replicas. At each point a
+// replica must match the type's definition (protocols/crdt/checks/true_history.h), and
+// so must an observer that has received every update.
 //
-// SEEDBED_UPDATES=6 tries those of up to six updates, which takes minutes; four take a second.
+// SEEDBED_UPDATES=6 tries histories of up to six updates, which takes minutes; four take a second.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -25,7 +25,7 @@ ReplicaId replica(size_t index) {
 
 struct Type {
   std::string name;
-  std::string object;  // that is read
+  std::string object;  // the object to read
   std::vector<Wish> wishes;
 };
 
@@ -45,14 +45,14 @@ class Explorer {
     std::vector<Update> updates;
   };
 
-  // `last`: whose update was the one before, which the next one need not have seen. Two that have
-  // not seen each other are tried in one order only.
+  // `last` is the replica that made the previous update, which the next need
+  // not have seen. Two concurrent updates are tried in one order only.
   void go_on(const World& world, size_t last, size_t made) {
     if (made == most_) return;
     for (size_t at = 0; at < kReplicas; ++at) see_more(world, at, 0, last, made);
   }
 
-  // Replica `at` takes in some of the updates from `next` on, and then makes one.
+  // Replica `at` applies some of the updates from `next` on, and then makes one.
   void see_more(const World& world, size_t at, size_t next, size_t last, size_t made) {
     if (next < world.updates.size()) {
       see_more(world, at, next + 1, last, made);

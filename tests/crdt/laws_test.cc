@@ -1,5 +1,5 @@
-// What must hold of joins, whatever the types and whoever has changed what: idempotent, commutative
-// and associative; and changes only add to what a store has seen.
+// For all types and updates, joins are idempotent, commutative and associative,
+// and updates only add to what a store has seen.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -22,7 +22,7 @@ Store joined(Store mine, const Store& theirs) {
   return mine;
 }
 
-// Three replicas that change objects of all types, and hear of each other now and then.
+// Three replicas that update objects of all types and synchronise occasionally.
 class Crowd {
  public:
   explicit Crowd(uint64_t seed) : seed_(seed) {

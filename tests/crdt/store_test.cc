@@ -1,4 +1,4 @@
-// The types without a replica around them: what becomes of changes that are made at the same time.
+// How each type resolves concurrent updates, tested on bare stores.
 #include "protocols/crdt/core/store.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@ namespace {
 constexpr ReplicaId kA = clocks::replica_of(NodeId{1}, 1);
 constexpr ReplicaId kB = clocks::replica_of(NodeId{2}, 1);
 
-// Two replicas that have heard of each other's changes up to here.
+// Two replicas that start in sync.
 class TwoReplicas : public ::testing::Test {
  protected:
   static Update change(Store* store, ReplicaId replica, Wish wish) {
@@ -105,7 +105,7 @@ TEST_F(TwoReplicas, AnUpdateWaitsForWhatItsMakerHadSeen) {
   EXPECT_FALSE(b.is_ready_for(second));
   EXPECT_TRUE(b.apply(first));
   EXPECT_TRUE(b.apply(second));
-  EXPECT_FALSE(b.apply(second));  // hearing it twice is hearing it once
+  EXPECT_FALSE(b.apply(second));  // a duplicate has no effect
   EXPECT_EQ(a, b);
 }
 

@@ -1,4 +1,4 @@
-// What follows the changes of counters, against what is derived from all of them each time.
+// Compares incremental tracking of counters with recomputing from scratch.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 constexpr uint64_t kSeeds = 50;
 constexpr int kSteps = 60;
 
-// Small counts under few keys, so that they often meet.
+// Draws small counts under few keys, so that they often collide.
 class Dice {
  public:
   explicit Dice(uint64_t seed) : random_(seed) {}

@@ -12,7 +12,7 @@ namespace {
 
 constexpr NodeId n1{1}, n2{2}, c3{3};
 
-// A run that is told by hand, in milliseconds.
+// A scripted run. Times are in milliseconds.
 class Told {
  public:
   void happens(int ms, TraceEvent event) {

@@ -1,5 +1,5 @@
-// A run in which nothing gets done any more is shrunk to another of that kind, and not to a world
-// in which nothing could get done.
+// A run that stalls must shrink to another real stall, not to a world in which
+// progress is impossible.
 #include <gtest/gtest.h>
 
 #include "sim/check/replicas/progress.h"
@@ -14,7 +14,7 @@ struct Access {
   using Response = history::Operation;
 };
 
-// The first server asks the second, which has the values: none. After a restart it forgets to.
+// The first server forwards requests to the second, an empty store. After a restart it fails to.
 class Relay final : public Process {
  public:
   Relay(Env& env, const Setup& setup) : env_(env), keeper_(setup.servers.back()) {}
@@ -67,7 +67,7 @@ ProtocolSpec relay(const Tolerance& promised) {
 }
 
 TEST(ShrinkWorld, KeepsTheServersThatProgressNeeds) {
-  // Once only the promise forbids to leave the second one out, once only that nothing gets done.
+  // The second server must stay: first because of the tolerance, then because progress needs it.
   for (const Tolerance& promised :
        {Tolerance{.servers_down = 1, .servers_lost = 0}, Tolerance{.servers_down = 2}}) {
     const std::vector<ProtocolSpec> protocols{relay(promised)};

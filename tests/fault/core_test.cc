@@ -1,4 +1,4 @@
-// Who can still be asked to work when servers and links are lost for good.
+// Which nodes must still make progress when servers and links are lost permanently.
 #include "sim/fault/core.h"
 
 #include <gtest/gtest.h>

@@ -46,7 +46,7 @@ struct Row {
   bool aborts = false;
 };
 
-// They all run at the same time.
+// All transactions are concurrent.
 History history_of(const std::vector<Steps>& transactions, bool aborts) {
   Script script;
   uint32_t client = 0;
@@ -63,7 +63,7 @@ History history_of(const std::vector<Steps>& transactions, bool aborts) {
   return script.history();
 }
 
-// That can be seen in a read and its transaction alone.
+// Anomalies that are visible in a read and its transaction alone.
 std::vector<Row> rows_of_reads() {
   using Kind = AnomalyKind;
   return {
@@ -112,7 +112,7 @@ std::vector<Row> rows_of_reads() {
   };
 }
 
-// That only a circle of transactions shows.
+// Anomalies that only a dependency cycle shows.
 std::vector<Row> rows_of_circles() {
   using Kind = AnomalyKind;
   return {
@@ -185,7 +185,7 @@ TEST(Anomalies, AreInTheBadHistoryAndNotInTheGoodOne) {
   }
 }
 
-// Those that clients see under the store's own promise; the run without the bug keeps that.
+// Clients see each anomaly at the store's promised level, which holds without the bug.
 TEST(PlantedAnomalies, AreMadeByABugInTheStore) {
   for (const Row& row : rows()) {
     const std::string_view name = info_of(row.kind).name;
@@ -198,7 +198,7 @@ TEST(PlantedAnomalies, AreMadeByABugInTheStore) {
   }
 }
 
-// The check tells the gravest of those that it has to look for.
+// The check reports the most severe anomaly that it looks for.
 TEST(PlantedAnomalies, AreWhatTheCheckCallsThem) {
   for (const MutantInfo& info : mutants()) {
     if (info.anomaly.empty()) continue;

@@ -1,4 +1,4 @@
-// What is held against the server, with events that a test makes.
+// Tests the server's invariants with synthetic events.
 #include "protocols/isolation/invariants.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// What learners and teachers type.
+// The commands that learners and teachers use.
 #include <gtest/gtest.h>
 
 #include <regex>

@@ -13,8 +13,8 @@ struct Language {
   std::string source;
   std::string needs;  // a command that succeeds where it can be built
   std::string package;
-  // Counts its lives on the disk, lets a request to itself time out, and gives out ids after a
-  // sleep.
+  // A node that counts its incarnations on disk, lets a request to itself time
+  // out, and gives out ids after a sleep.
   std::string unique_ids;
 };
 

@@ -12,7 +12,7 @@ namespace seedbed {
 
 class WithNodes : public ::testing::Test {
  protected:
-  // `code` has `node` of our library.
+  // Python `code` can use our library's `node`.
   void cooperative(const std::string& code) const {
     shell.write("seedbed.py", shell.read(repository() + "/nodes/python/seedbed.py"));
     shell.write("node.py", "import os, time\nfrom seedbed import *\nnode = Node()\n" + code +
@@ -63,7 +63,7 @@ for m in map(json.loads, sys.stdin):
     return type("run s.textproto --seed 1 " + options);
   }
 
-  // "violation: what it says"
+  // The result of `check`, as "violation: MESSAGE".
   std::string said_by(const std::string& check, const std::string& options = "") const {
     const nlohmann::json result = run("--json " + options).json();
     for (const auto& one : result["checks"]) {

@@ -1,4 +1,4 @@
-// Levels, limits and lives of programs.
+// Levels, limits and incarnations of programs.
 #include "tests/maelstrom/nodes.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-// Each service keeps what it promises, and shows what it does not.
+// Each service provides its guarantees, and exhibits the anomalies that they allow.
 #include "tests/maelstrom/nodes.h"
 
 namespace seedbed {

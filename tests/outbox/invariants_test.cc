@@ -1,4 +1,4 @@
-// What is held against the parts of the service, with events that a test makes.
+// Tests the invariants of the service's parts with synthetic events.
 #include "protocols/outbox/invariants.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// What servers did while nobody was served.
+// The report of what the servers did during a stall.
 #include "sim/report/standstill.h"
 
 #include <gtest/gtest.h>

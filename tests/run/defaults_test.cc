@@ -20,7 +20,7 @@ namespace {
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-// "Dose.duration_ms" and what stands in brackets behind it: "100, 2000".
+// Maps a field, such as "Dose.duration_ms", to the default in brackets after it: "100, 2000".
 std::map<std::string, std::string> told() {
   std::map<std::string, std::string> result;
   std::ifstream schema(repository() + "/sim/run/scenario.proto");

@@ -17,7 +17,7 @@ namespace {
 
 constexpr int64_t kGreatest = 800;
 
-// With that in its `faults`, and other parts.
+// A scenario with the given `faults`, and `more` as further fields.
 Scenario scenario(const std::string& faults = "", const std::string& more = "") {
   static const std::vector<ProtocolSpec> protocols{memory_store()};
   return parse_scenario(fmt::format("protocol: 'memory_store' servers: 1 workload {{ kind: "
@@ -27,7 +27,7 @@ Scenario scenario(const std::string& faults = "", const std::string& more = "") 
                         "test", "test", protocols);
 }
 
-// Without the place in the text.
+// The error message, without its source location.
 std::string complaint(const std::string& faults, const std::string& more = "") {
   try {
     (void)scenario(faults, more);
@@ -46,7 +46,7 @@ std::string as_rate(const FaultInfo& fault) {
 class EveryRate : public ::testing::TestWithParam<const FaultInfo*> {
  protected:
   const FaultInfo& fault = *GetParam();
-  // What the seed makes of it.
+  // The rate that `seed` draws.
   static int64_t drawn(const Scenario& scenario, uint64_t seed) {
     const Scenario resolved = resolve(scenario, seed);
     const std::vector<RateSetting> settings = rate_settings(resolved.data);
@@ -108,7 +108,7 @@ TEST(Rates, MakeTheSameRunsByBothNames) {
   }
 }
 
-// A draw of another name would be another value, and a name that two share the same one.
+// Renaming a draw would change its value, and two draws that share a name would be equal.
 TEST(Rates, AreDrawnUnderNamesOfTheirOwn) {
   std::set<std::string_view> names{"sync_mean"};
   for (const FaultInfo* fault : all_rates()) {

@@ -1,4 +1,4 @@
-// A saga that somebody declares, and what is wrong with it.
+// Validation of a user-defined saga.
 #include <gtest/gtest.h>
 
 #include <string>

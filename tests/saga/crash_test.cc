@@ -1,6 +1,6 @@
-// The orchestrator crashes behind every single operation of its disk, and so behind every record of
-// its log: while it releases stock because the payment was declined, say. After its restart
-// everything adds up.
+// Crashes the orchestrator after each disk operation, and thus after each log
+// record: for example while it releases stock because the payment was declined.
+// All invariants must hold after its restart.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -74,11 +74,11 @@ TEST(CrashTest, EverythingAddsUpAfterACrashBehindEachRecord) {
     const RunResult result =
         runner.run(scenario, 1, {.watchers = {&seen}, .more_faults = crash_behind(operation)});
     EXPECT_EQ(result.verdict, Verdict::kPass) << "operation " << operation << ": " << result.reason;
-    if (seen.crashes == 0) continue;  // it would have been behind the end of the faults
+    if (seen.crashes == 0) continue;  // the crash fell after the end of the faults
     ++crashes[seen.last.kind];
     records.insert(static_cast<char>(seen.last.kind) + encode(seen.last));
   }
-  // START and STEP_FAIL are written at once with what follows from them.
+  // START and STEP_FAIL share one write with the records that follow from them.
   for (const Kind kind : {Kind::kTakeOver, Kind::kStepStart, Kind::kStepDone, Kind::kCompStart,
                           Kind::kCompDone, Kind::kEnd}) {
     EXPECT_GT(crashes[kind], 0u) << to_string(kind);

@@ -59,7 +59,7 @@ TEST_F(ScenarioTest, EveryRoleNeedsAServer) {
 
 TEST_F(ScenarioTest, EveryMutantIsCaughtByTheCheckThatNamesIt) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
-    // They need the earlier definition, a late request or an operator: tests/mutants.
+    // tests/mutants covers these, which need the earlier definition, a late request or an operator.
     const std::set<std::string> elsewhere{"saga.b07-old-tokens", "saga.b09-todays-definition",
                                           "saga.b10-never-over", "saga.deadline-in-memory",
                                           "saga.writes-off-everything"};

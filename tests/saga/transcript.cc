@@ -81,7 +81,7 @@ void Transcript::write_down(const Effects& effects) {
   }
 }
 
-// By the log: a saga that has ended is known to nobody else.
+// Falls back on the log, because the orchestrator forgets a saga that has ended.
 std::string Transcript::step_name(const SagaId& id, uint32_t step) const {
   const auto open = orchestrator_->open().find(id);
   if (open != orchestrator_->open().end()) return open->second.definition().steps().at(step).name;

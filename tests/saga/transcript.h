@@ -1,17 +1,17 @@
-// Transcript: schedules of the orchestrator as text. It is given what a script says; the records
-// that it writes and the services that it asks are written down.
+// Transcript: runs the orchestrator from a script, and lists the records that
+// it logs and the requests that it sends.
 //
 //   Transcript("> order c7.1\n> done reserve c7.1\n").text()
 //
-//   > new [MUTANT]           a log without a record
-//   > order SAGA             a client wants it
-//   > done STEP SAGA         its service has done the step, or has taken it back
-//   > refused STEP SAGA      it never will
+//   > new [MUTANT]           starts with an empty log
+//   > order SAGA             a client starts the saga
+//   > done STEP SAGA         the service has executed or compensated the step
+//   > refused STEP SAGA      the service refuses the step permanently
 //   > cancel SAGA
-//   > stuck STEP SAGA        its service does not answer: an operator is called
-//   > operator               he settles by hand whatever he was called for
-//   > crash [later version]  another orchestrator finds the log
-//   > checkpoint             the records so far are replaced by what they amount to
+//   > stuck STEP SAGA        the service does not answer: the step is escalated
+//   > operator               an operator resolves every escalated step
+//   > crash [later version]  a new orchestrator recovers from the log
+//   > checkpoint             a checkpoint replaces the records so far
 #pragma once
 
 #include <optional>
@@ -24,7 +24,7 @@ namespace seedbed::saga {
 
 class Transcript {
  public:
-  // Comments (#) and commands (>) are kept; everything else is what came of them, and is made anew.
+  // Comments (#) and commands (>) are kept; all other lines are output, and are regenerated.
   explicit Transcript(const std::string& script);
 
   const std::string& text() const { return text_; }

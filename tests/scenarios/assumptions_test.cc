@@ -1,5 +1,5 @@
-// A fault that goes beyond what a protocol promises to survive breaks an assumption. From then on
-// nothing that rests on it is held against the protocol: for every protocol and every such fault.
+// A fault beyond a protocol's tolerance breaks an assumption. From then on, no check that relies on
+// the assumption may blame the protocol. Tested for every protocol and every such fault.
 #include <gtest/gtest.h>
 
 #include <algorithm>

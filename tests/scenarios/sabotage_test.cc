@@ -1,5 +1,5 @@
-// General mistakes, in every protocol that has a disk: its mixed scenario notices those that lose
-// what was promised, and soon.
+// Plants generic bugs in every protocol that has a disk. Its mixed scenario
+// must detect those that break durability within a few seeds.
 #include "sim/world/sabotage.h"
 
 #include <gtest/gtest.h>

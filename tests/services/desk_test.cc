@@ -1,4 +1,4 @@
-// Whatever comes in whatever order: each request is done once, or taken back.
+// In any order of arrival, each request is executed once, or compensated.
 #include "protocols/parts/services/desk.h"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 namespace seedbed::services {
 namespace {
 
-// Gives apples away, as long as there are some, by itself or through somebody outside.
+// Gives away apples while stock lasts, locally or through an external provider.
 Actions apples(bool outside = false) {
   const auto give = [](const Request& request, Draft& rows) {
     if (rows.at("shelf") < 2) return Answer::refuse("none left");
@@ -116,7 +116,7 @@ TEST(DeskTest, DoesNotListenToWhoeverWasReplaced) {
   EXPECT_EQ(desk.ask("c1.1", false, 2), Reply::kDone);
   EXPECT_EQ(desk.ask("c1.2", false, 1), Reply::kStale);
   EXPECT_EQ(desk.at("shelf"), 3);
-  // Also if the new one has asked for nothing that was new.
+  // The old token is fenced even if the new one came only with a duplicate request.
   EXPECT_EQ(desk.ask("c1.1", false, 3), Reply::kDone);
   EXPECT_EQ(desk.ask("c1.2", false, 2), Reply::kStale);
   Desk trusting(Mutant::kOldTokens);

@@ -1,4 +1,4 @@
-// A table that is read by position, while those who write to it overlap.
+// A table that is read by position while its writers overlap.
 #include "protocols/parts/services/sequence.h"
 
 #include <gtest/gtest.h>

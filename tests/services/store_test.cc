@@ -39,7 +39,7 @@ TEST(StoreTest, ATransactionIsTheSameAfterItsRecord) {
 
 TEST(StoreTest, ItsMapsShowWhatItsCheckpointHolds) {
   Store store;
-  const Rows& rows = store.rows();  // taken before, it shows what comes later
+  const Rows& rows = store.rows();  // a view: it sees later changes
   for (uint64_t step = 0; step < 300; ++step) {
     ASSERT_TRUE(store.take(kTransaction, encode(transaction_for(step))));
     Store restored;

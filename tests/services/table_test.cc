@@ -26,8 +26,8 @@ Pairs pairs_of(const Entries& entries) {
   return pairs;
 }
 
-// Keys that begin alike, end on either side of what a head holds, and have the least and the
-// greatest byte in them.
+// Keys that share a prefix, are shorter or longer than a head, and contain the
+// least and the greatest byte.
 std::string key_for(uint64_t bits) {
   std::string key(std::string_view("money/charged/c7.12").substr(0, bits % 19));
   for (uint64_t left = (bits >> 8) % 3; left > 0; --left) {

@@ -1,4 +1,4 @@
-// What a log in direct style says while its disk fails.
+// What a direct-style log reports while its disk fails.
 #include "protocols/parts/storage/direct_wal.h"
 
 #include <gtest/gtest.h>
@@ -28,8 +28,9 @@ class DiskFollower final : public EventSink {
 
 constexpr Duration kCheckpoint = 900ms;
 
-// A machine stands still while it writes a checkpoint. When it goes on, the disk's answer comes at
-// the same moment as the next batch. Returns how many batches were confirmed that are not durable.
+// A machine pauses while it writes a checkpoint. When it resumes, the disk's answer arrives
+// together with the next batch. Returns the number of batches that were confirmed but are not
+// durable.
 int confirmed_in_vain(uint64_t failing_operation) {
   SmallWorld small;
   DiskFollower disk;

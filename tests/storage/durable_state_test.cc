@@ -10,7 +10,7 @@
 namespace seedbed::storage {
 namespace {
 
-// The first letters of its records.
+// A state that consists of the first letter of each record.
 struct Word {
   std::string letters;
   std::string restored_from;
@@ -25,7 +25,7 @@ struct Word {
   }
 };
 
-// A log of "abcd", a segment for each letter, with a checkpoint behind the first.
+// A log of "abcd", with a segment for each letter and a checkpoint after the first.
 template <class State>
 class LogOfLetters : public ::testing::Test {
  protected:
@@ -34,7 +34,7 @@ class LogOfLetters : public ::testing::Test {
     checkpoint(1, "a");
   }
 
-  // That segment of a log of these letters.
+  // Writes segment `segment` of the log that holds `letters`.
   void write_segment(std::string_view letters, uint64_t segment) {
     Encoder encoder({}, {.salt = 1, .segment_bytes = 200});
     std::deque<Chunk> chunks;

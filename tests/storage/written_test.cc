@@ -1,4 +1,4 @@
-// Writes to a log in words, as reports have them.
+// How reports describe writes to a log.
 #include "protocols/parts/storage/written.h"
 
 #include <gtest/gtest.h>

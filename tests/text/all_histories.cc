@@ -33,7 +33,7 @@ class Visitor {
     }
   }
 
-  // What the replica can have seen: all of its own, and with each edit what its author had seen.
+  // The causally closed views that contain all of the replica's own edits.
   std::vector<View> views(int replica) const {
     const Definition& edits = history_.definition;
     std::vector<View> views;
@@ -52,8 +52,8 @@ class Visitor {
     return views;
   }
 
-  // Of all orders in which a history can be told, one counts: no edit could be told before one of a
-  // greater replica.
+  // Accepts only the canonical order of a history: no edit could be moved
+  // before an edit of a greater replica.
   bool is_told_in_order(int replica, const View& seen) const {
     const Definition& edits = history_.definition;
     for (int edit = edits.size() - 1; edit >= 0 && !seen[edit]; --edit) {

@@ -1,5 +1,5 @@
-// Every causal history of a few edits: who typed or erased what, having seen which of the others'
-// edits. Each is visited once, whatever order its concurrent edits are told in.
+// Enumerates every causal history of a few insertions and deletions. Each
+// history is visited once, regardless of the order of its concurrent edits.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace seedbed::text {
 
-// What the edits told others, in the order of the definition.
+// The changes that the edits sent, in the order of the definition.
 struct History {
   Definition definition;
   std::vector<Change> changes;
@@ -24,7 +24,7 @@ struct Scope {
   Rules rules;
 };
 
-// Returns how many there are, of one edit up to `edits`. `judge` says whether to go on.
+// Returns the number of histories visited, of 1 to `edits` edits. Stops if `judge` returns false.
 uint64_t visit_histories(const Scope& scope, const std::function<bool(const History&)>& judge);
 
 // Each edit types another letter. They take one to four bytes.

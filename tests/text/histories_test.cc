@@ -9,8 +9,8 @@
 namespace seedbed::text {
 namespace {
 
-// What is wrong with the text that comes of a history, in whatever order it is heard; "" if
-// nothing.
+// How the text differs from its definition in some delivery order of `history`;
+// "" if it does not.
 std::string mistake(const History& history, Rules rules) {
   const Definition& definition = history.definition;
   const View all = View().set() >> (View().size() - definition.size());

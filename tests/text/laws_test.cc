@@ -1,4 +1,4 @@
-// What holds whoever writes and whatever the order in which people hear of it.
+// Laws that hold for any edits and any delivery order.
 #include <gtest/gtest.h>
 
 #include <array>

@@ -41,7 +41,7 @@ void Meeting::step(Person& person) {
 }
 
 clocks::Dot Meeting::next_update(Person& person) {
-  // Other things have the numbers between.
+  // Leaves gaps in the numbers, as updates of other objects would.
   person.updates += 1 + random_.below(2);
   return {clocks::replica_of(NodeId{static_cast<uint32_t>(number(person))}, 1), person.updates};
 }

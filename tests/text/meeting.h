@@ -1,5 +1,5 @@
-// A few people who write one text and hear of each other in any order, more than once, by single
-// changes and by whole states. What each of them has is compared with the definition all the time.
+// A few authors edit one text and exchange single changes and whole states, in any
+// order and with duplicates. Each replica is continually compared with the definition.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ class Meeting {
     for (Person& person : people_) person.text = Text(rules);
   }
 
-  // Until all is written and heard. Returns the first thing that is wrong; "" if nothing.
+  // Runs until all edits are made and delivered. Returns the first mismatch, or "".
   std::string run();
 
  private:

@@ -1,4 +1,4 @@
-// Whole texts as messages, also such as no text has written.
+// Encoding and decoding of whole texts, including malformed input.
 #include <gtest/gtest.h>
 
 #include "protocols/parts/text/text.h"

@@ -79,7 +79,7 @@ TEST(Text, KeepsTogetherWhatIsTypedBackwards) {
   EXPECT_EQ(you.reads(), me.reads());
 }
 
-// Figure 6: it cannot be helped that B is between X and C.
+// Figure 6: B unavoidably ends up between X and C.
 TEST(Text, StaysBehindWhatItWasTypedAfter) {
   Author first(1), second(2), third(3);
   const Change a = first.type(0, "A");
@@ -93,7 +93,7 @@ TEST(Text, StaysBehindWhatItWasTypedAfter) {
   EXPECT_EQ(third.reads(), "AXBC");
 }
 
-// Figure 7: by names alone, X would be torn from C and Y from B. One is enough.
+// Figure 7: ordering by id alone would separate X from C and Y from B. Only one split is needed.
 TEST(Text, TearsApartNoMoreThanItMust) {
   for (const bool swapped : {false, true}) {
     Author first(1), second(2), third(3);

@@ -1,4 +1,4 @@
-// What users do now and then and code does not expect.
+// Occasional user behaviour that code tends not to expect.
 #include <gtest/gtest.h>
 
 #include <map>

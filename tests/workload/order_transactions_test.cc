@@ -134,7 +134,7 @@ TEST_F(InAShop, WhatOnlyReadsLeavesNoMark) {
   EXPECT_TRUE(shelf.values.empty());
 }
 
-// The workload asks for all of it, and about one order in a hundred is refused.
+// The workload issues every kind of operation, and about one order in a hundred is refused.
 TEST_F(InAShop, ClientsAskForEverything) {
   Choices choices(1);
   const auto workload = make_workload("orders", choices, "c7", 2);

@@ -19,12 +19,12 @@
 
 namespace seedbed {
 
-// Its commits end as they are told to.
+// The test scripts the outcomes of its commits.
 struct Shelf {
   using Values = std::map<std::string, std::string>;
 
   Values values;
-  std::deque<Commit> commits;  // how the next ones end; after them all are done
+  std::deque<Commit> commits;  // outcomes of the next commits; later ones succeed
   bool unknown_is_done = false;
   bool reads_fail = false;
   uint64_t begun = 0;

@@ -45,7 +45,7 @@ TEST(Rates, SpareExactlyWhatIsBenignAtEverySite) {
   }
 }
 
-// Wherever their hashes collide.
+// The capacity holds however the sites' hashes collide.
 TEST(Rates, KeepAsManyAsTheyPromise) {
   for (size_t first = 0; first + Rates::kMost <= sites::kWorldSites.size(); ++first) {
     Rates rates;

@@ -140,7 +140,7 @@ class SabotagedProcess : public WorldTest {
   }
 };
 
-// The first question is answered after its caller gave up; the second, later still.
+// The first request is answered after its caller timed out; the second, later still.
 TEST_F(SabotagedProcess, TakesALateAnswerForThatToTheNextQuestion) {
   std::vector<uint64_t> heard;
   add_sabotaged("n1", Sabotage::kLateAnswer, [&](Env& env) {

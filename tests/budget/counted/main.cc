@@ -1,7 +1,7 @@
-// Does a fixed piece of work, for somebody who counts instructions (tools/dev/instructions):
+// Does a fixed piece of work, whose instructions tools/dev/instructions counts:
 //
 //   counted_work WORK    one of: nothing, echo, echo:faults, search, or the name of a scenario,
-//                        with ":unchecked" behind it if no check shall look on
+//                        followed by ":unchecked" to run without checks
 //
 // Prints into how many parts the work divides: messages, operations, or events. Runs at the root of
 // the repository. "nothing" is what every process costs. The scenarios are copies in
@@ -33,7 +33,7 @@ namespace {
 
 uint64_t echo(const NetworkOptions& network) {
   StackPool stacks(many_stacks());
-  // A short rehearsal: the more clients there are said to be, the earlier it ends.
+  // A short warm-up: a larger `active` makes the run end earlier.
   EchoWorld({.nodes = 5, .peers = 4, .active = 500}, network, stacks).run();
   stacks.release_all();
   RunArena::reset();
@@ -57,7 +57,7 @@ std::vector<ProtocolSpec> counted_protocols() {
           saga::spec(),         two_phase_commit::spec()};
 }
 
-// The first run is a rehearsal, and so counted twice.
+// The first run is also the warm-up, so it is counted twice.
 uint64_t run(std::string name) {
   constexpr uint64_t kSeeds = 4;
   std::vector<ProtocolSpec> protocols = counted_protocols();

@@ -46,7 +46,7 @@ class Replicas {
  public:
   explicit Replicas(bool causal = false) : causal_(causal) {}
 
-  // Views that are as the last of their replica are left out, where the checker permits.
+  // Omits a view that equals its replica's previous one, where the checker permits.
   Replicas& briefly() {
     briefly_ = true;
     return *this;
@@ -58,7 +58,7 @@ class Replicas {
   Replicas& told(uint32_t node, std::string view) {
     return say(EventKind::kReceive, "merge", node, view);
   }
-  // The last message found nobody who listened.
+  // The last message is dropped because it has no handler.
   Replicas& unserved() { return say(EventKind::kDrop, "", 0, ""); }
   Replicas& starts(uint32_t node) { return say(EventKind::kStart, "", node, ""); }
 

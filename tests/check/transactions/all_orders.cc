@@ -10,7 +10,7 @@ using Small = SmallHistory;
 
 constexpr int kKeys = 2;
 
-// One order in which all that happened were committed.
+// One commit order of the transactions that took effect.
 class CommitOrder {
  public:
   CommitOrder(const Small& small, const std::vector<int>& order)
@@ -54,11 +54,11 @@ class CommitOrder {
     return along == Along::kTime || of(a).client == of(b).client;
   }
 
-  // The elements of lists stand in this order.
+  // Whether the elements of each list agree with the commit order.
   bool keeps_lists() const {
     if (!small_.lists) return true;
     for (int key = 0; key < kKeys; ++key) {
-      size_t known = 0;  // so many were found by somebody
+      size_t known = 0;  // length of the prefix that was read
       for (const int one : order_) {
         for (const Small::Act& act : acts(one)) {
           if (!act.writes && act.key == key) known = std::max(known, length(key, act.from));
@@ -84,7 +84,8 @@ class CommitOrder {
            1;
   }
 
-  // Reads all from the state after so many others; under snapshots nobody wrote the same since.
+  // Whether `one` reads from one prefix of the order and, under snapshot isolation, has no write
+  // conflict since.
   bool has_snapshot(int one, const LevelInfo& level) const {
     const int last = place(one);
     for (int seen = level.strength == Strength::kSerializable ? last : 0; seen <= last; ++seen) {
@@ -114,7 +115,7 @@ class CommitOrder {
     return found;
   }
 
-  // Whoever has seen a transaction finds nothing older than what it wrote.
+  // A reader that has seen a transaction reads nothing older than that transaction's writes.
   bool is_visible(const LevelInfo& level) const {
     for (const int reader : order_) {
       const auto& acts = this->acts(reader);
@@ -138,7 +139,7 @@ class CommitOrder {
     if (in_order) return false;
     if (before(other, reader, std::min(level.along, Along::kSessions))) return true;
     if (level.strength != Strength::kCausal) return false;
-    // Through somebody that it sees.
+    // Visibility is transitive.
     return std::any_of(order_.begin(), order_.end(), [&](int between) {
       if (between == reader || between == other || place(between) > place(reader)) return false;
       const LevelInfo direct{.strength = Strength::kReadAtomic, .along = level.along};
@@ -262,7 +263,7 @@ std::array<bool, kIsolationLevels> kept_by_some_order(const SmallHistory& small)
     happened[i] = true;
     for (const SmallHistory::Act& act : small.transactions[i].acts) {
       if (act.writes || act.from < 0) continue;
-      // Whoever finds a list finds all that was appended before.
+      // A read of a list observes all earlier appends.
       for (const int writer : small.appended[size_t(act.key)]) {
         if (small.lists || writer == act.from) happened[size_t(writer)] = true;
         if (writer == act.from) break;

@@ -1,5 +1,5 @@
-// Isolation levels by their definitions: a few transactions, and every order in which they can have
-// been committed. Slow, and too simple to be wrong.
+// Decides isolation levels from their definitions, by trying every commit order
+// of a few transactions. Slow, but simple enough to be an oracle.
 #pragma once
 
 #include <array>
@@ -13,18 +13,18 @@
 
 namespace seedbed {
 
-// Transactions that each write a key at most once, and read no key behind that.
+// Transactions that each write a key at most once, and do not read it afterwards.
 struct SmallHistory {
   static constexpr int kInitial = -1;
 
   struct Act {
     bool writes = false;
     int key = 0;
-    int from = kInitial;  // of a read: whose write it found
+    int from = kInitial;  // for a read: the writer that it observed
   };
   struct Transaction {
     int client = 0;
-    bool ok = true;  // false: its end is unknown
+    bool ok = true;  // false: the outcome is unknown
     int began = 0;
     int ended = 0;
     std::vector<Act> acts;
@@ -33,9 +33,9 @@ struct SmallHistory {
   };
 
   bool lists = false;
-  int values = 0;  // if there are so few, several transactions write the same
+  int values = 0;  // limits distinct values, so that writes repeat them
   std::vector<Transaction> transactions;
-  // Of lists: who appended to each key, in order.
+  // For lists: the transactions that appended to each key, in order.
   std::vector<std::vector<int>> appended;
 
   int value(int writer) const { return 100 + (values == 0 ? writer : writer % values); }
@@ -43,14 +43,14 @@ struct SmallHistory {
   std::string text() const;
 };
 
-// Reads find anything that was written, so that some levels are kept, and others are not.
+// A read may return any written value, so the history satisfies only some levels.
 SmallHistory draw_small_history(Random* random, bool lists);
 
-// Which levels some order explains.
+// The levels that some commit order satisfies.
 std::array<bool, kIsolationLevels> kept_by_some_order(const SmallHistory& small);
 
-// The same of registers with repeated values: whoever wrote what each read found. nullopt: there
-// are too many ways.
+// Like kept_by_some_order, for registers with repeated values: tries every possible
+// writer for each read. Returns nullopt if there are too many combinations.
 std::optional<std::array<bool, kIsolationLevels>> kept_by_some_source(SmallHistory small);
 
 }  // namespace seedbed

@@ -1,5 +1,5 @@
-// Each anomaly: a history that has it, one that has not, and a mistake of the judge that the first
-// of them reveals. Each level: a mistake that small histories reveal.
+// Each anomaly has a history with it, one without it, and a checker defect that the
+// first reveals. Each level has a checker defect that small histories reveal.
 #include <gtest/gtest.h>
 
 #include <sstream>
@@ -103,7 +103,7 @@ TEST_P(EachAnomaly, IsFoundWhereItIs) {
   EXPECT_EQ(good.of(IsolationLevel::kStrictSerializable), LevelStatus::kKept);
 }
 
-// Whoever does not see the anomaly believes the level.
+// A checker that misses the anomaly accepts the level.
 TEST_P(EachAnomaly, IsNotFoundByAJudgeWhoIsBlindToIt) {
   const AnomalyCase& param = GetParam();
   IsolationOptions options;
@@ -120,7 +120,7 @@ TEST_P(EachAnomaly, IsNotFoundByAJudgeWhoIsBlindToIt) {
 
 INSTANTIATE_TEST_SUITE_P(Isolation, EachAnomaly, ::testing::ValuesIn(kAnomalies));
 
-// --- What the store says of its order ---
+// --- The commit order that the store reports ---
 
 TEST(StoredOrder, TellsWhichWriteWasLast) {
   HistoryParts parts = history_of("w x 1 | w x 2 | r x 1").parts();
@@ -146,7 +146,7 @@ TEST(StoredOrder, TellsWhichWriteWasLast) {
   EXPECT_TRUE(judge_isolation(History(parts)).anomalies.empty());
 }
 
-// Whether a judge with the defect says something else of the level than all orders do.
+// Whether a checker with `defect` disagrees with brute force about `level`.
 bool is_noticed(const IsolationDefect& defect, const LevelInfo& level) {
   for (uint64_t seed = 1; seed <= 3000; ++seed) {
     for (const bool lists : {false, true}) {

@@ -1,4 +1,4 @@
-// Isolation levels against the truth: all orders of many small histories.
+// Compares the isolation checker with brute force: all commit orders of many small histories.
 #include "sim/check/isolation/isolation.h"
 
 #include <gtest/gtest.h>
@@ -21,7 +21,7 @@ void compare(const SmallHistory& small, const std::array<bool, kIsolationLevels>
         kept[static_cast<size_t>(level.level)] ? LevelStatus::kKept : LevelStatus::kBroken;
     ASSERT_EQ(verdict.of(level.level), expected) << "seed " << seed << ", " << level.name << "\n"
                                                  << small.text();
-    // What is broken, something refutes, and nothing else.
+    // A level has a counterexample if and only if it is broken.
     ASSERT_EQ(verdict.against(level.level) != nullptr, expected == LevelStatus::kBroken)
         << "seed " << seed << ", " << level.name << "\n"
         << small.text();
@@ -49,7 +49,7 @@ TEST(Isolation, FindsOutWhoseARepeatedValueWas) {
   }
 }
 
-// A certificate says what the verdict says, reads back as it was, and is proven again.
+// A certificate agrees with the verdict, survives a round trip through text, and verifies.
 void prove_again(const History& history, const IsolationVerdict& verdict, const LevelInfo& level,
                  const IsolationCertificate& certificate) {
   const std::string text = to_text(certificate);
@@ -60,7 +60,7 @@ void prove_again(const History& history, const IsolationVerdict& verdict, const 
   EXPECT_EQ(result.status, VerifyStatus::kTrue) << result.why << "\n" << text;
 }
 
-// Each verdict about each level.
+// Verifies the certificates of every level.
 void prove_all_again(bool lists, uint64_t seeds) {
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     Random random(seed);
@@ -79,7 +79,7 @@ void prove_all_again(bool lists, uint64_t seeds) {
 TEST(IsolationCertificates, AreProvenAgainOfLists) { prove_all_again(true, 300); }
 TEST(IsolationCertificates, AreProvenAgainOfRegisters) { prove_all_again(false, 300); }
 
-// Where several wrote the same, it may take cases to refute every order.
+// With repeated values, refuting every order may need a case split.
 TEST(IsolationCertificates, AreProvenAgainCaseByCase) {
   uint64_t with_cases = 0;
   for (uint64_t seed = 1; seed <= 12000; ++seed) {
@@ -96,7 +96,7 @@ TEST(IsolationCertificates, AreProvenAgainCaseByCase) {
     const auto is_case = [](const ProofStep& step) { return step.kind >= ProofStep::Kind::kCase; };
     if (std::none_of(certificate->steps.begin(), certificate->steps.end(), is_case)) continue;
     ++with_cases;
-    // Without the end of a case, there is no proof.
+    // The proof fails without the cycle that closes a case.
     for (size_t i = 0; i < certificate->steps.size(); ++i) {
       if (!certificate->steps[i].is_circle()) continue;
       IsolationCertificate less = *certificate;
@@ -107,7 +107,7 @@ TEST(IsolationCertificates, AreProvenAgainCaseByCase) {
   EXPECT_GE(with_cases, 3u);
 }
 
-// Whoever claims the contrary, or leaves something out, is refused.
+// A certificate that claims the opposite or is incomplete is rejected.
 TEST(IsolationCertificates, AreRefusedIfAnythingIsWrong) {
   uint64_t refused = 0;
   for (uint64_t seed = 1; seed <= 200; ++seed) {
@@ -146,7 +146,7 @@ TEST(IsolationCertificates, MayPutTheBeginningLastAtReadUncommitted) {
 
 // --- What would have been legal ---
 
-// With that answer, the transactions of the circle keep the level.
+// With the suggested read, the transactions of the cycle satisfy the level.
 TEST(LegalReads, MendTheAnomaly) {
   HistoryParts parts;
   const auto id = [&](std::string_view text) { return parts.values.intern(text); };

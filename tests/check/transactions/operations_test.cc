@@ -1,5 +1,5 @@
-// Operations as transactions: what is said of small random histories, beside the definitions of the
-// levels. Each read may have found any write of its value: all ways are tried.
+// Operations as transactions: compares verdicts on small random histories with the definitions of
+// the levels. A read may have observed any write of its value, so all are tried.
 #include <gtest/gtest.h>
 
 #include "sim/check/isolation/isolation.h"
@@ -22,7 +22,7 @@ struct Deed {
   std::string function;
   std::array<bool, kKeys> reads{}, writes{};
   std::array<int, kKeys> value{};  // written, or added
-  std::array<int, kKeys> found{};  // if it tells what it read
+  std::array<int, kKeys> found{};  // if the operation returns what it read
   bool tells = false;
 };
 
@@ -172,14 +172,14 @@ class Definition {
   explicit Definition(const ToyHistory& toy) : toy_(toy), small_(toy.small) {}
 
   Kept kept() {
-    // Nobody knows what each account held at first.
+    // The initial balances are unknown.
     const int most = toy_.toy == Toy::kBank ? 4 : 0;
     for (moved_ = -most; moved_ <= most; ++moved_) try_from(0, 0);
     return kept_;
   }
 
  private:
-  // Who wrote what each read found, from this one on.
+  // Tries every writer for each read, starting at `act` of `transaction`.
   void try_from(size_t transaction, size_t act) {
     if (transaction == small_.transactions.size()) {
       if (!is_told()) return;
@@ -198,7 +198,7 @@ class Definition {
     }
   }
 
-  // Whether reads of these writes are what the operations tell.
+  // Whether the chosen writers explain the operations' results.
   bool is_told() const {
     for (size_t i = 0; i < toy_.deeds.size(); ++i) {
       for (const SmallHistory::Act& act : small_.transactions[i].acts) {
@@ -213,7 +213,7 @@ class Definition {
     return true;
   }
 
-  // What it wrote; nullopt: it would rest upon itself.
+  // The value that `writer` wrote, or nullopt if the value depends on itself.
   std::optional<int> value(int writer, size_t key, size_t depth) const {
     const bool adds = toy_.toy == Toy::kCounters || toy_.toy == Toy::kBank;
     const int initial = toy_.toy == Toy::kBank ? kInitialBalance : toy_.initial;
@@ -231,7 +231,7 @@ class Definition {
 
   const ToyHistory& toy_;
   SmallHistory small_;
-  int moved_ = 0;  // from the first key to the second, before everything
+  int moved_ = 0;  // initial transfer from the first key to the second
   Kept kept_{};
 };
 
@@ -303,7 +303,7 @@ Count whole(Toy toy, const Model& model, uint64_t seeds) {
       if (level.strength >= Strength::kSnapshot) {
         EXPECT_NE(orders.status, LevelStatus::kUndecided) << level.name << text_of(history);
       }
-      // In which order does a read look at accounts?
+      // The order in which a read visits the accounts is unknown.
       if (toy == Toy::kBank && level.strength == Strength::kMonotonicAtomicView) continue;
       compare(orders.status, kept[size_t(level.level)], level, history, &count);
     }

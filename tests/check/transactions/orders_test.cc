@@ -8,8 +8,8 @@
 namespace seedbed::shop {
 namespace {
 
-// A day in a shop with one warehouse: an order, its delivery, a payment, and an order that waits;
-// then somebody looks at all of it. Tests change what is found, or what was told before.
+// A day in a shop with one warehouse: an order, its delivery, a payment, a pending
+// order, and then a read of all rows. Tests alter the rows or the earlier responses.
 class Day {
  public:
   Day() {
@@ -45,7 +45,7 @@ class Day {
     now_ += 10;
     return at(now_, now_ + 5, std::move(what), std::move(answer));
   }
-  // Between which moments.
+  // Adds an operation that runs from `from` to `to`.
   Day& at(int64_t from, int64_t to, Operation what, Response answer) {
     script_.operation(++client_, std::move(what), std::move(answer), from, to);
     return *this;
@@ -61,7 +61,7 @@ class Day {
     T checker("it");
     return script_.play(checker);
   }
-  // What is wrong, or how it ended.
+  // The violation's message, or else the check's status.
   template <class T = OrdersChecker>
   std::string verdict() {
     const CheckResult result = judged<T>();
@@ -78,7 +78,7 @@ class Day {
   uint32_t client_ = 0;
 };
 
-// What is wrong if some of the rows are others.
+// The verdict when `others` replace some of the rows.
 template <class T = OrdersChecker>
 std::string verdict_with(const Rows& others) {
   Day day;
@@ -162,7 +162,7 @@ TEST(Orders, FindANumberThatWasGivenTwice) {
   EXPECT_EQ(result.facts.size(), 2u);
 }
 
-// As it would be if a client had asked again and was not recognised.
+// These rows result if a client's retry is not recognised as a duplicate.
 TEST(Orders, FindAnOrderThatWasPlacedTwice) {
   EXPECT_EQ(verdict_with({{"w1.d1", "4 0"},
                           {"w1.d1.o3", "c1.3 w1.d1.c2 6 0 w1.i1:2"},
@@ -172,7 +172,7 @@ TEST(Orders, FindAnOrderThatWasPlacedTwice) {
             "c1.3 was ordered once, and is both w1.d1.o2 and w1.d1.o3");
 }
 
-// Nobody knows whether it was placed; but once it was seen, it stays.
+// The order's outcome is unknown, but once a read has seen it, it must stay.
 TEST(Orders, KeepWhatSomebodyHasSeen) {
   Day day;
   day.did(new_order({.reference = "c1.4", .customer = "w1.d2.c1", .lines = {{"w1.i1", 1}}}),
@@ -288,7 +288,7 @@ TEST(AsAsked, FindsAPaymentByNobodyOrOfAnotherAmount) {
             "w1.d1.c3 in w1.d2) was taken from w1.d1.c3");
 }
 
-// Two orders at one number: it asks of a store only that it shows nothing that is aborted.
+// Two orders share a number. This check requires only that the store shows nothing aborted.
 TEST(AsAsked, LeavesToOthersWhatIsInconsistent) {
   EXPECT_EQ(verdict_with<AsAskedChecker>({{"w1.d1", "1 0"}, {"w1", "5"}}), "pass");
 }

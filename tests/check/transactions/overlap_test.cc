@@ -23,7 +23,7 @@ namespace {
 
 constexpr int64_t kRead = 100;  // when the accounts are read, in ms
 
-// How a run is judged in which somebody finds at the end that one of these accounts is overdrawn.
+// The check's result for a run whose final read finds `account` overdrawn.
 CheckResult overdrawn(Script& script, const std::string& account) {
   script.ok(9, Operation::read_all({account}),
             Response::balances_are({{.account = account, .amount = -5}}), kRead, kRead + 5);
@@ -77,7 +77,7 @@ TEST(Overlap, OfWhoeverOnlyReadsAtOneMomentExcusesNothing) {
   EXPECT_EQ(overdrawn(script, "a").status, CheckStatus::kViolation);
 }
 
-// What is wrong with the stock may come from two who changed something else.
+// Wrong stock may result from two overlapping operations on other rows.
 TEST(Overlap, InAShopMayHaveBeenElsewhere) {
   for (const int64_t second : {15, 25}) {
     Script script;

@@ -15,15 +15,15 @@ struct Act {
   bool writes = false;
   uint32_t key = 0;
   int64_t value = 0;
-  std::vector<int64_t> found;  // all that stood there; of a register the last
+  std::vector<int64_t> found;  // all values of the key; the last for a register
 };
 
 struct Running {
   uint32_t entry = 0;
   std::vector<Act> acts;
-  size_t next = 0;          // of its acts
-  uint32_t snapshot = 0;    // so many commits it sees
-  std::set<uint32_t> seen;  // or these
+  size_t next = 0;          // index of the next act
+  uint32_t snapshot = 0;    // number of visible commits
+  std::set<uint32_t> seen;  // or the set of visible commits
   bool open = false;
 };
 
@@ -89,7 +89,7 @@ class Maker {
     }
   }
 
-  // What the first commits have made of the key, and behind that what the transaction itself did.
+  // Reads the key as of the first `commits` commits, followed by the transaction's own writes.
   void read(const Running& one, size_t commits, Act* act) {
     if (act->writes) return;
     const auto found = by_key_.find(act->key);

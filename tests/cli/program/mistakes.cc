@@ -1,5 +1,5 @@
-// One protocol for each mistake that somebody may make who writes the first one. What is said of
-// them is in tests/cli/mistakes_test.cc.
+// One protocol for each mistake that a beginner may make.
+// tests/cli/mistakes_test.cc checks the diagnostics.
 #include <google/protobuf/wrappers.pb.h>
 #include <unistd.h>
 
@@ -51,7 +51,7 @@ class Asks final : public Client {
 
 void does_nothing(Env&) {}
 
-// Nothing is wrong with it, and all others are made of it.
+// A correct protocol, from which all the others are derived.
 ProtocolSpec good(std::string name) {
   ProtocolSpec spec{.name = std::move(name), .summary = "a mistake", .workloads = {"lookup"}};
   spec.survives = [](const Setup&) { return Tolerance{}; };
@@ -87,7 +87,7 @@ ProtocolSpec client(std::string name, const Deed& deed) {
   return spec;
 }
 
-// What is wrong with the description.
+// Protocols with a mistake in their ProtocolSpec.
 std::vector<ProtocolSpec> badly_described() {
   return {
       described("no_process", [](ProtocolSpec& spec) { spec.make_process = nullptr; }),
@@ -121,7 +121,7 @@ void catches_all(Env& env) {
   for (;;) {
     try {
       env.sleep(10ms);
-    } catch (...) {  // the end of the process, too
+    } catch (...) {  // also swallows the end of the process
     }
   }
 }
@@ -160,7 +160,7 @@ void blocks_in_a_handler(Env& env) {
   env.send(env.self(), Text());
 }
 
-// What is wrong with the code.
+// Protocols with a mistake in their code.
 std::vector<ProtocolSpec> badly_written() {
   return {
       server("blocks_in_on", blocks_in_a_handler),

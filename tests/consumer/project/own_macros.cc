@@ -1,5 +1,5 @@
-// A program with macros of its own that are called as Seedbed's: one defined before its headers,
-// and one behind them.
+// A program whose own macros have the names of Seedbed's: one is defined before
+// Seedbed's headers, and one after them.
 #define SEEDBED_NO_SHORT_MACROS
 #define CHECK(left, right) ((left) == (right))
 

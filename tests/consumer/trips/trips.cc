@@ -1,5 +1,5 @@
-// A saga of one's own, outside the repository: whoever books a trip gets a seat, a room and a
-// ticket, or pays nothing.
+// A user's saga, built outside the repository: a customer who books a trip gets
+// a seat, a room and a ticket, or pays nothing.
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -37,7 +37,7 @@ Action take(const std::string& kind, int64_t there) {
 }
 // ---
 
-// Whoever travels often runs out of money.
+// A customer who books many trips runs out of money.
 Answer pay(const Request& request, Draft& rows) {
   const Order trip = order_of(request);
   const std::string account = "money/" + trip.customer;

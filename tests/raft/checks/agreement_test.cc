@@ -1,4 +1,4 @@
-// ReplicasAgree judges what the replicas had the time to agree on, and nobody's silence excuses it.
+// ReplicasAgree judges the entries that replicas had time to agree on, even if one is silent.
 #include <gtest/gtest.h>
 
 #include <memory>

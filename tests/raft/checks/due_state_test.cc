@@ -1,4 +1,4 @@
-// What a snapshot should hold, by the entries that are still on the disks.
+// The expected state of a snapshot, derived from the entries that are still on disk.
 #include "protocols/raft/checks/due_state.h"
 
 #include <gtest/gtest.h>

@@ -17,7 +17,7 @@ constexpr NodeId kFollower{2};
 // A log with at most three sessions, each of which ends after a second of silence.
 class SessionsInLog {
  public:
-  // At that time by the log. Returns the index of its entry.
+  // Applies `command` at log time `time`. Returns the index of its entry.
   uint64_t applies(Duration time, const Command& command, bool executed = true) {
     ++index_;
     story_.sends<wire::AppendEntries>(kLeader, kFollower, [&](wire::AppendEntries& append) {
@@ -81,7 +81,7 @@ TEST(SessionLasts, PassesASessionThatMakesRoom) {
 TEST(SessionLasts, DoesNotJudgeWhatMayBeOver) {
   SessionsInLog log;
   const uint64_t session = log.applies(0ms, RegisterClient{});
-  log.applies(1500ms, KeepAlive{session});  // refused, which nobody can see
+  log.applies(1500ms, KeepAlive{session});  // refused, but not observably
   log.asks(1600ms, session, 1, false);
   EXPECT_EQ(log.wrong(), "");
 }

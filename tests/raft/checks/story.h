@@ -17,7 +17,7 @@ namespace seedbed::raft {
 
 class Story {
  public:
-  // When what follows happens.
+  // Sets the time of the following events.
   Story& at(Duration time) {
     now_ = kStart + time;
     return *this;
@@ -30,7 +30,7 @@ class Story {
   void sends(NodeId from, NodeId to, Fill fill) {
     carry<M>({.kind = EventKind::kSend, .node = from, .peer = to}, fill);
   }
-  // It leaves and arrives.
+  // Adds both the send and the delivery of a message.
   template <class M, class Fill>
   void reaches(NodeId from, NodeId to, Fill fill) {
     sends<M>(from, to, fill);

@@ -1,5 +1,5 @@
-// What a server promises to a leader by listening to it (§4.2.3, §6.4.1) ends by the time that
-// passes, and by nothing else.
+// A follower's promise not to vote after hearing from a leader (§4.2.3, §6.4.1)
+// ends only with the passing of time.
 #include <gtest/gtest.h>
 
 #include "tests/raft/core/lone_server.h"
@@ -19,7 +19,7 @@ bool votes(LoneServer& server, uint64_t term, bool transfer = false) {
   return !answers.empty() && answers.front().second.granted;
 }
 
-// It has just heard from server 2, which leads term 2.
+// A follower that has just received a message from server 2, the leader of term 2.
 LoneServer listening(Config config = LoneServer::config()) {
   LoneServer server(std::move(config));
   server.pass(1s);
@@ -30,7 +30,7 @@ LoneServer listening(Config config = LoneServer::config()) {
 
 TEST(Promise, OutlivesTheTermInWhichItWasGiven) {
   LoneServer server = listening();
-  // Late, and from somebody who was a candidate meanwhile.
+  // A late response, from a server that has been a candidate since.
   server.receive(3, RequestVoteResponse{.term = Term{3}, .requested = Term{2}});
   server.persist();
   EXPECT_EQ(server.raft().term(), Term{3});
@@ -67,7 +67,7 @@ TEST(Promise, DoesNotHoldUpWhomTheLeaderHasNamed) {
   EXPECT_TRUE(votes(server, 3, true));
 }
 
-// A server that starts may have given one, whatever term it had come to.
+// A restarted server may have made a promise, whatever term it had reached.
 TEST(Promise, IsTakenForGivenAfterARestartWhereThereAreLeases) {
   for (const bool leases : {false, true}) {
     Config config = LoneServer::config();

@@ -11,7 +11,7 @@
 namespace seedbed::two_phase_commit {
 namespace {
 
-// Mostly near the latest; some far ahead, which the others reach later; some that none reaches.
+// Most numbers are near the latest. Some are far ahead and reached later; some are never reached.
 uint64_t number_at(uint64_t step) {
   const uint64_t kind = mix(1, step) % 20;
   if (kind == 0) return ~(mix(2, step) % 4);
