@@ -90,7 +90,7 @@ class Node {
   // A client's turn. Callbacks capture it by value. The next one comes only after end().
   class Turn {
    public:
-    // Further calls do nothing, also those on a copy.
+    // Further calls do nothing, even on a copy.
     void end() const {
       if (node_->servers_) return node_->end_turn_of_servers(number);
       if (node_->open_turn_.body.value("number", int64_t{-1}) == number)
@@ -111,13 +111,13 @@ class Node {
   // An operation that has begun. Callbacks capture it by value. End it once.
   class Operation {
    public:
-    // It happened, and its result is the value of invoke().
+    // The operation took effect, and its result is the value given to invoke().
     void ok() const { node_->send_record({{"type", "ok"}, {"id", id_}}); }
-    // It happened, with this result. A read that found nothing has the result nullptr.
+    // The operation took effect, with `result`. A read that found nothing has the result nullptr.
     void ok(const Json& result) const { end("ok", "value", result); }
-    // It did not happen, and never will.
+    // The operation did not take effect, and never will.
     void fail(const Json& reason = nullptr) const { end("fail", "error", reason); }
-    // It may have happened, or may still happen, as after a timeout.
+    // The operation may have taken effect, or still may, as after a timeout.
     void unknown(const Json& reason = nullptr) const { end("unknown", "error", reason); }
     // The reason is the exception's what().
     void fail(const std::derived_from<std::exception> auto& reason) const { fail(reason.what()); }
@@ -164,10 +164,10 @@ class Node {
     handlers_[type] = std::move(handler);
   }
 
-  // Wants no reply. It may be lost, delayed or duplicated.
+  // Sends a message that expects no reply. It may be lost, delayed or duplicated.
   void send(const std::string& dest, const Json& body) const { write(dest, body, 0); }
 
-  // Without a type, the body gets the request's with "_ok".
+  // A `body` without a type gets the request's type followed by "_ok".
   void reply(const Message& request, Json body) const {
     if (!request.body.contains("msg_id")) return;
     if (!body.contains("type")) body["type"] = request.body.value("type", "") + "_ok";
@@ -175,14 +175,14 @@ class Node {
     send(request.src, body);
   }
 
-  // Calls back with the reply, which after `timeout_ms` is the error kTimeout; 0 waits for good.
+  // Calls `then` with the reply, or with the error kTimeout after `timeout_ms`; 0 waits forever.
   void rpc(const std::string& dest, Json body, int64_t timeout_ms, Handler then) {
     body["msg_id"] = next_id_;
     calls_[next_id_++] = std::move(then);
     write(dest, body, timeout_ms);
   }
 
-  // Calls back once so much virtual time has passed.
+  // Calls `then` after `ms` milliseconds of virtual time.
   void after(int64_t ms, std::function<void()> then) {
     if (servers_) return servers_->after(ms, std::move(then));
     rpc("sim", {{"type", "sleep"}, {"ms", ms}}, 0,
@@ -265,13 +265,13 @@ class Node {
     send_record({{"type", "near_miss"}, {"name", name}, {"distance", distance}});
   }
 
-  // Serves for good. A client of real servers exits after its last turn and its last timer.
+  // Serves forever. A client of real servers exits after its last turn and its last timer.
   void run() {
     ready();
     run_when_ready();
   }
 
-  // Lets requests in.
+  // Starts accepting requests.
   void ready() const {
     if (servers_) return servers_->after(0, [this] { servers_->is_ready = true; });
     reply(init_, {});
@@ -298,10 +298,10 @@ class Node {
 
   std::string id;
   std::vector<std::string> ids;    // of all nodes
-  std::vector<std::string> peers;  // of the others
+  std::vector<std::string> peers;  // the ids of the other nodes
   int64_t now_ms = 0;              // never goes back
   int64_t wall_ms = 0;             // the time of day, which may jump
-  std::mt19937_64 random;          // by the seed of the run
+  std::mt19937_64 random;          // seeded by the run
 
   std::string role;                                       // its role in the scenario, or ""
   std::map<std::string, std::vector<std::string>> roles;  // the ids of each role's nodes

@@ -168,8 +168,8 @@ CheckSpec seen_if_synchronous(std::string name, std::string promise, Maker check
           {}};
 }
 
-// Checks of causes come before checks of their consequences. In asynchronous mode, the checks
-// ignore the execution of batches that are never committed (reports.h).
+// Checks of causes come before checks of their consequences. In asynchronous mode, the
+// checks ignore the execution of batches that are never committed (checks/reports.h).
 std::vector<CheckSpec> checks_of_the_order() {
   return {
       seen_in_the_world("OneBatch",

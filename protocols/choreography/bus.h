@@ -44,16 +44,16 @@ class Bus final : public Process {
 
  private:
   void take(const wire::Publish::Request& request);
-  // Starts delivering each letter after `number`, except dead letters.
+  // Starts each pending delivery after `number`, except dead letters.
   void send_behind(uint64_t number);
-  // Blocks until the letter `number` is acknowledged, or has become a dead letter.
+  // Blocks until delivery `number` is acknowledged, or has become a dead letter.
   void deliver(uint64_t number);
   Result<wire::Deliver::Response> hand_over(const LetterView& letter);
 
   Env& env_;
   BusOptions options_;
   machine::DurableMachine<PackedLetters> machine_;
-  bool operated_ = false;  // an operator has revived letters since the start
+  bool operated_ = false;  // an operator has redelivered dead letters in this incarnation
 };
 
 }  // namespace seedbed::choreography

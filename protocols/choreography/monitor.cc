@@ -12,7 +12,7 @@ namespace {
 constexpr Duration kHold = 80ms;
 constexpr Duration kRound = 250ms;
 
-// True if `news` settles whether its order completes.
+// True if `news` decides whether its order completes.
 bool decides(const saga::Definition& definition, const NewsView& news) {
   if (news.what != What::kDone) return news.what == What::kRefused;
   const uint32_t step = find_step(definition, news.step);

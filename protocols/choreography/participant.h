@@ -5,9 +5,9 @@
 //   Participant payment(env, {.name = "payment", .definition = order_saga(), .actions = actions,
 //                             .bus = n1, .outside = provider});
 //
-// An event is acknowledged once it is durable in the inbox. Its reactions (core/reactions.h) run
-// afterwards, and again after a crash; the request handler (services/desk.h) skips those that are
-// already done.
+// An event is acknowledged once it is durable in the inbox. Its reactions
+// (core/reactions.h) run afterwards, and again after a crash; the request
+// handler (protocols/parts/services/desk.h) skips those that are already done.
 #pragma once
 
 #include <functional>

@@ -32,8 +32,8 @@ class Rules {
 
   // True if the bus delivers an event only once it is durable there.
   bool delivers_only_durable() const;
-  // True if the bus delivers a letter in `state` as fixed by an operator. `operated`: an operator
-  // has revived some letters since the bus started.
+  // True if the bus marks a delivery in `state` as fixed by an operator.
+  // `operated`: an operator has redelivered dead letters since the bus started.
   bool is_fixed(LetterState state, bool operated) const;
   // Encodes the checkpoint of the bus.
   std::string checkpoint(const PackedLetters& letters) const;

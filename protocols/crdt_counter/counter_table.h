@@ -1,6 +1,6 @@
-// CounterTable: counters by name, as a replica keeps them. It reports, saves and gossips them all
-// again and again, and few have changed in between. So each is put into those forms once for each
-// change of its own.
+// CounterTable: a replica's counters, by key. The replica repeatedly reports,
+// saves and gossips all of them, while few change. The table therefore caches
+// each of those forms until its counter changes.
 //
 //   CounterTable visible;
 //   if (visible.merge("k1", theirs)) env.probe(visible.report());
@@ -21,22 +21,22 @@ namespace seedbed::crdt_counter {
 
 class CounterTable {
  public:
-  // Learns what `theirs` knows. True if that is something new, as any new key is.
+  // Merges `theirs`. Returns true if the table changed, which a new key always does.
   bool merge(std::string_view key, const PNCounter& theirs, const Rules& rules = Rules());
   bool merge(const Counters& theirs, const Rules& rules = Rules());
   bool merge(const CounterTable& theirs, const Rules& rules = Rules());
 
-  // Null if there is none. Valid until the next merge.
+  // The counter for `key`, or null. Valid until the next merge.
   const PNCounter* find(std::string_view key) const;
   size_t size() const { return rows_.size(); }
-  // As bytes_of() says.
+  // The size of the counters, as bytes_of() computes it.
   size_t bytes() const { return bytes_; }
 
-  // All of them, by key.
+  // All counters, sorted by key.
   const StateReport& report() const { return report_; }
-  // Adds each, serialized, to a field of StoredPieces.
+  // Adds each serialized counter to a field of StoredPieces.
   void store(PiecesField* field);
-  // The very same object until something changes.
+  // Returns the same object until a counter changes.
   const std::shared_ptr<const Snapshot>& snapshot();
 
  private:
@@ -44,12 +44,12 @@ class CounterTable {
     std::string key;
     PNCounter counter;
     size_t bytes = 0;
-    // Made when they are needed; empty until then.
+    // Cached forms, empty until they are needed.
     std::string serialized = {};
     Snapshot::value_type frozen = {};
   };
 
-  // Where that key is, or belongs.
+  // The index at which `key` is, or would be inserted.
   size_t place_of(std::string_view key) const;
   bool merge_at(size_t place, std::string_view key, const PNCounter& theirs, const Rules& rules);
 

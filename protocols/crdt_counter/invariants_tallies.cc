@@ -11,7 +11,7 @@ namespace {
 
 using Shared = std::shared_ptr<const Tally>;
 
-// In the order of their sources, if the counter is as store() makes it.
+// Visits the counts of `counter`, in order of their sources if store() produced it.
 template <class Visit>
 void for_each_part(const Counter& counter, Visit visit) {
   const auto part = [&](uint32_t replica, uint64_t what, uint64_t count) {
@@ -56,7 +56,7 @@ std::vector<uint64_t> fields_of(const Counter& counter) {
   return fields;
 }
 
-// Whether read() would give the same. In doubt it says no, and that is read.
+// True if read() would produce `tally` from `counter`. A false negative only costs a read().
 bool is(const Tally& tally, const Counter& counter) {
   if (tally.fields.size() != number_of_fields(counter)) return false;
   const uint64_t* field = tally.fields.data();
@@ -90,7 +90,7 @@ Tallies::List::const_iterator place_of(const Tallies::List& all, std::string_vie
                               [&](const Shared& tally) { return tally->key < key; });
 }
 
-// Replicas list their counters by key and once; any other list is put in order, and added up.
+// Replicas list each counter once, sorted by key. Other lists are sorted, and duplicates summed.
 void put(Tally tally, Tallies* state) {
   Tallies::List& all = state->all;
   const bool in_order = all.empty() || all.back()->key < tally.key;

@@ -1,6 +1,6 @@
-// Tallies: the counters of one replica as the checks read them, from its reports or from its disk.
-// Each time it shows all of them, and few have changed. Every one is compared with what it was, and
-// then a check need look only at those that are new to it.
+// Tallies: the counters of one replica as the checks read them, from its reports or its
+// disk. Each state lists all counters, while few change. Each counter is compared with
+// its previous value, so that a check examines only the changed ones.
 //
 //   state = tallies_after(state, report.counters());
 //   for (const auto& tally : state->changed_since(judged)) judge(*tally);
@@ -26,8 +26,8 @@ struct Amounts {
   uint64_t taken = 0;
 };
 
-// Each count of a replica goes its own way, and is a source of a version: what it has added, what
-// it has taken, and what it has given to each of the others.
+// A component of a version. A replica has independent counts of what it has
+// added, subtracted, and transferred to each other replica.
 struct Source {
   static constexpr uint64_t kAdded = 0;
   static constexpr uint64_t kTaken = 1;
@@ -40,18 +40,18 @@ struct Source {
   uint64_t code() const { return what << 32 | number(replica); }
 };
 
-// What is listed twice is added up, as in counters_from().
+// Duplicate entries are summed, as in counters_from().
 StateVersion version_of(const Counter& counter);
-// Over all replicas.
+// The totals over all replicas.
 Amounts amounts_in(const StateVersion& version);
 
 // One counter.
 struct Tally {
   std::string key;
   StateVersion version;
-  std::string bytes = {};  // from which it was read, if it was on a disk
-  // If it was read from a report: the numbers of that Counter, for a quick comparison with the next
-  // report. The first is the number of entries; three follow for each entry and each gift.
+  std::string bytes = {};  // its encoding, if it was read from a disk
+  // For a tally read from a report: the Counter's numbers, for a quick comparison with the next
+  // report. The first is the number of entries; three follow for each entry and each transfer.
   std::vector<uint64_t> fields = {};
 };
 
@@ -60,12 +60,12 @@ struct Tallies {
   using List = std::vector<std::shared_ptr<const Tally>>;  // by key
 
   List all;
-  List changed;          // of them, those that the state before it does not share
+  List changed;          // the tallies that differ from the previous state
   uint64_t number = 0;   // among the states of the replica, from 1
-  uint64_t shrunk = 0;   // the number of the last that lacked something of the one before it
+  uint64_t shrunk = 0;   // the last state that lacked something that its predecessor had
   uint64_t entries = 0;  // in all versions
 
-  // At least those that were different in the state of that number. 0: all.
+  // A superset of the tallies that changed since state number `state`; all of them for 0.
   const List& changed_since(uint64_t state) const;
   // Empty if there is no such counter.
   const StateVersion& version(std::string_view key) const;
@@ -75,7 +75,7 @@ struct Tallies {
 // The state that follows `last`, which is null at first; `last` itself if nothing has changed.
 std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
                                              const CountersField& counters);
-// The same; null if a piece is not a Counter.
+// Like the above, for serialized counters. Returns null if a piece is not a Counter.
 std::shared_ptr<const Tallies> tallies_after(const std::shared_ptr<const Tallies>& last,
                                              const PiecesField& counters);
 // Like the above, but parses into `scratch`, whose memory is reused from call to call.

@@ -48,7 +48,7 @@ void merged_of(const TraceEvent& event, ReplicaViews* to) {
 
 void SavedViews::operator()(const TraceEvent& event, ReplicaViews* to) {
   saved_->follow(event);
-  if (event.name != kOwnFile) return;  // the file gets its name when it is whole
+  if (event.name != kOwnFile) return;  // the file is renamed once it is complete
   const SavedStates::Content& own = saved_->of(event.node);
   Told& told = told_[event.node];
   if (own.counters->shrunk > told.counters || own.learned->shrunk > told.learned) told = {};

@@ -1,5 +1,5 @@
-// What replicas hold of each counter, for CoherenceChecker: the version is how much each replica
-// has counted and given away, in all.
+// Each replica's view of each counter, for CoherenceChecker. A version consists
+// of the totals that each replica has counted and transferred.
 #pragma once
 
 #include <cstddef>
@@ -16,22 +16,22 @@ namespace seedbed::crdt_counter {
 // What a source counts: "added by n1".
 std::string source_in_words(uint64_t source);
 
-// Of a StateReport, as Coherence::changed_views.
+// Extracts the changed views from a StateReport, for Coherence::changed_views.
 size_t changed_views_of(const Reports& reports, const TraceEvent& event, uint64_t* mark,
                         ReplicaViews* to);
-// Of a gossip that has arrived. Where several counters are changed as one, a replica does not take
-// in what builds on an earlier life of its own: there nobody may ask.
+// Extracts the views from received gossip. Do not use it when several counters change atomically: a
+// replica then skips gossip that depends on one of its own earlier incarnations.
 void merged_of(const TraceEvent& event, ReplicaViews* to);
 
-// Of a disk: what a replica had seen when it saved the latest of its own updates. Leaves out what
-// it has told of the same replica before.
+// Extracts views from a disk: what a replica had seen when it saved its latest
+// own update. Omits the views already reported for that replica.
 class SavedViews {
  public:
   explicit SavedViews(Saved saved) : saved_(std::move(saved)) {}
   void operator()(const TraceEvent& event, ReplicaViews* to);
 
  private:
-  // The numbers of the states.
+  // Tallies::number of the states last reported.
   struct Told {
     uint64_t counters = 0;
     uint64_t learned = 0;

@@ -13,7 +13,7 @@
 namespace seedbed::crdt_counter {
 namespace {
 
-// "k1 n1:+3-0 n2:+1-0": whose counting, and how much.
+// Formats each replica's increments and decrements: "k1 n1:+3-0 n2:+1-0".
 void append(const Counter& counter, fmt::memory_buffer& text) {
   if (text.size() > 0) text.append(std::string_view("; "));
   text.append(counter.key());
@@ -82,7 +82,7 @@ std::string content(const TraceEvent& event) {
   }
   if (const auto* news = payload_as<Gossip>(event)) {
     if (news->confirms() == 0) return in_words(news->counters());
-    // The upper half of a number is the incarnation that gave it.
+    // The upper 32 bits of a number are the incarnation that assigned it.
     return fmt::format("delta, marked for incarnation {} of its receiver: {}",
                        news->confirms() >> 32, in_words(news->counters()));
   }

@@ -46,7 +46,7 @@ class Durable final : public Checker {
     Fact fact;
   };
 
-  // What is not on the disk yet, of what the transaction is shown.
+  // Records the values in `read` that are not yet durable.
   void note(const TraceEvent& event, const wire::Read::Response& read) {
     for (int i = 0; i < read.keys_size(); ++i) {
       const wire::Value& value = read.found(i);
@@ -91,7 +91,7 @@ class Durable final : public Checker {
              .expected = fmt::format("what the disk has in {}", shown.key)});
   }
 
-  // It may stand in another key.
+  // Describes the origin of a value, which may have been written to another key.
   std::string whose(const Shown& shown) const {
     for (const Committed& commit : log_->commits()) {
       for (const auto& [key, value] : commit.writes) {
@@ -115,11 +115,11 @@ class Durable final : public Checker {
   CommitLogPtr log_;
   std::map<TransactionName, std::vector<Shown>> early_;
   std::set<TransactionName> writing_;
-  storage::Lsn told_ = 0;  // of what clients know to be committed, the last record
-  TraceEvent last_;        // without its texts
+  storage::Lsn told_ = 0;  // the last record whose commit was acknowledged
+  TraceEvent last_;        // without its strings
 };
 
-// Looks at each commit, once.
+// The base class of checks that examine each commit once.
 class CommitChecker : public Checker {
  public:
   CommitChecker(std::string name, CommitLogPtr log)
@@ -201,8 +201,8 @@ class ReadsStand final : public Checker {
 
   StaleReadsPtr reads_;
   Level level_;
-  size_t judged_ = 0;  // commits
-  size_t next_ = 0;    // of the stale reads
+  size_t judged_ = 0;  // the number of commits checked
+  size_t next_ = 0;    // index of the next stale read
 };
 
 class ExactlyOnce final : public CommitChecker {
@@ -217,7 +217,7 @@ class ExactlyOnce final : public CommitChecker {
     return text;
   }
 
-  // As carry_out_once() leaves them: the client's number of the operation stands first.
+  // A deduplication record of carry_out_once() starts with the client's operation number.
   void judge(const TraceEvent& event, const Committed& commit) override {
     evaluated();
     const bool knows = std::any_of(commit.writes.begin(), commit.writes.end(),
@@ -233,7 +233,7 @@ class ExactlyOnce final : public CommitChecker {
            .expected = "one commit for the whole operation, with the mark (last/...) by which the "
                        "client finds out whether it was done"});
     }
-    // Two requests for one operation that run at the same time do not find each other there.
+    // At read committed, concurrent requests for one operation do not detect each other.
     if (level_ == Level::kReadCommitted) return;
     for (const auto& [key, value] : commit.writes) {
       if (!key.starts_with("last/") || !value) continue;

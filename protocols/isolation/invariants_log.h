@@ -1,6 +1,6 @@
-// CommitLog: the transactions that are committed, in their order, by what stands on the server's
-// disk. The invariants look here, never at what the server says of itself. They share one
-// (sim/check/shared_views.h).
+// CommitLog: the committed transactions in commit order, read from the server's
+// disk. The checks use this, never the server's own account, and share one
+// instance (sim/check/shared_views.h).
 //
 //   auto log = setup.views->get<CommitLog>(server);
 //   log->follow(event);
@@ -23,7 +23,7 @@
 
 namespace seedbed::isolation {
 
-// The life of the server, and a number in it.
+// The server's incarnation, and a sequence number within it.
 using TransactionName = std::pair<uint64_t, uint64_t>;
 // "2.17"
 std::string to_string(const TransactionName& name);
@@ -33,19 +33,19 @@ class CommitLog : public storage::CheckpointAudit {
   explicit CommitLog(NodeId server) : server_(server) {}
 
   static EventKinds interests() { return EventKinds(EventKind::kDurable, EventKind::kStart); }
-  // Takes in a `durable` or `start` event; ignores other nodes, and events that it has seen.
+  // Processes a `durable` or `start` event. Ignores other nodes, and events already processed.
   void follow(const TraceEvent& event);
 
   const std::vector<Committed>& commits() const { return commits_; }
-  // Where it stands in the log; 0: nowhere.
+  // The position of the transaction in the log; 0 if it is not logged.
   storage::Lsn place_of(const TransactionName& name) const;
-  // Whether the key has ever held that value on the disk.
+  // True if `key` has ever held `value` on the disk.
   bool has_held(const std::string& key, const std::string& value) const;
-  // So far the log goes now, by what would be recovered.
+  // The end of the log that recovery would find now.
   storage::Lsn end() const { return log_.end(); }
 
  private:
-  // What records make of the values of keys.
+  // The values of the keys after applying the records.
   struct Values {
     Writes writes;
     bool take(uint8_t type, std::string_view payload);

@@ -27,7 +27,7 @@ std::vector<std::string_view> StaleReads::keys() const {
   return keys;
 }
 
-// Who asks again may be shown something else, and nobody knows which of it he went by.
+// A retried read may return another value, and it is unknown which one the client used.
 void StaleReads::note(const TraceEvent& event, const wire::Read::Response& read) {
   std::map<std::string, std::vector<Shown>>& reads = reads_[{read.id().life(), read.id().n()}];
   for (int i = 0; i < read.keys_size(); ++i) {
@@ -80,7 +80,7 @@ void StaleReads::look_for_stale(const TraceEvent& event, const Committed& commit
   }
 }
 
-// As carry_out_once() leaves it: the client's number of the operation stands first.
+// A deduplication record of carry_out_once() starts with the client's operation number.
 void StaleReads::look_at_mark(const TraceEvent& event, const Committed& commit,
                               const std::set<std::string>& touched) {
   for (const auto& [key, value] : commit.writes) {

@@ -1,7 +1,7 @@
-// StaleReads: which transactions were committed by what they had read and others had written since.
-// A level that does not compare that loses updates, or lets write skew pass; also the update that
-// says what a client has done, which is then done again. Where nothing is stale, whatever clients
-// find wrong has another cause.
+// StaleReads: the transactions that committed although a value that they had read was overwritten
+// since. A level that does not validate reads allows lost updates or write skew. It can also lose
+// the update of a client's deduplication record, so that an operation runs twice. If no read is
+// stale, any anomaly that clients see has another cause.
 //
 //   auto reads = setup.views->get<StaleReads>(log);
 //   reads->follow(event);
@@ -24,14 +24,14 @@ namespace seedbed::isolation {
 struct StaleRead {
   TransactionName by;
   std::string key;
-  std::string writer;             // who had written it since: a name, or "nobody"
+  std::string writer;             // the transaction that overwrote the key, or "nobody"
   bool writes_it = false;         // the reader writes that key, too: an update is lost
-  std::set<std::string> touched;  // all that it has read, or writes
+  std::set<std::string> touched;  // the reader's read and write sets
   Fact read;
   Fact committed;
 };
 
-// A transaction that does what another one had done already.
+// A transaction that repeats an operation that another has already executed.
 struct DoneAgain {
   std::set<std::string> touched;
   Fact first;
@@ -42,7 +42,7 @@ class StaleReads {
  public:
   explicit StaleReads(CommitLogPtr log) : log_(std::move(log)) {}
 
-  // Takes in `durable`, `start` and `send` events; ignores those that it has seen.
+  // Processes `durable`, `start` and `send` events. Ignores events already processed.
   void follow(const TraceEvent& event);
 
   // In the order of the commits.
@@ -50,7 +50,7 @@ class StaleReads {
   const std::vector<DoneAgain>& done_again() const { return done_again_; }
   // Every key that was ever written.
   std::vector<std::string_view> keys() const;
-  // So many commits were looked at.
+  // The number of commits examined.
   size_t commits() const { return next_; }
 
  private:
@@ -73,10 +73,10 @@ class StaleReads {
                     const std::set<std::string>& touched);
 
   CommitLogPtr log_;
-  size_t next_ = 0;  // of the log's commits
+  size_t next_ = 0;  // index of the log's next commit
   std::map<TransactionName, std::map<std::string, std::vector<Shown>>> reads_;
   std::map<std::string, Held> values_;
-  std::map<std::string, std::map<uint64_t, Fact>> done_;  // by mark and number of the operation
+  std::map<std::string, std::map<uint64_t, Fact>> done_;  // by deduplication key and operation
   std::vector<StaleRead> found_;
   std::vector<DoneAgain> done_again_;
   EventIndex seen_ = kNoEvent;

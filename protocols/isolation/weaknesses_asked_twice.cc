@@ -22,7 +22,7 @@
 namespace seedbed::isolation {
 namespace {
 
-// The number under which the client asks for the operation, as its mark says; 0: it leaves none.
+// The operation number in the request's deduplication record; 0 if it writes none.
 uint64_t number_in(const wire::Commit::Request& request) {
   for (const wire::Write& write : request.writes()) {
     if (write.key().starts_with("last/")) return ByteReader(write.value().bytes()).u64();
@@ -59,10 +59,10 @@ class AskedTwiceExcused final : public ExcusedChecker {
   struct Asked {
     uint64_t id = 0;  // of the operation, in the history
     std::set<TransactionName> as;
-    Fact again;  // when it was first asked for as another transaction
+    Fact again;  // the first retry as a different transaction
   };
 
-  // The first request comes while the operation runs, a copy perhaps later.
+  // The first request is sent while the operation is pending; a duplicate may be sent later.
   void note(const TraceEvent& event, const wire::Commit::Request& request) {
     const uint64_t number = number_in(request);
     if (number == 0) return;
@@ -84,7 +84,7 @@ class AskedTwiceExcused final : public ExcusedChecker {
     return excuse;
   }
 
-  // There are no causes unless the history keeps its level without the reads of these operations.
+  // Duplicated operations are causes only if the history satisfies its level without their reads.
   void index_causes() {
     std::map<uint64_t, Fact> twice;  // by Entry::id
     for (const auto& [operation, asked] : asked_) {
@@ -103,7 +103,7 @@ class AskedTwiceExcused final : public ExcusedChecker {
     }
   }
 
-  // Of an operation whose end is unknown, only what it wrote is judged.
+  // Only the writes of an operation with an unknown outcome are checked.
   History without_reads_of(const std::map<uint64_t, Fact>& operations) const {
     HistoryParts parts = history_->so_far().parts();
     for (Entry& entry : parts.entries) {
@@ -114,7 +114,7 @@ class AskedTwiceExcused final : public ExcusedChecker {
 
   Excuse excuse_;
   bool of_lists_;
-  std::map<NodeId, uint64_t> running_;  // by client, as the history numbers them
+  std::map<NodeId, uint64_t> running_;  // the history's id of each client's operation
   std::map<std::pair<NodeId, uint64_t>, Asked> asked_;
   bool indexed_ = false;  // causes_ is built for the first violation
   CauseIndex<Fact> causes_;

@@ -1,6 +1,6 @@
-// Operations that a client has asked for twice, and that a store which compares nothing has carried
-// out twice: as two transactions, of which the history shows one. What that one has read and what
-// both have written, need not fit to each other.
+// Operations that a client retried, and that a store without validation
+// executed twice. The history shows only one of the two transactions, so its
+// reads need not be consistent with the writes of both.
 #pragma once
 
 #include <memory>
@@ -10,9 +10,9 @@
 
 namespace seedbed::isolation {
 
-// `inner` judges transactions by read committed. It is excused if they keep that, once nothing is
-// concluded from what such an operation has read, and if one of them came before the violation and
-// touched its keys. Lists are read and written anew.
+// `inner` checks read committed. A violation is excused if the history satisfies that
+// level without the reads of duplicated operations, and one of those came before the
+// violation and touched its keys. An append to a list is a read-modify-write.
 std::unique_ptr<Checker> make_asked_twice_excused(Excuse excuse, bool of_lists,
                                                   std::unique_ptr<Checker> inner);
 

@@ -44,7 +44,7 @@ std::string record(uint8_t type, std::string_view payload) {
   if (type != kCommitted || !committed) return "";
   std::string text = "commits " + to_string(TransactionName{committed->life, committed->n});
   for (const auto& [key, value] : committed->writes) {
-    if (key.starts_with("last/")) continue;  // a mark that it was done
+    if (key.starts_with("last/")) continue;  // a deduplication record
     text += fmt::format(" {}={}", key, value ? stored_text(*value) : "nothing");
   }
   return text;
@@ -64,7 +64,7 @@ std::string content(const TraceEvent& event) {
   if (const auto* commit = payload_as<wire::Commit::Request>(event)) {
     std::string text = name(commit->id());
     for (const wire::Write& write : commit->writes()) {
-      if (write.key().starts_with("last/")) continue;  // a mark that it was done
+      if (write.key().starts_with("last/")) continue;  // a deduplication record
       text += fmt::format(" {}={}", write.key(), value(write.value()));
     }
     return text;

@@ -32,7 +32,7 @@ std::string found(bool is_there, const std::string& value) {
   return is_there ? stored_text(value) : "nothing";
 }
 
-// Under which idempotency key it comes, if that is not the client's own.
+// Describes a commit request, with its idempotency key if that is not the client's own.
 std::string commit(const wire::Commit::Request& request) {
   const std::optional<idempotent::Command> command = idempotent::decode_command(request.command());
   if (!command) return "";
@@ -40,7 +40,7 @@ std::string commit(const wire::Commit::Request& request) {
                      idempotent::in_words(*command), command->client, command->sequence);
 }
 
-// What the database, the queue or the consumer has written down.
+// Describes a log record of the database, the queue or the consumer.
 std::string record(std::string_view file, uint8_t type, std::string_view payload) {
   ByteReader in(payload);
   if (file.starts_with(kDatabase)) {

@@ -33,7 +33,7 @@ namespace seedbed::calvin {
 
 // A transaction in the global order, with the result of its serial execution.
 struct Placed {
-  // A key of its footprint.
+  // A key of the transaction's read or write set.
   struct Use {
     std::string key;
     uint32_t number = 0;  // a dense index of the key, from 0

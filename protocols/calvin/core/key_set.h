@@ -1,5 +1,5 @@
-// KeySet: a sorted set of keys in a vector. Footprints are copied often, and a copy takes one
-// allocation where std::set takes one per key.
+// KeySet: a sorted set of keys in a vector. Read and write sets are copied
+// often, and a copy takes one allocation where std::set takes one per key.
 //
 //   KeySet keys = {"b", "a"};
 //   keys.insert("a");                               // no effect

@@ -52,8 +52,8 @@ struct Footprint {
   bool operator==(const Footprint&) const = default;
 };
 
-// Identifies a request: the client, the number of its operation, and how often the operation has
-// restarted because its footprint changed (section 3.2.1).
+// Identifies a request: the client, the number of its operation, and how often the
+// operation has restarted because its read and write sets changed (section 3.2.1).
 struct RequestName {
   uint32_t client = 0;
   uint64_t number = 0;

@@ -35,10 +35,10 @@ bool depends_on_data(const Operation& operation);
 bool writes(std::string_view procedure);
 bool writes(const Operation& operation);
 
-// Blocks if `peek` does. Returns `request` with the footprint that a reconnaissance run finds, or
-// nothing if `peek` fails.
+// Blocks if `peek` does. Returns `request` with the read and write sets that a
+// reconnaissance run finds, or nothing if `peek` fails.
 std::optional<Request> declare(Request request, const Peek& peek);
-// The same, for a caller that has already decoded the procedure into `operation`.
+// Like declare() above, for a procedure that is already decoded into `operation`.
 std::optional<Request> declare(Request request, const Operation& operation, const Peek& peek);
 
 struct Outcome {

@@ -63,7 +63,7 @@ class PackedLetters {
   bool take(uint8_t type, std::string_view payload);
 
   const services::Table<uint64_t, LetterView>& all() const { return letters_; }
-  // True if there is a letter with the event `key` for the subscriber `to`.
+  // True if the bus holds a delivery of the event `key` to the subscriber `to`.
   bool has(std::string_view to, std::string_view key) const;
   uint64_t last() const { return last_; }
 

@@ -1,4 +1,4 @@
-// How the parts keep what they must not forget: a state of states.h with its log
+// The durable state machine of each component: a state of states.h with its log
 // (protocols/parts/services/compat/keeper.h).
 //
 //   Keeper<QueueState> keeper(env, kQueue, 64, kProbes);

@@ -1,12 +1,12 @@
-// idempotent::Store: a map from strings to strings, and the table of what was answered.
+// idempotent::Store: a map from strings to strings, with a deduplication table.
 //
 //   Store store;
 //   store.apply(command).executed;      // true
-//   store.apply(command).executed;      // false: it is told again what it was told before
+//   store.apply(command).executed;      // false: the duplicate gets the stored answer
 //
-// The table makes an operation happen once, however often a client asks for it: it holds the last
-// operation of each client with its answer, and is part of the state: it is replicated, saved and
-// restored together with the data that it speaks of.
+// The table holds each client's last operation and its answer, so an operation
+// executes once however often it is retried. The table is part of the state: it
+// is replicated, saved and restored together with the data.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@
 namespace seedbed::idempotent {
 
 enum class Function : uint8_t {
-  kNothing = 1,  // changes nothing, and is nobody's
+  kNothing = 1,  // a no-op that belongs to no client
   kPut,
   kAppend,
   kCas,
@@ -28,7 +28,7 @@ enum class Function : uint8_t {
 
 struct Command {
   Function function = Function::kNothing;
-  uint64_t client = 0;    // who asks
+  uint64_t client = 0;    // the requesting client
   uint64_t sequence = 0;  // the client's number of the operation, from 1
   std::string key;
   std::string value;
@@ -41,11 +41,11 @@ struct Command {
 std::string encode(const Command& command);
 std::optional<Command> decode_command(std::string_view bytes);
 
-// The numbers stand in messages.
+// The numeric values are part of the wire format.
 enum class Status : uint8_t {
   kDone = 1,
   kMismatch,    // kCas found another value
-  kSuperseded,  // its client has asked for something else since; not executed now
+  kSuperseded,  // not executed: its client has since sent a later operation
   // Refusals of the table around the store. The command was not executed.
   kWrongStore,  // the key belongs to another store
   kPaused,      // the key is about to move
@@ -56,10 +56,10 @@ struct Outcome {
   bool executed = false;  // false also if it was answered from the table
 };
 
-// What makes it a store, and idempotent. Only the bug zoo of a protocol that stands on it says no.
+// The store's safety rules. Only the mutants of protocols built on the store disable one.
 struct Rules {
   bool overwrites = true;          // a write is carried out also if its key has a value
-  bool answers_from_table = true;  // an operation that stands in the table is not executed again
+  bool answers_from_table = true;  // an operation in the table is not executed again
   bool saves_status = true;        // data() includes the status of each answer in the table
 };
 
@@ -74,13 +74,13 @@ class Store {
   explicit Store(const Rules& rules = {}) : rules_(rules) {}
 
   Outcome apply(const Command& command);
-  // Both take over state from another store. Of two answers to one client, the later one stays.
+  // These import state from another store. Of two answers to one client, the later one is kept.
   void install(const std::string& key, const std::optional<std::string>& value);
   void adopt(uint64_t client, const Answer& answer);
 
   // Valid until the next change; null: the key has no value.
   const std::string* value(const std::string& key) const;
-  // How the client's operation was answered; nothing if it is not its last.
+  // The status of the client's operation; nothing unless it is that client's last operation.
   std::optional<Status> answered(uint64_t client, uint64_t sequence) const;
 
   // The state as it is in memory, for descriptions that must not go through data().
@@ -90,7 +90,7 @@ class Store {
   // Data and table, as bytes; equal states have equal bytes.
   std::string data() const;
   uint64_t hash() const;
-  // False, and nothing changes, if no store has made these bytes.
+  // Restores the result of data(). Returns false and changes nothing if `data` is malformed.
   bool restore(std::string_view data);
 
  private:

@@ -1,4 +1,4 @@
-// Commands in words, for people who read reports: 'append(k2,"c7.25 ")'.
+// Formats commands for reports: 'append(k2,"c7.25 ")'.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 namespace seedbed::idempotent {
 
 std::string in_words(const Command& command);
-// The same, from its bytes; empty if they are none.
+// Formats an encoded command. Returns an empty string if `bytes` is malformed.
 std::string command_in_words(std::string_view bytes);
 
 }  // namespace seedbed::idempotent

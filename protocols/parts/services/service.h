@@ -1,6 +1,6 @@
-// Service: a server that executes steps of a workflow across several services. It commits locally:
-// the changed rows, the answer and any request to an external provider become durable together
-// (store.h). Callers retry until they get an answer.
+// Service: a server that executes steps of a workflow across several services. It
+// commits locally: the changed rows, the answer and any request to an external provider
+// become durable together (packed_store.h). Callers retry until they get an answer.
 //
 //   Service payment(env, {.actions = actions, .outside = provider});
 //   payment.start();

@@ -32,7 +32,7 @@ void DirectWal::decided(const seedbed::Status& status) {
   changed_.notify_all();
 }
 
-// Once the disk has failed, the log takes no batch: its end says nothing of the last one.
+// After a disk failure the log rejects batches, so its end does not prove the last one durable.
 void DirectWal::await(Lsn end) {
   while (failed_ || wal_.durable() < end) changed_.wait();
 }

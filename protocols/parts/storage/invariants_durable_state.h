@@ -1,13 +1,13 @@
-// DurableState: what a process would recover from its log if it lost power now, by the disk alone.
-// Each checkpoint is compared with the records that it replaces.
+// DurableState: the state that a process would recover from its log if it lost power now, read from
+// the disk alone. Each checkpoint is compared with the records that it replaces.
 //
 //   DurableState<QueueState> queue("queue");
 //   queue.follow(event, [&](bool same, Lsn lsn) { ... },      // a checkpoint was compared
 //                [&](const RecordView& record) { ... });      // a new one, not yet in state()
 //
-// A State has take(type, payload), bytes() and restore(bytes), as the process that recovers.
-// Give it operator== too (invariants_checkpoint.h): without, only encoded bytes can be compared,
-// and a field that bytes() omits goes unnoticed.
+// A State has the take(type, payload), bytes() and restore(bytes) that recovery
+// uses. Give it operator== too (invariants_checkpoint.h): otherwise only
+// encoded bytes can be compared, and a field that bytes() omits goes unnoticed.
 #pragma once
 
 #include <concepts>
@@ -26,14 +26,14 @@ namespace seedbed::storage {
 template <class State>
 class DurableState {
  public:
-  // Of the log in that directory of a node's disk.
+  // Follows the log in `directory` of a node's disk.
   explicit DurableState(std::string directory) : log_(std::move(directory)) {}
 
   const State& state() const { return state_; }
   // What is wrong with the checkpoint that was compared last, as a phrase; empty if nothing is.
   const std::string& flaw() const { return flaw_; }
 
-  // Takes in each `durable` and `start` event of the node.
+  // Call this with each `durable` and `start` event of the node.
   template <class Compared, class Fresh>
   void follow(const TraceEvent& event, Compared compared, Fresh fresh) {
     image_.apply(event);
@@ -48,8 +48,8 @@ class DurableState {
   }
 
  private:
-  // As a rule a checkpoint has taken the place of records, and all amounts to the state at hand.
-  // That is built again only if the disk says something else, or has done so before.
+  // Usually a checkpoint has replaced some records, and state_ is still valid. It is
+  // rebuilt only if the disk disagrees with the replay, now or at the previous call.
   template <class Compared, class Fresh>
   void read_anew(Compared compared, Fresh fresh) {
     const std::optional<CheckpointView> checkpoint = log_.checkpoint();
@@ -79,7 +79,7 @@ class DurableState {
     (void)state_.take(record.type, record.payload);
   }
 
-  // A checkpoint is met a second time when the segments before it are removed.
+  // A checkpoint is read a second time when the segments before it are removed.
   bool is_correct(const CheckpointView& checkpoint) {
     const State& due = replay_.behind(checkpoint.lsn);
     if (compared_records_ == replay_.taken() && compared_ == checkpoint.state) return flaw_.empty();
@@ -97,11 +97,11 @@ class DurableState {
   DurableLog log_;
   State state_;
   Replay<State> replay_;
-  // state_ is what all records of replay_ amount to. Not before the first checkpoint, so that
-  // restore() is tried in every run.
+  // True if state_ is the result of all records of replay_. False before the
+  // first checkpoint, so that every run exercises restore().
   bool as_replayed_ = false;
-  std::string compared_;                      // the checkpoint that was compared last,
-  std::optional<uint64_t> compared_records_;  // with the state after so many records
+  std::string compared_;                      // the checkpoint that was compared last
+  std::optional<uint64_t> compared_records_;  // the number of records applied at that comparison
   std::string flaw_;
 };
 

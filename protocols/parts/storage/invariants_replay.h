@@ -1,12 +1,12 @@
-// Replay: what the records of a log amount to, whatever checkpoints say, by the disk alone. A
-// checkpoint takes the place of records, so it must hold what they had made.
+// Replay: the state that results from a log's durable records, ignoring checkpoints. A
+// checkpoint must equal the result of the records that it replaces.
 //
 //   Replay<QueueState> replay;
 //   while (const auto record = log.next()) replay.add(*record);
 //   ...
 //   if (replay.behind(checkpoint.lsn).bytes() != checkpoint.state) ...
 //
-// A State has take(type, payload), as the process that recovers from the log.
+// A State has the take(type, payload) that recovery uses.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +23,7 @@ namespace seedbed::storage {
 template <class State>
 class Replay {
  public:
-  // A record that has become durable. What was added before, changes nothing.
+  // Adds a record that has become durable. Ignores records that were already added.
   void add(const RecordView& record) {
     if (record.lsn <= last_) return;
     last_ = record.lsn;
@@ -31,7 +31,7 @@ class Replay {
     payloads_ += record.payload;
   }
 
-  // The state behind that record; ask for later ones only. Valid until the next call.
+  // The state after record `lsn`, which must not decrease between calls. Valid until the next call.
   const State& behind(Lsn lsn) {
     const std::string_view payloads = payloads_;
     size_t offset = 0;
@@ -49,9 +49,9 @@ class Replay {
 
   // The record that was added last.
   Lsn last() const { return last_; }
-  // How many records are in the state.
+  // The number of records applied to the state.
   uint64_t taken() const { return taken_; }
-  // Whether `records` begin with exactly those that are not in the state yet.
+  // True if `records` begins with exactly the records that were added but not yet applied.
   bool goes_on_as(std::span<const RecordView> records) const {
     if (records_.empty()) return records.empty() || records.front().lsn > last_;
     if (records.size() < records_.size()) return false;
@@ -73,9 +73,9 @@ class Replay {
   };
 
   State state_;
-  std::vector<Kept> records_;  // that are not in the state
-  std::string payloads_;       // of these, one after the other
-  std::string payload_;        // the one at hand: a State may ask for a string
+  std::vector<Kept> records_;  // added but not yet applied
+  std::string payloads_;       // the payloads of records_, concatenated
+  std::string payload_;        // the current payload, because a State may need a string
   Lsn last_ = 0;
   uint64_t taken_ = 0;
 };

@@ -1,4 +1,4 @@
-// What a write to a log's file has made durable, in words: for those who read a run.
+// Describes the records that a write to a log has made durable, for reports.
 //
 //   if (event.kind == EventKind::kDurable) {
 //     return storage::written(event, [](uint8_t type, std::string_view payload) {
@@ -16,8 +16,8 @@
 
 namespace seedbed::storage {
 
-// Of a `durable` event: its records in the owner's words, the first few; what has none is left out.
-// Empty if the write was no batch of records, such as a new file or a checkpoint.
+// Formats the first few records of a `durable` event, omitting those whose description is empty.
+// Returns "" if the write is not a batch of records, such as a new file or a checkpoint.
 std::string written(
     const TraceEvent& event,
     const std::function<std::string(uint8_t type, std::string_view payload)>& in_words);
