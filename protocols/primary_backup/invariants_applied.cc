@@ -40,8 +40,8 @@ class AppliedStays final : public Checker {
              .expected = "on so many that no replica without it can become primary" + rival(id)});
   }
 
-  // An early commit is reported only now, so that the run goes on: if it endangers the entry,
-  // on_event() shows how, which tells more.
+  // An early commit is reported only at the end, so that the run continues: if
+  // the commit endangers the entry, on_event() gives a more useful report.
   void finish() override {
     if (!early_commit_) return;
     conclude(CheckStatus::kViolation,
@@ -74,7 +74,7 @@ class AppliedStays final : public Checker {
                                 id.index, number(id.epoch), number(reign), policy_.copies()));
   }
 
-  // Whoever has the best log of those without it. Epochs count before lengths.
+  // Names the replica with the most up-to-date log that lacks `id`, by epoch and then length.
   std::string rival(const EntryId& id) const {
     const LogEnd* best = nullptr;
     const std::vector<LogEnd> ends = disks_->ends_for(id);

@@ -48,7 +48,7 @@ std::string record(uint8_t type, std::string_view payload) {
   return fmt::format("a state behind entry {}", std::get<Installed>(*record).id.index);
 }
 
-// Applies to a store of its own what each replica says that it applies, and compares the states.
+// Replays the commands that each replica reports into a shadow store, and compares the states.
 class Reader {
  public:
   std::string read(const TraceEvent& event) {
@@ -70,10 +70,10 @@ class Reader {
   struct Replica {
     idempotent::Store store;
     uint64_t index = 0;
-    bool known = true;  // the store is what the replica has
+    bool known = true;  // `store` matches the replica's state
   };
 
-  // Any replica may have had that state.
+  // The restored state may come from any replica.
   void restore(Replica& replica, const wire::Restored& restored) {
     replica.known = false;
     for (const auto& [node, other] : replicas_) {
@@ -87,7 +87,7 @@ class Reader {
 
   std::string apply(Replica& replica, const wire::Applied& applied) {
     const uint64_t index = applied.id().index();
-    if (index == 1) replica = Replica();  // it begins from nothing
+    if (index == 1) replica = Replica();  // the replica starts from an empty state
     if (index != replica.index + 1) replica.known = false;
     replica.index = index;
     std::string text = fmt::format("apply {}", index);
@@ -150,7 +150,7 @@ std::string content(const TraceEvent& event) {
     return fmt::format("{}, log ends at {}", fence->granted() ? "granted" : "refused",
                        fence->last().index());
   }
-  return raft::content(event);  // the authority's
+  return raft::content(event);  // a message of the authority
 }
 
 std::function<std::string(const TraceEvent& event)> make_caption() {

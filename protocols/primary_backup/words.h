@@ -1,4 +1,4 @@
-// What is in the messages, in a few words, for people who read reports.
+// Short descriptions of the primary-backup messages, for reports.
 #pragma once
 
 #include <functional>
@@ -8,11 +8,11 @@
 
 namespace seedbed::primary_backup {
 
-// Of a `send` event; empty: its name is enough.
+// Describes a `send` event. Returns an empty string if the event's name suffices.
 std::string content(const TraceEvent& event);
 
-// Captions of probes, by somebody who has seen the messages before: what a replica applies, and
-// whether its state has it then. One for each run.
+// Returns a function that captions probes: which command a replica applies, and whether its state
+// reflects it. The function remembers earlier messages, so create one for each run.
 std::function<std::string(const TraceEvent& event)> make_caption();
 
 }  // namespace seedbed::primary_backup

@@ -46,7 +46,7 @@ std::string in_words(const Transaction& transaction) {
   std::string text;
   for (const Transaction::Step& step : transaction.steps) {
     const std::string words = std::visit(StepInWords(), step);
-    if (words.find("last/") != std::string::npos) continue;  // a mark that it was done
+    if (words.find("last/") != std::string::npos) continue;  // a deduplication record
     text += (text.empty() ? "" : ", ") + words;
   }
   return text;

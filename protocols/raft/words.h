@@ -1,4 +1,4 @@
-// What is in the messages, in a few words, for people who read reports.
+// Short descriptions of Raft's messages and disk writes, for reports.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace seedbed::raft {
 
-// Of a `send` event, or of a `durable` one; empty: its name is enough.
+// Describes a `send` or `durable` event. Returns an empty string if the event's name suffices.
 std::string content(const TraceEvent& event);
 
 // "entry 7 of t2: append k1 "c5.1"".

@@ -1,4 +1,4 @@
-// What is in the messages, in a few words, for people who read reports.
+// Short descriptions of the messages of two-phase commit, for reports.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace seedbed::two_phase_commit {
 
-// Of a `send` event; empty: its name is enough.
+// Describes a `send` event. Returns an empty string if the event's name suffices.
 std::string content(const TraceEvent& event);
 
 }  // namespace seedbed::two_phase_commit

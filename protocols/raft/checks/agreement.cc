@@ -20,9 +20,9 @@
 namespace seedbed::raft {
 namespace {
 
-// Every member that was healed has applied at the end what it had the time to apply, and nobody
-// leads them who was taken out. Nobody waits for those who were, or who were never taken in, nor
-// for who has lost the link with the leader.
+// At the end, every healed member has applied the entries that it had time to
+// apply, and the leader is not a removed server. Servers that were removed,
+// were never added, or are cut off from the leader are exempt.
 class ReplicasAgree final : public Checker {
  public:
   ReplicasAgree(const std::vector<NodeId>& founders, Duration grace, Duration settle)
@@ -80,7 +80,7 @@ class ReplicasAgree final : public Checker {
                 .expected = fmt::format("a leader out of {}", to_string(cluster))});
       return;
     }
-    std::map<LogIndex, NodeId> seen;  // who came how far
+    std::map<LogIndex, NodeId> seen;  // the first server found at each applied index
     for (const NodeId server : cluster.members()) {
       if (!entries_.expects(server) || !is_linked(server)) continue;
       evaluated();
@@ -150,7 +150,7 @@ class ReplicasAgree final : public Checker {
   std::set<std::pair<NodeId, NodeId>> cut_;  // from, to
   std::optional<NodeId> leader_;             // of the latest term
   uint64_t term_ = 0;
-  bool leads_ = false;  // it still does
+  bool leads_ = false;  // leader_ is still the leader
   bool healed_ = false;
   bool cut_off_ = false;
 };

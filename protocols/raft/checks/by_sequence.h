@@ -1,5 +1,5 @@
-// BySequence: something for each operation of a session, by its number there. Numbers nearly come
-// in order, and are asked for while they are among the last.
+// BySequence: a value for each operation of a session, by sequence number.
+// Numbers arrive almost in order, and most lookups are for recent ones.
 //
 //   const auto [first, is_new] = executed.try_emplace(applied.sequence(), entry);
 #pragma once
@@ -18,7 +18,7 @@ class BySequence {
     const auto place = values_.find(sequence);
     return place != values_.end() ? &place->second : nullptr;
   }
-  // The value that was given first for that number, and whether it is this one.
+  // Returns the first value stored for `sequence`, and whether this call inserted it.
   std::pair<Value, bool> try_emplace(uint64_t sequence, const Value& value) {
     const size_t before = values_.size();
     const auto place = values_.try_emplace(values_.cend(), sequence, value);

@@ -10,7 +10,7 @@ namespace seedbed::raft {
 
 bool is_quorum_of(const Configuration& configuration, const std::function<bool(NodeId)>& yes) {
   const auto has_majority = [&](const std::vector<NodeId>& half) {
-    size_t more = 0;  // than half of them, once it is over their number
+    size_t more = 0;  // twice the number of votes
     for (const NodeId voter : half) more += yes(voter) ? 2 : 0;
     return more > half.size();
   };

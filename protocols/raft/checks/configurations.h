@@ -1,5 +1,5 @@
-// ConfigurationsSeen: who belonged to the cluster when, as far as the events of a run tell. What is
-// in force on a server only that server can say; what an entry holds is the same for all of them.
+// ConfigurationsSeen: the cluster's membership over time, derived from a run's events. Each server
+// reports its own active configuration; the content of an entry is the same on all servers.
 #pragma once
 
 #include <functional>
@@ -18,9 +18,9 @@ namespace wire {
 class ConfigurationChanged;
 }
 
-// Whether those who say yes are a majority of the voters and, in joint consensus, of the outgoing
-// ones, too. Checks count for themselves: servers that count wrongly must not be judged by their
-// own arithmetic.
+// True if the servers that satisfy `yes` are a majority of the voters and, in
+// joint consensus, of the outgoing voters too. This is independent of the
+// servers' quorum code, which may be wrong.
 bool is_quorum_of(const Configuration& configuration, const std::function<bool(NodeId)>& yes);
 
 class ConfigurationsSeen {
@@ -28,27 +28,27 @@ class ConfigurationsSeen {
   explicit ConfigurationsSeen(const std::vector<NodeId>& founders)
       : founders_{.voters = founders} {}
 
-  // Takes in any event. Needs crashes and the probe ConfigurationChanged; to tell what is
-  // committed, the probe Applied as well.
+  // Accepts any event. Needs crashes and the probe ConfigurationChanged, and
+  // also the probe Applied to determine what is committed.
   void follow(const TraceEvent& event);
 
-  // Whether the server is up and has said what it goes by; the first thing that it says.
+  // True if `server` is up and has reported its configuration, which it does first.
   bool knows(NodeId server) const { return in_force_.contains(server); }
-  // On that server; the founders' if it has said nothing.
+  // The active configuration of `server`; the initial one if it has reported none.
   const Configuration& in_force(NodeId server) const;
-  // Whether those who say yes are a quorum of what the server goes by, or has gone by since then:
-  // when a leader counted answers, another configuration may have been in force on it.
+  // True if the servers that satisfy `yes` are a quorum of any configuration that `server` has used
+  // from `since` on. A leader may have counted responses under an earlier configuration.
   bool had_quorum(NodeId server, Time since, const std::function<bool(NodeId)>& yes) const;
-  // The latest one among the entries through `index` that were committed and applied.
+  // The latest configuration among the committed and applied entries through `index`.
   const Configuration& committed(LogIndex index) const;
   const Configuration& latest_committed() const { return committed(~LogIndex{0}); }
-  // That one, and those that are in force somewhere and may take its place.
+  // The latest committed configuration, and the active ones that may replace it.
   std::vector<const Configuration*> candidates() const;
 
  private:
   struct Past {
     Configuration configuration;
-    Time until{};  // it was in force
+    Time until{};  // when it was replaced
   };
 
   [[gnu::cold]] void put_in_force(const TraceEvent& event,
@@ -59,8 +59,8 @@ class ConfigurationsSeen {
   Configuration founders_;
   std::map<NodeId, std::vector<Past>> past_;  // of each server, in order
   std::map<NodeId, EntryId> in_force_;
-  HashMap<std::pair<LogIndex, Term>, Configuration> entries_;  // by their names
-  std::map<LogIndex, Term> committed_;                         // which of them were
+  HashMap<std::pair<LogIndex, Term>, Configuration> entries_;  // by entry id
+  std::map<LogIndex, Term> committed_;                         // the committed ones among entries_
 };
 
 }  // namespace seedbed::raft

@@ -5,13 +5,13 @@
 //   if (entries.expects(server) &&                    // at the end
 //       entries.applied_by(server).index < entries.due()) ...
 //
-// A run ends at some moment, and somebody may just have applied an entry of which the others are
-// about to hear: a command that was late by seconds becomes one whenever it arrives. So an entry is
-// due at everybody's if somebody had applied it when the last client was done, for the scenario
-// says how long a run goes on from there, or if `grace` has passed since.
+// When a run ends, one server may just have applied an entry that the others are about to receive,
+// because a delayed command can arrive at any time. So an entry is due on all servers only if some
+// server applied it before the last client finished (the scenario sets how long the run continues
+// from there), or at least `grace` before the end.
 //
-// It is expected of every server that was healed, whatever that server does instead: one that says
-// nothing, or stops by itself again and again, has not come to the state of the others.
+// Every healed server must apply the due entries. A server that stays silent,
+// or keeps stopping itself, has failed to converge.
 #pragma once
 
 #include <set>
@@ -29,12 +29,12 @@ class DueEntries {
   struct Applied {
     LogIndex index = 0;  // 0: nothing since it was started
     uint64_t state_hash = 0;
-    Time time{};  // when it did so, or was started
+    Time time{};  // when it applied the entry, or started
     EventIndex event{};
   };
 
-  // `settle`: how long the run goes on after its workload. Servers that use the cluster as a
-  // component go on asking in that time, and do not count as the last client.
+  // `settle`: how long the run continues after its workload. Servers that use the cluster as a
+  // component keep sending requests in that time, and do not count as the last client.
   explicit DueEntries(Duration grace, Duration settle = {}) : grace_(grace), settle_(settle) {}
 
   static EventKinds interests() {
@@ -44,16 +44,16 @@ class DueEntries {
   }
   void follow(const TraceEvent& event);
 
-  // The last entry that everybody had the time to apply; 0: there is none. To be asked at the end.
+  // The last entry that all servers had time to apply; 0 if none. Call it after the run ends.
   LogIndex due() const;
   // The last entry that any server has applied; 0: there is none.
   LogIndex latest() const { return first_.empty() ? 0 : first_.back().second; }
-  // False of who is lost for good, was left to its fate, stands still, or was never there.
+  // False if `server` is permanently down, excluded from healing, paused, or was never started.
   bool expects(NodeId server) const;
-  // Where in the run it ended.
+  // The event and the time at which the run ended.
   EventIndex end() const { return end_event_; }
   Time ended_at() const { return end_; }
-  // What that server did since it was started last.
+  // The last entry that `server` applied in its current incarnation.
   const Applied& applied_by(NodeId server) const;
 
  private:
@@ -63,9 +63,9 @@ class DueEntries {
   Duration settle_;
   HashMap<NodeId, Applied> applied_;
   std::set<NodeId> down_;
-  std::set<NodeId> lost_;     // down when the faults ended, or standing still
-  std::set<NodeId> outside_;  // left to their fates, which may be to start again and again
-  std::vector<std::pair<Time, LogIndex>> first_;  // when somebody came further than all others
+  std::set<NodeId> lost_;     // down when the faults ended, or paused
+  std::set<NodeId> outside_;  // excluded from healing; they may restart repeatedly
+  std::vector<std::pair<Time, LogIndex>> first_;  // each advance of the highest applied index
   Time last_return_{};
   Time end_{};
   EventIndex end_event_{};

@@ -52,8 +52,8 @@ std::string in_words(const std::optional<std::string>& value) {
 
 }  // namespace
 
-// A cluster may have been founded by servers of either version. Where all of them apply entries
-// wrongly, nobody has had the state that is due.
+// The cluster may have started with either version. If all servers apply
+// entries wrongly, no replay matches `state_hash`.
 std::optional<DueState> due_state(const std::vector<Persisted>& logs, LogIndex last,
                                   uint64_t state_hash, const KvLimits& limits) {
   std::optional<DueState> found;

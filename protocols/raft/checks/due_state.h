@@ -1,5 +1,5 @@
-// DueState: the state to which the committed entries lead, made anew by a correct state machine
-// from what still stands on the disks. For reports: it costs as much as the log is long.
+// DueState: the state that results from the committed entries, rebuilt by a correct state machine
+// from what remains on the disks. Only for reports: the cost is linear in the log's length.
 //
 //   if (const auto due = due_state(logs.contents(), 150, hash, limits)) {
 //     const Difference one = difference(machine, *due);  // "k4 is "c7.1" there", ""c7.2""
@@ -17,15 +17,15 @@ namespace seedbed::raft {
 
 struct DueState {
   KvStateMachine machine;
-  std::vector<std::string> keys;  // of which entries speak
+  std::vector<std::string> keys;  // the keys that the entries mention
 };
 
-// The state behind the entry at `last`: that of this hash, if the disks lead to it, and otherwise
-// what all entries lead to. Nothing if no disk has them any more.
+// The state after entry `last`: the one with `state_hash` if a disk leads to it, and otherwise the
+// result of replaying all entries. Returns nothing if no disk has them any more.
 std::optional<DueState> due_state(const std::vector<Persisted>& logs, LogIndex last,
                                   uint64_t state_hash, const KvLimits& limits);
 
-// Where a state is not as it should be, in words; empty if it only has another past.
+// Describes how a state differs from the expected one; empty if only their histories differ.
 struct Difference {
   std::string actual;
   std::string expected;

@@ -1,4 +1,4 @@
-// PromiseKept, LeaseBacked and LeaseExclusion: what leases rest on (§6.4.1), in true time.
+// PromiseKept, LeaseBacked and LeaseExclusion: the safety of leases (§6.4.1), in true time.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,8 +27,8 @@ std::string milliseconds(Duration duration) {
   return fmt::format("{:.1f} ms", std::chrono::duration<double, std::milli>(duration).count());
 }
 
-// While a leader answers queries by its lease, nobody leads a later term: not by the clocks of the
-// servers, but in truth.
+// While a leader answers queries under its lease, no server leads a later term.
+// This is judged in true time, not by the servers' clocks.
 class LeaseExclusion final : public Checker {
  public:
   LeaseExclusion() : Checker("LeaseExclusion") {}
@@ -58,13 +58,14 @@ class LeaseExclusion final : public Checker {
   }
 
  private:
-  uint64_t term_ = 0;  // the latest that had a leader
+  uint64_t term_ = 0;  // the latest term that had a leader
   std::optional<Fact> latest_;
 };
 
-// Who has answered a round of heartbeats of a leader votes for nobody in a later term until the
-// lease that rests on it is over, whatever happens to it meanwhile. Whom the leader has named may
-// be voted for at once: it has given its lease up. That it was named, only the leader can say.
+// A server that has acknowledged a heartbeat round grants no vote in a later term until the lease
+// based on that round expires, even across a crash. It may vote at once for the target of a
+// leadership transfer, because the leader has given up its lease. Only the leader can name a
+// target.
 class PromiseKept final : public Checker {
  public:
   PromiseKept(Duration lasts, std::shared_ptr<Promises> promises)
@@ -109,12 +110,12 @@ class PromiseKept final : public Checker {
 
   Duration lasts_;
   std::shared_ptr<Promises> promises_;
-  std::set<std::pair<NodeId, uint64_t>> named_;  // by a leader, for that term
+  std::set<std::pair<NodeId, uint64_t>> named_;  // leadership transfers: target, term
 };
 
-// A leader's lease is over before the promises of a quorum are, however wrong their clocks run
-// within what is declared; and it has none once it has named a successor, whom the promises do not
-// hold up.
+// A leader's lease expires before the promises of a quorum do, for any clock
+// drift within the declared bound. A leader has no lease once it starts a
+// leadership transfer, because the promises do not delay the target.
 class LeaseBacked final : public Checker {
  public:
   LeaseBacked(const LeaseTerms& terms, const std::vector<NodeId>& founders,
@@ -182,7 +183,7 @@ class LeaseBacked final : public Checker {
       return promise != nullptr && promise->term == term &&
              promise->since + shortest(terms_.promise) >= ends;
     };
-    // It may still rest on the configuration before, if that was in force when it began.
+    // The lease may rely on the previous configuration, if that was active when the lease began.
     return configurations_.had_quorum(event.node, event.time - longest(terms_.promise), holds);
   }
 
@@ -197,7 +198,7 @@ class LeaseBacked final : public Checker {
     return facts;
   }
 
-  // How much true time it takes at least, and at most, for a server to count so much.
+  // The least and the greatest true time in which a server's clock advances by `counted`.
   Duration shortest(Duration counted) const {
     return counted * kMillion / (kMillion + terms_.drift_ppm);
   }
@@ -208,7 +209,7 @@ class LeaseBacked final : public Checker {
   LeaseTerms terms_;
   ConfigurationsSeen configurations_;
   std::shared_ptr<Promises> promises_;
-  std::map<NodeId, std::pair<uint64_t, Fact>> named_;  // in which term a leader did, last
+  std::map<NodeId, std::pair<uint64_t, Fact>> named_;  // the term of each leader's last transfer
 };
 
 }  // namespace

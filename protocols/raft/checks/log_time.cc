@@ -1,4 +1,4 @@
-// LogTime: §6.3, as far as the time in the log is concerned.
+// LogTime: checks the timestamps in the log (§6.3).
 #include <fmt/format.h>
 
 #include "protocols/raft/checks/invariants.h"
@@ -9,9 +9,9 @@
 namespace seedbed::raft {
 namespace {
 
-// The time that leaders write into the log goes no faster than their clocks: otherwise sessions end
-// that were silent for a shorter time than theirs. It stands still while nobody leads, so that it
-// is never ahead of all that has passed.
+// The time that leaders write into the log advances no faster than their
+// clocks; otherwise sessions would expire early. Log time stops while there is
+// no leader, so it never exceeds the elapsed time.
 class LogTimeChecker final : public Checker {
  public:
   explicit LogTimeChecker(int64_t drift_ppm) : Checker("LogTime"), drift_ppm_(drift_ppm) {}
@@ -49,7 +49,7 @@ class LogTimeChecker final : public Checker {
   }
 
   int64_t drift_ppm_;
-  LogIndex seen_ = 0;  // all through here, by whoever sent it first
+  LogIndex seen_ = 0;  // the highest index that any leader has sent
 };
 
 }  // namespace

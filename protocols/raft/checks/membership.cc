@@ -26,8 +26,8 @@ bool includes(const Servers& servers, NodeId id) {
   return std::find(servers.begin(), servers.end(), id) != servers.end();
 }
 
-// Whether a quorum of one configuration and a quorum of the other, each from those servers, have
-// nobody in common.
+// True if `one` and `other` have disjoint quorums, drawn from `for_one` and
+// `for_other` respectively.
 bool can_part(const Configuration& one, const Servers& for_one, const Configuration& other,
               const Servers& for_other) {
   const auto reaches_quorum = [](const Configuration& configuration, const Servers& of,
@@ -39,7 +39,7 @@ bool can_part(const Configuration& one, const Servers& for_one, const Configurat
   };
   for (uint32_t set = 1; set < uint32_t{1} << for_one.size(); ++set) {
     if (!reaches_quorum(one, for_one, set)) continue;
-    // All the others would have to do for the other one.
+    // Test whether the remaining servers form a quorum of `other`.
     const bool others = is_quorum_of(other, [&](NodeId id) {
       const auto place = std::find(for_one.begin(), for_one.end(), id);
       const bool taken = place != for_one.end() && (set >> (place - for_one.begin()) & 1) != 0;
@@ -50,9 +50,9 @@ bool can_part(const Configuration& one, const Servers& for_one, const Configurat
   return false;
 }
 
-// Any two configurations under which somebody could be elected, as the logs on the disks are, have
-// no quorums without a common server; otherwise there could be two leaders, and two histories. And
-// a log has no more than one configuration that is not committed.
+// Any two configurations under which a server could be elected, given the logs
+// on disk, have intersecting quorums; otherwise there could be two leaders and
+// two histories. Also, a log has at most one uncommitted configuration.
 class ConfigOverlap final : public Checker {
  public:
   ConfigOverlap(std::shared_ptr<ServerLogs> logs, const std::vector<NodeId>& servers,
@@ -84,7 +84,7 @@ class ConfigOverlap final : public Checker {
  private:
   struct Candidate {
     NodeId node{};
-    Servers voters;  // who could vote for it, as their logs are
+    Servers voters;  // the servers whose logs let them vote for it
   };
 
   void look(const TraceEvent& event) {
@@ -139,9 +139,9 @@ class ConfigOverlap final : public Checker {
   ConfigurationsSeen configurations_;
 };
 
-// A server that starts goes by the latest configuration in its log and snapshot, and so does one
-// whose log was cut back: an entry has one content, whoever goes by it. Nobody who was taken out
-// comes back under the same name.
+// After a restart or a log truncation, a server uses the latest configuration
+// in its log and snapshot. An entry has the same content on every server. A
+// removed server never rejoins under the same id.
 class ConfigRollback final : public Checker {
  public:
   ConfigRollback(std::shared_ptr<ServerLogs> logs, const std::vector<NodeId>& founders)
@@ -173,7 +173,7 @@ class ConfigRollback final : public Checker {
   }
 
  private:
-  // Of a configuration that is committed, like the one before it.
+  // Checks that the committed configuration at `at` readmits no removed server.
   void judge_members(const TraceEvent& event, EntryId at) {
     const Configuration& now = configurations_.committed(at.index);
     const Configuration& before = configurations_.committed(at.index - 1);
@@ -211,11 +211,11 @@ class ConfigRollback final : public Checker {
   std::shared_ptr<ServerLogs> logs_;
   Configuration founders_;
   ConfigurationsSeen configurations_;
-  std::map<NodeId, bool> started_;  // and has not said yet what it goes by
+  std::map<NodeId, bool> started_;  // started, but has not yet reported its configuration
   HashMap<std::pair<LogIndex, Term>, Configuration> contents_;
 };
 
-// What is wrong with that step; empty: nothing.
+// Returns why the change from `before` to `now` is illegal, or "" if it is legal.
 std::string wrong_step(const Configuration& before, const Configuration& now) {
   if (before.is_joint()) {
     Configuration rest = before;  // counted here, not by the servers' own function
@@ -235,9 +235,9 @@ std::string wrong_step(const Configuration& before, const Configuration& now) {
   return differ.size() <= 1 ? "" : "and changes several voters at once";
 }
 
-// A leader goes from one configuration to the next by one step: more learners, one voter, or both
-// halves of joint consensus, one after the other (§4.1, §4.3). It begins none before the last one
-// is committed, and who belongs to the cluster does so until somebody takes it out.
+// A leader changes its configuration one step at a time: more learners, one voter, or
+// the two phases of joint consensus in turn (§4.1, §4.3). It starts no change before
+// the previous one is committed, and a member stays until it is explicitly removed.
 class ConfigSteps final : public Checker {
  public:
   explicit ConfigSteps(const std::vector<NodeId>& founders)
@@ -261,8 +261,8 @@ class ConfigSteps final : public Checker {
     }
   }
 
-  // A premature change is reported only now, so that the run goes on: if the change does damage,
-  // ConfigOverlap shows it, which tells more.
+  // A premature change is reported only at the end, so that the run continues:
+  // if the change does damage, ConfigOverlap gives a more useful report.
   void finish() override {
     if (!premature_) return;
     conclude(CheckStatus::kViolation,
@@ -276,15 +276,15 @@ class ConfigSteps final : public Checker {
 
  private:
   struct Server {
-    uint64_t leads = 0;  // which term; 0: it does not
+    uint64_t leads = 0;  // the term that it leads; 0 if none
     EntryId commit;
-    EntryId at;  // what it goes by
+    EntryId at;  // the entry of its active configuration
     std::optional<Configuration> configuration;
   };
 
   void follow(const TraceEvent& event, EntryId at, Configuration next) {
     Server& server = servers_[event.node];
-    // Of its own term is what a leader has appended itself.
+    // An entry of the leader's own term was appended by that leader.
     if (server.leads != 0 && server.leads == number(at.term)) judge(event, server, next);
     server.at = at;
     server.configuration = std::move(next);

@@ -12,10 +12,10 @@
 namespace seedbed::raft {
 namespace {
 
-// A leader sends a piece of a snapshot when the one before has been answered, and again with a
-// heartbeat, as it may have been lost. Within half the time between two heartbeats, the same piece
-// goes out twice at most; with a clock that runs fast, a little more often. One that goes out again
-// for each copy of an answer is answered as often, and so on.
+// A leader sends a snapshot chunk when the previous one is acknowledged, and resends it
+// with a heartbeat in case it was lost. Within half a heartbeat interval, a chunk is
+// sent at most twice, or slightly more often with a fast clock. Resending it for each
+// duplicate response would cause ever more duplicates.
 class OnePieceAtATime final : public Checker {
  public:
   explicit OnePieceAtATime(Duration heartbeat_interval)
@@ -44,7 +44,7 @@ class OnePieceAtATime final : public Checker {
   struct Piece {
     uint64_t snapshot = 0;
     uint64_t offset = 0;
-    std::deque<Time> times;  // it went out
+    std::deque<Time> times;  // when the chunk was sent
   };
 
   void judge(const TraceEvent& event, const wire::InstallSnapshot& piece) {
@@ -66,7 +66,7 @@ class OnePieceAtATime final : public Checker {
   }
 
   Duration window_;
-  std::map<std::pair<NodeId, NodeId>, Piece> sent_;  // last, by leader and follower
+  std::map<std::pair<NodeId, NodeId>, Piece> sent_;  // the last chunk, by leader and follower
 };
 
 }  // namespace

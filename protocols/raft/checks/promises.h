@@ -1,10 +1,11 @@
-// Promises: what voters have promised, as far as leases rest on it (§6.4.1). Who answers a round of
-// heartbeats votes for nobody else for some time. It counts from when the round came, in true time.
+// Promises: the voters' promises on which leases rely (§6.4.1). A server that acknowledges a
+// heartbeat round votes for no other server for a while, measured in true time from the round's
+// arrival.
 //
 //   promises.follow(event);                          // sends and receives, in on_event()
 //   if (const auto* one = promises.to(leader, voter); one && one->term == term) ...
 //
-// Checks share one (sim/check/shared_views.h).
+// The checks share one instance (sim/check/shared_views.h).
 #pragma once
 
 #include <cstdint>
@@ -33,7 +34,7 @@ class Promises {
  public:
   static EventKinds interests() { return EventKinds(EventKind::kSend, EventKind::kReceive); }
   static bool needs(Topic topic);
-  // Takes in any event; the same one again changes nothing.
+  // Accepts any event. Ignores events already processed.
   void follow(const TraceEvent& event) {
     if (event.index <= seen_ && event.index != kNoEvent) return;
     seen_ = event.index;
@@ -44,16 +45,16 @@ class Promises {
     }
   }
 
-  // The last that the voter gave to that leader; null if it gave none.
+  // The last promise of `voter` to `leader`; null if there is none.
   const VotersPromise* to(NodeId leader, NodeId voter) const;
-  // The last that it gave to anybody, crashes or not.
+  // The last promise of `voter` to any leader, even from before a crash.
   const VotersPromise* of(NodeId voter) const;
 
  private:
-  // Of one leader, at one voter.
+  // The heartbeat rounds that one voter has received from one leader.
   struct Heard {
     uint64_t term = 0;
-    std::vector<Time> rounds;  // when each of the term came first; the beginning of time: not yet
+    std::vector<Time> rounds;  // first arrival of each round of the term; Time() if none yet
     VotersPromise promise;
   };
 

@@ -17,7 +17,7 @@
 namespace seedbed::raft {
 namespace {
 
-// What any server knew to be committed when a query came is in the state that answers it.
+// A query is answered from a state with every entry known to be committed when it arrived.
 class QueryIndex final : public Checker {
  public:
   QueryIndex() : Checker("QueryIndex") {}
@@ -40,10 +40,10 @@ class QueryIndex final : public Checker {
   }
 
  private:
-  // Facts get their texts when there is something to tell.
+  // Facts get their texts only when a violation is reported.
   struct Asked {
     uint64_t committed = 0;
-    std::optional<Fact> by;  // who knew
+    std::optional<Fact> by;  // the server that knew of the commit
     Fact asked;
   };
 
@@ -74,14 +74,14 @@ class QueryIndex final : public Checker {
              .expected = fmt::format("the state after entry {}, or a later one", one.committed)});
   }
 
-  uint64_t committed_ = 0;  // the highest index that any server knew to be
+  uint64_t committed_ = 0;  // the highest commit index of any server
   std::optional<Fact> commit_;
   std::map<NodeId, std::map<uint64_t, Asked>> asked_;  // by server and id
 };
 
-// Where there are no leases, a query is answered only after a quorum has taken its leader for the
-// leader since it came: by heartbeats that reached them after that, and were answered. Whatever was
-// answered before says nothing: another one may have been elected since, and have committed more.
+// Without leases, a query is answered only after a quorum has confirmed the leader, by
+// acknowledging heartbeats received after the query arrived. Earlier acknowledgements
+// prove nothing: another leader may have been elected since, and have committed more.
 class QueryConfirmed final : public Checker {
  public:
   QueryConfirmed(const std::vector<NodeId>& founders, std::shared_ptr<Promises> promises)
@@ -107,7 +107,7 @@ class QueryConfirmed final : public Checker {
         judge(event, *query);
       }
     } else if (const auto* served = payload_as<wire::QueryServed>(event)) {
-      // Nobody else has let it be answered: what came before it was of another query.
+      // Unless another server has confirmed this query as leader, judge this server.
       const Asked* query = find(event.node, served->id());
       if (query != nullptr && !query->answered) judge(event, *query);
       asked_[event.node].erase(served->id());
@@ -128,7 +128,7 @@ class QueryConfirmed final : public Checker {
     return query == asked.end() ? nullptr : &query->second;
   }
 
-  // The leader lets it be answered now.
+  // Called when the leader allows `query` to be answered.
   void judge(const TraceEvent& event, const Asked& query) {
     evaluated();
     const Time since = query.event.time;
@@ -149,7 +149,7 @@ class QueryConfirmed final : public Checker {
                                  seconds(since), to_string(configurations_.in_force(event.node)))});
   }
 
-  // When each member last took it for the leader.
+  // When each member last acknowledged the leader.
   std::vector<Fact> facts_of(const TraceEvent& event, const Asked& query) const {
     std::vector<Fact> facts;
     for (const NodeId voter : configurations_.in_force(event.node).members()) {

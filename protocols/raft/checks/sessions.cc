@@ -1,4 +1,4 @@
-// SessionLasts: §6.3, as far as sessions end.
+// SessionLasts: checks the expiry of sessions (§6.3).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,13 +18,13 @@
 namespace seedbed::raft {
 namespace {
 
-// A session lasts as long as its client uses it. It ends when it was silent for the whole timeout,
-// by the time in the log, or when so many others were used since that it has to make room. One that
-// ends before takes what it remembers with it: an operation that is sent again is refused, and
-// nobody can say any more whether it was executed.
+// A session lasts as long as its client uses it. It expires after being idle
+// for the whole timeout in log time, or is evicted as the least recently used.
+// A session that ends earlier loses its stored responses: a retried operation
+// is refused, and the client cannot learn whether it was executed.
 //
-// What entries say is seen as they are sent, and what came of them when the first server applies
-// them. Where that leaves open whether a session is still there, it is not judged.
+// The check reads entries as they are sent, and their results when the first server applies them.
+// It skips a session if these do not show whether the session still exists.
 class SessionLasts final : public Checker {
  public:
   explicit SessionLasts(const KvLimits& limits) : Checker("SessionLasts"), limits_(limits) {}
@@ -46,17 +46,17 @@ class SessionLasts final : public Checker {
   struct Logged {
     LogTime time{};
     bool opens = false;
-    uint64_t session = 0;  // that it uses
+    uint64_t session = 0;  // the session that the entry uses
     uint64_t sequence = 0;
     uint64_t lowest_unanswered = 0;
   };
   struct Session {
     LogIndex last_used = 0;
     LogTime last_active{};
-    EventIndex event{};  // by which it was used last, when, and where
+    EventIndex event{};  // the event, time and node of the last use
     Time time{};
     NodeId node{};
-    bool open = false;      // certainly, when it was used last
+    bool open = false;      // known to be open at its last use
     uint64_t sequence = 0;  // the highest
     uint64_t lowest_unanswered = 0;
   };
@@ -119,7 +119,7 @@ class SessionLasts final : public Checker {
 
   void use(const TraceEvent& event, const Logged& logged, LogIndex index, bool executed) {
     const bool asks = logged.sequence != 0;
-    if (!asks && !executed) return;  // the version in force knows nothing of it
+    if (!asks && !executed) return;  // the active version does not support the command
     Session& session = session_of(logged.session);
     const bool lasts = session.open && !may_be_over(session);
     const bool is_new =
@@ -159,11 +159,11 @@ class SessionLasts final : public Checker {
   }
 
   KvLimits limits_;
-  HashMap<Place, Logged> logged_;  // what was sent, and was not applied
-  LogIndex applied_ = 0;           // by whoever was first
+  HashMap<Place, Logged> logged_;  // entries sent but not yet applied
+  LogIndex applied_ = 0;           // the highest index that any server applied
   LogTime time_{};
-  std::vector<Session> sessions_;     // also those that are over
-  HashMap<uint64_t, size_t> places_;  // in there, by id
+  std::vector<Session> sessions_;     // including expired ones
+  HashMap<uint64_t, size_t> places_;  // index into sessions_, by id
 };
 
 }  // namespace

@@ -29,7 +29,7 @@ void SettledLog::follow(const TraceEvent& event) {
       [&](const auto& record) { take(*member, record.type, record.payload); });
 }
 
-// Whoever has it under a snapshot, has it.
+// A member whose snapshot covers the entry counts as holding it.
 void SettledLog::commit(EntryId through) {
   if (through.index <= settled_.index) return;
   const auto holds = [&](const Member& member) {
@@ -74,7 +74,7 @@ bool SettledLog::is_on_disk(NodeId node, LogIndex index) const {
   return record != nullptr ? record->term == terms_[index - 1] : index <= member->base.index;
 }
 
-// All logs that hold the last settled entry are the same up to it (Log Matching, section 3.5).
+// All logs that hold the last committed entry are identical up to it (Log Matching, section 3.5).
 std::optional<std::string_view> SettledLog::next_view() {
   while (told_ < settled_.index) {
     const Record* record = nullptr;
@@ -83,7 +83,7 @@ std::optional<std::string_view> SettledLog::next_view() {
       const bool holds = last != nullptr && last->term == settled_.term;
       if (holds && record == nullptr) record = member.find(told_ + 1);
     }
-    // Whoever has it may be about to write it anew.
+    // A member that has the entry may be about to rewrite it.
     if (record == nullptr) return std::nullopt;
     ++told_;
     terms_.push_back(record->term);

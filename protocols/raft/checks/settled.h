@@ -1,15 +1,15 @@
-// SettledLog: what a group's log can never lose any more, by the disks of its members.
+// SettledLog: the durably committed prefix of a group's log, read from its members' disks.
 //
 //   SettledLog log(members);
 //   log.follow(event);                              // a `durable` event, or a `probe`
 //   while (const auto entry = log.next()) ...       // in the order of the log, each once
 //
-// An entry is settled, with all before it, once a member says that it is committed, and a quorum of
-// disks has it. The members must say so (GroupOptions::tells_commits); they are those that founded
-// the group.
+// An entry and all before it count as committed once a member reports the
+// commit and a quorum of disks has the entry. The members must report commits
+// (GroupOptions::tells_commits), and must be the group's initial members.
 //
-// The disks alone do not tell: a member may vote while a write is on its way to its disk, and by
-// the log without it (section 10.2.1). The write would count here, and did not there.
+// The disks alone are not enough: a member may vote while a write is in flight, based on its log
+// without that write (section 10.2.1). The write would count here, but did not in the election.
 #pragma once
 
 #include <deque>
@@ -29,19 +29,19 @@ class SettledLog {
  public:
   explicit SettledLog(const std::vector<NodeId>& members);
 
-  // As EventSink::needs(), of what follow() takes in.
+  // The topics that follow() needs, as in EventSink::needs().
   static bool needs(Topic topic);
-  // Takes in a `durable` event, or a `probe`; ignores other nodes.
+  // Processes a `durable` or `probe` event. Ignores other nodes.
   void follow(const TraceEvent& event);
-  // The term of the last entry that is settled: no earlier leader can settle anything.
+  // The term of the last committed entry. No earlier leader can commit anything.
   Term term() const { return settled_.term; }
-  // The next command that is settled; nothing if there is none yet.
+  // The next committed command; nothing if there is none yet.
   std::optional<std::string> next() { return std::optional<std::string>(next_view()); }
-  // The same without a copy; valid until follow().
+  // Like next(), without a copy. Valid until follow().
   std::optional<std::string_view> next_view();
   // The index of the command that was returned last.
   LogIndex index() const { return told_; }
-  // True if the entry at `index` is settled, next() has passed it, and the disk of `node` holds it.
+  // True if entry `index` is committed, next() has passed it, and the disk of `node` holds it.
   bool is_on_disk(NodeId node, LogIndex index) const;
 
  private:
@@ -54,7 +54,7 @@ class SettledLog {
     NodeId node{};
     storage::LogView log{kWalDirectory};
     EntryId base;
-    std::deque<Record> entries;  // behind the base
+    std::deque<Record> entries;  // after the base
 
     LogIndex last() const { return base.index + entries.size(); }
     const Record* find(LogIndex index) const;
@@ -65,8 +65,8 @@ class SettledLog {
   void commit(EntryId through);
 
   std::vector<Member> members_;
-  EntryId settled_;          // the last one that is
-  LogIndex told_ = 0;        // through there, by next()
+  EntryId settled_;          // the last committed entry
+  LogIndex told_ = 0;        // the last index that next() has passed
   std::vector<Term> terms_;  // of the entries 1 to `told_`
 };
 

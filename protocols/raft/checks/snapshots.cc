@@ -1,4 +1,4 @@
-// SnapshotOK: what a snapshot may say, and what must not go when one comes (chapter 5).
+// SnapshotOK: checks the content of snapshots, and that compaction loses nothing (chapter 5).
 #include <fmt/format.h>
 
 #include <optional>
@@ -16,10 +16,10 @@ namespace seedbed::raft {
 namespace {
 
 // On every disk, at any moment:
-//   - the log goes on where the snapshot leaves off, or before;
-//   - the snapshot covers entries that were committed and applied, its state is the one that they
-//     lead to, and its configuration the latest among them;
-//   - what the disk had of the committed log, it still has, be it as entries or in the snapshot.
+//   - there is no gap between the snapshot and the log;
+//   - the snapshot covers only committed and applied entries, and has their resulting state and
+//     their latest configuration;
+//   - every committed entry that the disk once held is still in its log or its snapshot.
 class SnapshotOK final : public Checker {
  public:
   SnapshotOK(std::shared_ptr<ServerLogs> logs, const std::vector<NodeId>& founders,
@@ -51,8 +51,8 @@ class SnapshotOK final : public Checker {
     uint64_t state_hash = 0;
   };
   struct Disk {
-    uint64_t snapshots = 0;  // that were looked at
-    LogIndex committed = 0;  // it has held the committed log through here
+    uint64_t snapshots = 0;  // the number checked
+    LogIndex committed = 0;  // the disk has held the committed log through this index
   };
 
   void look(const TraceEvent& event) {
@@ -115,7 +115,7 @@ class SnapshotOK final : public Checker {
     }
   }
 
-  // What the snapshot has, and what the entries lead to.
+  // Contrasts the snapshot's state with the result of applying the entries.
   Contrast contrast(const KvStateMachine& machine, LogIndex last) const {
     for (LogIndex other = 1; other <= applied_.size(); ++other) {
       if (applied_[other - 1].state_hash != machine.state_hash()) continue;
@@ -140,7 +140,7 @@ class SnapshotOK final : public Checker {
   std::shared_ptr<ServerLogs> logs_;
   ConfigurationsSeen configurations_;
   KvLimits limits_;
-  std::vector<Applied> applied_;  // by index, from 1: by whoever was first
+  std::vector<Applied> applied_;  // by index, from 1, as first applied by any server
   HashMap<NodeId, Disk> disks_;
 };
 

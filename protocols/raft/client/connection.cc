@@ -11,7 +11,7 @@ namespace {
 constexpr Site kFirstServer("raft.client.first_server", ChoiceClass::kAmbient);
 constexpr Site kAnyServer("raft.client.any_server", ChoiceClass::kAmbient);
 constexpr Site kWayOfQuery("raft.client.way_of_query", ChoiceClass::kAmbient);
-// Between two servers that do not know who leads.
+// The backoff after a server that does not know the leader.
 constexpr Duration kPause = 10ms;
 
 }  // namespace
@@ -22,7 +22,7 @@ Connection::Connection(Env& env, std::vector<NodeId> servers, Duration timeout)
 }
 
 wire::Reads Connection::way_of_query(wire::Reads reads) {
-  constexpr uint64_t kWays = 3;  // beside READS_MIXED, which is none
+  constexpr uint64_t kWays = 3;  // read modes other than READS_MIXED
   return reads == wire::READS_MIXED ? wire::Reads(env_.random(kWayOfQuery, kWays)) : reads;
 }
 
@@ -35,7 +35,7 @@ std::optional<wire::ClientCommand::Response> Connection::execute(const Command& 
     const NodeId asked = leader_.server();
     auto answer = env_.call<wire::ClientCommand>(asked, request, retries.timeout());
     if (answer && answer->reply() == wire::REPLY_EXECUTED) return *std::move(answer);
-    // Another fiber may have found the leader meanwhile. A late timeout must not leave it again.
+    // Another fiber may have found the leader meanwhile. A late timeout must not discard it.
     if (!answer && leader_.server() != asked) continue;
     if (!leader_.redirect(NodeId{answer ? answer->leader() : 0})) retries.back_off();
   }

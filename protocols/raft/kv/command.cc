@@ -15,7 +15,7 @@ constexpr uint8_t kRegister = 0;
 constexpr uint8_t kActivate = 0xfe;
 constexpr uint8_t kKeepAlive = 0xff;
 
-// Stands where the time of a command would, if it has none.
+// Encodes the absence of a timestamp in a command.
 constexpr uint64_t kNoTime = ~uint64_t{0};
 
 // Fills `command` in place: each move of a command visits two variants.

@@ -1,4 +1,4 @@
-// The core's messages on their way between servers.
+// Sends and receives the core's messages between servers.
 //
 //   listen_to_peers(env, [&](PeerMessage&& received) { inbox.push(std::move(received)); });
 //   raft.step(now, received.from, received.message());
@@ -11,7 +11,7 @@
 
 namespace seedbed::raft {
 
-// It waits in an inbox as it came, and is converted where the core takes it.
+// A received message. It is queued in wire form, and converted when the core processes it.
 struct PeerMessage {
   NodeId from{};
   SealedMessage sealed;
@@ -43,7 +43,7 @@ void listen_to_peers(Env& env, Take take) {
   listen_for<wire::ReadIndexResponse>(env, take);
 }
 
-// What goes to several servers in a row, as a leader's requests do, is sealed once for all of them.
+// Seals a message only once if it goes to several servers in a row, as a leader's requests do.
 class PeerSealer {
  public:
   // `message` must last until the next call.

@@ -24,14 +24,14 @@ using OperationKey = std::pair<NodeId, uint64_t>;  // the client, its number
 
 constexpr uint64_t kNumbersPerClient = 1'000'000;  // as ClientPlan::first_id counts
 
-// What clients have asked coordinators to run. The checks here share one.
+// The transactions that clients have requested. The checks in this file share one instance.
 struct Requests {
   struct Run {
-    std::optional<OperationKey> operation;  // nothing: nobody has asked for it
+    std::optional<OperationKey> operation;  // empty if no client has requested it
     bool writes = false;
   };
 
-  // Takes in the `send` event of that request, unless it has seen it.
+  // Records the `send` event of `request`, unless it was already processed.
   void follow(const TraceEvent& event, const wire::Run::Request& request) {
     if (event.index <= seen && event.index != kNoEvent) return;
     seen = event.index;
@@ -71,7 +71,7 @@ class Runs {
     return place != requests_->transactions.end() &&
            requests_->runs.get(place->second.back()).writes;
   }
-  // The name of that transaction.
+  // The name of the last transaction that was run for `operation`.
   std::string last_of(const OperationKey& operation) const {
     return to_string(requests_->transactions.at(operation).back());
   }
@@ -87,7 +87,7 @@ class Runs {
     }
     return committed;
   }
-  // By its coordinator, or by the one participant that had anything to decide; not by an operator.
+  // True if the coordinator or the only deciding participant committed `id`, not an operator.
   bool is_committed(const TxnId& id) const {
     if (ledger_->find(Kind::kDecision, id.coordinator, id) != nullptr) return true;
     const std::vector<NodeId>& writers = ledger_->writers(id);
@@ -160,7 +160,7 @@ class AbortStands final : public Checker {
   }
 
  private:
-  // That it is aborted, for the first time.
+  // The first report that a transaction is aborted.
   struct Told {
     EventIndex event{};
     Time time{};

@@ -1,5 +1,5 @@
-// KeysAsked: the keys that each round of work uses, by the requests that were sent for it. The
-// checks of locks share one (sim/check/shared_views.h).
+// KeysAsked: the keys that each round of work uses, read from its requests. The
+// checks of locks share one instance (sim/check/shared_views.h).
 //
 //   asked->follow(event, *request);
 //   asked->for_each({.machine = machine, .id = id, .number = round}, [&](KeysAsked::Key key) ...);
@@ -24,11 +24,11 @@ class KeysAsked {
     uint32_t number = 0;
   };
   struct Key {
-    uint32_t number = 0;    // keys are numbered from 0, as they come
-    bool excludes = false;  // it may be changed
+    uint32_t number = 0;    // keys are numbered from 0, in order of first use
+    bool excludes = false;  // the round may write the key
   };
 
-  // Takes in the `send` event of that request, unless it has seen it.
+  // Records the `send` event of `work`, unless it was already processed.
   void follow(const TraceEvent& event, const wire::Work::Request& work) {
     if (event.index <= seen_ && event.index != kNoEvent) return;
     seen_ = event.index;

@@ -58,7 +58,7 @@ bool Ledger::Images::take(uint8_t type, std::string_view bytes) {
   return of_coordinator.has_value();
 }
 
-// What has not been voted on is in no record. Outcomes may be forgotten once nobody asks for them.
+// Work before a vote is in no record, and outcomes may be forgotten, so neither is compared.
 void Ledger::compare(NodeId name, Server& server, Place place) {
   const Images& due = server.replay.behind(place);
   std::optional<ParticipantImage> undone;
@@ -159,7 +159,7 @@ void Ledger::note_writers(const TxnId& id, const std::vector<NodeId>& writers) {
   lists_of_writers_.push_back(writers);
 }
 
-// A disk that is read again from its beginning tells nothing new.
+// Ignores duplicates, which occur when a disk is read again from its beginning.
 void Ledger::note(const TraceEvent& event, Deed deed) {
   deed.event = event.index;
   deed.time = event.time;

@@ -1,9 +1,9 @@
-// LocksKept: a key that a transaction has used is locked until it votes. So whoever votes for a
-// transaction has let nobody else use the key in between, unless both only read it.
+// LocksKept: a key that a transaction has used stays locked until the vote. A participant that
+// votes YES has let no other transaction use the key in between, unless both only read it.
 //
-// It goes by the order in which a machine says that work is done, and that it votes. Each word
-// counts the first time it is said: copies say nothing of what stands there now. A participant that
-// has restarted since a part of the work, or that another machine stands for, has no locks for it.
+// The check uses the order in which a machine reports completed work and votes. Only the first copy
+// of a message counts, because duplicates do not reflect the current state. A participant that has
+// restarted or failed over since a part of the work has no locks for that part.
 #include <fmt/format.h>
 
 #include <cstdint>
@@ -57,8 +57,8 @@ class LocksKept final : public Checker {
                           to_string(id))};
     }
   };
-  using Uses = std::vector<std::vector<Use>>;  // by the numbers of the keys; of each, in order
-  // Where in them a use stands.
+  using Uses = std::vector<std::vector<Use>>;  // by key number, then in order of use
+  // The position of a use in Uses.
   struct Used {
     uint32_t key = 0;
     uint32_t place = 0;
@@ -71,7 +71,7 @@ class LocksKept final : public Checker {
     uint32_t life = 0;
   };
 
-  // Its transactions are aborted, or in doubt with locks of another kind (LockHold).
+  // The machine's transactions are aborted, or in doubt with locks of another kind (LockHold).
   void forget(NodeId machine) {
     uses_.erase(machine);
     used_.forget(machine);
@@ -97,7 +97,7 @@ class LocksKept final : public Checker {
     });
   }
 
-  // True if the participant executed a round of the transaction that the voter's last life did not.
+  // True if the participant executed a round of `id` that the voter's last incarnation did not.
   bool was_done_in_two_lives(NodeId voter, const TxnId& id) const {
     const Done* last = lives_.find(id, [&](const Done& done) { return done.machine == voter; });
     if (last == nullptr) return false;  // a successor repeats the vote that is in the journal
@@ -123,7 +123,7 @@ class LocksKept final : public Checker {
                .expected = "NO: the earlier locks were lost in the crash"});
     }
     const Uses& uses = uses_[event.node];
-    // The first use of the first key by name, of those behind which another has intruded.
+    // Of the uses followed by a conflicting one, report the first by key name and position.
     std::optional<Used> first;
     const auto rank = [&](const Used& used) {
       return std::tie(asked_->name_of(used.key), used.place);
@@ -134,7 +134,7 @@ class LocksKept final : public Checker {
     if (first) accuse(event, uses, *first);
   }
 
-  // The first use by another transaction, behind that one, that conflicts with it; or null.
+  // The first conflicting use by another transaction after `used`, or null.
   static const Use* intruder(const Uses& all, const Used& used) {
     const std::vector<Use>& uses = all[used.key];
     const auto own = uses.begin() + used.place;
@@ -166,7 +166,7 @@ class LocksKept final : public Checker {
   Roles roles_;
   std::shared_ptr<KeysAsked> asked_;
   TxnLog<Done> lives_;
-  HashMap<NodeId, Uses> uses_;  // by machines, in their present lives
+  HashMap<NodeId, Uses> uses_;  // by machine, in its current incarnation
   InThisLife<Used> used_;
   InThisLife<uint32_t> done_;  // rounds
   InThisLife<bool> voted_;

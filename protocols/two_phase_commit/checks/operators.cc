@@ -87,7 +87,7 @@ class ExcusedByOperator final : public ExcusedChecker {
     return cause;
   }
 
-  // An operation that goes by a damaged row may damage each row that it touches.
+  // An operation that reads a damaged row may damage each row that it touches.
   void spread_damage() {
     const History& history = history_->so_far();
     for (const Entry& entry : history.entries()) {

@@ -1,6 +1,6 @@
-// Tables in which the checks keep something of every transaction, or message, of a run. These are
-// numbered as they come, and asked for while they are new; so they stand side by side in that
-// order, where a hash table would scatter them over ever more memory.
+// Tables in which the checks keep a value for each transaction or message of a run. Ids
+// are sequential and most lookups are for recent ones, so values are stored
+// contiguously in id order. A hash table would scatter them over ever more memory.
 //
 //   ByTxn<int> votes;                               ByMessage<TxnId> about;
 //   ++votes[id];                                    about[event.id] = id;
@@ -36,7 +36,7 @@ class ByTxn {
   }
 
  private:
-  // Of a coordinator.
+  // One incarnation of a coordinator.
   struct Life {
     NodeId coordinator{};
     uint64_t incarnation = 0;
@@ -45,7 +45,7 @@ class ByTxn {
   static constexpr uint64_t kLongestGap = 1024;
   static constexpr size_t kAhead = 16;
 
-  // Behind the last if there is none.
+  // The index of the incarnation that began `id`; lives_.size() if there is none.
   size_t life_of(const TxnId& id) const {
     for (size_t left = lives_.size(); left > 0; --left) {
       const Life& life = lives_[left - 1];
@@ -63,11 +63,11 @@ class ByTxn {
   }
 
   std::vector<Life> lives_;
-  HashMap<TxnId, T> strays_;  // whose numbers were far beyond all others
+  HashMap<TxnId, T> strays_;  // transactions with numbers far beyond all others
   T none_{};
 };
 
-// Entries in the order in which they came, each of one transaction, which has few.
+// Entries in order of arrival. Each belongs to one transaction, which has few of them.
 template <class T>
 class TxnLog {
  public:
@@ -75,8 +75,8 @@ class TxnLog {
     entries_.push_back(std::move(entry));
     before_.push_back(std::exchange(last_[id], static_cast<uint32_t>(entries_.size())));
   }
-  // Asks `is(entry)` of the entries of that transaction, the last first, until one is; null if none
-  // is. Valid until the next add().
+  // Returns the newest entry of transaction `id` that satisfies `is`, or null.
+  // Valid until the next add().
   template <class Is>
   const T* find(const TxnId& id, Is is) const {
     for (uint32_t next = last_.get(id); next > 0; next = before_[next - 1]) {
@@ -88,7 +88,7 @@ class TxnLog {
   T* find(const TxnId& id, Is is) {
     return const_cast<T*>(std::as_const(*this).find(id, is));
   }
-  // The last first.
+  // Visits the entries of `id`, newest first.
   template <class Visit>
   void for_each(const TxnId& id, Visit visit) const {
     for (uint32_t next = last_.get(id); next > 0; next = before_[next - 1])
@@ -103,16 +103,16 @@ class TxnLog {
   ByTxn<uint32_t> last_;
 };
 
-// What machines have done for transactions, as far as it was in their present lives.
+// What each machine has done for transactions in its current incarnation.
 template <class T>
 class InThisLife {
  public:
-  // The machine begins another life.
+  // Starts a new incarnation of `machine`.
   void forget(NodeId machine) { ++lives_[machine]; }
   void add(NodeId machine, const TxnId& id, T what) {
     log_.add(id, {.machine = machine, .life = life_of(machine), .what = what});
   }
-  // False if it was there.
+  // Returns false if the entry already exists.
   bool insert(NodeId machine, const TxnId& id, T what = {}) {
     if (contains(machine, id, what)) return false;
     add(machine, id, what);
@@ -123,7 +123,7 @@ class InThisLife {
       return entry.what == what && stands(entry, machine);
     }) != nullptr;
   }
-  // The last first.
+  // Visits the entries of `machine` for `id`, newest first.
   template <class Visit>
   void for_each(NodeId machine, const TxnId& id, Visit visit) const {
     log_.for_each(id, [&](const Entry& entry) {
@@ -150,7 +150,7 @@ class InThisLife {
   HashMap<NodeId, uint32_t> lives_;
 };
 
-// By the ids of messages. References last until the next operator[].
+// A map keyed by message id. References last until the next operator[].
 template <class T>
 class ByMessage {
  public:
@@ -159,7 +159,7 @@ class ByMessage {
     const auto place = entries_.find(message);
     return place != entries_.end() ? &place->second : nullptr;
   }
-  // Adds a default one if there is none. Most messages are the newest.
+  // Inserts a default value if there is none. Most calls are for the newest message.
   T& operator[](uint64_t message) { return entries_.try_emplace(entries_.cend(), message)->second; }
 
  private:

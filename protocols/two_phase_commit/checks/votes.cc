@@ -1,4 +1,4 @@
-// AC4: a coordinator that heard YES from everybody, and in time, commits.
+// AC4: a coordinator that receives YES from all participants in time commits.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -43,11 +43,11 @@ class Ac4 final : public Checker {
   struct Voter {
     NodeId name{};
     bool asked = false;
-    bool said_yes = false;  // and was heard in time
+    bool said_yes = false;  // and the vote arrived in time
   };
   struct Poll {
     Time asked_at{};
-    std::vector<Voter> voters;  // none: nobody was asked
+    std::vector<Voter> voters;  // empty if no vote was requested
 
     Voter& voter(NodeId name) {
       const auto place = std::find_if(voters.begin(), voters.end(),
@@ -84,7 +84,7 @@ class Ac4 final : public Checker {
   Roles roles_;
   Duration soon_;
   ByTxn<Poll> polls_;
-  ByMessage<std::optional<TxnId>> on_their_way_;  // nothing: it has arrived
+  ByMessage<std::optional<TxnId>> on_their_way_;  // empty once the message has arrived
 };
 
 }  // namespace
