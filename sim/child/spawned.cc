@@ -22,6 +22,11 @@
 
 #include "sim/child/variables.h"
 
+// Null with glibc 2.28, the oldest that a release runs with.
+// NOLINTNEXTLINE(readability-redundant-declaration)
+extern "C" [[gnu::weak]] int posix_spawn_file_actions_addchdir_np(posix_spawn_file_actions_t*,
+                                                                  const char*) noexcept;
+
 namespace seedbed {
 namespace {
 
@@ -100,13 +105,19 @@ void Spawned::start(const ChildCommand& command, const std::string& variable) {
   std::vector<std::string> environment = environment_of_children(command, variable);
   const std::string executable = find_on_path(
       words.front(), std::filesystem::current_path() / command.directory, command.environment);
+  // With glibc 2.28 the child inherits its directory, so this process enters it for a moment.
+  std::filesystem::path own_directory;
+  if (!command.directory.empty() && posix_spawn_file_actions_addchdir_np == nullptr) {
+    own_directory = std::filesystem::current_path();
+    std::filesystem::current_path(command.directory);
+  }
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, input_.read_end, STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&files, output_.write_end, STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&files, errors_.write_end, STDERR_FILENO);
   posix_spawn_file_actions_adddup2(&files, lifeline_.read_end, kLifelineDescriptor);
-  if (!command.directory.empty()) {
+  if (!command.directory.empty() && own_directory.empty()) {
     posix_spawn_file_actions_addchdir_np(&files, command.directory.c_str());
   }
   posix_spawnattr_t attributes;
@@ -116,6 +127,7 @@ void Spawned::start(const ChildCommand& command, const std::string& variable) {
                                  pointers_to(words).data(), pointers_to(environment).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
+  if (!own_directory.empty()) std::filesystem::current_path(own_directory);
   if (error != 0) throw std::system_error(error, std::generic_category());
 }
 

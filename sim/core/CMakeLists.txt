@@ -1,11 +1,12 @@
 # guard_symbols.cc undoes what a fortified compiler defines, before it includes anything. The others
 # have macros of their own.
 seedbed_library(core HOT DEPENDS Boost::context fmt::fmt
-  ALONE guard/guard_symbols.cc guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc)
+  ALONE guard/guard_symbols.cc guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc
+  guard/guard_old_glibc.cc)
 set_source_files_properties(guard/guard_symbols.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 # A sanitizer calls some of these before it has set itself up.
 set_source_files_properties(guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc
-  PROPERTIES COMPILE_OPTIONS -fno-sanitize=all SKIP_PRECOMPILE_HEADERS ON)
+  guard/guard_old_glibc.cc PROPERTIES COMPILE_OPTIONS -fno-sanitize=all SKIP_PRECOMPILE_HEADERS ON)
 if(SEEDBED_SANITIZE)
   set_source_files_properties(guard/guard_doors.cc PROPERTIES
     COMPILE_DEFINITIONS SEEDBED_SANITIZED)

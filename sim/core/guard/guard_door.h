@@ -34,10 +34,20 @@ inline constexpr const char* kOperate = "Process::operate()";
 
 inline bool in_a_run() { return guard_state::run != nullptr; }
 
+// The definition of `name` that the guard's own hides, or null.
+#if defined(__GLIBC__) && __GLIBC__ == 2 && __GLIBC_MINOR__ < 36
+#define SEEDBED_OLD_GLIBC 1
+void* next_definition(const char* name);
+#else
+[[gnu::always_inline]] inline void* next_definition(const char* name) {
+  return dlsym(RTLD_NEXT, name);
+}
+#endif
+
 // The linker may remember something, which must not be in a run's memory.
 inline void* next_outside(const char* name) {
   const RunArena::Outside outside;
-  return dlsym(RTLD_NEXT, name);
+  return next_definition(name);
 }
 
 // The C library's own, found at the first call: the next after ours in the order of the linker. A
@@ -45,7 +55,7 @@ inline void* next_outside(const char* name) {
 template <class Function>
 Function* real(const char* name, Function*& known) {
   if (known == nullptr) [[unlikely]] {
-    void* found = arena_state::inside ? next_outside(name) : dlsym(RTLD_NEXT, name);
+    void* found = arena_state::inside ? next_outside(name) : next_definition(name);
     SEEDBED_CHECK(found != nullptr && "the guard needs a C library that is linked dynamically");
     std::memcpy(&known, &found, sizeof known);
   }

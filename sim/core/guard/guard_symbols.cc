@@ -80,7 +80,12 @@ SEEDBED_DOOR int timespec_get(timespec* out, int base) noexcept {
   GUARDED(timespec_get, kClock, refused(), out, base);
 }
 
-SEEDBED_DOOR int gettimeofday(timeval* __restrict out, void* __restrict zone) noexcept {
+#if __GLIBC_PREREQ(2, 31)
+using TimeZone = void;
+#else
+using TimeZone = struct timezone;
+#endif
+SEEDBED_DOOR int gettimeofday(timeval* __restrict out, TimeZone* __restrict zone) noexcept {
   const auto refused = [&] {
     const timespec now = refused_timespec();
     *out = {.tv_sec = now.tv_sec, .tv_usec = now.tv_nsec / 1000};
@@ -163,7 +168,6 @@ SEEDBED_DOOR int getentropy(void* buffer, size_t bytes) {
   GUARDED(getentropy, kRandom, refused(), buffer, bytes);
 }
 
-#if __GLIBC_PREREQ(2, 36)
 SEEDBED_DOOR uint32_t arc4random() noexcept {
   GUARDED(arc4random, kRandom, refused_as<uint32_t>());
 }
@@ -173,7 +177,6 @@ SEEDBED_DOOR void arc4random_buf(void* buffer, size_t bytes) noexcept {
 SEEDBED_DOOR uint32_t arc4random_uniform(uint32_t bound) noexcept {
   GUARDED(arc4random_uniform, kRandom, bound == 0 ? 0 : refused_as<uint32_t>() % bound, bound);
 }
-#endif
 
 // std::random_device::operator(), which asks the processor where it can, and no library.
 // NOLINTNEXTLINE(readability-identifier-naming)
