@@ -6,6 +6,7 @@
 
 #include <cstdlib>
 #include <fstream>
+#include <map>
 #include <set>
 #include <sstream>
 
@@ -40,36 +41,61 @@ std::string cost_text(Cost cost) {
 
 std::string how(const FaultInfo& fault) {
   std::string text;
-  if (!fault.setting.empty()) text += fmt::format("- set by `{}`", fault.setting);
+  if (!fault.setting.empty()) text += fmt::format("`{}`", fault.setting);
   if (!fault.is_rate()) {
-    text += fmt::format("- a dose of `{}`, at most {} per swarm run, each for {} to {} ms",
-                        fault.name, fault.slots, fault.duration_ms.min, fault.duration_ms.max);
+    text += fmt::format("{}, {}", fault.slots, fault.duration_ms.min);
+    if (fault.duration_ms.max != fault.duration_ms.min) {
+      text += fmt::format("..{}", fault.duration_ms.max);
+    }
+    text += " ms";
   }
   if (!fault.unit.empty()) {
-    text += fmt::format("; {} to {} {}", fault.magnitude.min, fault.magnitude.max, fault.unit);
+    text += fmt::format("; {}..{} {}", fault.magnitude.min, fault.magnitude.max, fault.unit);
   }
-  return text + "\n";
+  return text;
+}
+
+std::string costs() {
+  std::map<std::string, std::string> names_by_cost;
+  for (const FaultInfo& fault : fault_catalogue()) {
+    if (fault.cost == Cost::kNothing) continue;
+    std::string& names = names_by_cost[cost_text(fault.cost)];
+    names += fmt::format("{}`{}`", names.empty() ? "" : ", ", fault.name);
+  }
+  std::string text = R"(
+## Costs
+
+Only these faults count against a protocol's
+[fault tolerance](scenarios.md#bounds-and-expected-verdicts).
+
+| cost | faults |
+|---|---|
+)";
+  for (const auto& [cost, names] : names_by_cost) text += fmt::format("| {} | {} |\n", cost, names);
+  return text;
 }
 
 std::string page() {
-  std::string text =
-      "# Faults\n\nEverything that can go wrong in a simulated world. This page is made from the "
-      "table in `sim/fault/`\n(`SEEDBED_UPDATE_GOLDEN=1 build/release/bin/fault_test`); `seedbed "
-      "list "
-      "faults --json` has the same.\n";
+  std::string text = R"(# Faults
+
+Each fault links to a scenario that shows it. A [dose](scenarios.md#rates-and-doses) is listed
+with the most faults in one swarm run and their duration, and a rate with the field that sets it.
+A swarm draws from the ranges. `seedbed list faults --json` has the same data, and
+`SEEDBED_UPDATE_GOLDEN=1 build/release/bin/fault_test` writes this page from `sim/fault/`.
+)";
   FaultGroup group{};
   bool first = true;
   for (const FaultInfo& fault : fault_catalogue()) {
-    if (first || fault.group != group) text += fmt::format("\n## {}\n", to_string(fault.group));
+    if (first || fault.group != group) {
+      text += fmt::format("\n## {}\n\n", to_string(fault.group));
+      text += "| fault | effect (real causes) | dose or rate; magnitude |\n|---|---|---|\n";
+    }
     first = false;
     group = fault.group;
-    text += fmt::format(
-        "\n### {}\n\n{}. In real life: {}.\n\n{}- cost against the protocol's fault tolerance: "
-        "{}\n- shown by [{}](../../scenarios/{}.textproto)\n",
-        fault.name, fault.meaning, fault.models, how(fault), cost_text(fault.cost), fault.shown_by,
-        fault.shown_by);
+    text += fmt::format("| [`{}`](../../scenarios/{}.textproto) | {} ({}) | {} |\n", fault.name,
+                        fault.shown_by, fault.meaning, fault.models, how(fault));
   }
-  return text;
+  return text + costs();
 }
 
 TEST(FaultCatalogue, IsWhatItsPageSays) {
