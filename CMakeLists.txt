@@ -10,19 +10,19 @@ option(SEEDBED_INSTALL "Install the libraries and the command" ${PROJECT_IS_TOP_
 option(SEEDBED_FUZZ "Build the fuzzers, which takes Clang" OFF)
 set(SEEDBED_SANITIZE "" CACHE STRING "Sanitizers, comma separated: address,undefined")
 if(NOT PROJECT_IS_TOP_LEVEL)
-  set(SEEDBED_COMBINE 16 CACHE STRING "How many files of a folder are compiled at once")
+  set(SEEDBED_COMBINE 64 CACHE STRING "How many files of a library are compiled at once")
   set_directory_properties(PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/tools/dev/cmake)
 include(SeedbedTargets)
+include(SeedbedProtocols)
 
 find_package(Boost 1.74 REQUIRED CONFIG COMPONENTS context)
 find_package(fmt REQUIRED)
 find_package(Protobuf REQUIRED)
-seedbed_precompiled(seedbed_precompiled)
-seedbed_precompiled(seedbed_precompiled_cold)
-seedbed_cold(seedbed_precompiled_cold)
+find_package(nlohmann_json REQUIRED)
+seedbed_declare_kinds()
 
 add_subdirectory(sim)
 add_subdirectory(protocols)

@@ -14,11 +14,8 @@ endif()
 
 find_package(GTest REQUIRED)
 include(GoogleTest)
-seedbed_precompiled(seedbed_precompiled_test <gtest/gtest.h>)
-target_link_libraries(seedbed_precompiled_test PRIVATE GTest::gtest)
-set_target_properties(seedbed_precompiled_test PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-target_compile_options(seedbed_precompiled_test PRIVATE -fPIE)
-seedbed_cold(seedbed_precompiled_test)
+seedbed_kind(test OPTIONS -Og DEPENDS seedbed::run GTest::gtest
+  HEADERS ${seedbed_cold_headers} <gtest/gtest.h>)
 file(GLOB folders CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
 foreach(folder IN LISTS folders)
   cmake_path(GET folder PARENT_PATH folder)

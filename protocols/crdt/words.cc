@@ -1,11 +1,11 @@
 #include "protocols/crdt/words.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "protocols/crdt/core/value_text.h"
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
+#include "sim/core/join.h"
 
 namespace seedbed::crdt {
 namespace {
@@ -55,7 +55,7 @@ std::string gossip_text(const wire::Gossip& gossip) {
   }
   if (parts.empty() && gossip.has_durable())
     return "has " + to_string(version_from(gossip.durable()));
-  return fmt::format("{}", fmt::join(parts, "; "));
+  return join_with(parts, "; ");
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "protocols/crdt_counter/invariants_clients.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
@@ -11,6 +10,7 @@
 #include "sim/check/facts.h"
 #include "sim/check/payload.h"
 #include "sim/check/text.h"
+#include "sim/core/join.h"
 
 namespace seedbed::crdt_counter {
 namespace {
@@ -191,7 +191,7 @@ void NoLocalOverdraft::finish() {
     if (total <= funds) continue;
     conclude(CheckStatus::kViolation,
              fmt::format("{} alone paid {} from {}, which never held more than {}",
-                         server_name(replica), total, fmt::join(cover, " and "), funds),
+                         server_name(replica), total, join_with(cover, " and "), funds),
              acknowledgements(so_far), entry->returned,
              {.actual = fmt::format("payments of {} by one replica", total),
               .expected = fmt::format("at most {}, the opening balance and all credits", funds),

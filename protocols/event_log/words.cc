@@ -1,10 +1,10 @@
 #include "protocols/event_log/words.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "sim/check/payload.h"
 #include "sim/core/codec.h"
+#include "sim/core/join.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::event_log {
@@ -76,7 +76,7 @@ std::string in_words(const wire::PartitionState& state) {
       state.leader() == 0
           ? "no leader"
           : fmt::format("leader n{} in epoch {}", state.leader(), state.leader_epoch());
-  return fmt::format("p{}: {}, ISR n{}", state.partition(), leader, fmt::join(state.isr(), " n"));
+  return fmt::format("p{}: {}, ISR n{}", state.partition(), leader, join_with(state.isr(), " n"));
 }
 
 std::string in_words(const wire::Group& group) {
@@ -102,7 +102,7 @@ std::string content(const TraceEvent& event) {
   }
   if (const auto* commit = payload_as<wire::CommitOffsets::Request>(event)) {
     return fmt::format("{} generation {}, offsets {}", in_quotes(commit->group()),
-                       commit->generation(), fmt::join(commit->offsets(), " "));
+                       commit->generation(), join_with(commit->offsets(), " "));
   }
   if (const auto* committed = payload_as<wire::CommitOffsets::Response>(event)) {
     if (!committed->served()) return "not the controller";

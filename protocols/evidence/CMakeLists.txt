@@ -1,3 +1,3 @@
 seedbed_library(evidence
   DEPENDS seedbed::run seedbed::calls seedbed::clocks seedbed::crypto seedbed::raft
-          seedbed::replicated ACROSS)
+          seedbed::replicated)

@@ -1,3 +1,3 @@
 seedbed_library(journey
   DEPENDS seedbed::core seedbed::world seedbed::history seedbed::check seedbed::run
-          seedbed::machine seedbed::saga seedbed::sessions seedbed::shop ACROSS)
+          seedbed::machine seedbed::saga seedbed::sessions seedbed::shop)

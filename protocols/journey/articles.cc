@@ -1,15 +1,12 @@
 #include "protocols/journey/articles.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+
+#include "sim/core/join.h"
 
 namespace seedbed::journey {
 
-std::string to_text(const Articles& articles) {
-  return fmt::format("{}", fmt::join(articles, " "));
-}
+std::string to_text(const Articles& articles) { return join_with(articles, " "); }
 
 Articles articles_in(std::string_view text) {
   constexpr std::string_view kSeparators = " {},\"";

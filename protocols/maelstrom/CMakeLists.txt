@@ -1,4 +1,3 @@
-find_package(nlohmann_json REQUIRED)
 seedbed_library(maelstrom
   DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::world seedbed::history
           seedbed::check seedbed::workload seedbed::run seedbed::programs

@@ -1,7 +1,6 @@
 #include "protocols/migration/spec.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -15,6 +14,7 @@
 #include "protocols/primary_backup/spec.h"
 #include "protocols/primary_backup/spec_options.h"
 #include "protocols/raft/spec.h"
+#include "sim/core/join.h"
 #include "sim/run/components/composed_protocol.h"
 #include "sim/run/standard_checks.h"
 
@@ -136,7 +136,7 @@ std::string part(const Setup& setup, NodeId server) {
   for (const Embedded& system : systems_of(setup)) {
     if (is_among(system.setup.servers, server)) names.push_back(system.name);
   }
-  return names.empty() ? "idle" : fmt::format("{}", fmt::join(names, ", "));
+  return names.empty() ? "idle" : join_with(names, ", ");
 }
 
 void add_words(ProtocolSpec& spec) {

@@ -1,2 +1,2 @@
 seedbed_library(modes
-  DEPENDS seedbed::run seedbed::calls seedbed::raft seedbed::replicated ACROSS)
+  DEPENDS seedbed::run seedbed::calls seedbed::raft seedbed::replicated)

@@ -1,7 +1,6 @@
 #include "protocols/raft/words.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>
@@ -13,6 +12,7 @@
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/payload.h"
 #include "sim/check/stored_text.h"
+#include "sim/core/join.h"
 
 namespace seedbed::raft {
 namespace {
@@ -38,7 +38,7 @@ struct StepInWords {
     return fmt::format("{}{:+}", add.key, add.amount);
   }
   std::string operator()(const AtLeast& at_least) const {
-    return fmt::format("if {} >= {}", fmt::join(at_least.keys, "+"), at_least.least);
+    return fmt::format("if {} >= {}", join_with(at_least.keys, "+"), at_least.least);
   }
 };
 

@@ -1,3 +1,3 @@
 seedbed_library(sessions
   DEPENDS seedbed::core seedbed::world seedbed::history seedbed::check seedbed::run
-          seedbed::backing seedbed::calls seedbed::crypto ACROSS)
+          seedbed::backing seedbed::calls seedbed::crypto)

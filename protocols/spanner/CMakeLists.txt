@@ -1,3 +1,3 @@
 seedbed_library(spanner
   DEPENDS seedbed::core seedbed::world seedbed::history seedbed::check seedbed::workload
-          seedbed::run seedbed::calls seedbed::locks seedbed::mvcc seedbed::ranges ACROSS)
+          seedbed::run seedbed::calls seedbed::locks seedbed::mvcc seedbed::ranges)

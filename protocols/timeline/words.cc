@@ -1,13 +1,13 @@
 #include "protocols/timeline/words.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <vector>
 
 #include "protocols/timeline/core/feeds.h"
 #include "sim/check/payload.h"
 #include "sim/core/codec.h"
+#include "sim/core/join.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::timeline {
@@ -21,7 +21,7 @@ std::string call_in_words(const wire::Action& action) {
 std::string page_in_words(const wire::Page& page) {
   std::vector<uint64_t> ids;
   for (const wire::Page::Item& item : page.items()) ids.push_back(item.id());
-  return ids.empty() ? "no posts" : fmt::format("posts {}", fmt::join(ids, " "));
+  return ids.empty() ? "no posts" : fmt::format("posts {}", join_with(ids, " "));
 }
 
 std::string updates_in_words(const wire::Deliver::Request& request) {
@@ -34,7 +34,7 @@ std::string updates_in_words(const wire::Deliver::Request& request) {
     for (const PostId post : update.removed) text += fmt::format(" -{}", post);
     texts.push_back(std::move(text));
   }
-  return fmt::format("{}", fmt::join(texts, ", "));
+  return join_with(texts, ", ");
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ std::string content(const TraceEvent& event) {
     return read->has_page() ? page_in_words(read->page()) : "the store did not answer";
   }
   if (const auto* hydrate = payload_as<wire::Hydrate::Request>(event)) {
-    return fmt::format("pushed [{}], floor {}", fmt::join(hydrate->pushed(), " "),
+    return fmt::format("pushed [{}], floor {}", join_with(hydrate->pushed(), " "),
                        hydrate->floor());
   }
   if (const auto* hydrated = payload_as<wire::Hydrate::Response>(event)) {

@@ -1,11 +1,11 @@
 #include "sim/check/stored_text.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>
 
+#include "sim/core/join.h"
 #include "sim/core/stored_values.h"
 #include "sim/history/printable.h"
 
@@ -28,7 +28,7 @@ std::string stored_text(std::string_view value) {
   if (const auto number = decode_number(value)) return fmt::format("{}", *number);
   const std::vector<std::string> list = decode_list(value);
   if (std::all_of(list.begin(), list.end(), is_readable)) {
-    return shortened(fmt::format("[{}]", fmt::join(list, " ")));
+    return shortened(fmt::format("[{}]", join_with(list, " ")));
   }
   return fmt::format("{} bytes", value.size());
 }

@@ -1,12 +1,16 @@
 # guard_symbols.cc undoes what a fortified compiler defines, before it includes anything. The others
 # have macros of their own.
 seedbed_library(core HOT DEPENDS Boost::context fmt::fmt
+  GROUPS /arena/ /guard/
   ALONE guard/guard_symbols.cc guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc
   guard/guard_old_glibc.cc)
 set_source_files_properties(guard/guard_symbols.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 # A sanitizer calls some of these before it has set itself up.
 set_source_files_properties(guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc
   guard/guard_old_glibc.cc PROPERTIES COMPILE_OPTIONS -fno-sanitize=all SKIP_PRECOMPILE_HEADERS ON)
+# The file has hundreds of functions, made by deeply nested macros.
+set_property(SOURCE guard/guard_doors.cc APPEND PROPERTY
+  COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-ftrack-macro-expansion=0>)
 if(SEEDBED_SANITIZE)
   set_source_files_properties(guard/guard_doors.cc PROPERTIES
     COMPILE_DEFINITIONS SEEDBED_SANITIZED)

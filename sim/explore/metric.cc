@@ -1,7 +1,6 @@
 #include "sim/explore/metric.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/component_event.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -110,7 +110,7 @@ Metric metric_named(std::string_view name, std::string_view text, bool has_argum
   if (name == "latency" || name == "median") {
     refuse_metric(text, "name a percentile of latency, as in p50 or p99:get");
   }
-  refuse_metric(text, unknown_name("measure", name, names, fmt::to_string(fmt::join(names, ", "))));
+  refuse_metric(text, unknown_name("measure", name, names, join_with(names, ", ")));
 }
 
 std::optional<Verdict> verdict_named(std::string_view name) {
@@ -300,8 +300,7 @@ Metric parse_metric(std::string_view text) {
     std::vector<std::string> names;
     names.reserve(kVerdicts);
     for (int i = 0; i < kVerdicts; ++i) names.emplace_back(to_string(static_cast<Verdict>(i)));
-    refuse_metric(text,
-                  unknown_name("verdict", argument, names, fmt::to_string(fmt::join(names, ", "))));
+    refuse_metric(text, unknown_name("verdict", argument, names, join_with(names, ", ")));
   }
   return metric;
 }
@@ -349,7 +348,7 @@ void require_observed(const Metric& metric, const Measures& seen) {
   if (names.empty() || (is_span && nearest(wanted, names).empty())) return;
   refuse_metric(metric.text,
                 unknown_name(is_span ? "span" : "function", wanted, names,
-                             fmt::format("trial runs had {}", fmt::join(names, ", "))));
+                             fmt::format("trial runs had {}", join_with(names, ", "))));
 }
 
 std::optional<double> value_of(const Metric& metric, const Measures& measures) {

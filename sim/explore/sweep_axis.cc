@@ -1,7 +1,6 @@
 #include "sim/explore/sweep_axis.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -173,12 +173,12 @@ SweepAxis read_axis(std::string_view text) {
 
 }  // namespace
 
-std::string SweepAxis::name() const { return fmt::to_string(fmt::join(paths, ",")); }
+std::string SweepAxis::name() const { return join_with(paths, ","); }
 
 std::string SweepAxis::label(size_t step) const {
   const std::vector<std::string>& values = steps[step];
   const bool same = std::count(values.begin(), values.end(), values.front()) == std::ssize(values);
-  return same ? values.front() : fmt::to_string(fmt::join(values, "/"));
+  return same ? values.front() : join_with(values, "/");
 }
 
 std::optional<std::vector<double>> SweepAxis::numbers() const {

@@ -1,13 +1,13 @@
 #include "sim/explore/sweep_grid.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -61,7 +61,7 @@ void apply_assignments(SweepPoint& point) {
     const size_t colon = why.find(": ");
     if (why.starts_with("--set") && colon != std::string_view::npos) why.remove_prefix(colon + 2);
     throw ConfigError(
-        fmt::format("{} with {}: {}", point.scenario.name, fmt::join(point.assignments, " "), why));
+        fmt::format("{} with {}: {}", point.scenario.name, join_with(point.assignments, " "), why));
   }
 }
 

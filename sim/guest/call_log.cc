@@ -1,11 +1,11 @@
 #include "sim/guest/call_log.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/core/join.h"
 #include "sim/guest/trace/arch.h"
 #include "sim/guest/trace/launch.h"
 #include "sim/guest/trace/places.h"
@@ -27,7 +27,7 @@ std::string cause_without_a_call(const std::set<std::string>& inputs) {
   }
   return fmt::format(
       "the instruction rdrand or rdseed, which the supervisor cannot trap; it appears in {}",
-      fmt::join(suspects, ", "));
+      join_with(suspects, ", "));
 }
 
 // The file that differed first may be harmless, so the others that differ are named too.
@@ -42,7 +42,7 @@ std::string changed_files(const Results& first, const Results& second,
         std::find(paths.begin(), paths.end(), key.first) == paths.end())
       paths.push_back(key.first);
   }
-  return fmt::format("a changed file: {}", fmt::join(paths, ", "));
+  return fmt::format("a changed file: {}", join_with(paths, ", "));
 }
 
 }  // namespace

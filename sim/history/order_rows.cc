@@ -1,12 +1,12 @@
 #include "sim/history/order_rows.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/history/books.h"
 
 namespace seedbed::shop {
@@ -136,9 +136,7 @@ std::string to_text(const std::vector<Payment>& payments) {
   return text;
 }
 
-std::string to_text(const std::vector<int64_t>& numbers) {
-  return fmt::format("{}", fmt::join(numbers, " "));
-}
+std::string to_text(const std::vector<int64_t>& numbers) { return join_with(numbers, " "); }
 
 std::optional<Line> line_from(std::string_view text) {
   const std::string_view stock = cut(text, ':');

@@ -1,4 +1,3 @@
-find_package(nlohmann_json REQUIRED)
 seedbed_library(programs
   DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::world seedbed::fault
           seedbed::history seedbed::formats seedbed::check seedbed::workload seedbed::run

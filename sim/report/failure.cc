@@ -1,11 +1,11 @@
 // The report of a run that did not pass: the sentence, the facts that prove it, the faults that
 // came before, the messages between, and how to see it again.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/report/component_focus.h"
 #include "sim/report/diagram.h"
@@ -470,7 +470,7 @@ void other_findings(Page& page, const RunResult& result, const CheckResult* deci
     }
   }
   if (named.empty()) return;
-  page.item(explained == 0 ? "also" : "", fmt::format("{}", fmt::join(named, "; ")));
+  page.item(explained == 0 ? "also" : "", join_with(named, "; "));
 }
 
 void closing(Page& page, const ReportInput& input, const CheckResult* decided) {

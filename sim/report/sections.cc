@@ -1,10 +1,10 @@
 #include "sim/report/sections.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
+#include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/qualification.h"
 
@@ -186,7 +186,7 @@ std::string node_name(const ReportInput& input, NodeId node) {
 }
 
 void drawn_configuration(Page& page, const std::vector<std::string>& drawn) {
-  if (!drawn.empty()) page.item("drawn", fmt::format("{}", fmt::join(drawn, ", ")));
+  if (!drawn.empty()) page.item("drawn", join_with(drawn, ", "));
 }
 
 std::string schedule_text(std::string_view line) {

@@ -1,7 +1,6 @@
 #include "sim/report/waits.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -9,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/report/highlights.h"
 #include "sim/report/sections.h"
 #include "sim/report/standstill.h"
@@ -37,7 +37,7 @@ struct Series {
 };
 
 // What the current incarnation of a server exchanged with one peer.
-struct Exchange {
+struct Traffic {
   std::map<std::string_view, Series> unanswered;  // by name: sent since the peer was last heard
   std::map<std::string, Series> sent;             // by name and shape: since the faults ended
   const StoredEvent* heard = nullptr;             // the send of the last message that arrived
@@ -53,7 +53,7 @@ struct Activity {
   const StoredEvent* pending_disk = nullptr;  // the oldest
   const StoredEvent* last_sent = nullptr;
   const StoredEvent* last_said = nullptr;  // a probe or log line
-  std::map<NodeId, Exchange> peers;
+  std::map<NodeId, Traffic> peers;
 };
 
 bool is_named_as_reply(const StoredEvent& send) {
@@ -137,7 +137,7 @@ class WaitAnalysis {
   }
 
   void follow_send(const StoredEvent& send, Activity& sender) {
-    Exchange& exchange = sender.peers[send.peer];
+    Traffic& exchange = sender.peers[send.peer];
     exchange.owed = {};
     sender.last_sent = &send;
     if (is_client(send.peer) || is_named_as_reply(send)) return;
@@ -148,7 +148,7 @@ class WaitAnalysis {
   void follow_receive(const StoredEvent& receive, Activity& receiver) {
     const StoredEvent* send = event_at(receive.cause);
     if (send == nullptr || send->kind != EventKind::kSend) send = &receive;
-    Exchange& exchange = receiver.peers[receive.peer];
+    Traffic& exchange = receiver.peers[receive.peer];
     exchange.unanswered.clear();
     exchange.heard = send;
     if (is_named_as_reply(*send)) {
@@ -176,7 +176,7 @@ class WaitAnalysis {
   }
 
   // "n3", "n3 (down)", "n3 (dropped: partition)".
-  std::string peer_text(NodeId peer, const Exchange& exchange) {
+  std::string peer_text(NodeId peer, const Traffic& exchange) {
     const std::string name = node_name(input_, peer);
     const Activity& other = nodes_[peer];
     if (other.down) return name + " (down)";
@@ -219,7 +219,7 @@ class WaitAnalysis {
       }
     }
     for (const Shared& shared : oldest_first(by_shape)) {
-      waits.push_back(fmt::format("an answer from {} to {}, {}", fmt::join(shared.peers, ", "),
+      waits.push_back(fmt::format("an answer from {} to {}, {}", join_with(shared.peers, ", "),
                                   message_text(*shared.series.last), series_text(shared.series)));
     }
   }
@@ -241,7 +241,7 @@ class WaitAnalysis {
     }
     for (const Shared& shared : oldest_first(by_shape)) {
       waits.push_back(fmt::format("repeats {} to {}, {}; last from {}: {}",
-                                  message_text(*shared.series.last), fmt::join(shared.peers, ", "),
+                                  message_text(*shared.series.last), join_with(shared.peers, ", "),
                                   series_text(shared.series), shared.peers.front(),
                                   message_text(*shared.answer)));
     }
@@ -268,7 +268,7 @@ class WaitAnalysis {
   std::string idle_text(const Activity& server) {
     const StoredEvent* sent = server.last_sent;
     if (sent == nullptr) return "a first message: it has sent nothing since it started";
-    const Exchange& exchange = server.peers.at(sent->peer);
+    const Traffic& exchange = server.peers.at(sent->peer);
     const bool silent = exchange.heard == nullptr || exchange.heard->index < sent->index;
     const bool to_silent_server = silent && !is_client(sent->peer) && end_ - sent->time >= kMinWait;
     return fmt::format("no open request; it last sent {} to {} at {}{}", message_text(*sent),

@@ -1,7 +1,6 @@
 #include "sim/run/assignment.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
 #include <charconv>
@@ -10,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/join.h"
 #include "sim/run/components/components.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
@@ -150,7 +150,7 @@ void assign_value(Message& message, const PathStep& step, const std::string& val
   if (!parser.ParseFieldValueFromString(quoted, &field, &message)) {
     if (field.enum_type() != nullptr) {
       throw ConfigError(fmt::format("{}={}: expected one of {}", step.name, value,
-                                    fmt::join(values_of_type(field), ", ")));
+                                    join_with(values_of_type(field), ", ")));
     }
     throw ConfigError(fmt::format("{}={}: not a value of that field's type ({})", step.name, value,
                                   field.type_name()));
@@ -167,7 +167,7 @@ int component_index(const run::Scenario& data, const PathStep& step) {
   }
   if (names.empty()) throw ConfigError("the scenario has no components");
   throw ConfigError(fmt::format("name one of the components {}, as in component[{}].clients=2",
-                                fmt::join(names, ", "), names.front()));
+                                join_with(names, ", "), names.front()));
 }
 
 using VisitField = std::function<void(Message& holder, const PathStep& last)>;
@@ -277,7 +277,7 @@ void set_fields(Scenario& scenario, std::span<const std::string> assignments) {
     for (const std::string& text : assignments) {
       if (field.starts_with(split_assignment(text).path)) return "--set " + text;
     }
-    return fmt::format("--set {}", fmt::join(assignments, " --set "));
+    return fmt::format("--set {}", join_with(assignments, " --set "));
   });
 }
 

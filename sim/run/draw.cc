@@ -1,7 +1,6 @@
 #include "sim/run/draw.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <bit>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "sim/core/choice.h"
+#include "sim/core/join.h"
 #include "sim/core/random.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
@@ -83,7 +83,7 @@ int64_t small_biased(uint64_t bits, const Domain& domain) {
 std::string name_of_draw(const run::Draw& draw) {
   std::string name = draw.field();
   for (const run::Variant& variant : draw.variant()) {
-    name += fmt::format("({}", fmt::join(variant.set(), " "));
+    name += fmt::format("({}", join_with(variant.set(), " "));
     for (const run::Draw& nested : variant.draw()) name += fmt::format(" {}", name_of_draw(nested));
     name += ")";
   }

@@ -1,12 +1,13 @@
 #include "sim/run/options.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -69,7 +70,7 @@ std::optional<Objection> illegal_option(const ProtocolSpec& protocol, const Mess
       const int value = options.GetReflection()->GetEnumValue(options, &field);
       if (field.enum_type()->FindValueByNumber(value) != nullptr) continue;
       return Objection{path, fmt::format("{} = {} is none of {}", path, value,
-                                         fmt::join(values_of_type(field), ", "))};
+                                         join_with(values_of_type(field), ", "))};
     }
     const OptionSpec* range = declaration_of(protocol, field.name());
     const std::optional<int64_t> value = integer_in(options, field);
@@ -90,7 +91,7 @@ std::vector<OptionHelp> option_help(const ProtocolSpec& protocol) {
     if (const OptionSpec* range = declared_range(protocol, field.name())) {
       row.values = fmt::format("{}..{}", range->min, range->max);
     } else if (const std::vector<std::string> values = values_of_type(field); !values.empty()) {
-      row.values = fmt::format("{}", fmt::join(values, ", "));
+      row.values = join_with(values, ", ");
     }
     if (!is_unset(defaults, field)) {
       google::protobuf::TextFormat::Printer printer;

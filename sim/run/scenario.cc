@@ -1,11 +1,11 @@
 #include "sim/run/scenario.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "sim/core/choice.h"
+#include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/components/component_rules.h"
 #include "sim/run/components/components.h"
@@ -225,9 +225,9 @@ void validate_expectation(const run::Expect& expect, const Validator& check) {
   if (expect.has_verdict()) named.push_back(expect.verdict());
   for (const std::string& verdict : named) {
     if (std::find(kVerdicts.begin(), kVerdicts.end(), verdict) != kVerdicts.end()) continue;
-    check.fail(verdict == expect.verdict() ? "expect.verdict" : "expect.accept",
-               "expect: " + unknown_name("verdict", verdict, kVerdicts,
-                                         fmt::format("{}", fmt::join(kVerdicts, ", "))));
+    check.fail(
+        verdict == expect.verdict() ? "expect.verdict" : "expect.accept",
+        "expect: " + unknown_name("verdict", verdict, kVerdicts, join_with(kVerdicts, ", ")));
   }
 }
 

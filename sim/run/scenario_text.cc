@@ -1,8 +1,8 @@
 // Reading and writing scenarios as text, with places in error messages.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
+#include "sim/core/join.h"
 #include "sim/run/components/components.h"
 #include "sim/run/components/composed_protocol.h"
 #include "sim/run/field_place.h"
@@ -13,6 +13,7 @@
 #include "sim/run/scenario.h"
 #include "sim/run/text/options_text.h"
 #include "sim/run/text/text_blocks.h"
+#include "sim/run/text/unknown_protocol.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {
@@ -65,7 +66,7 @@ std::string explain(const FirstError& error, std::string_view text, std::string_
 
 const ProtocolSpec& find_protocol(std::string_view name, std::string_view place,
                                   std::span<const ProtocolSpec> protocols) {
-  if (name.empty()) throw ConfigError(fmt::format("{}: 'protocol' is missing; name one", place));
+  if (name.empty()) throw ConfigError(unknown_protocol_message({.place = place}, {}));
   std::vector<std::string> names;
   const ProtocolSpec* found = nullptr;
   for (const ProtocolSpec& spec : protocols) {
@@ -80,15 +81,14 @@ const ProtocolSpec& find_protocol(std::string_view name, std::string_view place,
     found = &spec;
   }
   if (found != nullptr) return *found;
-  throw ConfigError(fmt::format("{}: {}", place,
-                                unknown_name("protocol", name, names, "seedbed list protocols")));
+  throw UnknownProtocol({.name = name, .place = place}, names);
 }
 
 void require_no_mistakes(const ProtocolSpec& protocol, std::string_view place) {
   const std::vector<std::string> mistakes = mistakes_in(protocol);
   if (mistakes.empty()) return;
   throw ConfigError(fmt::format("{}: the ProtocolSpec of {} cannot be used: {}", place,
-                                protocol.name, fmt::join(mistakes, "; ")));
+                                protocol.name, join_with(mistakes, "; ")));
 }
 
 // `text` is `written` with short forms expanded; its lines are the same.
@@ -232,6 +232,8 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
           protocol.runs_commands && !protocol.workloads.empty() && runs_programs(data);
       if (is_implied && data.protocol().empty()) data.set_protocol(protocol.name);
     }
+    if (data.protocol().empty() && runs_programs(data))
+      throw UnknownProtocol({.place = source.place_of("protocol")}, {});
     scenario.protocol = &find_protocol(data.protocol(), source.place_of("protocol"), protocols);
     require_no_mistakes(*scenario.protocol, place);
   } else {

@@ -1,12 +1,12 @@
 #include "sim/run/script.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/simulation.h"
 #include "sim/run/suggest.h"
@@ -88,7 +88,7 @@ Fault fault_from(const run::PlannedFault& line, const NodeNames& names) {
 }
 
 std::string joined(const google::protobuf::RepeatedPtrField<std::string>& names) {
-  return fmt::format("{}", fmt::join(names, " "));
+  return join_with(names, " ");
 }
 
 }  // namespace

@@ -8,7 +8,8 @@ target_link_libraries(echo_messages PUBLIC protobuf::libprotobuf)
 
 if(TARGET seedbed::cli)
   add_executable(raft_puts real/main.cc)
-  target_link_libraries(raft_puts PRIVATE seedbed::cli seedbed::raft seedbed_options)
+  target_link_libraries(raft_puts PRIVATE seedbed::cli seedbed::raft)
+  seedbed_compile_as(protocol raft_puts)
 endif()
 
 option(SEEDBED_BENCHMARKS "Build the benchmarks with the tests" ON)

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <regex>
 #include <string>
 
 #include "protocols/calvin/spec.h"
 #include "tests/mutants/tables.h"
+#include "tests/pattern/pattern.h"
 #include "tests/storm.h"
 
 namespace seedbed::calvin {
@@ -87,13 +87,13 @@ TEST_F(ScenarioTest, ALaterLossExcusesNoEarlierViolation) {
 
 // In both cases every logged transaction has the right writes, so only the digest shows the key.
 TEST_F(ScenarioTest, EqualStatesNamesAKeyAndBothValues) {
-  const std::regex two_values(R"((a\d+)=.* (instead of|should have written) .*\1=)");
+  const Regex two_values(R"((a\d+)=.* (instead of|should have written) .*\1=)");
   for (const char* mutant : {"calvin.b11-mixed-checkpoint", "calvin.ch07-no-log"}) {
     const RunResult result =
         runner.run(with(mutant, load_scenario("calvin/crashes", protocols)), 1);
     const auto check = std::ranges::find(result.checks, "EqualStates", &CheckResult::name);
     ASSERT_NE(check, result.checks.end());
-    EXPECT_TRUE(std::regex_search(check->message, two_values)) << check->message;
+    EXPECT_TRUE(two_values.search(check->message)) << check->message;
   }
 }
 

@@ -1,9 +1,9 @@
 // Programs that link one protocol or none, which tools/seedbed builds instead of the full one.
 #include <gtest/gtest.h>
 
-#include <regex>
 #include <string>
 
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 
@@ -22,7 +22,7 @@ class PartialProgram : public ::testing::Test {
   Shell shell;
 };
 
-// A new protocol, or a changed summary, belongs into tools/cli/program/summaries.cc.
+// A new protocol, or a changed summary, belongs into protocols/list.txt.
 TEST_F(PartialProgram, ListsWhatTheFullOneDoes) {
   for (const char* words : {"list protocols", "list scenarios", "list scenarios bank",
                             "list faults", "list formats", "list models", "list levels", "help"}) {
@@ -34,10 +34,10 @@ TEST_F(PartialProgram, ListsWhatTheFullOneDoes) {
 
 TEST_F(PartialProgram, LeavesOutTheNumbersThatItDoesNotKnow) {
   std::string full = output_of("seedbed", "list");
-  const std::regex unknown("(\n  (versions|checks|mutants|probes|workloads) +)[0-9]+");
-  const std::regex spaces(" +");
-  full = std::regex_replace(std::regex_replace(full, unknown, "$1"), spaces, " ");
-  EXPECT_EQ(std::regex_replace(output_of("seedbed_with_isolation", "list"), spaces, " "), full);
+  const Regex unknown("(\n  (versions|checks|mutants|probes|workloads) +)[0-9]+");
+  const Regex spaces(" +");
+  full = spaces.replace(unknown.replace(full, "$1"), " ");
+  EXPECT_EQ(spaces.replace(output_of("seedbed_with_isolation", "list"), " "), full);
 }
 
 // Checks of other protocols have the word "isolation" in them.
@@ -45,6 +45,16 @@ TEST_F(PartialProgram, ListsTheSameOfItsOwnProtocol) {
   for (const std::string what : {"checks", "mutants", "options", "probes"}) {
     const std::string words = "list " + what + " isolation --json";
     EXPECT_EQ(output_of("seedbed_with_isolation", words), output_of("seedbed", words)) << words;
+  }
+}
+
+TEST_F(PartialProgram, SaysHowToGetTheSystemsThatItLacks) {
+  for (const char* words : {" run raft/calm", " list mutants raft", " choose --transactions",
+                            " learn grade --exercise ride-sharing"}) {
+    const Ran ran = shell.run(program("seedbed_for_programs") + words);
+    EXPECT_EQ(ran.code, 4) << words;
+    EXPECT_EQ(ran.out, "") << words;
+    EXPECT_NE(ran.err.find("without SEEDBED_SYSTEMS"), std::string::npos) << ran.err;
   }
 }
 

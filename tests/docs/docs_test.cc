@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <regex>
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "tests/docs/pages.h"
 #include "tests/docs/transcript.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 
@@ -162,24 +162,21 @@ TEST(Overview, HasEverySystemWithACommandThatRuns) {
   ASSERT_EQ(shell.run(fmt::format("ln -s '{}/nodes' .", repository())).code, 0);
   for (const auto& protocol : shell.run(program("seedbed") + " list protocols --json").json()) {
     const std::string name = protocol["protocol"];
-    const std::regex row("\\n\\| \\[" + name +
-                         R"(\][^|]*\| \S[^|]+\| \S[^|]+\| `seedbed ([^`]+)` \|)");
-    std::smatch found;
-    if (!std::regex_search(page, found, row)) {
+    const Regex row("\\n\\| \\[" + name + R"(\][^|]*\| \S[^|]+\| \S[^|]+\| `seedbed ([^`]+)` \|)");
+    RegexMatch found;
+    if (!row.search(page, &found)) {
       ADD_FAILURE() << name << " needs a row with its promise, its weakness and a command";
       continue;
     }
-    const bool has_seed = found.str(1).find("--seed") != std::string::npos;
-    const Ran ran =
-        shell.run(program("seedbed") + " " + found.str(1) + (has_seed ? "" : " --seed 1"));
-    EXPECT_EQ(ran.code, 0) << found.str(1) << "\n" << ran.out << ran.err;
+    const bool has_seed = found[1].find("--seed") != std::string::npos;
+    const Ran ran = shell.run(program("seedbed") + " " + found[1] + (has_seed ? "" : " --seed 1"));
+    EXPECT_EQ(ran.code, 0) << found[1] << "\n" << ran.out << ran.err;
   }
 }
 
 // Two screens of 30 lines and 100 columns. A reader does not see the targets of links.
 TEST(Overview, FitsOnTwoScreens) {
-  std::istringstream page(
-      std::regex_replace(read(kRoot / kOverview), std::regex(R"(\]\([^)]*\))"), ""));
+  std::istringstream page(Regex(R"(\]\([^)]*\))").replace(read(kRoot / kOverview), ""));
   size_t lines = 0;
   for (std::string line; std::getline(page, line);) lines += 1 + line.size() / 101;
   EXPECT_LE(lines, 60U);

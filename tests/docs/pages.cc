@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <regex>
 #include <sstream>
+
+#include "tests/pattern/pattern.h"
 
 namespace seedbed::docs {
 namespace {
@@ -36,13 +37,13 @@ std::string trimmed(std::string text) {
 }  // namespace
 
 std::vector<std::string> relative_links(std::string_view page) {
-  static const std::regex kCode("`[^`]*`");
-  static const std::regex kLink(R"(\]\(([^)\s]+)\))");
+  static const Regex kCode("`[^`]*`");
+  static const Regex kLink(R"(\]\(([^)\s]+)\))");
   std::vector<std::string> links;
   for (const std::string& line : prose_lines(page)) {
-    const std::string text = std::regex_replace(line, kCode, "code");
-    for (std::sregex_iterator at(text.begin(), text.end(), kLink), end; at != end; ++at) {
-      std::string target = (*at)[1];
+    const std::string text = kCode.replace(line, "code");
+    for (const RegexMatch& match : kLink.search_all(text)) {
+      std::string target = match[1];
       if (leaves_the_repository(target)) continue;
       target = target.substr(0, target.find('#'));
       if (!target.empty()) links.push_back(target);

@@ -5,7 +5,6 @@
 #include <fstream>
 #include <functional>
 #include <memory>
-#include <regex>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -19,6 +18,7 @@
 #include "sim/history/history.pb.h"
 #include "sim/run/run.h"
 #include "sim/run/scenario.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 
 namespace seedbed::dynamo {
@@ -115,7 +115,7 @@ TEST_F(DynamoRuns, ACartWrittenOnBothSidesOfAPartitionIsReadAsTwoSiblings) {
   EXPECT_EQ(status_of(result, "Converged"), CheckStatus::kPass);
   ASSERT_EQ(reads.results.size(), 6u);
   for (const std::string& cart : reads.results) {
-    EXPECT_TRUE(std::regex_match(cart, std::regex(R"(\{"apple=[0-9]", "pear=[0-9]"\})"))) << cart;
+    EXPECT_TRUE(Regex(R"(\{"apple=[0-9]", "pear=[0-9]"\})").matches(cart)) << cart;
   }
 }
 
@@ -124,7 +124,7 @@ TEST_F(DynamoRuns, ACrdtCartMergesItself) {
   run_split_cart({"options.carts=CRDT"}, &reads);
   ASSERT_EQ(reads.results.size(), 6u);
   for (const std::string& cart : reads.results) {
-    EXPECT_TRUE(std::regex_match(cart, std::regex(R"(\{apple: [0-9], pear: [0-9]\})"))) << cart;
+    EXPECT_TRUE(Regex(R"(\{apple: [0-9], pear: [0-9]\})").matches(cart)) << cart;
   }
 }
 

@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
-#include <regex>
 #include <sstream>
 
 #include "sim/history/formats/utf8.h"
+#include "tests/pattern/pattern.h"
 
 namespace seedbed {
 namespace {
@@ -96,19 +96,20 @@ void expect_one_line_in_javascript(const std::string& line) {
 }
 
 std::string decode_mermaid(const std::string& text) {
-  static const std::regex kPart(R"(#(\d+);|<br>|[^#;<>&%$`@])");
+  static const Regex kPart(R"(#(\d+);|<br>|[^#;<>&%$`@])");
   expect_one_line_in_javascript(text);
   EXPECT_EQ(text.find("¶"), std::string::npos);
   std::string decoded;
-  std::smatch part;
-  for (auto at = text.begin(); at != text.end(); at = part[0].second) {
-    if (!std::regex_search(at, text.end(), part, kPart, std::regex_constants::match_continuous)) {
-      ADD_FAILURE() << "a reserved character in " << text;
-      break;
+  size_t matched = 0;
+  for (const RegexMatch& part : kPart.search_all(text)) {
+    matched += part[0].size();
+    if (part[1].empty()) {
+      decoded += part[0] == "<br>" ? "\n" : part[0];
+    } else {
+      append_code_point(&decoded, static_cast<uint32_t>(std::stoi(part[1])));
     }
-    if (part[1].matched) append_code_point(&decoded, static_cast<uint32_t>(std::stoi(part[1])));
-    if (!part[1].matched) decoded += part[0] == "<br>" ? "\n" : part.str();
   }
+  EXPECT_EQ(matched, text.size()) << "a reserved character in " << text;
   return decoded;
 }
 
@@ -138,20 +139,20 @@ std::vector<ShivizLine> read_shiviz(const std::string& log) {
   std::istringstream lines(log);
   std::string line;
   std::getline(lines, line);
-  // std::regex has no named groups, and takes a brace for a repetition.
-  const std::string numbered = std::regex_replace(line, std::regex(R"(\?<\w+>)"), "");
-  const std::regex parser(std::regex_replace(numbered, std::regex("[{}]"), "\\$&"));
+  // Regex has no named groups, and takes a brace for a repetition.
+  const std::string numbered = Regex(R"(\?<\w+>)").replace(line, "");
+  const Regex parser(Regex("[{}]").replace(numbered, "\\$&"));
   EXPECT_TRUE(std::getline(lines, line) && line.empty()) << "no delimiter of executions";
   std::vector<ShivizLine> events;
   std::map<std::string, std::vector<std::map<std::string, uint64_t>>> clocks;  // by host
-  for (std::smatch match; std::getline(lines, line);) {
+  for (RegexMatch match; std::getline(lines, line);) {
     expect_one_line_in_javascript(line);
-    if (!std::regex_match(line, match, parser)) {
+    if (!parser.matches(line, &match)) {
       ADD_FAILURE() << "the parser skips " << line;
       continue;
     }
     ShivizLine event{.host = match[1], .text = match[6]};
-    nlohmann::json::parse(match.str(2)).get_to(event.clock);
+    nlohmann::json::parse(match[2]).get_to(event.clock);
     auto& own = clocks[event.host];
     const auto expect_to_cover = [&](const std::map<std::string, uint64_t>& earlier) {
       for (const auto& [host, count] : earlier) EXPECT_GE(event.clock[host], count) << line;
@@ -166,8 +167,8 @@ std::vector<ShivizLine> read_shiviz(const std::string& log) {
 }
 
 std::vector<std::string> read_mermaid(const std::string& diagram) {
-  static const std::regex kParticipant(R"(  participant (p\d+) as (.+))");
-  static const std::regex kStatement(R"( +(Note over |)(p\d+)(?:(,|->>|--x|--\))(p\d+))?: (.+))");
+  static const Regex kParticipant(R"(  participant (p\d+) as (.+))");
+  static const Regex kStatement(R"( +(Note over |)(p\d+)(?:(,|->>|--x|--\))(p\d+))?: (.+))");
   EXPECT_LE(diagram.size(), 50'000U) << "Mermaid's maxTextSize";
   std::istringstream lines(diagram);
   std::string line;
@@ -175,12 +176,12 @@ std::vector<std::string> read_mermaid(const std::string& diagram) {
   std::map<std::string, std::string> names{{"", ""}};
   std::vector<std::string> statements;
   int open_blocks = 0;
-  for (std::smatch match; std::getline(lines, line);) {
-    if (std::regex_match(line, match, kParticipant)) {
+  for (RegexMatch match; std::getline(lines, line);) {
+    if (kParticipant.matches(line, &match)) {
       names[match[1]] = decode_mermaid(match[2]);
-    } else if (std::regex_match(line, match, kStatement)) {
-      statements.push_back(match.str(1) + names.at(match[2]) + match.str(3) + names.at(match[4]) +
-                           ": " + decode_mermaid(match[5]));
+    } else if (kStatement.matches(line, &match)) {
+      statements.push_back(match[1] + names.at(match[2]) + match[3] + names.at(match[4]) + ": " +
+                           decode_mermaid(match[5]));
     } else {
       EXPECT_TRUE(line.starts_with("  rect rgba(") || line == "  end") << line;
       open_blocks += line == "  end" ? -1 : 1;

@@ -1,9 +1,9 @@
 // The commands that learners and teachers use.
 #include <gtest/gtest.h>
 
-#include <regex>
 #include <string>
 
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 
@@ -107,9 +107,9 @@ TEST_F(Design, TheSuggestedCommandRepeatsTheFigure) {
   const nlohmann::json part =
       grade("component { name: 'locations' protocol: 'raft' }", "--key winter --reveal")[0];
   const std::string message = part["message"];
-  std::smatch figure;
-  ASSERT_TRUE(std::regex_search(message, figure, std::regex(R"(runs: ([0-9.]+ ms))"))) << message;
-  EXPECT_TRUE(has(shell.run(part["command"]).out, "| " + figure.str(1) + " ")) << part;
+  RegexMatch figure;
+  ASSERT_TRUE(Regex(R"(runs: ([0-9.]+ ms))").search(message, &figure)) << message;
+  EXPECT_TRUE(has(shell.run(part["command"]).out, "| " + figure[1] + " ")) << part;
 }
 
 TEST_F(Design, HiddenSeedsStayHidden) {

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <regex>
 
 #include "tests/full_suite.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 #include "tools/cli/learn/wrong_solutions.h"
@@ -100,12 +100,12 @@ TEST_P(Solutions, EveryOtherMistakeThatAHintNamesCostsPoints) {
       shell.read(repository() + "/exercises/" + exercise + "/exercise.textproto");
   for (const WrongSolution& wrong : wrong_ones()) {
     if (wrong.part.empty()) continue;
-    std::smatch seeds;
-    ASSERT_TRUE(std::regex_search(catalogue, seeds,
-                                  std::regex('"' + wrong.part + R"(" points: \d+ seeds: (\d+))")));
+    RegexMatch seeds;
+    ASSERT_TRUE(
+        Regex('"' + wrong.part + R"(" points: \d+ seeds: (\d+))").search(catalogue, &seeds));
     hand_in(wrong.text);
     const Ran ran = shell.run("cd work && " + program("seedbed") + " hunt scenarios/" + wrong.part +
-                              ".textproto --fail-fast --store none --json --seeds " + seeds.str(1));
+                              ".textproto --fail-fast --store none --json --seeds " + seeds[1]);
     ASSERT_EQ(ran.code, 1) << wrong.title << "\n" << ran.out << ran.err;
     const std::string check = ran.json()["failures"][0]["check"];
     EXPECT_TRUE(check != "ProgramRuns" && check != "SpeaksProtocol") << wrong.title << ran.out;
@@ -113,24 +113,21 @@ TEST_P(Solutions, EveryOtherMistakeThatAHintNamesCostsPoints) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Solutions, ::testing::ValuesIn(solution_files()),
-                         [](const auto& info) {
-                           return std::regex_replace(info.param, std::regex("[-.]"), "_");
-                         });
+                         [](const auto& info) { return Regex("[-.]").replace(info.param, "_"); });
 
 TEST(Catalogue, EveryMistakeOfAnExerciseHasAWrongSolution) {
   const Shell shell;
   const nlohmann::json exercises = shell.run(program("seedbed") + " learn list --json").json();
   EXPECT_GE(exercises.size(), 18U);
-  const std::regex named("mistake \\{\\s+name: \"(.*)\"");
+  const Regex named("mistake \\{\\s+name: \"(.*)\"");
   for (const auto& row : exercises) {
     const std::string name = row["exercise"];
     const std::string catalogue =
         shell.read(repository() + "/exercises/" + name + "/exercise.textproto");
     const std::string wrong = shell.run("cat " + solutions_folder() + name + ".*.wrong").out;
     EXPECT_FALSE(wrong.empty()) << name;
-    for (std::sregex_iterator at(catalogue.begin(), catalogue.end(), named), end; at != end; ++at) {
-      EXPECT_NE(wrong.find("== " + at->str(1) + "\n"), std::string::npos)
-          << name << " " << at->str(1);
+    for (const RegexMatch& match : named.search_all(catalogue)) {
+      EXPECT_NE(wrong.find("== " + match[1] + "\n"), std::string::npos) << name << " " << match[1];
     }
   }
 }

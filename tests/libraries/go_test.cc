@@ -1,11 +1,11 @@
 // The package seedbedtest, through the hunts of go/hunts_test.go.
 #include <gtest/gtest.h>
 
-#include <regex>
 #include <string>
 #include <vector>
 
 #include "tests/libraries/user_shell.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 
 namespace seedbed {
@@ -45,8 +45,8 @@ TEST_F(GoTest, AKeptReproducerFailsInAnotherCheckoutUntilTheBugIsFixed) {
   shell_.run("mv first 'second one' && rm hunts old.sh && echo 'var more int' >>second*/*_test.go");
   const std::string test = "cd 'second one' && export CHECKER='sh ../new.sh' SEEDBED_WORKERS=1 " +
                            std::string("SEEDBED_SHRINK_TIME=100ms && ");
-  std::smatch repeat;
-  ASSERT_TRUE(std::regex_search(found.out, repeat, std::regex("repeat: +(.*=(\\d+))")));
+  RegexMatch repeat;
+  ASSERT_TRUE(Regex("repeat: +(.*=(\\d+))").search(found.out, &repeat));
   const std::string binary = " ../hunts -test.v -test.run TestCrashes";
   expect(shell_.run(test + "sed -i '1s/^/\xEF\xBB\xBF/; s/$/\r/' testdata/*/*/* && " +
                     "go test -vet=off -c -o ../hunts &&" + binary),
@@ -54,8 +54,8 @@ TEST_F(GoTest, AKeptReproducerFailsInAnotherCheckoutUntilTheBugIsFixed) {
   expect(shell_.run(test + "FIXED=1" + binary), 0, {"no longer shows its failure", "1..4"});
   expect(shell_.run(test + "FIXED=1 CHANGED=1" + binary), 0, {"no longer shows its failure"});
   expect(shell_.run(test + "CHANGED=1" + binary), 1, {"a kept reproducer still fails"});
-  expect(shell_.run(test + repeat.str(1)), 1,
-         {"seeds " + repeat.str(2) + ".." + repeat.str(2), "Linearizable"});
+  expect(shell_.run(test + repeat[1]), 1,
+         {"seeds " + repeat[2] + ".." + repeat[2], "Linearizable"});
   expect(shell_.run(test + "for file in testdata/*/*/*; do echo 'script {' >$file; done;" + binary),
          1, {"a kept reproducer is damaged", "testdata/seedbed/"});
 }

@@ -3,10 +3,10 @@
 
 #include <filesystem>
 #include <ostream>
-#include <regex>
 #include <string>
 
 #include "tests/libraries/user_shell.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 
 namespace seedbed {
@@ -58,7 +58,7 @@ TEST(Init, InACloneSuggestsItsScriptIfSeedbedIsNotOnThePath) {
   const Ran ran =
       UserShell().run("PATH=/nowhere '" + program("seedbed") + "' init --lang go 'a b'");
   EXPECT_TRUE(mentions(ran, "cd 'a b'\n"));
-  EXPECT_TRUE(std::regex_search(ran.out, std::regex(R"(export PATH="\$PATH":.*/tools'?\n)")));
+  EXPECT_TRUE(Regex(R"(export PATH="\$PATH":.*/tools'?\n)").search(ran.out));
 }
 
 TEST(Init, AnInstallationWritesTheSameProjectsAsAClone) {
@@ -87,14 +87,13 @@ class Projects : public ::testing::TestWithParam<Project> {};
 // Applies the diff in the README to the file that the sentence before it names.
 void apply_fix(const UserShell& shell, const std::string& folder) {
   const std::string readme = shell.read(folder + "/README.md");
-  std::smatch fix;
-  ASSERT_TRUE(std::regex_search(readme, fix,
-                                std::regex("line of `(.+)`.*\n\n```diff\n-(.+)\n\\+(.+)\n```")));
-  const std::string file = folder + "/" + fix.str(1);
+  RegexMatch fix;
+  ASSERT_TRUE(Regex("line of `(.+)`.*\n\n```diff\n-(.+)\n\\+(.+)\n```").search(readme, &fix));
+  const std::string file = folder + "/" + fix[1];
   std::string source = shell.read(file);
-  const size_t at = source.find(fix.str(2));
+  const size_t at = source.find(fix[2]);
   ASSERT_NE(at, std::string::npos);
-  shell.write(file, source.replace(at, fix.str(2).size(), fix.str(3)));
+  shell.write(file, source.replace(at, fix[2].size(), fix[3]));
 }
 
 TEST_P(Projects, TheTestFindsTheBugAndPassesWithTheFixOfTheReadme) {

@@ -1,10 +1,10 @@
 // `seedbed maelstrom test`: its flags, files, figures and exit codes.
-#include <regex>
 #include <string>
 #include <vector>
 
 #include "tests/maelstrom/nodes.h"
 #include "tests/maelstrom/sample_nodes.h"
+#include "tests/pattern/pattern.h"
 
 namespace seedbed {
 namespace {
@@ -22,9 +22,9 @@ class MaelstromTest : public WithNodes {
   // The number that the first group of `pattern` matches in results.edn.
   double figure(const std::string& pattern) const {
     const std::string results = stored("results.edn");
-    std::smatch found;
-    EXPECT_TRUE(std::regex_search(results, found, std::regex(pattern))) << results;
-    return found.empty() ? -1 : std::stod(found[1]);
+    RegexMatch found;
+    EXPECT_TRUE(Regex(pattern).search(results, &found)) << results;
+    return found.groups.empty() ? -1 : std::stod(found[1]);
   }
 };
 

@@ -1,6 +1,5 @@
 // Migrations as the testbed runs them.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include "protocols/migration/spec.h"
 #include "protocols/primary_backup/spec.h"
 #include "protocols/raft/spec.h"
+#include "sim/core/join.h"
 #include "tests/regressions/repository.h"
 #include "tests/storm.h"
 
@@ -49,8 +49,7 @@ class MigrationTest : public StormTest {
 
   RunResult passing(std::initializer_list<std::string> fields) {
     RunResult result = runner.run(storm(fields), 1);
-    EXPECT_EQ(result.verdict, Verdict::kPass)
-        << fmt::to_string(fmt::join(fields, " ")) << result.reason;
+    EXPECT_EQ(result.verdict, Verdict::kPass) << join_with(fields, " ") << result.reason;
     return result;
   }
 };

@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include <map>
-#include <regex>
 
 #include "protocols/primary_backup/spec.h"
+#include "tests/pattern/pattern.h"
 #include "tests/storm.h"
 
 namespace seedbed::primary_backup {
@@ -110,8 +110,8 @@ TEST_F(ScenarioTest, CoherentNamesTheKeyAndBothValues) {
     const CheckResult result = runner.run(scenario, seed).checks.at(0);
     if (result.status == CheckStatus::kViolation) message = result.message;
   }
-  const std::regex expected(R"(after entry \d+, key "k\d" is .+ on n\d but .+ on n\d)");
-  EXPECT_TRUE(std::regex_match(message, expected)) << message;
+  const Regex expected(R"(after entry \d+, key "k\d" is .+ on n\d but .+ on n\d)");
+  EXPECT_TRUE(expected.matches(message)) << message;
 }
 
 TEST_F(ScenarioTest, ALoneReplicaGetsAVerdict) { expect_passes(storm({"servers=4"}), 2); }

@@ -2,10 +2,9 @@
 // seed.
 #include <gtest/gtest.h>
 
-#include <regex>
-
 #include "protocols/raft/core/mutants.h"
 #include "protocols/raft/spec.h"
+#include "tests/pattern/pattern.h"
 #include "tests/storm.h"
 
 namespace seedbed::raft {
@@ -121,8 +120,7 @@ TEST_F(RaftScenario, RecoveredNamesAFieldThatASnapshotOmits) {
   const std::string message =
       first_violation(runner, with("raft.rsm-b05-sessions-left-out", scenario), "Recovered")
           .message;
-  EXPECT_TRUE(std::regex_search(message, std::regex("session \\d+ was .* and is absent")))
-      << message;
+  EXPECT_TRUE(Regex("session \\d+ was .* and is absent").search(message)) << message;
 }
 
 TEST_F(RaftScenario, LogRecoveredNoticesAnEntryThatRecoveryDrops) {

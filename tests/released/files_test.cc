@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <regex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "tests/places/places.h"
 #include "tests/released/told.h"
+#include "tests/pattern/pattern.h"
 
 namespace seedbed::released {
 namespace {
@@ -120,11 +120,11 @@ TEST(FilesOf3b3874d2, AreJudgedAsTheirReadmeSays) {
 }
 
 void expect_all_of_readme_among(const std::vector<Documented>& commands, const fs::path& files) {
-  const std::regex listed(R"(\n  (seedbed .*?)  +.*exit (\d))");
+  const Regex listed(R"(\n  (seedbed .*?)  +.*exit (\d))");
   const std::string readme = read(files / kReadme);
   std::vector<std::string> documented;
-  for (std::sregex_iterator at(readme.begin(), readme.end(), listed), end; at != end; ++at) {
-    documented.push_back(at->str(1) + ": " + at->str(2));
+  for (const RegexMatch& match : listed.search_all(readme)) {
+    documented.push_back(match[1] + ": " + match[2]);
   }
   std::vector<std::string> tested;
   for (const Documented& one : commands) {

@@ -1,40 +1,40 @@
 #include "tests/released/told.h"
 
 #include <algorithm>
-#include <regex>
 #include <set>
 #include <sstream>
+#include "tests/pattern/pattern.h"
 
 namespace seedbed::released {
 namespace {
 
 constexpr int kLastVerdict = 2;  // greater exit codes are errors
 
-std::vector<std::string> matches(const std::string& text, const std::regex& pattern) {
+std::vector<std::string> matches(const std::string& text, const Regex& pattern) {
   std::vector<std::string> all;
-  for (std::sregex_iterator at(text.begin(), text.end(), pattern), end; at != end; ++at) {
-    all.push_back(at->str());
+  for (const RegexMatch& match : pattern.search_all(text)) {
+    all.push_back(match[0]);
   }
   return all;
 }
 
 // "CommitTermRule:" and the like.
 std::vector<std::string> broken_promises(const std::string& text) {
-  static const std::regex kName(R"(\b[A-Z][a-z]+[A-Z]\w*:)");
+  static const Regex kName(R"(\b[A-Z][a-z]+[A-Z]\w*:)");
   return matches(text, kName);
 }
 
 // Each finding with its command on one line, wherever the terminal's width broke it.
 std::vector<std::string> listed(const std::string& text) {
-  static const std::regex kSpace(R"(\s+)"), kFinding(R"(\S.*?--seed \w+)");
-  return matches(std::regex_replace(text, kSpace, " "), kFinding);
+  static const Regex kSpace(R"(\s+)"), kFinding(R"(\S.*?--seed \w+)");
+  return matches(kSpace.replace(text, " "), kFinding);
 }
 
 // Of each line that says what was judged: the word that it begins with, and its numbers.
 std::vector<std::string> judged(const std::string& text) {
   static const std::set<std::string> kRows = {"PASS",   "VIOLATION", "INCONCLUSIVE", "read",
                                               "judged", "because",   "claim",        "tried"};
-  static const std::regex kNumber(R"(\d+)");
+  static const Regex kNumber(R"(\d+)");
   std::vector<std::string> facts;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
@@ -56,16 +56,16 @@ std::vector<std::string> facts(const std::string& verb, const std::string& outpu
 }  // namespace
 
 std::vector<Told> told_in(std::string_view text) {
-  static const std::regex kStatus(R"(\(exit status (\d+)\))");
+  static const Regex kStatus(R"(\(exit status (\d+)\))");
   std::vector<Told> all;
   std::istringstream lines{std::string(text)};
   bool inside = false;
   for (std::string line; std::getline(lines, line);) {
-    std::smatch match;
+    RegexMatch match;
     if (line.starts_with("$ ")) {
       all.push_back({.command = line.substr(2)});
       inside = true;
-    } else if (inside && std::regex_match(line, match, kStatus)) {
+    } else if (inside && kStatus.matches(line, &match)) {
       all.back().status = std::stoi(match[1]);
       inside = false;
     } else if (inside) {

@@ -7,11 +7,11 @@
 
 #include <fstream>
 #include <map>
-#include <regex>
 
 #include "sim/fault/nemesis.h"
 #include "sim/workload/client_process.h"
 #include "sim/world/node.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 
 namespace seedbed {
@@ -24,13 +24,13 @@ using google::protobuf::Message;
 std::map<std::string, std::string> told() {
   std::map<std::string, std::string> result;
   std::ifstream schema(repository() + "/sim/run/scenario.proto");
-  const std::regex begin(R"(message (\w+) \{)");
-  const std::regex field(R"( (\w+) = \d+;\s*//.*\[([^\]]*)\])");
+  const Regex begin(R"(message (\w+) \{)");
+  const Regex field(R"( (\w+) = \d+;\s*//.*\[([^\]]*)\])");
   std::string type;
   for (std::string line; std::getline(schema, line);) {
-    std::smatch match;
-    if (std::regex_search(line, match, begin)) type = match[1];
-    if (std::regex_search(line, match, field)) result[type + "." + match[1].str()] = match[2];
+    RegexMatch match;
+    if (begin.search(line, &match)) type = match[1];
+    if (field.search(line, &match)) result[type + "." + match[1]] = match[2];
   }
   return result;
 }

@@ -12,6 +12,7 @@ const std::vector<Exception>& exceptions() {
        "is what stands behind these words in a run"},
       {"sim/core/guard/guard_symbols.cc", "banned-word",
        "is what stands behind these words in a run"},
+      {"tests/pattern/pattern.cc", "banned-word", "compiles std::regex for all tests"},
       {"protocols/maelstrom/harness/", "shared-state", "runs a world of its own, as sim/run does"},
       {"nodes/cpp/", "rooted-include", "is copied into a folder of the user's"},
       {"tests/learn/solutions/", "rooted-include", "is copied into a learner's folder"},

@@ -38,8 +38,6 @@ bool begins_with_any(std::string_view text, const std::vector<std::string_view>&
                      [&](std::string_view beginning) { return text.starts_with(beginning); });
 }
 
-bool is_cpp(std::string_view path) { return path.ends_with(".h") || path.ends_with(".cc"); }
-
 // "protocols/raft/" of "protocols/raft/core/log.h", and "protocols/parts/locks/" of a file there;
 // empty for files that are in no such folder.
 std::string_view protocol_folder(std::string_view path) {

@@ -2,25 +2,24 @@
 
 #include <map>
 #include <optional>
-#include <regex>
 #include <string>
 #include <utility>
 
+#include "tests/pattern/pattern.h"
 #include "tests/tidy/text.h"
 
 namespace seedbed::tidy {
 namespace {
 
-bool is_cpp(std::string_view path) { return path.ends_with(".h") || path.ends_with(".cc"); }
 bool is_test(std::string_view path) { return path.starts_with("tests/"); }
 
 // The namespaces around a line; an anonymous one is "".
 class Namespaces {
  public:
   void read(const std::string& line) {
-    static const std::regex kOpens(R"(^(?:inline )?namespace ([\w:]*) ?\{$)");
-    std::smatch match;
-    if (std::regex_match(line, match, kOpens)) {
+    static const Regex kOpens(R"(^(?:inline )?namespace ([\w:]*) ?\{$)");
+    RegexMatch match;
+    if (kOpens.matches(line, &match)) {
       open_.push_back(match[1]);
     } else if (line.starts_with("}  // namespace") && !open_.empty()) {
       open_.pop_back();
@@ -42,10 +41,9 @@ class Namespaces {
 
 // The name of the type that the line begins to define.
 std::optional<std::string> defined_type(const std::string& line) {
-  static const std::regex kDefines(
-      R"(^(?:struct|class|enum class) (\w+)(?: final)?(?: :.*)? \{.*$)");
-  std::smatch match;
-  if (!std::regex_match(line, match, kDefines)) return std::nullopt;
+  static const Regex kDefines(R"(^(?:struct|class|enum class) (\w+)(?: final)?(?: :.*)? \{.*$)");
+  RegexMatch match;
+  if (!kDefines.matches(line, &match)) return std::nullopt;
   return match[1];
 }
 

@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
-#include <regex>
 #include <string>
 
+#include "tests/pattern/pattern.h"
 #include "tests/tidy/text.h"
 
 namespace seedbed::tidy {
 namespace {
-
-bool is_cpp(std::string_view path) { return path.ends_with(".h") || path.ends_with(".cc"); }
 
 bool is_prose(std::string_view path) {
   return path.ends_with(".md") || path.starts_with("docs/") || path == "LICENSE";
@@ -83,26 +81,26 @@ class FunctionScanner {
   Brace classify() const {
     // What is inside a function or an initialiser belongs to it.
     if (inside(Brace::kFunction) || inside(Brace::kExpression)) return Brace::kExpression;
-    static const std::regex kTemplate(R"(\btemplate\s*<[^{}]*?>\s*(?=[a-zA-Z\[]))");
-    static const std::regex kScope(R"(^\s*((public|private|protected)\s*:\s*)*)"
-                                   R"((inline\s+)?(namespace|class|struct|union|enum)\b)");
-    static const std::regex kLinkage(R"re(^\s*extern\s+"[^"]*"\s*$)re");
-    static const std::regex kInitialised(R"(\)\s*(noexcept\s*)?:(?!:))");
-    static const std::regex kAssigned(R"([^=!<>]=\s*$)");
-    const std::string head = std::regex_replace(head_, kTemplate, "");
+    static const Regex kTemplate(R"(\btemplate\s*<[^{}]*?>\s*(?=[a-zA-Z\[]))");
+    static const Regex kScope(R"(^\s*((public|private|protected)\s*:\s*)*)"
+                              R"((inline\s+)?(namespace|class|struct|union|enum)\b)");
+    static const Regex kLinkage(R"re(^\s*extern\s+"[^"]*"\s*$)re");
+    static const Regex kInitialised(R"(\)\s*(noexcept\s*)?:(?!:))");
+    static const Regex kAssigned(R"([^=!<>]=\s*$)");
+    const std::string head = kTemplate.replace(head_, "");
     const auto depth =
         std::count(head.begin(), head.end(), '(') - std::count(head.begin(), head.end(), ')');
     if (depth > 0) return Brace::kExpression;
-    if (std::regex_search(head, kScope) || std::regex_search(head, kLinkage)) return Brace::kScope;
+    if (kScope.search(head) || kLinkage.search(head)) return Brace::kScope;
     if (head.find('(') == std::string::npos) return Brace::kExpression;
-    if (std::regex_search(head, kAssigned) && head.find("operator") == std::string::npos) {
+    if (kAssigned.search(head) && head.find("operator") == std::string::npos) {
       return Brace::kExpression;
     }
     // `Type() : member_{...}`: a brace directly behind a member's name initialises it.
     const size_t last = head.find_last_not_of(' ');
     const bool behind_a_name = std::isalnum(static_cast<unsigned char>(head[last])) ||
                                head[last] == '_' || head[last] == '>';
-    if (behind_a_name && std::regex_search(head, kInitialised)) return Brace::kExpression;
+    if (behind_a_name && kInitialised.search(head)) return Brace::kExpression;
     return Brace::kFunction;
   }
 

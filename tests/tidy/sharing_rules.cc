@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <regex>
 #include <string>
 #include <string_view>
 
+#include "tests/pattern/pattern.h"
 #include "tests/tidy/include_rules.h"
 #include "tests/tidy/text.h"
 
@@ -30,10 +30,9 @@ bool declares_variable(std::string_view rest) {
 }
 
 bool is_lasting(const std::string& line) {
-  static const std::regex kLasting(
-      R"(^\s*(static|inline|extern)\s+(?!.*\b(constexpr|const)\b)(.*))");
-  std::smatch match;
-  return std::regex_search(line, match, kLasting) && declares_variable(match[3].str());
+  static const Regex kLasting(R"(^\s*(static|inline|extern)\s+(?!.*\b(constexpr|const)\b)(.*))");
+  RegexMatch match;
+  return kLasting.search(line, &match) && declares_variable(match[3]);
 }
 
 std::string_view included_from_world(std::string_view line) {
@@ -47,7 +46,7 @@ std::string_view included_from_world(std::string_view line) {
 
 Findings check_sharing(const SourceFile& file) {
   if (!runs_on_nodes(file.path)) return {};
-  static const std::regex kViews(R"((\.|->)views\b)");
+  static const Regex kViews(R"((\.|->)views\b)");
   const std::string code = code_only(file.text);
   Findings findings;
   int number = 0;
@@ -58,7 +57,7 @@ Findings check_sharing(const SourceFile& file) {
       findings.push_back({file.path, number, "shared-state", std::move(message)});
     };
     if (is_lasting(line)) find("a variable that all nodes share; make it a member, or const");
-    if (std::regex_search(line, kViews)) find("the views of checks see all nodes; send a message");
+    if (kViews.search(line)) find("the views of checks see all nodes; send a message");
     const std::string_view world = included_from_world(view);
     if (!world.empty() &&
         std::find(kOfOneNode.begin(), kOfOneNode.end(), world) == kOfOneNode.end()) {

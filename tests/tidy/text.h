@@ -7,6 +7,8 @@
 
 namespace seedbed::tidy {
 
+inline bool is_cpp(std::string_view path) { return path.ends_with(".h") || path.ends_with(".cc"); }
+
 // The lines of a text, without their ends. A final line end begins no further line.
 std::vector<std::string_view> lines(std::string_view text);
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cctype>
-#include <regex>
 
+#include "tests/pattern/pattern.h"
 #include "tests/tidy/text.h"
 
 namespace seedbed::tidy {
@@ -56,6 +56,8 @@ const std::vector<BannedWord>& banned_words() {
       {"unordered_map", kOrdered, kTotalOrder},
       {"unordered_set", kOrdered, kTotalOrder},
       {"catch (...)", kProtocols, "named exceptions: this would swallow ProcessKilled"},
+      {"fmt::join", {"sim/", "protocols/", "tools/"}, "join_with: it compiles much faster"},
+      {"std::regex", {"tests/"}, "Regex of tests/pattern: it is compiled once"},
   };
   return kWords;
 }
@@ -81,24 +83,24 @@ Findings check_banned_words(const SourceFile& file) {
 Findings check_proto_maps(const SourceFile& file) {
   if (!file.path.ends_with(".proto")) return {};
   const std::string code = code_only(file.text);
-  static const std::regex kMap(R"(\bmap\s*<)");
+  static const Regex kMap(R"(\bmap\s*<)");
   Findings findings;
-  for (std::sregex_iterator at(code.begin(), code.end(), kMap), end; at != end; ++at) {
-    findings.push_back({file.path, line_at(code, static_cast<size_t>(at->position())), "proto-map",
+  for (const RegexMatch& match : kMap.search_all(code)) {
+    findings.push_back({file.path, line_at(code, match.position), "proto-map",
                         "map<>; use a repeated message of key and value, sorted by key"});
   }
   return findings;
 }
 
 Findings check_todos(const SourceFile& file) {
-  static const std::regex kTodo(R"(\b(TODO|FIXME)\b)");
-  static const std::regex kSettled(R"(\b(TODO|FIXME)\((\d{4}|[A-Z]\w*\.[A-Z]\w*)\))");
+  static const Regex kTodo(R"(\b(TODO|FIXME)\b)");
+  static const Regex kSettled(R"(\b(TODO|FIXME)\((\d{4}|[A-Z]\w*\.[A-Z]\w*)\))");
   Findings findings;
   int number = 0;
   for (const std::string_view view : lines(file.text)) {
     ++number;
     const std::string line(view);
-    if (std::regex_search(line, kTodo) && !std::regex_search(line, kSettled)) {
+    if (kTodo.search(line) && !kSettled.search(line)) {
       findings.push_back({file.path, number, "todo",
                           "name the test or the decision: TODO(Suite.Test) or TODO(0007)"});
     }
@@ -108,14 +110,13 @@ Findings check_todos(const SourceFile& file) {
 
 Findings check_timed_signals(const SourceFile& file) {
   if (!file.path.starts_with("tests/")) return {};
-  static const std::regex kTimed(
-      R"(\btimeout (--\S+ )*-s \w+ [\d"]|\bsleep [\d.]+; kill -\w+ \$!)");
+  static const Regex kTimed(R"(\btimeout (--\S+ )*-s \w+ [\d"]|\bsleep [\d.]+; kill -\w+ \$!)");
   Findings findings;
   int number = 0;
   for (const std::string_view line : lines(file.text)) {
     ++number;
     if (line.find("timeout") == line.npos && line.find("sleep") == line.npos) continue;
-    if (std::regex_search(line.begin(), line.end(), kTimed)) {
+    if (kTimed.search(line)) {
       findings.push_back({file.path, number, "timed-signal",
                           "wait for a file, a line or work: tests/shell/signal_when"});
     }

@@ -1,5 +1,4 @@
 find_package(CLI11 REQUIRED)
-find_package(nlohmann_json REQUIRED)
 
 # The revision is looked up at every build.
 set(revision ${PROJECT_BINARY_DIR}/tools/cli/revision.cc)
@@ -10,10 +9,20 @@ add_custom_target(seedbed_revision
   COMMENT "Asking for the revision"
   VERBATIM)
 
-# Each unit parses CLI11 and nlohmann_json, so there are as few as possible.
+# The files that use CLI11 share a unit, so that it is compiled once.
+seedbed_files(sources *.cc */*/*.cc)
+foreach(source IN LISTS sources)
+  file(STRINGS ${source} uses_cli11 REGEX "^#include \"tools/cli/common/verb.h\"")
+  if(uses_cli11)
+    file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
+    list(APPEND verbs ${path})
+  endif()
+endforeach()
+list(JOIN verbs "|" verbs)
+
 seedbed_library(cli DEPENDS
   seedbed::core seedbed::trace seedbed::formats seedbed::check seedbed::run seedbed::explore
-  seedbed::report seedbed::child seedbed::guest seedbed::real COLD ACROSS)
+  seedbed::report seedbed::child seedbed::guest seedbed::real COLD GROUPS ${verbs})
 target_sources(seedbed_cli PRIVATE ${revision})
 add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.

@@ -19,8 +19,10 @@
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/safe_output.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/completion.h"
 #include "tools/cli/help.h"
 #include "tools/cli/init/init.h"
@@ -105,7 +107,7 @@ class CommandLine {
         ->add_option("COMMAND", "One of those above");
   }
 
-  int execute() {
+  int execute(Relaunch& relaunch) {
     if (arguments_.empty()) {
       fmt::print(kShortHelp, context_.program.name);
       return kExitExpected;
@@ -129,7 +131,14 @@ class CommandLine {
     } catch (const CLI::ParseError& error) {
       throw ConfigError(explain(error));
     }
-    return chosen_ ? chosen_() : kExitUsage;
+    if (!chosen_) return kExitUsage;
+    relaunch.keep_input();
+    try {
+      return chosen_();
+    } catch (const UnknownProtocol& error) {
+      require_linked(error, context_.program);
+      throw ConfigError(message_with_all_protocols(error, context_));
+    }
   }
 
  private:
@@ -230,17 +239,22 @@ CLI::App& add_verb(CLI::App& app, const std::string& name, const std::string& wh
 int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protocols,
                      const Program& program) {
   install_crash_handler();
-  const TurnWatch watch;
-  const SafeOutput safe(Terminal::detect());
-  return guarded(program.name, [&] {
-    const Context context{.protocols = protocols,
-                          .program = program,
-                          .executable = std::filesystem::read_symlink("/proc/self/exe").string(),
-                          .called = shell_word(program.called.empty() ? argv[0] : program.called),
-                          .terminal = Terminal::detect()};
-    set_report_width(context.terminal.report_width);
-    return CommandLine(argc, argv, context).execute();
-  });
+  Relaunch relaunch({argv + 1, argv + argc}, program);
+  try {
+    const TurnWatch watch;
+    const SafeOutput safe(Terminal::detect());
+    return guarded(program.name, [&] {
+      const Context context{.protocols = protocols,
+                            .program = program,
+                            .executable = std::filesystem::read_symlink("/proc/self/exe").string(),
+                            .called = shell_word(program.called.empty() ? argv[0] : program.called),
+                            .terminal = Terminal::detect()};
+      set_report_width(context.terminal.report_width);
+      return CommandLine(argc, argv, context).execute(relaunch);
+    });
+  } catch (const ProtocolNotLinked& missing) {
+    return relaunch.with(missing);
+  }
 }
 
 }  // namespace seedbed

@@ -15,6 +15,7 @@
 #include "sim/run/suggest.h"
 #include "tools/cli/catalogue.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/init/init.h"
 
 namespace seedbed {

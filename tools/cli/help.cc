@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/report/text.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {

@@ -1,16 +1,18 @@
 // seedbed list: what there is.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <memory>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/explore/campaign/store.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/catalogue.h"
+#include "tools/cli/common/partial_program.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {
@@ -32,12 +34,16 @@ bool matches(const Json& row, const std::string& filter) {
   });
 }
 
+bool is_declared_by_protocols(std::string_view list) {
+  constexpr std::array<std::string_view, 5> kLists{"checks", "mutants", "options", "probes",
+                                                   "versions"};
+  return std::count(kLists.begin(), kLists.end(), list) > 0;
+}
+
 // Whether the arguments ask for what one protocol declares, as `list checks raft` does. Rows of
 // other protocols that merely mention its name are then left out.
 bool asks_about_one_protocol(const ListArguments& arguments, const Context& context) {
-  constexpr std::array<std::string_view, 5> kLists{"checks", "mutants", "options", "probes",
-                                                   "versions"};
-  return std::count(kLists.begin(), kLists.end(), arguments.what) > 0 &&
+  return is_declared_by_protocols(arguments.what) &&
          std::any_of(context.protocols.begin(), context.protocols.end(),
                      [&](const ProtocolSpec& spec) { return spec.name == arguments.filter; });
 }
@@ -111,8 +117,7 @@ int list_everything(const ListArguments& arguments, const Context& context) {
     if (name == "protocols" && listed.rows.size() > kMostSummaries) {
       std::vector<std::string> names;
       for (const Json& row : listed.rows) names.push_back(row["protocol"]);
-      page.hanging(fmt::format("  {:<10} {:>4}  ", name, names.size()),
-                   fmt::format("{}", fmt::join(names, ", ")));
+      page.hanging(fmt::format("  {:<10} {:>4}  ", name, names.size()), join_with(names, ", "));
     } else if (name == "protocols") {
       page.append(table(listed, context));
       page.blank();
@@ -148,7 +153,21 @@ Catalogue findings(const ListArguments& arguments, const Context& context) {
   return listed;
 }
 
+// Builds the protocols whose code the list needs. An installed program lists those that it has.
+void require_listed_protocols(const ListArguments& arguments, const Context& context) {
+  const std::string& what = arguments.what;
+  if (is_declared_by_protocols(what)) require_linked(arguments.filter, context.program);
+  if (!can_build_protocols(context.program) || asks_about_one_protocol(arguments, context)) return;
+  // The JSON of these lists has fields that only a protocol's code knows, and filters read them.
+  const bool needs_fields =
+      (arguments.json && (what.empty() || what == "protocols" || what == "scenarios")) ||
+      (what == "protocols" && !arguments.filter.empty());
+  if (is_declared_by_protocols(what) || what == "workloads" || needs_fields)
+    require_linked(kAllProtocols, context.program);
+}
+
 int list(const ListArguments& arguments, const Context& context) {
+  require_listed_protocols(arguments, context);
   if (arguments.what.empty()) return list_everything(arguments, context);
   const auto& names = catalogue_names();
   const bool of_a_store = arguments.what == kFindings;
@@ -176,7 +195,7 @@ void add_list(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed list scenarios --json");
   verb.add_option("WHAT", arguments->what,
                   fmt::format("{}, or findings (of a store of hunts);\nwithout it an overview",
-                              fmt::join(catalogue_names(), ", ")));
+                              join_with(catalogue_names(), ", ")));
   verb.add_option("FILTER", arguments->filter,
                   "Only what has this text in it, or is of this protocol");
   verb.add_option("--scenarios", arguments->directory, "Look up scenarios there, and nowhere else")

@@ -11,6 +11,7 @@
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/procedures/operation.h"
 #include "sim/check/payload.h"
+#include "sim/core/join.h"
 
 namespace seedbed::calvin {
 namespace {
@@ -148,7 +149,7 @@ class RestartsOnce final : public Checker {
     return fmt::format(
         "a restart only after an access to an undeclared key; the operation is already logged at "
         "{}",
-        fmt::join(places, " and "));
+        join_with(places, " and "));
   }
 
   OrderPtr order_;

@@ -11,6 +11,7 @@
 #include "protocols/calvin/procedures/procedure.h"
 #include "sim/check/payload.h"
 #include "sim/core/bytes.h"
+#include "sim/core/join.h"
 
 namespace seedbed::calvin {
 namespace {
@@ -118,7 +119,7 @@ std::string in_words(const Values& changes) {
     }
     words.push_back(in_words(key, value));
   }
-  return words.empty() ? "nothing" : fmt::format("{}", fmt::join(words, ", "));
+  return words.empty() ? "nothing" : join_with(words, ", ");
 }
 
 std::string data_in_words(Values values) {

@@ -1,7 +1,6 @@
 #include "protocols/crdt/checks/invariants.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -9,6 +8,7 @@
 #include "protocols/crdt/wire.h"
 #include "sim/check/payload.h"
 #include "sim/core/hash.h"
+#include "sim/core/join.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/operation.h"
 
@@ -29,7 +29,7 @@ std::string making_of(const Deed& deed, const std::vector<const Deed*>& updates)
     if (other->event < deed.event && !deed.replaces(*other)) unseen.insert(to_string(other->dot));
   }
   return unseen.empty() ? text
-                        : fmt::format("{}, concurrent with {}", text, fmt::join(unseen, " "));
+                        : fmt::format("{}, concurrent with {}", text, join_with(unseen, " "));
 }
 
 }  // namespace

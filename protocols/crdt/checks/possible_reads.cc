@@ -14,7 +14,7 @@ namespace seedbed::crdt {
 namespace {
 
 // Parses the quoted value that starts at `*at`, and moves `*at` past its closing quotation mark.
-std::string unquoted(std::string_view text, size_t* at) {
+std::string read_quoted(std::string_view text, size_t* at) {
   std::string value;
   for (++*at; *at < text.size() && text[*at] != '"'; ++*at) {
     if (text[*at] == '\\') ++*at;
@@ -77,7 +77,7 @@ std::string ReadsArePossible::untyped(std::string_view found, const Asked& asked
   std::map<char, int64_t> left = asked.typed;
   for (size_t at = 0; at < found.size();) {
     if (found[at] != '"') return "the value is not a text";
-    for (const char byte : unquoted(found, &at)) {
+    for (const char byte : read_quoted(found, &at)) {
       if (at_most_once_ ? --left[byte] < 0 : left[byte] == 0)
         return fmt::format("it has more of '{}' than clients inserted", byte);
     }
@@ -88,7 +88,7 @@ std::string ReadsArePossible::untyped(std::string_view found, const Asked& asked
 std::string ReadsArePossible::impossible(std::string_view found, const Asked& asked) const {
   for (size_t at = 0; at < found.size();) {
     if (found[at] == '"') {
-      const std::string value = unquoted(found, &at);
+      const std::string value = read_quoted(found, &at);
       // The client composes the string of a cart itself, so no operation has it as an argument.
       if (asked.is_cart || asked.values.contains(value)) continue;
       return fmt::format("no client wrote \"{}\"", value);

@@ -1,12 +1,13 @@
 #include "protocols/maelstrom/harness/nemesis.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
+
+#include "sim/core/join.h"
 
 namespace seedbed::maelstrom::harness {
 namespace {
@@ -54,14 +55,14 @@ std::string text_of_grudge(const Grudge& grudge) {
     if (!senders.empty()) receivers[senders].push_back(node);
   }
   if (receivers.size() == 2) {
-    return fmt::format("{} | {}", fmt::join(receivers.rbegin()->second, " "),
-                       fmt::join(receivers.begin()->second, " "));
+    return fmt::format("{} | {}", join_with(receivers.rbegin()->second, " "),
+                       join_with(receivers.begin()->second, " "));
   }
   std::vector<std::string> parts;
   for (const auto& [senders, nodes] : receivers) {
-    parts.push_back(fmt::format("{} -/-> {}", fmt::join(senders, " "), fmt::join(nodes, " ")));
+    parts.push_back(fmt::format("{} -/-> {}", join_with(senders, " "), join_with(nodes, " ")));
   }
-  return fmt::format("{}", fmt::join(parts, "; "));
+  return join_with(parts, "; ");
 }
 
 bool hears(PartitionShape shape, size_t count, std::pair<size_t, size_t> receiver_and_sender) {
@@ -136,7 +137,7 @@ void Nemesis::begin(NemesisFault fault) {
   nodes.resize(victims[env_.random(kNemesisChoice, std::size(victims))]);
   record_({.f = fault == NemesisFault::kKill ? "kill" : "pause",
            .nemesis_value = Edn::of(nodes),
-           .targets = fmt::format("{}", fmt::join(nodes, " "))});
+           .targets = join_with(nodes, " ")});
   if (fault == NemesisFault::kKill) {
     change_machines(nodes, [](Node& machine) { machine.crash(); });
   } else {

@@ -1,3 +1,3 @@
 seedbed_library(mover
   DEPENDS seedbed::core seedbed::world seedbed::history seedbed::check seedbed::run seedbed::calls
-          seedbed::movable seedbed::raft seedbed::replicated ACROSS)
+          seedbed::movable seedbed::raft seedbed::replicated)

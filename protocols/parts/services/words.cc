@@ -1,12 +1,12 @@
 #include "protocols/parts/services/words.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "protocols/parts/services/service.h"
 #include "protocols/parts/services/services.pb.h"
 #include "protocols/parts/storage/written.h"
 #include "sim/check/payload.h"
+#include "sim/core/join.h"
 
 namespace seedbed::services {
 namespace {
@@ -38,7 +38,7 @@ std::string in_words(const Transaction& transaction) {
   for (const Request& post : transaction.posts) parts.push_back("outbox " + post.key);
   if (transaction.published != 0)
     parts.push_back(fmt::format("outbox sent through #{}", transaction.published));
-  return fmt::format("{}", fmt::join(parts, ", "));
+  return join_with(parts, ", ");
 }
 
 std::string content(const TraceEvent& event) {

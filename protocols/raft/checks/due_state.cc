@@ -46,7 +46,7 @@ std::optional<DueState> replay(const Persisted& log, LogIndex last, KvStateMachi
   return due;
 }
 
-std::string in_words(const std::optional<std::string>& value) {
+std::string stored_value_text(const std::optional<std::string>& value) {
   return value ? stored_text(*value) : "nothing";
 }
 
@@ -84,8 +84,8 @@ Difference difference(const KvStateMachine& state, const DueState& due) {
     const std::optional<std::string> is = state.value(key);
     const std::optional<std::string> should_be = due.machine.value(key);
     if (is == should_be) continue;
-    return {.actual = fmt::format("{} is {} there", key, in_words(is)),
-            .expected = in_words(should_be)};
+    return {.actual = fmt::format("{} is {} there", key, stored_value_text(is)),
+            .expected = stored_value_text(should_be)};
   }
   if (state.version() != due.machine.version()) {
     return {.actual = fmt::format("it goes by version {}", number(state.version())),

@@ -1,11 +1,11 @@
 #include "protocols/raft/kv/command.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <limits>
 
 #include "sim/core/codec.h"
+#include "sim/core/join.h"
 
 namespace seedbed::raft {
 namespace {
@@ -60,7 +60,7 @@ struct Describe {
     return fmt::format("add {} {}", op.key, op.amount);
   }
   std::string operator()(const AtLeast& op) const {
-    return fmt::format("at least {} in {}", op.least, fmt::join(op.keys, " + "));
+    return fmt::format("at least {} in {}", op.least, join_with(op.keys, " + "));
   }
   std::string operator()(const Transaction& op) const {
     std::string text = "transaction";

@@ -1,7 +1,6 @@
 #include "protocols/saga/core/saga.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <utility>
 
 #include "sim/core/codec.h"
+#include "sim/core/join.h"
 
 namespace seedbed::saga {
 namespace {
@@ -180,7 +180,7 @@ void Saga::add_fields(const std::string& name, services::FieldList& fields) cons
     const std::string prefix = fmt::format("{} step {}", name, number);
     fields.emplace_back(prefix,
                         fmt::format("{} by {}, kind {}, after [{}]", step.name, step.service,
-                                    static_cast<int>(step.kind), fmt::join(step.after, " ")));
+                                    static_cast<int>(step.kind), join_with(step.after, " ")));
     fields.emplace_back(prefix + " state", state < kStates.size() ? kStates[state] : "invalid");
     fields.emplace_back(prefix + " escalated", fmt::to_string(escalated(number)));
   }

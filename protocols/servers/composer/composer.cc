@@ -6,7 +6,6 @@
 #include "protocols/servers/composer/composer.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <csignal>
@@ -17,6 +16,7 @@
 #include "protocols/servers/composer/schedule.h"
 #include "protocols/servers/composer/template_links.h"
 #include "protocols/servers/composer/words.h"
+#include "sim/core/join.h"
 #include "sim/guest/trace/tracee.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/machine.h"
@@ -60,7 +60,7 @@ wire::CommandEnd end_of(const Execution& execution) {
     end.set_status(guest::describe_status(status));
     end.set_output(job.last_errors.empty()
                        ? job.describe_output()
-                       : fmt::format("; its stderr: {}", fmt::join(job.last_errors, " | ")));
+                       : fmt::format("; its stderr: {}", join_with(job.last_errors, " | ")));
   }
   return end;
 }

@@ -16,7 +16,7 @@ namespace seedbed {
 
 namespace {
 
-constexpr size_t kMostFacts = 6;
+constexpr size_t kMaxStalenessFacts = 6;
 
 // Which read was too old, and what it should have seen.
 struct StaleRead {
@@ -60,7 +60,8 @@ std::vector<Fact> last_operations(const History& history, const KeyStaleness& ke
   }
   std::sort(facts.begin(), facts.end(),
             [](const Fact& a, const Fact& b) { return a.event < b.event; });
-  if (facts.size() > kMostFacts) facts.erase(facts.begin(), facts.end() - kMostFacts);
+  if (facts.size() > kMaxStalenessFacts)
+    facts.erase(facts.begin(), facts.end() - kMaxStalenessFacts);
   return facts;
 }
 

@@ -1,7 +1,6 @@
 #include "sim/check/workloads/bank.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "sim/check/entry_fact.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -105,9 +105,7 @@ std::vector<Fact> in_order(std::vector<Fact> facts) {
   return facts;
 }
 
-std::string list(const std::vector<std::string>& names) {
-  return fmt::format("{}", fmt::join(names, " and "));
-}
+std::string list(const std::vector<std::string>& names) { return join_with(names, " and "); }
 
 // Whether `entry` is a withdrawal that may have taken effect before `read` returned.
 bool may_have_paid(const Entry& entry, const Entry& read) {

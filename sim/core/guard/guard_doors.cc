@@ -39,9 +39,14 @@ constexpr bool sanitizer_needs(std::string_view name) {
 #endif
 }
 
-Word failure(Word answer) {
+using Door = Word(Word, Word, Word, Word, Word, Word, Word, Word);
+
+// These two are compiled once, and not into each of several hundred functions.
+[[gnu::noinline]] Door* real_door(const char* name, Door*& known) { return real(name, known); }
+
+[[gnu::noinline]] void refuse_door(const char* name, const char* instead, void* caller) {
+  refuse(as_written(name), instead, caller);
   errno = EACCES;
-  return answer;
 }
 
 }  // namespace
@@ -54,9 +59,9 @@ using seedbed::Word;
   Word guarded_##name(Word a, Word b, Word c, Word d, Word e, Word f, Word g, Word h) {            \
     static constinit decltype(&guarded_##name) known = nullptr;                                    \
     if (!seedbed::in_a_run() || seedbed::sanitizer_needs(#name)) [[likely]]                        \
-      return seedbed::real(#name, known)(a, b, c, d, e, f, g, h);                                  \
-    seedbed::refuse(seedbed::as_written(#name), seedbed::instead, __builtin_return_address(0));    \
-    return seedbed::failure(answer);                                                               \
+      return seedbed::real_door(#name, known)(a, b, c, d, e, f, g, h);                             \
+    seedbed::refuse_door(#name, seedbed::instead, __builtin_return_address(0));                    \
+    return answer;                                                                                 \
   }
 
 // EACH(row, instead, answer, names...) expands to row(name, instead, answer) for each name, by

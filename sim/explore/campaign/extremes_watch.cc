@@ -12,7 +12,6 @@ namespace seedbed {
 namespace {
 
 using Subject = Extreme::Subject;
-using Moment = Extreme::Moment;
 
 // The task in which a client sends a duplicate request (sim/workload/client_process.cc).
 constexpr std::string_view kDuplicate = "duplicate";
@@ -93,7 +92,7 @@ ExtremesWatch::Machine& ExtremesWatch::machine(NodeId id) {
   return machines_[number(id)];
 }
 
-void ExtremesWatch::happened(NodeId on, size_t row, Moment moment, Time at) {
+void ExtremesWatch::happened(NodeId on, size_t row, Extreme::Moment moment, Time at) {
   std::vector<Last>& last = machine(on).last;
   const auto known = std::find_if(last.begin(), last.end(), [&](const Last& one) {
     return one.row == row && one.moment == moment;
@@ -108,7 +107,7 @@ void ExtremesWatch::happened(NodeId on, size_t row, Moment moment, Time at) {
 void ExtremesWatch::send(const TraceEvent& event) {
   const size_t row = row_of_message(event);
   ++rows_[row].times;
-  happened(event.node, row, Moment::kSenderAfter, event.time);
+  happened(event.node, row, Extreme::Moment::kSenderAfter, event.time);
   if (messages_.size() <= event.id) messages_.resize(event.id + 1);
   messages_[event.id] = {.row = row, .sent = event.time, .content = content_of(event)};
   request_by_ = {};
@@ -147,7 +146,7 @@ void ExtremesWatch::receive(const TraceEvent& event) {
   } else {
     first = event.time;
   }
-  happened(event.node, message.row, Moment::kReceiverAfter, event.time);
+  happened(event.node, message.row, Extreme::Moment::kReceiverAfter, event.time);
 }
 
 // Records a message whose receiver crashed while it was in flight, even if it has restarted since.
@@ -159,7 +158,8 @@ void ExtremesWatch::miss(const TraceEvent& event) {
   if (!message.content || message.sent > *died) return;
   if (!machine(receiver).missed.insert(message.row).second) return;  // the first is the closest
   const Duration after = event.time - *died;
-  rows_[message.row].deaths[Moment::kReceiverBefore].add(after <= Extreme::kClose ? 1 : 0, after);
+  rows_[message.row].deaths[Extreme::Moment::kReceiverBefore].add(after <= Extreme::kClose ? 1 : 0,
+                                                                  after);
 }
 
 void ExtremesWatch::submit(const TraceEvent& event) {
@@ -179,7 +179,7 @@ void ExtremesWatch::complete(const TraceEvent& event) {
   owner.running.erase(found);
   Extreme& extreme = rows_[operation.row];
   extreme.longest = std::max(extreme.longest, event.time - operation.submitted);
-  happened(event.node, operation.row, Moment::kAfter, event.time);
+  happened(event.node, operation.row, Extreme::Moment::kAfter, event.time);
   if (event.value != 0) return;  // the operation failed
   const bool names = changes_names(operation.kind);
   if (names || changes_content(operation.kind)) {
@@ -201,13 +201,14 @@ void ExtremesWatch::die(const TraceEvent& event) {
     rows_[last.row].deaths[last.moment].add(after <= Extreme::kClose ? 1 : 0, after);
   }
   // Count the crash once per row, however many operations it affected.
-  std::set<std::pair<size_t, Moment>> met;
-  const auto meet = [&](size_t row, Moment moment, Time since) {
+  std::set<std::pair<size_t, Extreme::Moment>> met;
+  const auto meet = [&](size_t row, Extreme::Moment moment, Time since) {
     rows_[row].deaths[moment].add(met.insert({row, moment}).second ? 1 : 0, event.time - since);
   };
   for (const auto& [id, running] : dead.running)
-    meet(running.row, Moment::kDuring, running.submitted);
-  for (const Unsynced& change : dead.unsynced) meet(change.row, Moment::kUnsynced, change.at);
+    meet(running.row, Extreme::Moment::kDuring, running.submitted);
+  for (const Unsynced& change : dead.unsynced)
+    meet(change.row, Extreme::Moment::kUnsynced, change.at);
   Machine next{.tasks = dead.tasks, .died = event.time, .operation = dead.operation};
   dead = std::move(next);
 }
@@ -234,10 +235,11 @@ void ExtremesWatch::on_timer(const TimedWait& wait) {
   ++rows_[row].times;
   const Duration late = wait.over - wait.begun - wait.timeout;
   if (wait.end == TimedWait::End::kKilled) {
-    rows_[row].deaths[Moment::kDuring].add(1, late < Duration::zero() ? -late : Duration::zero());
+    rows_[row].deaths[Extreme::Moment::kDuring].add(
+        1, late < Duration::zero() ? -late : Duration::zero());
   } else if (wait.end == TimedWait::End::kFired) {
     rows_[row].longest = std::max(rows_[row].longest, late);
-    happened(NodeId{static_cast<uint32_t>(node)}, row, Moment::kAfter, wait.over);
+    happened(NodeId{static_cast<uint32_t>(node)}, row, Extreme::Moment::kAfter, wait.over);
   }
 }
 

@@ -1,7 +1,6 @@
 #include "sim/explore/campaign/store_rows.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -11,6 +10,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
+#include "sim/core/join.h"
 #include "sim/explore/campaign/kept.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/explore/campaign/shard.h"
@@ -25,7 +25,7 @@ constexpr char kCommaInName = '\x1f';
 
 std::string joined(std::vector<std::string> names) {
   for (std::string& name : names) std::replace(name.begin(), name.end(), ',', kCommaInName);
-  return fmt::format("{}", fmt::join(names, ","));
+  return join_with(names, ",");
 }
 
 std::vector<std::string> split(const std::string& names) {

@@ -15,7 +15,7 @@
 namespace seedbed {
 namespace {
 
-struct Moment {
+struct EventPoint {
   EventIndex event = kNoEvent;
   Time time{};
 };
@@ -29,7 +29,7 @@ class Chronicle final : public EventSink {
     const RunArena::Outside outside;
     times_.push_back(event.time);
     origin_ = origin_in(event).value_or(origin_);
-    const Moment now{event.index, event.time};
+    const EventPoint now{event.index, event.time};
     const std::string& node = names_[number(event.node)];
     switch (event.kind) {
       case EventKind::kSend:
@@ -50,7 +50,7 @@ class Chronicle final : public EventSink {
   Duration origin() const { return origin_; }
 
   ScriptFault date(const run::PlannedFault& line) {
-    const Moment begin = begins_[line.id()];
+    const EventPoint begin = begins_[line.id()];
     ScriptFault fault{.line = in_words(line),
                       .source = fmt::format("fault {{ {} }}", line.ShortDebugString()),
                       .kind = line.fault(),
@@ -63,7 +63,7 @@ class Chronicle final : public EventSink {
 
   // Call it for the choices in the order in which they were made.
   ScriptFault date(const run::ChosenFault& line) {
-    const Moment moment = moment_of(line);
+    const EventPoint moment = moment_of(line);
     if (moment.event != kNoEvent) last_choice_ = moment.time;
     const bool hits_message = sends_.contains(line.scope());
     return {.line = in_words(line),
@@ -75,19 +75,19 @@ class Chronicle final : public EventSink {
   }
 
  private:
-  static Moment nth(const std::vector<Moment>& moments, uint64_t n) {
-    return n >= 1 && n <= moments.size() ? moments[n - 1] : Moment();
+  static EventPoint nth(const std::vector<EventPoint>& moments, uint64_t n) {
+    return n >= 1 && n <= moments.size() ? moments[n - 1] : EventPoint();
   }
 
-  Moment moment_of(const run::ChosenFault& line) {
+  EventPoint moment_of(const run::ChosenFault& line) {
     if (sends_.contains(line.scope())) return nth(sends_[line.scope()], line.ordinal());
     if (visits_.contains(line.site())) return nth(visits_[line.site()], ++dated_[line.site()]);
     if (line.site() == "liveness.outside") return outsiders_[line.scope()];
-    const Moment submitted = disk_operations_[{line.scope(), line.ordinal()}];
+    const EventPoint submitted = disk_operations_[{line.scope(), line.ordinal()}];
     const bool at_crash =
         line.site() == sites::kUnsyncedWrite.name() || line.site() == sites::kUnsyncedName.name();
     if (!at_crash || submitted.event == kNoEvent) return submitted;
-    for (const Moment& crash : crashes_[line.scope()]) {
+    for (const EventPoint& crash : crashes_[line.scope()]) {
       if (crash.event > submitted.event && crash.time >= last_choice_) return crash;
     }
     return {};
@@ -96,13 +96,13 @@ class Chronicle final : public EventSink {
   std::vector<std::string> names_;
   std::vector<Time> times_;
   Duration origin_{};
-  std::map<std::string, std::vector<Moment>> sends_;                    // by scope
-  std::map<std::pair<std::string, uint64_t>, Moment> disk_operations_;  // by scope and ordinal
-  std::map<std::string, std::vector<Moment>> crashes_;                  // by the scope of the disk
-  std::map<std::string, std::vector<Moment>> visits_;                   // by site
-  std::map<std::string, uint64_t> dated_;                               // visits, by site
-  std::map<std::string, Moment> outsiders_;
-  std::map<uint64_t, Moment> begins_;
+  std::map<std::string, std::vector<EventPoint>> sends_;                    // by scope
+  std::map<std::pair<std::string, uint64_t>, EventPoint> disk_operations_;  // by scope and ordinal
+  std::map<std::string, std::vector<EventPoint>> crashes_;  // by the scope of the disk
+  std::map<std::string, std::vector<EventPoint>> visits_;   // by site
+  std::map<std::string, uint64_t> dated_;                   // visits, by site
+  std::map<std::string, EventPoint> outsiders_;
+  std::map<uint64_t, EventPoint> begins_;
   std::map<uint64_t, Time> ends_;
   Time last_choice_ = kStart;
 };

@@ -15,7 +15,7 @@ namespace seedbed::programs {
 namespace {
 
 constexpr size_t kMaxKindsOfOperation = 1000;
-constexpr size_t kMaxShownBytes = 200;
+constexpr size_t kMaxSignBytes = 200;
 
 // A transaction that only reads can succeed while every write is refused.
 std::string kind_of(const RecordedOperation& operation) {
@@ -58,7 +58,7 @@ class GapSigns final : public RecordsCheck {
       ++kind.tried;
       kind.ok += operation.outcome == Outcome::kOk ? 1 : 0;
       if (kind.ok == 0 && !operation.result.value_or("").empty())
-        kind.errors.emplace_back(one_line(*operation.result, kMaxShownBytes), 1);
+        kind.errors.emplace_back(one_line(*operation.result, kMaxSignBytes), 1);
     }
     for (const auto& [name, kind] : kinds) {
       signs_[gap_sign(GapSign::kTried, name)] = kind.tried;
@@ -82,7 +82,7 @@ class GapSigns final : public RecordsCheck {
     const std::string reader =
         role == nullptr ? "a server" : fmt::format("a server of the role {}", role->name());
     const std::string& file =
-        files_.try_emplace(reader, one_line(event.bytes, kMaxShownBytes)).first->second;
+        files_.try_emplace(reader, one_line(event.bytes, kMaxSignBytes)).first->second;
     signs_[gap_sign(outside_data_, reader, file)] = 1;
   }
 

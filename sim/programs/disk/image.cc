@@ -1,7 +1,6 @@
 #include "sim/programs/disk/image.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -10,6 +9,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
+#include "sim/core/join.h"
 #include "sim/guest/command.h"
 #include "sim/guest/data/host_copy.h"
 #include "sim/guest/file_tree.h"
@@ -89,7 +89,7 @@ std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& comman
   static std::map<std::string, std::shared_ptr<const guest::DataImage>> images;
   const ChildDoor door;
   std::shared_ptr<const guest::DataImage>& image = images[fmt::format(
-      "{}\n{}\n{}", command.line, command.directory, fmt::join(command.environment, "\n"))];
+      "{}\n{}\n{}", command.line, command.directory, join_with(command.environment, "\n"))];
   try {
     if (image == nullptr)
       image = std::make_shared<const guest::DataImage>(make_image(command, limits));

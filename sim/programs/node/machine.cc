@@ -1,12 +1,12 @@
 #include "sim/programs/node/machine.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "sim/core/guard.h"
+#include "sim/core/join.h"
 #include "sim/guest/calls/record_file.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
@@ -71,7 +71,7 @@ std::string Job::describe_end() const {
 
 std::string Job::describe_output() const {
   return last_lines.empty() ? ""
-                            : fmt::format("; its last lines: {}", fmt::join(last_lines, " | "));
+                            : fmt::format("; its last lines: {}", join_with(last_lines, " | "));
 }
 
 Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)

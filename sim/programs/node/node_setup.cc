@@ -1,12 +1,12 @@
 #include "sim/programs/node/node_setup.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <csignal>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/role_files.h"
@@ -166,7 +166,7 @@ void fail_with(Machine& machine, const Job& job) {
        .due = packages.empty() || !is_first_start
                   ? ""
                   : fmt::format("a program that keeps running; the role needs the packages {}",
-                                fmt::join(packages, " "))});
+                                join_with(packages, " "))});
 }
 
 }  // namespace seedbed::programs

@@ -1,12 +1,12 @@
 #include "sim/programs/node/placeholders.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
+#include "sim/core/join.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/nodes.h"
@@ -46,7 +46,7 @@ std::vector<NodeId> nodes_of_role(const Setup& setup, std::string_view role,
   for (const run::Role& known : setup.scenario->role()) roles.emplace_back(known.name());
   if (std::find(roles.begin(), roles.end(), role) == roles.end()) {
     refuse_placeholder(placeholder,
-                       fmt::format("names no role: there are {}", fmt::join(roles, ", ")));
+                       fmt::format("names no role: there are {}", join_with(roles, ", ")));
   }
   std::vector<NodeId> nodes;
   for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
@@ -83,7 +83,7 @@ std::string value_of(std::string_view placeholder, const Setup& setup, NodeId no
     if (list != "others" || peer != node) items.push_back(std::move(item));
     if (list == "first") break;
   }
-  return fmt::format("{}", fmt::join(items, has_separator ? rest : ","));
+  return join_with(items, has_separator ? rest : ",");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <array>
 #include <cmath>
 
+#include "sim/core/join.h"
 #include "sim/report/html.h"
 
 namespace seedbed {
@@ -100,8 +101,7 @@ std::string section(const History& history, const ShownAnomaly& anomaly) {
     text += fmt::format("<p>{}.</p>\n", escaped_html(step));
   }
   if (anomaly.legal.empty()) return text;
-  return text + fmt::format("<p>Legal: {}.</p>\n",
-                            escaped_html(fmt::format("{}", fmt::join(anomaly.legal, ", or "))));
+  return text + fmt::format("<p>Legal: {}.</p>\n", escaped_html(join_with(anomaly.legal, ", or ")));
 }
 
 std::string names_of(const std::vector<IsolationLevel>& levels) {

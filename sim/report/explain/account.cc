@@ -1,12 +1,12 @@
 #include "sim/report/explain/account.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/explore/explain/likelihood.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
@@ -63,7 +63,7 @@ std::string kinds_text(const FaultList& faults, const FailingRun& run) {
 std::string faults_text(const FaultList& faults, const Account& account) {
   std::vector<std::string> texts;
   for (const uint32_t fault : faults) texts.push_back(account.faults[fault]);
-  return fmt::format("{}", fmt::join(texts, "; "));
+  return join_with(texts, "; ");
 }
 
 std::string interval_text(int64_t begin_ns, int64_t end_ns) {

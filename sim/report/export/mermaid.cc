@@ -18,7 +18,7 @@ namespace {
 constexpr size_t kMermaidColumns = 70;
 constexpr size_t kMermaidNoteColumns = 400;
 // An arrow names the time of its send if the message took at least this long.
-constexpr Duration kNotableDelay = std::chrono::milliseconds(20);
+constexpr Duration kLabelledDelay = std::chrono::milliseconds(20);
 
 // Writes as an entity code each character that Mermaid, HTML or Markdown could act on. Mermaid uses
 // U+FB02 and U+00B6 internally to mark entity codes, and it takes them for colours in a line that
@@ -62,7 +62,7 @@ std::string mermaid_arrow(const ExportedEvent& event) {
   const bool is_received = event.kind == EventKind::kReceive;
   std::string text = event.label;
   if (event.kind == EventKind::kSend) text += " (arrival not shown)";
-  if (event.send != kNoEvent && event.time - event.sent >= kNotableDelay)
+  if (event.send != kNoEvent && event.time - event.sent >= kLabelledDelay)
     text += fmt::format(" (sent {})", seconds_text(event.sent));
   if (!event.content.empty()) text += ": " + event.content;
   return fmt::format("  {}{}{}: {} {}\n", participant_of(is_received ? event.peer : event.node),

@@ -1,12 +1,12 @@
 #include "sim/run/components/composed_protocol.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <sstream>
 
 #include "sim/core/component_event.h"
+#include "sim/core/join.h"
 #include "sim/run/components/component_checks.h"
 #include "sim/run/components/components.h"
 
@@ -122,7 +122,7 @@ std::string composed_part(const Setup& setup, NodeId server) {
       parts.push_back(component->name);
     }
   }
-  return fmt::format("{}", fmt::join(parts, ", "));
+  return join_with(parts, ", ");
 }
 
 // --- Observers ---
@@ -240,7 +240,7 @@ std::string qualified_list(std::string_view component, const std::string& names)
   for (std::string name; std::getline(in >> std::ws, name, ',');) {
     list.push_back(qualified(component, name));
   }
-  return fmt::format("{}", fmt::join(list, ", "));
+  return join_with(list, ", ");
 }
 
 void add_checks(const ComponentSpec& component, ProtocolSpec& all) {

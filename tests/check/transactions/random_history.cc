@@ -7,6 +7,8 @@
 #include <numeric>
 #include <utility>
 
+#include "sim/core/join.h"
+
 namespace seedbed {
 namespace {
 
@@ -147,7 +149,7 @@ std::string op_edn(const RandomHistory::Op& op, bool list, bool answered) {
   if (op.writes) return fmt::format("[:{} :{} {}]", list ? "append" : "w", key, op.value);
   if (!answered || op.found.empty()) return fmt::format("[:r :{} nil]", key);
   if (!list) return fmt::format("[:r :{} {}]", key, op.found[0]);
-  return fmt::format("[:r :{} [{}]]", key, fmt::join(op.found, " "));
+  return fmt::format("[:r :{} [{}]]", key, join_with(op.found, " "));
 }
 
 }  // namespace
@@ -195,7 +197,7 @@ std::string RandomHistory::edn() const {
       }
       lines[returns ? one.ended : one.began] =
           fmt::format("{{:process {} :type :{} :f :txn :value [{}]}}\n", one.client,
-                      returns ? to_string(one.outcome) : "invoke", fmt::join(ops, " "));
+                      returns ? to_string(one.outcome) : "invoke", join_with(ops, " "));
     }
   }
   std::string text = initial ? fmt::format("; --initial {}\n", *initial) : "";

@@ -32,9 +32,9 @@ struct Commit {
   std::set<uint32_t> seen;
 };
 
-class Maker {
+class HistoryMaker {
  public:
-  explicit Maker(const ToyStore& store) : store_(store), random_(store.seed) {}
+  explicit HistoryMaker(const ToyStore& store) : store_(store), random_(store.seed) {}
 
   History make() {
     std::vector<Running> clients(store_.clients);
@@ -173,6 +173,6 @@ class Maker {
 
 }  // namespace
 
-History toy_history(const ToyStore& store) { return Maker(store).make(); }
+History toy_history(const ToyStore& store) { return HistoryMaker(store).make(); }
 
 }  // namespace seedbed

@@ -1,7 +1,7 @@
 add_executable(determinism_runner main.cc baseline.cc)
 target_link_libraries(determinism_runner PRIVATE
   seedbed::registry leaky processor_time seedbed_options)
-seedbed_cold(determinism_runner)
+seedbed_compile_as(cold determinism_runner)
 
 # Three runs of every scenario are what they were; tools/test --full compares all ten. A test for
 # each folder of scenarios.

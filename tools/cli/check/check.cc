@@ -15,6 +15,7 @@
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {

@@ -8,6 +8,7 @@
 #include "sim/check/isolation/proof/legal_reads.h"
 #include "sim/check/isolation/proof/proof_text.h"
 #include "sim/check/isolation/written_again.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -84,7 +85,7 @@ void add_anomaly(Page* page, const History& history, const ShownAnomaly& anomaly
   }
   add_reasons(page, anomaly);
   if (!anomaly.legal.empty()) {
-    page->item("  legal", fmt::format("{}", fmt::join(anomaly.legal, ", or ")));
+    page->item("  legal", join_with(anomaly.legal, ", or "));
   }
 }
 

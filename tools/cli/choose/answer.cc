@@ -1,7 +1,6 @@
 #include "tools/cli/choose/answer.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <limits>
@@ -9,6 +8,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/report/chart/scale.h"
 #include "sim/report/text.h"
 #include "tools/cli/run/compare_tables.h"
@@ -25,9 +25,7 @@ struct Conclusion {
   std::vector<std::string> problems = {};  // sentences; empty if `meeting` is not
 };
 
-std::string joined(const std::vector<std::string>& words) {
-  return fmt::to_string(fmt::join(words, ", "));
-}
+std::string joined(const std::vector<std::string>& words) { return join_with(words, ", "); }
 
 std::string figure_text(const std::optional<double>& value, std::string_view unit) {
   return value ? quantity_text(*value, unit) : "-";
@@ -82,7 +80,7 @@ Conclusion conclude(const Part& part, const Answer& answer) {
   }
   for (const SystemEvidence* system : own) {
     conclusion.problems.push_back(
-        fmt::format("{} fails on {}.", system->system, fmt::join(system->misses, " and ")));
+        fmt::format("{} fails on {}.", system->system, join_with(system->misses, " and ")));
   }
   return conclusion;
 }
@@ -151,7 +149,7 @@ std::string answer_text(const Answer& answer) {
   Page page;
   for (const Contradiction& contradiction : advice.contradictions) {
     page.line(
-        fmt::format("Contradictory requirements: {}", fmt::join(contradiction.flags, " and ")));
+        fmt::format("Contradictory requirements: {}", join_with(contradiction.flags, " and ")));
     page.paragraph(2, contradiction.reason);
     page.blank();
   }

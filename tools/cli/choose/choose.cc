@@ -12,6 +12,8 @@
 #include "tools/cli/choose/answer.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/partial_program.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace choose {
@@ -41,6 +43,7 @@ int answer_question(const ChooseArguments& arguments, const Context& context) {
   if (seeds.count == 0)
     throw ConfigError(fmt::format("--seeds {}: an empty range", arguments.seeds));
 
+  require_linked(kAllProtocols, context.program);
   Answer answer{.requirements = requirements, .advice = advise(requirements), .seeds = seeds};
   const InterruptGuard guard;
   for (const bool is_transactional : {true, false}) {

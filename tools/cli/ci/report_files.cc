@@ -11,6 +11,7 @@
 #include "tools/cli/ci/annotations.h"
 #include "tools/cli/ci/sarif.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 

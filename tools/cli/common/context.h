@@ -6,9 +6,6 @@
 // to be done. Verbs throw ConfigError for bad input and OutputError for what cannot be written.
 #pragma once
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <functional>
 #include <optional>
 #include <span>
@@ -19,6 +16,12 @@
 #include "tools/cli/common/exit_code.h"
 #include "tools/cli/common/scenario_files.h"
 #include "tools/cli/common/terminal.h"
+
+// Defined by tools/cli/common/verb.h.
+namespace CLI {
+class App;
+class Formatter;
+}  // namespace CLI
 
 namespace seedbed {
 
@@ -57,10 +60,5 @@ void add_shrink(CLI::App& app, const Context& context, Command* chosen);
 void add_regress(CLI::App& app, const Context& context, Command* chosen);
 void add_completion(CLI::App& app, const Context& context, Command* chosen);
 void add_list(CLI::App& app, const Context& context, Command* chosen);
-
-// Makes a verb: `examples` are shown below its options, with the name of this program for
-// `seedbed`.
-CLI::App& add_verb(CLI::App& app, const std::string& name, const std::string& what,
-                   const std::string& examples);
 
 }  // namespace seedbed

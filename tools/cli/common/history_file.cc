@@ -1,7 +1,6 @@
 #include "tools/cli/common/history_file.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include <set>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/history/formats/gzip.h"
 #include "sim/run/suggest.h"
 #include "sim/trace/frame.h"
@@ -119,7 +119,7 @@ void HistoryFile::add_directory() {
   if (contents_.empty()) {
     throw ConfigError(fmt::format(
         "{}: a directory without a history: expected T*.log or {}, or client-N/operations.json",
-        path_, fmt::join(kKnownNames, ", ")));
+        path_, join_with(kKnownNames, ", ")));
   }
 }
 
@@ -151,7 +151,7 @@ const Format& format_of(const HistoryFile& file, const std::optional<std::string
                     file.name()));
   }
   throw ConfigError(fmt::format("{}: not a trace, and a history of none of these formats: {}",
-                                file.name(), fmt::join(names, ", ")));
+                                file.name(), join_with(names, ", ")));
 }
 
 History history_of_trace(const HistoryFile& file) {

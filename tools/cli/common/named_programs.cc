@@ -1,7 +1,6 @@
 #include "tools/cli/common/named_programs.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <fstream>
@@ -14,6 +13,7 @@
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
+#include "sim/core/join.h"
 #include "sim/guest/guest.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/composer_role.h"
@@ -74,7 +74,7 @@ std::string complaint_about_program(const CommandOfRole& named) {
     return complaint;
   return fmt::format("{} is not installed: the role {} needs the package{} {}", words.front(),
                      named.role->name(), named.role->package_size() > 1 ? "s" : "",
-                     fmt::join(named.role->package(), " "));
+                     join_with(named.role->package(), " "));
 }
 
 std::filesystem::path template_path(const run::Scenario& data, const run::Role& role,

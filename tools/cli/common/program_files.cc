@@ -1,7 +1,6 @@
 #include "tools/cli/common/program_files.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -159,8 +158,10 @@ std::string digest_of_environment(const Scenario& scenario) {
   for (const std::string& variable : inherited_variables(scenario)) text += '\0' + variable;
   const boost::uuids::uuid digest =
       boost::uuids::name_generator_sha1(boost::uuids::uuid{})(text.data(), text.size());
-  constexpr int kBytes = 8;
-  return fmt::format("{:02x}", fmt::join(digest.begin(), digest.begin() + kBytes, ""));
+  constexpr size_t kBytes = 8;
+  std::string hex;
+  for (size_t i = 0; i < kBytes; ++i) hex += fmt::format("{:02x}", digest.begin()[i]);
+  return hex;
 }
 
 std::vector<std::string> files_changed_since(const std::string& record) {

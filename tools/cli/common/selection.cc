@@ -13,6 +13,7 @@
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/program_files.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 

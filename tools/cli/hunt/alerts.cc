@@ -1,11 +1,11 @@
 #include "tools/cli/hunt/alerts.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/clients_only.h"
 #include "tools/cli/ci/paths.h"
@@ -64,7 +64,7 @@ Alerts alerts_of(const Hunt& hunt, bool with_pages, const Context& context) {
                           .subject = name_with_mutant(hunt.selections[i].scenario),
                           .file = from_repository(hunt.selections[i].file),
                           .is_error = false,
-                          .message = fmt::format("{}", fmt::join(gaps, "\n"))});
+                          .message = join_with(gaps, "\n")});
   }
   return alerts;
 }

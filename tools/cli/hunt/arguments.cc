@@ -12,6 +12,7 @@
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/common/program_files.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {

@@ -1,11 +1,9 @@
 #include "tools/cli/hunt/checks.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <string_view>
 
+#include "sim/core/join.h"
 #include "sim/report/sections.h"
 
 namespace seedbed {
@@ -65,7 +63,7 @@ void add_check_tallies(Page& page, const Hunt& hunt) {
   }
   const auto add_item = [&](std::string_view label, const Tally& runs) {
     const std::vector<std::string> entries = tally_entries(runs);
-    if (!entries.empty()) page.item(label, fmt::format("{}", fmt::join(entries, ", ")));
+    if (!entries.empty()) page.item(label, join_with(entries, ", "));
   };
   add_item("broken", broken);
   add_item("excused", excused);

@@ -2,7 +2,6 @@
 #include "sim/explore/crash_points.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>

@@ -1,8 +1,8 @@
 // seedbed hunt --detections: how many seeds until a planted bug is noticed.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
@@ -60,7 +60,7 @@ std::string core_time_lines(const DetectionResult& result) {
   }
   return fmt::format("  core-s      to detection: min {}, median {}, max {}\n  each        {}\n",
                      core_seconds_text(summary.min), core_seconds_text(summary.median),
-                     core_seconds_text(summary.max), fmt::join(each, ", "));
+                     core_seconds_text(summary.max), join_with(each, ", "));
 }
 
 // What is refused: options that mean nothing here, and a measurement without a bug.
@@ -113,7 +113,7 @@ std::string text(const DetectionOptions& options, const DetectionResult& result,
   const Scenario& scenario = options.scenario;
   std::string text = fmt::format("{}  {}  caught in {} of {} ranges\n\n", scenario.mutant,
                                  scenario.name, summary.caught, summary.ranges);
-  text += fmt::format("  check       {}\n", fmt::join(options.checks, " or "));
+  text += fmt::format("  check       {}\n", join_with(options.checks, " or "));
   if (options.explorer != Strategy::kUniform) {
     text += fmt::format("  explorer    {}\n", to_string(options.explorer));
   }
@@ -146,7 +146,7 @@ Json json(const DetectionOptions& options, const DetectionResult& result,
   }
   return {{"mutant", options.scenario.mutant},
           {"scenario", options.scenario.name},
-          {"check", fmt::format("{}", fmt::join(options.checks, ","))},
+          {"check", join_with(options.checks, ",")},
           {"revision", context.program.revision},
           {"ranges", summary.ranges},
           {"caught", summary.caught},
@@ -203,7 +203,7 @@ int measure_detections(const HuntArguments& arguments, const Context& context) {
   }
   if (store != nullptr) {
     try {
-      store->add_detections(0, fmt::format("{}", fmt::join(options.checks, ",")), result.ranges);
+      store->add_detections(0, join_with(options.checks, ","), result.ranges);
       store->end();
     } catch (const StoreError& error) {
       throw OutputError(error.what());

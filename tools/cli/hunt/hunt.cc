@@ -15,6 +15,7 @@
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/outcome.h"
 #include "tools/cli/hunt/plan.h"

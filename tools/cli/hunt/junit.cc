@@ -1,13 +1,13 @@
 #include "tools/cli/hunt/junit.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
 #include <map>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/program_roles.h"
@@ -52,8 +52,8 @@ void add(JUnitCase& known, const Group& group, const Hunt& hunt, const Context& 
   if (known.name == finding.check) known.text += source_text(source_of(hunt, finding));
   known.text += fmt::format(
       "{}, the first is {}{}\n{}\n{}{}\n", count_text(group.count, "seed"), seed_text(finding.seed),
-      group.faults.empty() ? "" : fmt::format(", all under {}", fmt::join(group.faults, ", ")),
-      finding.message, drawn.empty() ? "" : fmt::format("drawn: {}\n", fmt::join(drawn, ", ")),
+      group.faults.empty() ? "" : fmt::format(", all under {}", join_with(group.faults, ", ")),
+      finding.message, drawn.empty() ? "" : fmt::format("drawn: {}\n", join_with(drawn, ", ")),
       command);
 }
 

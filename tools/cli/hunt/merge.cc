@@ -2,7 +2,6 @@
 #include "sim/explore/campaign/merge.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -12,12 +11,14 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/clients_only.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/outcome.h"
 #include "tools/cli/hunt/report.h"
@@ -127,7 +128,7 @@ std::string ranges_text(const SeedSet& numbers) {
       shown.push_back(first == last ? seed_text(first) : fmt::format("{}..{}", first, last));
     }
   }
-  return fmt::format("{}{}", fmt::join(shown, ", "),
+  return fmt::format("{}{}", join_with(shown, ", "),
                      more == 0 ? "" : fmt::format(" and {} more", count_text(more)));
 }
 

@@ -1,12 +1,12 @@
 #include "tools/cli/hunt/page.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "sim/core/join.h"
 #include "sim/report/page/columns.h"
 
 namespace seedbed {
@@ -23,7 +23,7 @@ Json hunt_page(const Hunt& hunt, const Context& context) {
   for (Json& group : result["groups"]) group["seed"] = group["seed"].dump();
   return {{"kind", "campaign"},
           {"title",
-           fmt::format("{}{}", fmt::join(names, ", "), mutant.empty() ? "" : "  mutant " + mutant)},
+           fmt::format("{}{}", join_with(names, ", "), mutant.empty() ? "" : "  mutant " + mutant)},
           {"report", printable_lines(hunt_text(hunt, without_colour))},
           {"lost", lost_sentences(hunt)},
           {"hunt", std::move(result)}};

@@ -1,12 +1,12 @@
 #include "tools/cli/hunt/report.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
 
+#include "sim/core/join.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/guest/guest.h"
@@ -108,11 +108,11 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
                            count_text(group.count, is_guided(hunt) ? "trial" : "seed"),
                            group.faults.empty()
                                ? ""
-                               : fmt::format(", all under {}", fmt::join(group.faults, ", "))));
+                               : fmt::format(", all under {}", join_with(group.faults, ", "))));
   add_message(page, fmt::format("{} {}: {}", finding.guided ? "trial" : "seed",
                                 seed_text(finding.seed), finding.message));
   const std::vector<std::string> drawn = drawn_for(selection, finding);
-  if (!drawn.empty()) page.hanging("    drawn: ", fmt::format("{}", fmt::join(drawn, ", ")));
+  if (!drawn.empty()) page.hanging("    drawn: ", join_with(drawn, ", "));
   if (group.checks.size() > 1) {
     page.paragraph(4, "noticed by " + list_text(tally_entries(group.checks), report_width() - 16));
   }

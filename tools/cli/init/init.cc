@@ -1,7 +1,6 @@
 #include "tools/cli/init/init.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,8 +14,10 @@
 #include <sstream>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/init/project_files.h"
 #include "tools/cli/learn/course.h"
 
@@ -52,7 +53,7 @@ std::vector<std::string> languages_of(const Projects& projects) {
 }
 
 std::string chosen_language(const Projects& projects, const std::optional<std::string>& typed) {
-  const std::string known = fmt::format("{}", fmt::join(languages_of(projects), ", "));
+  const std::string known = join_with(languages_of(projects), ", ");
   if (!typed) throw ConfigError("--lang is required: choose one of " + known);
   std::string name = *typed;
   std::transform(name.begin(), name.end(), name.begin(),
@@ -120,7 +121,7 @@ int create_project(const InitArguments& arguments, const Context& context) {
   page.blank();
   page.item("written",
             fmt::format("in {}: {}", arguments.folder == "." ? "this folder" : arguments.folder,
-                        fmt::join(names, ", ")));
+                        join_with(names, ", ")));
   page.blank();
   const std::vector<std::string> commands = next_commands(project, arguments.folder, root, context);
   for (size_t i = 0; i < commands.size(); ++i) page.verbatim(i == 0 ? "next:" : "", commands[i]);

@@ -1,7 +1,6 @@
 #include "tools/cli/init/project_files.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -13,6 +12,7 @@
 #include <system_error>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/scenario_files.h"
 
@@ -107,7 +107,7 @@ void write_project(const ProjectFiles& files, const fs::path& folder) {
   if (const std::set<std::string> taken = taken_paths(files, folder); !taken.empty()) {
     throw ConfigError(fmt::format(
         "{} already has {}, so nothing was written: name a new or empty folder",
-        folder == "." ? "this folder" : "'" + folder.string() + "'", fmt::join(taken, ", ")));
+        folder == "." ? "this folder" : "'" + folder.string() + "'", join_with(taken, ", ")));
   }
   for (const auto& [path, file] : files) create_file(folder / path, file);
 }

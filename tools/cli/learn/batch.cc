@@ -1,7 +1,6 @@
 #include "tools/cli/learn/batch.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/fcntl.h>
 #include <sys/poll.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/history/printable.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -202,7 +202,7 @@ class Batch {
       std::vector<std::string> names;
       names.reserve(workers_.size());
       for (const auto& worker : workers_) names.push_back(entries_[worker.first].name);
-      show(fmt::format("still grading {}", fmt::join(names, ", ")));
+      show(fmt::format("still grading {}", join_with(names, ", ")));
     }
   }
 

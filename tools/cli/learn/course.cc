@@ -1,7 +1,6 @@
 #include "tools/cli/learn/course.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <google/protobuf/text_format.h>
 
 #include <algorithm>
@@ -9,6 +8,7 @@
 #include <cstdlib>
 #include <map>
 
+#include "sim/core/join.h"
 #include "sim/run/suggest.h"
 #include "sim/run/text_error.h"
 #include "tools/cli/common/output_file.h"
@@ -125,7 +125,7 @@ Attempt Course::attempt(const Assignment& assignment, const std::string& languag
   }
   if (std::count(allowed.begin(), allowed.end(), language_name) == 0) {
     throw ConfigError(fmt::format("{} cannot be solved in {}: its languages are {}",
-                                  assignment.name, language_name, fmt::join(allowed, ", ")));
+                                  assignment.name, language_name, join_with(allowed, ", ")));
   }
   return attempt;
 }

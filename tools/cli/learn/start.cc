@@ -1,12 +1,12 @@
 // seedbed learn list, start and handout.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
 #include <map>
 #include <set>
 
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -85,7 +85,7 @@ std::string files_in(const std::filesystem::path& folder) {
   std::set<std::string> files;
   for (const auto& entry : std::filesystem::directory_iterator(folder))
     files.insert(entry.path().filename().string() + (entry.is_directory() ? "/" : ""));
-  return fmt::format("in {}: {}", folder.string(), fmt::join(files, ", "));
+  return fmt::format("in {}: {}", folder.string(), join_with(files, ", "));
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ int list_exercises(const Course& course, bool json) {
   }
   page.blank();
   page.item("languages", fmt::format("{}; env is C++ inside the simulator",
-                                     fmt::join(course.languages(), ", ")));
+                                     join_with(course.languages(), ", ")));
   page.verbatim("begin:", course.command("start", "echo") + " --lang python");
   fmt::print("{}", json ? dump(rows) : page.take());
   return kExitExpected;

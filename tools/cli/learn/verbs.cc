@@ -8,6 +8,8 @@
 #include <thread>
 
 #include "tools/cli/common/arguments.h"
+#include "tools/cli/common/partial_program.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/learn/exercise_folder.h"
 #include "tools/cli/learn/solutions.h"
 
@@ -51,8 +53,18 @@ GradeOptions grade_options(const LearnArguments& arguments) {
   return options;
 }
 
+// A design may use any protocol. Questions ask a child process, which builds what it needs if it can.
+void require_protocols(const Assignment& assignment, const Program& program) {
+  if (assignment.has_program()) {
+    require_linked("maelstrom", program);
+  } else if (assignment.exercise.design() || !can_build_protocols(program)) {
+    require_linked(kAllProtocols, program);
+  }
+}
+
 Attempt open_usable(const Course& course, const std::string& folder) {
   Attempt attempt = course.open(folder);
+  require_protocols(attempt, course.context().program);
   require_usable(course, attempt);
   return attempt;
 }
@@ -82,6 +94,9 @@ int carry_out(const std::string& word, const LearnArguments& arguments, const Co
   }
   if (!arguments.exercise) return grade_own_folder(course, arguments);
   const Assignment assignment = course.find(*arguments.exercise);
+  const bool only_copies =
+      assignment.in_course && !assignment.has_questions() && (word == "start" || word == "handout");
+  if (!only_copies) require_protocols(assignment, context.program);
   if (word == "verify") {
     const std::string solutions =
         arguments.solutions.value_or(assignment.exercise_folder / kSolutionsFolder);

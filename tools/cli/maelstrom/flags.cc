@@ -1,11 +1,7 @@
 #include "tools/cli/maelstrom/flags.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
@@ -16,7 +12,9 @@
 #include "protocols/maelstrom/harness/workload.h"
 #include "protocols/maelstrom/services/standard.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "tools/cli/common/scenario_files.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/help.h"
 
 namespace seedbed::maelstrom {
@@ -62,7 +60,7 @@ void add_maelstrom_flags(CLI::App& app, TestFlags& flags) {
   add("--bin", flags.bin, "FILE", "The program of each node");
   app.add_option("ARGUMENT", flags.node_arguments, "For the program; put -- before its options");
   add("-w,--workload", flags.workload, "NAME",
-      fmt::format("{} [lin-kv]", fmt::join(harness::workload_names(), ", ")));
+      fmt::format("{} [lin-kv]", join_with(harness::workload_names(), ", ")));
   add("--node-count", flags.node_count, "N", "The number of nodes, named from n0");
   add("-n,--node", flags.node, "NAME", "A node; may be given several times [n1 to n5]")
       ->allow_extra_args(false)
@@ -132,7 +130,7 @@ Value parse_choice(std::string_view option, std::string_view text,
     if (name == text) return value;
     names.push_back(name);
   }
-  throw ConfigError(fmt::format("{} {}: must be one of {}", option, text, fmt::join(names, ", ")));
+  throw ConfigError(fmt::format("{} {}: must be one of {}", option, text, join_with(names, ", ")));
 }
 
 double parse_real(std::string_view option, std::string_view text, double low, double high) {
@@ -269,7 +267,7 @@ Scenario scenario_of(const TestFlags& flags, size_t nodes,
   const std::vector<std::string> workloads = harness::workload_names();
   if (std::find(workloads.begin(), workloads.end(), flags.workload) == workloads.end()) {
     throw ConfigError(fmt::format("--workload {}: must be one of {}", flags.workload,
-                                  fmt::join(workloads, ", ")));
+                                  join_with(workloads, ", ")));
   }
   Scenario scenario =
       parse_scenario(fmt::format("protocol: 'maelstrom' servers: {} workload {{ kind: '{}' }}",

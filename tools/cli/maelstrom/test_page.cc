@@ -1,12 +1,10 @@
 #include "tools/cli/maelstrom/test_page.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <functional>
 #include <utility>
 
 #include "protocols/maelstrom/maelstrom.pb.h"
+#include "sim/core/join.h"
 #include "sim/report/event_log.h"
 #include "sim/report/page/run_page.h"
 #include "sim/report/scene.h"
@@ -37,7 +35,7 @@ RunResult result_of_test(const harness::Report& report) {
                               : report.validity == harness::Validity::kInvalid
                                   ? Verdict::kViolation
                                   : Verdict::kInconclusive,
-                   .reason = fmt::format("{}", fmt::join(report.findings, "; ")),
+                   .reason = join_with(report.findings, "; "),
                    .trace_hash = report.trace_hash,
                    .end = kStart + report.virtual_time,
                    .run_end = RunEnd::kCompleted};

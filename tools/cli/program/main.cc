@@ -2,11 +2,13 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "protocols/registry.h"
 #include "tools/cli/cli.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/maelstrom/command.h"
 #include "tools/cli/program/place.h"
@@ -15,14 +17,23 @@
 namespace {
 
 // Runs Maelstrom's command line, if the first argument or the name of a link asks for it.
-std::optional<int> run_as_maelstrom(const std::string& called, std::vector<std::string> arguments) {
-  if (std::filesystem::path(called).filename() == "maelstrom")
-    return seedbed::run_maelstrom_command(arguments, seedbed::shell_word(called));
-  if (arguments.size() > 1 && arguments[0] == "help" && arguments[1] == "maelstrom")
-    arguments = {"maelstrom", "test", "--help"};
-  if (arguments.empty() || arguments[0] != "maelstrom") return std::nullopt;
-  arguments.erase(arguments.begin());
-  return seedbed::run_maelstrom_command(arguments, seedbed::shell_word(called) + " maelstrom");
+std::optional<int> run_as_maelstrom(std::span<char*> words, const seedbed::Program& program) {
+  const std::string path = program.called.empty() ? words[0] : program.called;
+  std::string called = seedbed::shell_word(path);
+  std::vector<std::string> arguments(words.begin() + 1, words.end());
+  if (std::filesystem::path(path).filename() != "maelstrom") {
+    if (arguments.size() > 1 && arguments[0] == "help" && arguments[1] == "maelstrom")
+      arguments = {"maelstrom", "test", "--help"};
+    if (arguments.empty() || arguments[0] != "maelstrom") return std::nullopt;
+    arguments.erase(arguments.begin());
+    called += " maelstrom";
+  }
+  const seedbed::Relaunch relaunch(words.subspan(1), program);
+  try {
+    return seedbed::run_maelstrom_command(arguments, called);
+  } catch (const seedbed::ProtocolNotLinked& missing) {
+    return relaunch.with(missing);
+  }
 }
 
 }  // namespace
@@ -32,20 +43,18 @@ int main(int argc, char** argv) {
   // builds what is missing.
   const char* root = std::getenv("SEEDBED_ROOT");
   const char* called = root == nullptr ? nullptr : std::getenv("SEEDBED_CALLED");
-  if (const auto code =
-          run_as_maelstrom(called == nullptr ? argv[0] : called, {argv + 1, argv + argc}))
-    return *code;
   const std::vector<seedbed::ProtocolSpec> protocols = seedbed::all_protocols();
   const std::filesystem::path scenarios = seedbed::scenarios_of_the_clone();
   const std::filesystem::path installed = seedbed::installed_scenarios();
-  return seedbed::run_command_line(
-      argc, argv, protocols,
-      {.command = root == nullptr ? "" : std::string(root) + "/tools/seedbed",
-       .called = called == nullptr ? "" : called,
-       .scenario_directories = {scenarios.string()},
-       .store = root == nullptr ? seedbed::installed_store().string()
-                                : std::string(root) + "/results/raw/hunt.sqlite",
-       .revision = seedbed::library_revision(),
-       .reproducers = installed.empty() ? "" : (installed / "regressions").string(),
-       .other_protocols = seedbed::protocols_other_than(protocols)});
+  const seedbed::Program program{
+      .command = root == nullptr ? "" : std::string(root) + "/tools/seedbed",
+      .called = called == nullptr ? "" : called,
+      .scenario_directories = {scenarios.string()},
+      .store = root == nullptr ? seedbed::installed_store().string()
+                               : std::string(root) + "/results/raw/hunt.sqlite",
+      .revision = seedbed::library_revision(),
+      .reproducers = installed.empty() ? "" : (installed / "regressions").string(),
+      .other_protocols = seedbed::protocols_other_than(protocols)};
+  if (const auto code = run_as_maelstrom({argv, argv + argc}, program)) return *code;
+  return seedbed::run_command_line(argc, argv, protocols, program);
 }

@@ -1,12 +1,12 @@
 #include "tools/cli/real/run_real.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <memory>
 #include <vector>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/history/formats/format.h"
 #include "sim/real/process_faults.h"
 #include "sim/real/real_run.h"
@@ -17,6 +17,7 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/text.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/real/local_cluster.h"
 
 namespace seedbed {
@@ -139,7 +140,7 @@ int run_real(const RealRunArguments& arguments, const Selection& selection, uint
   const std::vector<std::string_view> left_out = faults_left_out(resolved, !arguments.addresses);
   if (!left_out.empty()) {
     fmt::print(stderr, "{}: note: a real run leaves out these faults: {}\n", context.program.name,
-               fmt::join(left_out, ", "));
+               join_with(left_out, ", "));
   }
   const InterruptGuard guard;
   std::unique_ptr<OutputFile> history_file;

@@ -13,6 +13,7 @@
 #include "sim/run/plan/nodes.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/real/local_cluster.h"
 
 namespace seedbed {

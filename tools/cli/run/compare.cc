@@ -11,6 +11,7 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/run/compare_sweep.h"
 #include "tools/cli/run/compare_tables.h"
 

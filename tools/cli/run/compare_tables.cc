@@ -1,11 +1,11 @@
 #include "tools/cli/run/compare_tables.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>
 
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 
 namespace seedbed {
@@ -38,7 +38,7 @@ std::string broken_text(const Measures& measures) {
                         ? fmt::format("{} {}", check, runs)
                         : fmt::format("{} {} ({})", check, runs, weakness->second));
   }
-  return parts.empty() ? "nothing" : fmt::format("{}", fmt::join(parts, ", "));
+  return parts.empty() ? "nothing" : join_with(parts, ", ");
 }
 
 Json nanoseconds_json(const std::vector<Duration>& values, uint64_t percent) {
@@ -77,7 +77,7 @@ std::string verdicts_text(const VerdictCounts& counts) {
     if (count == 0) continue;
     parts.push_back(fmt::format("{} {}", to_string(static_cast<Verdict>(verdict)), count));
   }
-  return fmt::format("{}", fmt::join(parts, ", "));
+  return join_with(parts, ", ");
 }
 
 std::string comparison_tables(const std::vector<Compared>& all) {

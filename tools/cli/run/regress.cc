@@ -2,7 +2,6 @@
 #include "sim/explore/reproducer/regress.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -11,6 +10,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/ci/junit_format.h"
@@ -22,9 +22,11 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/named_programs.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {
@@ -122,7 +124,7 @@ std::string broken_checks(const RunResult& run) {
     if (check.status == CheckStatus::kPass || check.status == CheckStatus::kInconclusive) continue;
     names.push_back(fmt::format("{}: {}", check.name, to_string(check.status)));
   }
-  return fmt::format("{}", fmt::join(names, "; "));
+  return join_with(names, "; ");
 }
 
 void print_row(const RegressRow& row, const Context& context) {
@@ -270,7 +272,7 @@ int exit_code_of_rows(const std::vector<RegressRow>& rows) {
 // A gap does not fail the reproducer. The hunt that follows in CI reports it as well.
 void add_gaps_of_row(const RegressRow& row, JUnitSuite& suite, Alerts& alerts) {
   if (row.result.gaps.empty()) return;
-  const std::string text = fmt::format("{}", fmt::join(row.result.gaps, "\n"));
+  const std::string text = join_with(row.result.gaps, "\n");
   suite.cases.push_back({.name = row.name + ": coverage",
                          .tag = "skipped",
                          .type = "incomplete",
@@ -310,6 +312,18 @@ void write_regress_reports(const std::vector<RegressRow>& rows, const ReportArgu
                      context.program);
 }
 
+// A partial program gets the protocols of all reproducers before it prints the first result.
+void require_protocols_of(const std::vector<fs::path>& files, const Context& context) {
+  if (context.program.other_protocols.empty()) return;
+  for (const fs::path& file : files) {
+    try {
+      present_scenario(read_reproducer(file.string(), context), context);
+    } catch (const ConfigError& error) {  // any other error is reported in the file's turn
+      require_linked(error, context.program);
+    }
+  }
+}
+
 int regress(const RegressArguments& arguments, const Context& context) {
   const fs::path directory =
       arguments.directory ? fs::path(*arguments.directory) : kept_reproducers(context);
@@ -324,6 +338,7 @@ int regress(const RegressArguments& arguments, const Context& context) {
                directory.string(), kReproducerSuffix);
     return kExitNothing;
   }
+  require_protocols_of(files, context);
   check_report_files(arguments.reports);
   const InterruptGuard guard;
   if (!arguments.json)

@@ -30,6 +30,7 @@
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/run/debug/debug_at.h"
 
 namespace seedbed {

@@ -25,6 +25,7 @@
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/real/run_real.h"
 #include "tools/cli/run/small_run.h"
 

@@ -21,6 +21,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {

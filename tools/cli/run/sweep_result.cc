@@ -1,11 +1,11 @@
 #include "tools/cli/run/sweep_result.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/report/chart/scale.h"
 #include "sim/report/text.h"
 
@@ -38,7 +38,7 @@ std::string point_name(const SweepGrid& grid, const SweepPoint& point, size_t fi
                                   axis.steps[point.steps[i]][field]));
     }
   }
-  return fmt::to_string(fmt::join(parts, ", "));
+  return join_with(parts, ", ");
 }
 
 // Its `includes` has the position of each step.
@@ -51,7 +51,7 @@ ChartXAxis sweep_x_axis(const SweepGrid& grid) {
     const FieldUnit unit = unit_of_field(paths.front());
     if (paths.size() > 1) {
       x.title = fmt::format("{}, moving with {}", paths.front(),
-                            fmt::join(paths.begin() + 1, paths.end(), ", "));
+                            join_with(std::span(paths).subspan(1), ", "));
     }
     x.unit = unit.symbol;
     x.may_be_logarithmic = true;
@@ -72,9 +72,10 @@ std::vector<std::string> sweep_notes(const SweepResult& result) {
     for (size_t i = 0; i < verdicts.size(); ++i) verdicts[i] += point.verdicts[i];
     if (point.runs == result.seeds.count) ++complete;
   }
-  std::vector<std::string> notes{fmt::format(
-      "Seeds {} to {} at each point. Times are virtual. Verdicts of all runs: {}.",
-      result.seeds.first, result.seeds.first + (result.seeds.count - 1), verdicts_text(verdicts))};
+  std::vector<std::string> notes{
+      fmt::format("Seeds {} to {} at each point. Times are virtual. Verdicts of all runs: {}.",
+                  result.seeds.first, result.seeds.first + (result.seeds.count - 1),
+                  seedbed::verdicts_text(verdicts))};
   if (!result.options.empty()) notes.push_back("With" + result.options);
   if (complete < result.grid.points.size()) {
     notes.push_back(fmt::format("Interrupted: {} of {} points have all their seeds.", complete,

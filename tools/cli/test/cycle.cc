@@ -1,11 +1,11 @@
 #include "tools/cli/test/cycle.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps.h"
 #include "tools/cli/common/interrupt.h"
@@ -115,7 +115,7 @@ void judge_gaps(const TestPlan& plan, TestResult& test) {
   if (failing.empty()) return;
   fail_test(
       test, TestOutcome::kGaps,
-      fmt::format("no run failed, but the coverage has gaps:\n  {}", fmt::join(failing, "\n  ")));
+      fmt::format("no run failed, but the coverage has gaps:\n  {}", join_with(failing, "\n  ")));
 }
 
 }  // namespace

@@ -19,6 +19,7 @@
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/text.h"
@@ -78,6 +79,7 @@ void replay_kept_file(Runner& runner, const std::string& file, const Scenario& p
   try {
     kept = read_reproducer(file, context);
   } catch (const ConfigError& error) {
+    require_linked(error, context.program);
     test.outcome = TestOutcome::kDamagedReproducer;
     test.message =
         fmt::format("a kept reproducer is damaged; repair or delete it\n{}", error.what());

@@ -14,6 +14,7 @@
 #include "sim/core/check.h"
 #include "sim/fault/catalogue.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/plan.h"
 #include "tools/cli/test/cycle.h"

@@ -16,6 +16,7 @@
 #include "tools/cli/common/history_file.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/plot_file.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {

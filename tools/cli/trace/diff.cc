@@ -7,6 +7,7 @@
 
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {

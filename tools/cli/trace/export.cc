@@ -1,6 +1,5 @@
 // seedbed export: a history, or a whole run, in another tool's format.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,6 +7,7 @@
 #include <set>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/run/suggest.h"
 #include "sim/trace/reader.h"
 #include "tools/cli/common/context.h"
@@ -16,6 +16,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/safe_output.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/trace/export_run.h"
 
 namespace seedbed {
@@ -41,7 +42,7 @@ const Format& target(const std::string& name) {
   }
   for (const RunFormat& format : run_formats()) writable.push_back(format.name);
   throw ConfigError(fmt::format("--to {}: expected a format that can be written: {}", name,
-                                fmt::join(writable, ", ")));
+                                join_with(writable, ", ")));
 }
 
 std::vector<std::string> keys_of(const History& history) {
@@ -62,9 +63,10 @@ std::string key_in(const History& history, const std::string& wanted) {
     if (std::find(keys.begin(), keys.end(), one) != keys.end()) return one;
   }
   const auto end = keys.begin() + static_cast<std::ptrdiff_t>(std::min(keys.size(), kShownKeys));
-  throw ConfigError(unknown_name(
-      "key", wanted, keys,
-      fmt::format("{}{}", fmt::join(keys.begin(), end, ", "), end == keys.end() ? "" : " ...")));
+  throw ConfigError(
+      unknown_name("key", wanted, keys,
+                   fmt::format("{}{}", join_with(std::vector(keys.begin(), end), ", "),
+                               end == keys.end() ? "" : " ...")));
 }
 
 // Extracts the operations on one key as the history of a single unnamed object.

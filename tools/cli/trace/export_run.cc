@@ -12,8 +12,10 @@
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/event_argument.h"
 #include "tools/cli/common/history_file.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {
@@ -33,6 +35,7 @@ std::optional<RecordedRun> run_if_known(const TraceReader& reader, const Context
   try {
     return recorded_run(reader, context.protocols);
   } catch (const ConfigError& error) {
+    if (can_build_protocols(context.program)) require_linked(error, context.program);
     fmt::print(stderr, "{}: warning: the export has no captions and no findings: {}\n",
                context.program.name, plain(error.what()));
     return std::nullopt;

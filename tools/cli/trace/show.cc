@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/core/component_event.h"
+#include "sim/core/join.h"
 #include "sim/report/event_log.h"
 #include "sim/report/event_words.h"
 #include "sim/report/node_state.h"
@@ -15,7 +16,9 @@
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/json.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 
 namespace seedbed {
 namespace {
@@ -42,7 +45,8 @@ Scenario scenario_for(const TraceReader& reader, const Context& context) {
   }
   try {
     return recorded_run(reader, context.protocols).scenario;  // it may have components
-  } catch (const ConfigError&) {
+  } catch (const ConfigError& error) {
+    if (can_build_protocols(context.program)) require_linked(error, context.program);
     return {};  // the events are shown without the protocol's captions
   }
 }
@@ -55,8 +59,7 @@ class ChosenComponent {
     for (const run::Component& one : scenario.data.component()) known.push_back(one.name());
     if (!name || std::find(known.begin(), known.end(), *name) != known.end()) return;
     if (known.empty()) throw ConfigError("--component: the run has no components");
-    throw ConfigError(
-        unknown_name("component", *name, known, fmt::format("{}", fmt::join(known, ", "))));
+    throw ConfigError(unknown_name("component", *name, known, join_with(known, ", ")));
   }
 
   bool includes(const TraceEvent& event) const {
@@ -79,8 +82,7 @@ std::set<NodeId> chosen_nodes(const TraceReader& reader, const std::vector<std::
   for (const std::string& name : names) {
     const auto found = std::find(known.begin(), known.end(), name);
     if (found == known.end()) {
-      throw ConfigError(
-          unknown_name("node", name, known, fmt::format("{}", fmt::join(known, ", "))));
+      throw ConfigError(unknown_name("node", name, known, join_with(known, ", ")));
     }
     chosen.insert(NodeId{static_cast<uint32_t>(found - known.begin()) + 1});
   }

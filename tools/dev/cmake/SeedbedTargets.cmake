@@ -1,6 +1,7 @@
 # How targets are made here: one library for each folder, one test binary for each folder of tests.
 include_guard(GLOBAL)
 include(${CMAKE_CURRENT_LIST_DIR}/SeedbedCombine.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/SeedbedPrecompiled.cmake)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -50,22 +51,6 @@ if(SEEDBED_SANITIZE)
   target_link_options(seedbed_options INTERFACE -fsanitize=${SEEDBED_SANITIZE})
 endif()
 
-# What nearly every file includes is parsed once for all libraries, and once for all tests (which
-# are compiled as programs are, and have GoogleTest): a third of the time that a build takes. What a
-# folder forgets to include shows in the presets O0 and clang-asan, which do without.
-function(seedbed_precompiled name)
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${name}.cc CONTENT "")
-  add_library(${name} OBJECT ${PROJECT_BINARY_DIR}/${name}.cc)
-  target_link_libraries(${name} PRIVATE
-    seedbed_options Boost::context fmt::fmt protobuf::libprotobuf)
-  target_compile_features(${name} PRIVATE cxx_std_20)
-  target_precompile_headers(${name} PRIVATE
-    <algorithm> <functional> <map> <memory> <optional> <set> <string> <vector>
-    <fmt/format.h> <google/protobuf/generated_message_reflection.h>
-    <google/protobuf/generated_message_util.h> <google/protobuf/repeated_field.h>
-    ${ARGN})
-endfunction()
-
 # seedbed_protobuf(TARGET protos...): generates sim/x/y.pb.h from sim/x/y.proto. All protos are
 # named from the root of the repository, in imports and in #include. (protobuf_generate names them
 # from their own folder, so that two files of one name collide.)
@@ -99,18 +84,12 @@ function(seedbed_files result pattern)
   set(${result} ${files} PARENT_SCOPE)
 endfunction()
 
-# seedbed_cold(TARGET): a release does not optimise it further than is quick to compile. Headers are
-# precompiled for it apart: later versions of GCC take none that were made with other options.
-function(seedbed_cold target)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-endfunction()
-
-# seedbed_library(NAME DEPENDS targets... [ALONE files...] [COLD|HOT]): every .cc and .proto of the
-# current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the
-# named targets. ALONE names files that cannot be combined with others. In a COLD library no run
-# spends its time; a HOT one handles every message. ACROSS: see seedbed_combine().
+# seedbed_library(NAME DEPENDS targets... [COLD|HOT] ...): every .cc and .proto of the current
+# folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the named
+# targets. In a COLD library no run spends its time; a HOT one handles every message. For ALONE,
+# GROUPS and COLD_GROUP see seedbed_combine().
 function(seedbed_library name)
-  cmake_parse_arguments(ARG "COLD;HOT;ACROSS" "" "DEPENDS;ALONE" ${ARGN})
+  cmake_parse_arguments(ARG "COLD;HOT" "COLD_GROUP" "DEPENDS;ALONE;GROUPS" ${ARGN})
   seedbed_files(sources *.cc */*/*.cc)
   seedbed_files(headers *.h */*/*.h)
   seedbed_files(protos *.proto)
@@ -118,10 +97,13 @@ function(seedbed_library name)
   add_library(seedbed_${name} STATIC ${sources} ${headers})
   add_library(seedbed::${name} ALIAS seedbed_${name})
   set_target_properties(seedbed_${name} PROPERTIES EXPORT_NAME ${name})
-  if(ARG_ACROSS)
-    set(across ACROSS)
+  # Above sim/run, each unit costs more than a second for its precompiled header alone.
+  set(combined_protos "")
+  if(seedbed::run IN_LIST ARG_DEPENDS)
+    set(combined_protos ${protos})
   endif()
-  seedbed_combine(seedbed_${name} FILES ${sources} ALONE ${ARG_ALONE} ${across})
+  seedbed_combine(seedbed_${name} FILES ${sources} PROTOS ${combined_protos}
+    ALONE ${ARG_ALONE} GROUPS ${ARG_GROUPS} COLD_GROUP ${ARG_COLD_GROUP})
   if(protos)
     seedbed_protobuf(seedbed_${name} ${protos})
   endif()
@@ -137,11 +119,14 @@ function(seedbed_library name)
     target_compile_options(seedbed_${name} PRIVATE
       $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200>)
   endif()
-  if(ARG_COLD)
-    seedbed_cold(seedbed_${name})
-    target_precompile_headers(seedbed_${name} REUSE_FROM seedbed_precompiled_cold)
+  if(ARG_COLD AND seedbed::run IN_LIST ARG_DEPENDS)
+    seedbed_compile_as(cold seedbed_${name})
+  elseif(ARG_COLD)
+    target_compile_options(seedbed_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  elseif(seedbed::run IN_LIST ARG_DEPENDS)
+    seedbed_compile_as(protocol seedbed_${name})
   else()
-    target_precompile_headers(seedbed_${name} REUSE_FROM seedbed_precompiled)
+    seedbed_compile_as(kernel seedbed_${name})
   endif()
   set_property(GLOBAL APPEND PROPERTY SEEDBED_LIBRARIES seedbed_${name})
 endfunction()
@@ -157,17 +142,13 @@ function(seedbed_test name)
   add_executable(${name}_test ${sources})
   seedbed_combine_tests(${name}_test ${sources})
   seedbed_protobuf(${name}_test ${protos})
-  # The precompiled header asks for the definitions of Boost and fmt, also where nobody uses them.
   target_link_libraries(${name}_test PRIVATE
-    ${ARG_DEPENDS} seedbed_options test_listener processor_time places GTest::gtest_main
-    Boost::context fmt::fmt)
+    ${ARG_DEPENDS} test_listener test_pattern processor_time places GTest::gtest_main)
   # GCC 12 is wrong about strings of the standard library, and forgets in a precompiled header that
   # it keeps what it thinks of system headers to itself.
   target_compile_options(${name}_test PRIVATE $<$<CXX_COMPILER_ID:GNU>:
     -Wno-array-bounds;-Wno-restrict;-Wno-stringop-overflow;-Wno-stringop-overread>)
-  seedbed_cold(${name}_test)
-  target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR})
-  target_precompile_headers(${name}_test REUSE_FROM seedbed_precompiled_test)
+  seedbed_compile_as(test ${name}_test)
   set(fast "")
   if(ARG_SLOW)
     list(JOIN ARG_SLOW ":" slow)

@@ -1,4 +1,4 @@
-# Writes OUTPUT: the text of all FILES, each with a namespace of its own in the place of its
+# Writes OUTPUT: the text of all FILES, each test with a namespace of its own in the place of its
 # nameless one. Compilers report the lines of the originals.
 set(text "")
 foreach(file IN LISTS FILES)
@@ -6,8 +6,10 @@ foreach(file IN LISTS FILES)
   string(MAKE_C_IDENTIFIER ${path} name)
   string(APPEND text "#line 1 \"${path}\"\n")
   file(READ ${file} content)
-  string(REPLACE "\nnamespace {\n" "\nnamespace { namespace ${name} {\n" content "${content}")
-  string(REPLACE "\n}  // namespace\n" "\n} }  // namespace\n" content "${content}")
+  if(file MATCHES "_test\\.cc$")
+    string(REPLACE "\nnamespace {\n" "\nnamespace { namespace ${name} {\n" content "${content}")
+    string(REPLACE "\n}  // namespace\n" "\n} }  // namespace\n" content "${content}")
+  endif()
   string(APPEND text "${content}")
 endforeach()
 file(WRITE ${OUTPUT} "${text}")

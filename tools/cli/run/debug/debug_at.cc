@@ -4,7 +4,6 @@
 #include "tools/cli/run/debug/debug_at.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <signal.h>
 
 #include <algorithm>
@@ -32,6 +31,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/common/verb.h"
 #include "tools/cli/run/debug/gdb_session.h"
 
 namespace seedbed {

@@ -1,0 +1,30 @@
+// Joins the elements of a range into one string.
+//
+//   join_with(std::vector{1, 2, 3}, ", ")    // "1, 2, 3"
+//
+// fmt::join gives the same text, but instantiates fmt's formatters in each unit that uses it, which
+// takes seconds. This function calls those that are compiled into the library.
+#pragma once
+
+#include <fmt/core.h>
+
+#include <iterator>
+#include <string>
+#include <string_view>
+
+namespace seedbed {
+
+// Formats each element as "{}" does.
+template <class Range>
+std::string join_with(const Range& elements, std::string_view separator) {
+  std::string text;
+  std::string_view before;
+  for (const auto& element : elements) {
+    text += before;
+    fmt::format_to(std::back_inserter(text), "{}", element);
+    before = separator;
+  }
+  return text;
+}
+
+}  // namespace seedbed
