@@ -17,9 +17,9 @@ static inline long show(const char* text, long result) {
 }
 #define SHOW(call) show(#call, (long)(call))
 
-static inline void begin(char** arguments) {
+static inline void begin(int count, char** arguments) {
   setvbuf(stdout, NULL, _IONBF, 0);
-  if (chdir(arguments[1]) != 0) exit(2);
+  if (count < 2 || chdir(arguments[1]) != 0) exit(2);
 }
 
 static inline int create(const char* path, const char* text) {
@@ -34,7 +34,9 @@ static inline void dump_at(int file, off_t offset) {
   struct stat status;
   fstat(file, &status);
   const ssize_t count = pread(file, bytes, sizeof(bytes), offset);
-  for (ssize_t i = 0; i < count; ++i) bytes[i] = bytes[i] == 0 ? '.' : bytes[i];
+  for (ssize_t i = 0; i < count; ++i) {
+    if (bytes[i] == 0) bytes[i] = '.';
+  }
   printf("size %ld, links %ld: [%.*s]\n", (long)status.st_size, (long)status.st_nlink,
          (int)(count < 0 ? 0 : count), bytes);
 }

@@ -78,7 +78,7 @@ static void share(void) {
 }
 
 int main(int count, char** arguments) {
-  begin(arguments);
+  begin(count, arguments);
   transfer();
   resize();
   share();

@@ -10,7 +10,7 @@ static int lock(int file, int command, short type, off_t start) {
 }
 
 int main(int count, char** arguments) {
-  begin(arguments);
+  begin(count, arguments);
   const int file = create("lock", "");
   SHOW(flock(file, LOCK_EX));
   SHOW(rename("lock", "moved"));

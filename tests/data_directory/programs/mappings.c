@@ -5,7 +5,7 @@
 #include "common.h"
 
 int main(int count, char** arguments) {
-  begin(arguments);
+  begin(count, arguments);
   const int file = create("mapped", "before");
   const char* const view = mmap(NULL, 1 << 20, PROT_READ, MAP_SHARED, file, 0);
   SHOW(pwrite(file, "BE", 2, 0));
@@ -14,9 +14,9 @@ int main(int count, char** arguments) {
 
   char* const shared = mmap(NULL, 8192, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   char* const private = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE, file, 0);
-  strcpy(shared + 6, " stored");
+  memcpy(shared + 6, " stored", sizeof(" stored"));
   private[0] = '#';
-  IN_CHILD(strcpy(shared + 13, " by a child"));
+  IN_CHILD(memcpy(shared + 13, " by a child", sizeof(" by a child")));
   SHOW(pwrite(file, "F", 1, 2));
   dump(file);
   printf("%s, %s\n", view, private);

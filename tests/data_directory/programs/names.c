@@ -82,7 +82,7 @@ static void change_attributes(void) {
 }
 
 int main(int count, char** arguments) {
-  begin(arguments);
+  begin(count, arguments);
   keep_open();
   move_directories();
   refuse();

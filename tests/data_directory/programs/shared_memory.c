@@ -9,13 +9,13 @@ static long attachments(int segment) {
 }
 
 int main(int count, char** arguments) {
-  begin(arguments);
+  begin(count, arguments);
   SHOW(shmget(IPC_PRIVATE, 0, 0600));
   const int segment = shmget(IPC_PRIVATE, 56, IPC_CREAT | 0600);
   SHOW(attachments(segment));
   char* const memory = shmat(segment, NULL, 0);
   SHOW(shmctl(segment, IPC_RMID, NULL));
-  IN_CHILD(SHOW(attachments(segment)), strcpy(memory, "from the child"));
+  IN_CHILD(SHOW(attachments(segment)), memcpy(memory, "from the child", sizeof("from the child")));
   const char* const again = shmat(segment, NULL, SHM_RDONLY);
   printf("%s, %s\n", memory, again);
   SHOW(attachments(segment));

@@ -57,8 +57,10 @@ static void overwrite(long value) {
 }
 
 int main(int count, char** arguments) {
+  const char* const records_path = getenv("SEEDBED_RECORDS");
+  if (count < 2 || records_path == NULL) return 2;
   method = arguments[1];
-  records = open(getenv("SEEDBED_RECORDS"), O_WRONLY | O_APPEND);
+  records = open(records_path, O_WRONLY | O_APPEND);
   require(mkdir("/data/db", 0755) == 0 || errno == EEXIST);
   sync_directory("/data");
   require(chdir("/data/db") == 0);

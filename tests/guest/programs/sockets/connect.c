@@ -48,7 +48,7 @@ static void accept_queue(void) {
   SHOW(connect_to(second, listener));
   SHOW(connect_to(second, listener));
   SHOW(events(second));
-  struct sockaddr_in peer;
+  struct sockaddr_in peer = {0};
   socklen_t size = sizeof(peer);
   const int accepted = accept4(listener, (struct sockaddr*)&peer, &size, SOCK_CLOEXEC);
   SHOW(size);

@@ -10,7 +10,7 @@ static char buffer[99];
 // A name that begins with @ is abstract.
 static int at(int (*call)(int, __CONST_SOCKADDR_ARG, socklen_t), int socket, const char* name) {
   struct sockaddr_un address = {AF_UNIX, ""};
-  strcpy(address.sun_path, name);
+  snprintf(address.sun_path, sizeof(address.sun_path), "%s", name);
   if (name[0] == '@') address.sun_path[0] = '\0';
   return call(socket, (struct sockaddr*)&address,
               offsetof(struct sockaddr_un, sun_path) + strlen(name));
@@ -95,7 +95,9 @@ static void passed_descriptors(void) {
   memset(control, 0, sizeof(control));
   bytes.iov_len = 9;
   SHOW(recvmsg(pair[1], &message, 0));
-  memcpy(&server, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof(int));
+  const struct cmsghdr* const received = CMSG_FIRSTHDR(&message);
+  if (received == NULL) exit(1);
+  memcpy(&server, CMSG_DATA(received), sizeof(int));
   SHOW(write(server, "passed", 6));
   SHOW(read(client, buffer, 9));
 }
