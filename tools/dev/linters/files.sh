@@ -12,14 +12,17 @@ language_of() {
   case $1 in
     tests/released/*) ;;                        # kept as users wrote them
     tests/consumer/*.cc | tests/consumer/*.h) ;;  # projects of their own, with their own flags
+    tests/data_directory/programs/*.h) ;;       # C, linted with the files that include it
     *.cc | *.h) echo cpp ;;
+    *.c) echo c ;;
+    *.java) echo java ;;
     *.py) echo python ;;
     *.go) echo go ;;
     *.rs) echo rust ;;
     *.js | *.jsx | *.mjs | *.cjs) echo javascript ;;
     *.ts | *.tsx | *.mts | *.cts) echo typescript ;;
     *.sh | *.sbatch) echo shell ;;
-    integrations/*.yaml | integrations/*.yml) echo yaml ;;
+    integrations/*.yaml | integrations/*.yml | .github/*.yaml | .github/*.yml) echo yaml ;;
     *)
       if [[ ${1##*/} != ?*.* ]]; then read -r -n 100 first <"$1"; fi
       case $first in

@@ -37,7 +37,18 @@ install_schemas() {
   python3 -m venv . && bin/pip install --quiet --disable-pip-version-check -r schemas.txt
 }
 
-install_with_go() { GOBIN=$PWD CGO_ENABLED=0 go install "$(cat actionlint.txt)"; }
+# Debian 12 has Go 1.19, which can neither build actionlint nor switch to a later toolchain. It can
+# download one, because Go publishes its toolchains as modules.
+install_with_go() {
+  local oldest=go1.25 toolchain go=(go)
+  if ! printf '%s\n' "$oldest" "$(go env GOVERSION)" | sort --version-sort --check=quiet; then
+    toolchain=golang.org/toolchain@v0.0.1-go1.26.8.linux-$(go env GOHOSTARCH)
+    go mod download "$toolchain" && cp -r "$(go env GOMODCACHE)/$toolchain" toolchain &&
+      chmod -R u+wx toolchain || return
+    go=(env "GOROOT=$PWD/toolchain" toolchain/bin/go)
+  fi
+  GOBIN=$PWD CGO_ENABLED=0 "${go[@]}" install "$(cat actionlint.txt)" && rm -rf toolchain
+}
 
 install_with_npm() { npm install --loglevel=error --no-audit --no-fund --ignore-scripts; }
 
@@ -95,6 +106,25 @@ lint_cpp() {
     "${SEEDBED_JOBS:-$(nproc)}" "$@" || return 1
 }
 
+lint_c() {
+  need clang-tidy clang_tool clang-tidy 14 || return "$exit_usage"
+  "$(clang_tool clang-tidy 14)" --quiet --config-file="$settings/clang_tidy_c.yaml" "$@" \
+    -- -D_GNU_SOURCE -Wall -Wextra -fno-caret-diagnostics || return 1
+}
+
+lint_java() {
+  local file status=0
+  need default-jdk-headless javac -version && need checkstyle command -v checkstyle ||
+    return "$exit_usage"
+  checkstyle -c "$settings/checkstyle.xml" "$@" || status=1
+  # One file at a time: programs in different folders may have classes of the same name.
+  for file in "$@"; do
+    javac -Xlint:all -Werror -encoding UTF-8 -implicit:none -d "$installed/classes" \
+      -sourcepath "$(dirname "$file"):nodes/java" "$file" || status=1
+  done
+  return $status
+}
+
 lint_python() {
   local bin=$installed/python/bin file status=0
   need python3-venv python3 -c 'import ensurepip' &&
@@ -134,9 +164,13 @@ clippy_crate() {
 }
 
 lint_rust() {
-  local file crate status=0
+  local file crate status=0 rust='cargo rust-clippy'
   local -A crates=()
-  need 'cargo rust-clippy' cargo clippy --version || return "$exit_usage"
+  # Debian 12's default Rust, 1.63, is too old for serde_json.
+  if grep -qsx VERSION_CODENAME=bookworm /etc/os-release; then
+    rust='cargo-web rust-web-clippy'
+  fi
+  need "$rust" cargo clippy --version || return "$exit_usage"
   for file in "$@"; do
     if crate=$(folder_with Cargo.toml "$file"); then
       crates[$crate]=1
@@ -213,13 +247,19 @@ lint_workflow() {
 lint_yaml() {
   local bin=$installed/schemas/bin file status=0
   local schema=("$bin/check-jsonschema" --builtin-schema)
+  # Without shellcheck, actionlint would silently skip the scripts in a workflow.
   need python3-venv python3 -c 'import ensurepip' && need golang-go go version &&
+    need shellcheck shellcheck --version &&
     install_pinned schemas schemas.txt install_schemas &&
     install_pinned actionlint actionlint.txt install_with_go || return "$exit_usage"
   for file in "$@"; do
     case $file in
-      */github/action.yaml) "${schema[@]}" vendor.github-actions "$file" ;;
-      */github/*) "${schema[@]}" vendor.github-workflows "$file" && lint_workflow "$file" ;;
+      */github/action.yaml | .github/*/action.y*ml)
+        "${schema[@]}" vendor.github-actions "$file"
+        ;;
+      */github/* | .github/workflows/*)
+        "${schema[@]}" vendor.github-workflows "$file" && lint_workflow "$file"
+        ;;
       */gitlab/*) "${schema[@]}" vendor.gitlab-ci "$file" ;;
       */kubernetes/*) "$bin/kubernetes-validate" --strict --kubernetes-version 1.33 "$file" ;;
       *) say "no linter knows $file" && false ;;
