@@ -5,14 +5,16 @@
 #   SEEDBED_NO_INSTALL=1   name missing packages and stop instead of installing them
 #   SEEDBED_JOBS=N         how many compilers at once (default: one for each processor)
 
-packages_build=(g++ cmake ninja-build ccache libboost-context-dev libprotobuf-dev protobuf-compiler
-  libfmt-dev libcli11-dev nlohmann-json3-dev libsqlite3-dev libzstd-dev zlib1g-dev
-  libsodium-dev)
+source "$root/tools/dev/system.sh"
+source "$root/tools/dev/setup/requirements.sh"
+
+packages_build=(g++ cmake ninja-build libboost-context-dev libprotobuf-dev protobuf-compiler
+  libfmt-dev libcli11-dev nlohmann-json3-dev libsqlite3-dev zlib1g-dev libsodium-dev)
 packages_test=(libgtest-dev git file dpkg-dev python3 redis-tools python3-redis)
 # Without these some checks are skipped, and say so.
 packages_optional=(libbenchmark-dev valgrind clang libclang-rt-dev clang-tidy clang-format-14
   python3-venv etcd-client python3-etcd3 python3-psycopg2 libicu72 libxml2 tzdata chromium
-  libraft-dev gdb)
+  libraft-dev gdb ccache)
 # Installing these would start a service, so the tests get their programs by unpack_servers().
 packages_servers=(etcd-server postgresql-15
   parallel munge slurmctld slurmd slurm-client slurm-wlm-basic-plugins)
@@ -107,33 +109,11 @@ install_packages() {
       return 1; }
 }
 
-# require_packages NAME...: installs what is missing, or names it and exits. A stamp remembers a
-# list that was complete; a package removed later shows up as a failing build.
-require_packages() {
-  local stamp=$root/build/.packages
-  if ! command -v dpkg-query >/dev/null; then
-    say "not a Debian system: see to the equivalents of: $*"
-    return
-  fi
-  if grep -qxF "$*" "$stamp" 2>/dev/null; then return; fi
-  local missing
-  mapfile -t missing < <(missing_packages "$@")
-  if ((${#missing[@]} > 0)); then
-    if ! may_install || ! install_packages "${missing[@]}"; then
-      say "missing Debian packages: ${missing[*]}"
-      say "install them with: apt-get install ${missing[*]}"
-      exit $exit_usage
-    fi
-  fi
-  mkdir -p "$root/build"
-  echo "$*" >>"$stamp"
-}
-
 # wish_packages NAME...: installs what is missing if it can; never fails. Sets `absent_packages`.
 # What this system does not offer keeps nothing else from being installed.
 wish_packages() {
   absent_packages=()
-  command -v dpkg-query >/dev/null || return 0
+  [[ $(system_family) == debian ]] || return 0
   mapfile -t absent_packages < <(missing_packages "$@")
   if ((${#absent_packages[@]} == 0)) || ! may_install; then return 0; fi
   local offered
@@ -147,7 +127,7 @@ wish_packages() {
 # Never fails: a test whose server is missing is skipped.
 unpack_servers() {
   local folder=$root/build/servers name
-  command -v dpkg-query >/dev/null || return 0
+  [[ $(system_family) == debian ]] || return 0
   for name in $(missing_packages "$@"); do
     if [[ ! -e $folder/$name.unpacked && ${SEEDBED_NO_INSTALL:-} != 1 ]]; then
       say "unpacking the Debian package $name into build/servers"
@@ -196,12 +176,12 @@ configure_tests() {
 
 # build PRESET TARGET...: configures and builds, and shows how far it is and what went wrong.
 build() {
-  local directory=$root/build/$1
+  local directory=$root/build/$1 preset=$1
   shift
-  configure "$(basename "$directory")" || return
+  configure "$preset" || return
   NINJA_STATUS='[%f/%t] ' ninja -C "$directory" -j "${SEEDBED_JOBS:-$(nproc)}" -k 0 "$@" \
     </dev/null 2>&1 | tee "$directory/build.log" |
-    follow follow_ninja "building $(basename "$directory")"
+    follow follow_ninja "building $preset"
   return "${PIPESTATUS[0]}"
 }
 
