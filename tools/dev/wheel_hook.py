@@ -2,7 +2,11 @@
 
 The wheel installs bin/seedbed, lib/seedbed and share/seedbed below the environment's prefix, as
 `cmake --install` does. The command is built in build/release, as by tools/seedbed, so a clone
-compiles it only once. SEEDBED_BUILD_DIR names a finished build to package instead.
+compiles it only once.
+
+  SEEDBED_SYSTEMS      all, or none: only what runs the programs of users [all]
+  SEEDBED_BUILD_DIR    a finished build, to package instead of compiling
+  SEEDBED_RELEASE_DIR  for tools/dev/release: the installation that it has prepared
 """
 
 import os
@@ -19,47 +23,83 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 # These are compiled into the command, so no shared library names their packages.
 HEADER_PACKAGES = ["libcli11-dev", "nlohmann-json3-dev", "libboost-context-dev"]
-# What running the examples leaves below nodes/.
-BUILD_PRODUCTS = {"__pycache__", ".pytest_cache", "node_modules", "seedbed_reproducers", "target"}
 COMMON_LICENSES = Path("/usr/share/common-licenses")
+# By value of SEEDBED_SYSTEMS, the suffix of the CMake target and of its components.
+SUFFIXES = {"all": "", "none": "_for_programs"}
+# Installs or names missing packages, and builds a target. The lock is that of tools/seedbed.
+BUILD_SCRIPT = """
+root=$1
+source "$root/tools/dev/setup.sh"
+require_packages "${packages_build[@]}"
+exec 9>"$root/build/.lock"
+flock 9
+build release "$2" 9>&-
+"""
+
+
+class MissingLicenseError(Exception):
+    """The argument names a library whose licence is not in a Debian package of this machine."""
 
 
 class CommandHook(BuildHookInterface):  # type: ignore[type-arg]
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         if sys.platform != "linux":
-            sys.exit("seedbed: the command runs only on Linux")
-        build = finished_build(Path(self.root))
+            sys.exit(
+                "seedbed: Seedbed runs only on Linux. Use its development container "
+                "(.devcontainer) or a Linux virtual machine. See docs/guide/install.md."
+            )
         self.staging = tempfile.TemporaryDirectory(prefix="seedbed-wheel-")
         prefix = Path(self.staging.name)
-        install(build, "command", prefix)
+        if release := os.environ.get("SEEDBED_RELEASE_DIR"):
+            shutil.copytree(release, prefix, dirs_exist_ok=True)
+            system = "manylinux_2_28"
+        else:
+            system = install_from_source(Path(self.root), prefix)
         (prefix / "share/seedbed/installed_by_pip").touch()  # for the advice of `seedbed init`
-        tag = f"linux_{platform.machine()}"
-        # Libraries are bundled only where their licences can be found. Elsewhere the wheel needs
-        # this machine's, and the plain tag promises no more.
-        glibc = platform.libc_ver()
-        if shutil.which("dpkg-query") and glibc[0] == "glibc":
-            bundle_libraries(build, prefix)
-            tag = f"manylinux_{'_'.join(glibc[1].split('.')[:2])}_{platform.machine()}"
-        build_data.update(pure_python=False, tag=f"py3-none-{tag}")
-        build_data["shared_scripts"][str(prefix / "bin/seedbed")] = "seedbed"
-        for path in sorted([*prefix.glob("lib/**/*"), *prefix.glob("share/**/*")]):
-            name = path.relative_to(prefix)
-            if path.is_file() and BUILD_PRODUCTS.isdisjoint(name.parts):
-                build_data["shared_data"][str(path)] = str(name)
+        build_data.update(pure_python=False, tag=f"py3-none-{system}_{platform.machine()}")
+        # The command is data too, so that its path to the libraries holds inside the wheel.
+        for path in sorted(prefix.rglob("*")):
+            if path.is_file():
+                build_data["shared_data"][str(path)] = str(path.relative_to(prefix))
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         self.staging.cleanup()
 
 
-def finished_build(root: Path) -> Path:
-    """Returns a build directory that has the command with all protocols."""
+def install_from_source(root: Path, prefix: Path) -> str:
+    """Installs the command below `prefix`. Returns the platform tag without the processor."""
+    systems = os.environ.get("SEEDBED_SYSTEMS") or "all"
+    if systems not in SUFFIXES:
+        sys.exit(f"seedbed: SEEDBED_SYSTEMS is '{systems}', and not all or none")
+    suffix = SUFFIXES[systems]
+    build = finished_build(root, f"seedbed{suffix}")
+    install(build, f"command{suffix}", prefix)
+    (prefix / f"bin/seedbed{suffix}").rename(prefix / "bin/seedbed")
+    # Libraries are bundled only where their licences can be found. Elsewhere the wheel needs
+    # this machine's, and the plain tag promises no more.
+    libc, libc_version = platform.libc_ver()
+    if not shutil.which("dpkg-query") or libc != "glibc":
+        return "linux"
+    try:
+        bundle_libraries(build, f"libraries{suffix}", prefix)
+    except MissingLicenseError as error:
+        print(f"seedbed: found no licence of {error}, so no library is bundled", file=sys.stderr)
+        shutil.rmtree(prefix / "lib")
+        return "linux"
+    return f"manylinux_{'_'.join(libc_version.split('.')[:2])}"
+
+
+def finished_build(root: Path, target: str) -> Path:
+    """Returns a build directory that has the program `target`."""
     if given := os.environ.get("SEEDBED_BUILD_DIR"):
-        if not Path(given).is_absolute() or not Path(given, "bin/seedbed").is_file():
-            sys.exit(f"seedbed: SEEDBED_BUILD_DIR={given} is not the absolute path of a build")
+        if not Path(given).is_absolute() or not Path(given, "bin", target).is_file():
+            sys.exit(
+                f"seedbed: SEEDBED_BUILD_DIR={given} is not the absolute path of a build "
+                f"that has bin/{target}"
+            )
         return Path(given)
-    # The script installs or names missing packages, and builds what this command needs: everything.
-    command = ["bash", str(root / "tools/seedbed"), "list", "workloads"]
-    if subprocess.run(command, stdout=subprocess.DEVNULL, check=False).returncode != 0:
+    command = ["bash", "-c", BUILD_SCRIPT, "seedbed", str(root), target]
+    if subprocess.run(command, check=False).returncode != 0:
         sys.exit("seedbed: the command could not be built; the lines above say why")
     return root / "build/release"
 
@@ -70,9 +110,9 @@ def install(build: Path, component: str, prefix: Path) -> None:
     subprocess.run([*command, "--strip"], stdout=subprocess.DEVNULL, env=environment, check=True)
 
 
-def bundle_libraries(build: Path, prefix: Path) -> None:
+def bundle_libraries(build: Path, component: str, prefix: Path) -> None:
     """Adds every shared library except the C library, and the licences."""
-    install(build, "libraries", prefix)
+    install(build, component, prefix)
     libraries = prefix / "lib/seedbed"
     packages = {*HEADER_PACKAGES}
     for library in libraries.iterdir():
@@ -86,7 +126,7 @@ def bundle_libraries(build: Path, prefix: Path) -> None:
     for package in sorted(packages):
         notice = Path("/usr/share/doc", package, "copyright")
         if not notice.is_file():
-            sys.exit(f"seedbed: cannot bundle {package} without its licence: {notice} is missing")
+            raise MissingLicenseError(package)
         shutil.copyfile(notice, licenses / f"{package}.txt")
         for name in re.findall(r"common-licenses/([\w.-]*\w)", notice.read_text("utf-8")):
             if (COMMON_LICENSES / name).is_file():
@@ -98,5 +138,5 @@ def package_of(library: str) -> str:
     command = ["dpkg-query", "--search", f"*/{platform.machine()}-linux-gnu/{library}"]
     found = subprocess.run(command, capture_output=True, text=True, check=False)
     if found.returncode != 0:
-        sys.exit(f"seedbed: cannot bundle {library} without its licence: no Debian package has it")
+        raise MissingLicenseError(library)
     return found.stdout.split(":")[0]

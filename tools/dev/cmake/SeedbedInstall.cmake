@@ -6,17 +6,48 @@ include(CMakePackageConfigHelpers)
 
 get_property(libraries GLOBAL PROPERTY SEEDBED_LIBRARIES)
 install(TARGETS ${libraries} EXPORT seedbed ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
-if(TARGET seedbed)
-  # Libraries that an archive brings along are found wherever it is unpacked, by each other as well:
-  # that is what the older kind of tag is for.
-  set_target_properties(seedbed PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/seedbed")
-  target_link_options(seedbed PRIVATE LINKER:--disable-new-dtags)
-  install(TARGETS seedbed RUNTIME_DEPENDENCY_SET seedbed_needs
-    RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT command)
-  install(RUNTIME_DEPENDENCY_SET seedbed_needs
-    PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread|resolv)\\.so"
-    LIBRARY DESTINATION lib/seedbed COMPONENT libraries EXCLUDE_FROM_ALL)
-endif()
+
+# seedbed_install_command(TARGET SUFFIX [EXCLUDE_FROM_ALL]): the program, its data and the manual as
+# the component commandSUFFIX, and the shared libraries that it needs as librariesSUFFIX.
+function(seedbed_install_command target suffix)
+  set(component COMPONENT command${suffix} ${ARGN})
+  if(TARGET ${target})
+    # Libraries that an archive brings along are found wherever it is unpacked, by each other as
+    # well: that is what the older kind of tag is for. The link path has those of a user's prefix.
+    set_target_properties(${target} PROPERTIES
+      INSTALL_RPATH "$ORIGIN/../lib/seedbed" INSTALL_RPATH_USE_LINK_PATH ON)
+    target_link_options(${target} PRIVATE LINKER:--disable-new-dtags)
+    install(TARGETS ${target} RUNTIME_DEPENDENCY_SET ${target}_needs
+      RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} ${component})
+    install(RUNTIME_DEPENDENCY_SET ${target}_needs
+      PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread|resolv)\\.so"
+      LIBRARY DESTINATION lib/seedbed COMPONENT libraries${suffix} EXCLUDE_FROM_ALL)
+  endif()
+  # What running the examples leaves behind.
+  set(products "/(__pycache__|[.]pytest_cache|node_modules|seedbed_reproducers|target)$")
+  install(DIRECTORY scenarios DESTINATION share/seedbed USE_SOURCE_PERMISSIONS ${component}
+    FILES_MATCHING PATTERN "*.textproto" PATTERN "*.repro" PATTERN "*.py" PATTERN "*.sh"
+    PATTERN "*.conf" REGEX ${products} EXCLUDE)
+  install(DIRECTORY exercises integrations nodes DESTINATION share/seedbed USE_SOURCE_PERMISSIONS
+    ${component} REGEX ${products} EXCLUDE)
+  install(FILES LICENSE DESTINATION share/doc/seedbed ${component})
+  # The pages keep their paths, and so their links to each other.
+  string(CONFIGURE [[
+    set(root "@PROJECT_SOURCE_DIR@")
+    file(GLOB top RELATIVE "${root}" "${root}/*.md")
+    set(patterns docs/*.md docs/*.png docs/*.svg results/*.md results/*.svg protocols/*.md)
+    list(TRANSFORM patterns PREPEND "${root}/")
+    file(GLOB_RECURSE pages RELATIVE "${root}" ${patterns})
+    foreach(page IN LISTS top pages)
+      cmake_path(GET page PARENT_PATH folder)
+      file(INSTALL "${root}/${page}"
+        DESTINATION "${CMAKE_INSTALL_PREFIX}/share/doc/seedbed/${folder}")
+    endforeach()
+  ]] install_manual @ONLY)
+  install(CODE "${install_manual}" ${component})
+endfunction()
+seedbed_install_command(seedbed "")
+seedbed_install_command(seedbed_for_programs _for_programs EXCLUDE_FROM_ALL)
 
 set(include_root ${CMAKE_INSTALL_INCLUDEDIR}/seedbed)
 set(manifest ${CMAKE_CURRENT_LIST_DIR}/public_headers.txt)
@@ -35,13 +66,6 @@ foreach(header IN LISTS public_headers)
 endforeach()
 install(DIRECTORY ${moved_headers}/ DESTINATION ${include_root} COMPONENT headers
   PATTERN "*.cc" EXCLUDE)
-
-install(DIRECTORY scenarios DESTINATION share/seedbed USE_SOURCE_PERMISSIONS COMPONENT command
-  FILES_MATCHING PATTERN "*.textproto" PATTERN "*.repro" PATTERN "*.py" PATTERN "*.sh"
-  PATTERN "*.conf" PATTERN __pycache__ EXCLUDE)
-install(DIRECTORY exercises integrations nodes DESTINATION share/seedbed USE_SOURCE_PERMISSIONS
-  COMPONENT command)
-install(FILES LICENSE DESTINATION share/doc/seedbed COMPONENT command)
 
 # A later release serves whoever asks for an earlier one: docs/reference/compatibility.md.
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/seedbed)
