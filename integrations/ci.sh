@@ -9,6 +9,7 @@
 #   SEEDBED_GAPS         fail or warn, if the hunt did not reach every fault and probe [fail]
 #   SEEDBED_STORES       the folder to keep between jobs [.seedbed-ci/stores]
 #   SEEDBED_COMMIT       the hash of the commit under test, which selects the seeds [fresh seeds]
+#   SEEDBED_PACKAGE      a wheel or an archive, to install in .seedbed-ci/package and use [none]
 #   SEEDBED              the program [seedbed]
 #
 # The first and the third are lists of words. Quotes group words, and nothing is expanded.
@@ -36,6 +37,23 @@ find_scenarios() {
     # shellcheck disable=SC2206  # the word may be a pattern
     if [[ -e $word ]]; then scenarios+=("$word"); else scenarios+=($word); fi
   done
+}
+
+# install_package PATTERN: installs the one file that matches, and puts it first on the PATH.
+install_package() {
+  local files=("$1") folder=$PWD/.seedbed-ci/package
+  [[ -f $1 ]] || mapfile -t files < <(compgen -G "$1")
+  ((${#files[@]} == 1)) || refuse "SEEDBED_PACKAGE is '$1', which matches ${#files[@]} files"
+  rm -rf "$folder" && mkdir -p "$folder" &&
+    case ${files[0]} in
+      *.tar.gz) tar -xz -C "$folder" --strip-components=1 <"${files[0]}" ;;
+      *.whl)
+        python3 -m venv --system-site-packages "$folder" &&
+          "$folder/bin/pip" install --quiet --no-index --no-deps --ignore-installed -- "${files[0]}"
+        ;;
+      *) refuse "${files[0]} is neither a wheel (.whl) nor an archive (.tar.gz)" ;;
+    esac && "$folder/bin/seedbed" --version && export PATH=$folder/bin:$PATH && return
+  refuse "Seedbed could not be installed from ${files[0]}"
 }
 
 # run_with_reports VERB ARGUMENT...: runs Seedbed, and keeps its output and its reports.
@@ -72,6 +90,7 @@ hunt() {
 }
 
 hide_variables_of_attempt
+if [[ ${SEEDBED_PACKAGE:-} ]]; then install_package "$SEEDBED_PACKAGE"; fi
 find_seedbed
 find_scenarios
 split_variable SEEDBED_ARGUMENTS

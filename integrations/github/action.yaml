@@ -17,6 +17,9 @@ inputs:
   gaps:
     description: Whether to `fail` or to `warn` if the hunt did not reach every fault and probe.
     default: fail
+  package:
+    description: A wheel or an archive of Seedbed to install first. A path, or a pattern for one.
+    default: ""
   seedbed:
     description: The program.
     default: seedbed
@@ -56,6 +59,7 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         SEEDBED: ${{ inputs.seedbed }}
+        SEEDBED_PACKAGE: ${{ inputs.package }}
         SEEDBED_SCENARIOS: ${{ inputs.scenarios }}
         SEEDBED_TIME: ${{ inputs.time }}
         SEEDBED_ARGUMENTS: ${{ inputs.arguments }}

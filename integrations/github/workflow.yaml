@@ -1,5 +1,6 @@
 # Copy this file to .github/workflows/seedbed.yaml, and name your scenarios in the last step.
 # Put one line into seedbed-requirements.txt: a git URL of Seedbed with a revision, or a wheel.
+# A git URL compiles once; SEEDBED_SYSTEMS=none in that step leaves out the built-in systems.
 name: Seedbed
 
 on:

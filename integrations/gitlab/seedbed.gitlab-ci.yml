@@ -3,7 +3,8 @@
 #   include:
 #     - local: seedbed.gitlab-ci.yml
 #
-# Put one line into seedbed-requirements.txt: a git URL of Seedbed with a revision, or a wheel.
+# Set the variable SEEDBED_PACKAGE to the path of a wheel or an archive of Seedbed. Or put one line
+# into seedbed-requirements.txt: a git URL of Seedbed with a revision, or a wheel.
 seedbed:
   stage: test
   image: python:3.12-bookworm
@@ -16,7 +17,19 @@ seedbed:
     SEEDBED_COMMIT: $CI_COMMIT_SHA
   before_script:
     - |
-      if ! cmp -s seedbed-requirements.txt .seedbed-ci/venv/installed.txt; then
+      if [ -n "${SEEDBED_PACKAGE:-}" ]; then
+        rm -rf .seedbed-ci/venv
+        mkdir -p .seedbed-ci/venv
+        case $SEEDBED_PACKAGE in
+          *.tar.gz) tar -xz -C .seedbed-ci/venv --strip-components=1 <"$SEEDBED_PACKAGE" ;;
+          *.whl)
+            python3 -m venv --system-site-packages .seedbed-ci/venv
+            .seedbed-ci/venv/bin/pip install --no-index --no-deps -I -- "$SEEDBED_PACKAGE"
+            ;;
+          *) echo "$SEEDBED_PACKAGE is neither a wheel (.whl) nor an archive (.tar.gz)"; exit 4 ;;
+        esac
+        unset SEEDBED_PACKAGE  # or ci.sh would install it again
+      elif ! cmp -s seedbed-requirements.txt .seedbed-ci/venv/installed.txt; then
         python3 -m venv --clear .seedbed-ci/venv
         .seedbed-ci/venv/bin/pip install -v -r seedbed-requirements.txt
         cp seedbed-requirements.txt .seedbed-ci/venv/installed.txt

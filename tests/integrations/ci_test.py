@@ -5,6 +5,7 @@ import re
 import shutil
 
 import yaml
+from packages import make_packages
 from project import (
     ASSERTION,
     INTEGRATIONS,
@@ -173,7 +174,20 @@ class GitHub(ProjectTest):
         self.assertEqual(self.job(**inputs, gaps="warn"), 0, self.log)
         self.assertEqual([level for level, _, _ in workflow_commands(self.log)], ["warning"])
 
+    def test_a_wheel_or_an_archive_provides_the_command(self):
+        shutil.rmtree(self.place / "bin")
+        for package in make_packages(self.project / "our packages"):
+            code = self.job(
+                package=f"our packages/seedbed-*{package.suffix}",
+                scenarios="bank",
+                arguments="--fail-fast --workers 1",
+            )
+            self.assertEqual(code, 1, self.log)
+            self.assertIn("/.seedbed-ci/package/bin/seedbed runs hunt", self.log)
+            self.assertIn(ASSERTION, self.log)
+
     def test_wrong_inputs_fail_the_job_and_are_named(self):
+        (self.project / "damaged.tar.gz").write_text("damaged")
         for inputs, cause in [
             ({"scenarios": " "}, "names no scenario"),
             ({"scenarios": "none/*.textproto"}, "none/*.textproto"),
@@ -182,6 +196,10 @@ class GitHub(ProjectTest):
             ({"gaps": "ignore"}, "not fail or warn"),
             ({"regressions": "missing"}, "missing: No such file"),
             ({"seedbed": "missing"}, "there is no command 'missing'"),
+            ({"package": "missing.whl"}, "matches 0 files"),
+            ({"package": "scenarios/bank.*"}, "matches 2 files"),
+            ({"package": "scenarios/bank.py"}, "neither a wheel"),
+            ({"package": "damaged.tar.gz"}, "could not be installed"),
         ]:
             self.assertEqual(self.job(**({"scenarios": "bank"} | inputs)), 4, self.log)
             self.assertIn(cause, self.log)
@@ -220,6 +238,19 @@ class GitLab(ProjectTest):
         reports = list(self.project.glob(job["artifacts"]["reports"]["junit"]))
         self.assertNotEqual(reports, [])
         return log, [name for report in reports for name in junit_problems(report)]
+
+    def test_a_wheel_or_an_archive_replaces_the_cached_installation(self):
+        (self.project / "seedbed-requirements.txt").unlink()
+        for package in make_packages(self.project / "our packages"):
+            self.environment["SEEDBED_PACKAGE"] = f"our packages/{package.name}"
+            log, (failure,) = self.job(1)
+            self.assertIn("/.seedbed-ci/venv/bin/seedbed runs hunt", log)
+            self.assertIn(ASSERTION, failure)
+
+    def test_a_wrong_package_ends_the_job(self):
+        script = "\n".join(self.file["seedbed"]["before_script"])
+        for code, package, cause in [(4, "a.zip", "neither a wheel"), (1, "a.tar.gz", "a.tar.gz")]:
+            self.assertIn(cause, self.expect(code, "bash", "-ec", script, SEEDBED_PACKAGE=package))
 
     def test_the_job_fails_with_the_bug_and_passes_without(self):
         _, (failure,) = self.job(1)
