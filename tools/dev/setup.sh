@@ -3,7 +3,7 @@
 # that stdout belongs to the program.
 #
 #   SEEDBED_NO_INSTALL=1   name missing packages and stop instead of installing them
-#   SEEDBED_JOBS=N         how many compilers at once (default: one for each processor)
+#   SEEDBED_JOBS=N         how many compilers at once (default: see default_jobs)
 
 source "$root/tools/dev/system.sh"
 source "$root/tools/dev/setup/requirements.sh"
@@ -174,12 +174,25 @@ configure_tests() {
     >build/release/configure.log 2>&1)
 }
 
+# default_jobs: one compiler for each processor, but at most one for each 2 GB of memory that the
+# machine or the container has.
+memory_limit_files=(/sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes)
+default_jobs() {
+  local count bytes each=2000000000
+  count=$(nproc)
+  for bytes in $(($(getconf _PHYS_PAGES) * $(getconf PAGESIZE))) \
+    $(grep -hsxE '[0-9]+' "${memory_limit_files[@]}"); do
+    if ((bytes / each < count)); then count=$((bytes / each)); fi
+  done
+  echo $((count > 0 ? count : 1))
+}
+
 # build PRESET TARGET...: configures and builds, and shows how far it is and what went wrong.
 build() {
   local directory=$root/build/$1 preset=$1
   shift
   configure "$preset" || return
-  NINJA_STATUS='[%f/%t] ' ninja -C "$directory" -j "${SEEDBED_JOBS:-$(nproc)}" -k 0 "$@" \
+  NINJA_STATUS='[%f/%t] ' ninja -C "$directory" -j "${SEEDBED_JOBS:-$(default_jobs)}" -k 0 "$@" \
     </dev/null 2>&1 | tee "$directory/build.log" |
     follow follow_ninja "building $preset"
   return "${PIPESTATUS[0]}"
