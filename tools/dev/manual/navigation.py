@@ -1,0 +1,56 @@
+"""A Sphinx extension that derives the navigation from docs/README.md.
+
+Each `##` heading there is a group, and the links below it are the group's pages. The Markdown files
+thus need no directives, which a forge would show as text.
+"""
+
+# mypy: disable-error-code="import-not-found"
+import posixpath
+import re
+import shutil
+
+from sphinx.application import Sphinx
+
+INDEX = "docs/README"
+
+# Pages that the index need not list: for each parent, the pattern of the pages below it.
+CHILDREN = {
+    "docs/decisions/README": "/docs/decisions/*",
+    "docs/guide/exercises": "/exercises/*/README",
+    "docs/guide/teaching": "/docs/examples/seats/*",
+    "docs/reference/systems": "/protocols/**",
+    "results/README": "/results/*",
+}
+
+
+def toctree(entries: list[str], option: str = "") -> str:
+    return "\n".join(["", "", "```{toctree}", ":hidden:", option, "", *entries, "```", ""])
+
+
+def toctrees_of_index(index: str) -> str:
+    trees = [toctree([INDEX])]
+    for section in index.split("\n## ")[1:]:
+        heading, _, body = section.partition("\n")
+        entries = []
+        for label, page in re.findall(r"\[([^\]]+)\]\(([^):]+)\.md\)", body):
+            title = " ".join(label.replace("`", "").split())
+            entries.append(f"{title} <{posixpath.normpath('docs/' + page)}>")
+        trees.append(toctree(entries, f":caption: {heading}"))
+    return "".join(trees)
+
+
+def append_toctrees(app: Sphinx, page: str, source: list[str]) -> None:
+    if page == app.config.root_doc:
+        source[0] += toctrees_of_index((app.srcdir / f"{INDEX}.md").read_text(encoding="utf-8"))
+    elif page in CHILDREN:
+        source[0] += toctree([CHILDREN[page]], ":glob:")
+
+
+def write_start_page(app: Sphinx, error: Exception | None) -> None:
+    if error is None:
+        shutil.copy(app.outdir / f"{app.config.root_doc}.html", app.outdir / "index.html")
+
+
+def setup(app: Sphinx) -> None:
+    app.connect("source-read", append_toctrees)
+    app.connect("build-finished", write_start_page)
