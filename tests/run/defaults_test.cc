@@ -7,11 +7,11 @@
 
 #include <fstream>
 #include <map>
-#include <regex>
 
 #include "sim/fault/nemesis.h"
 #include "sim/workload/client_process.h"
 #include "sim/world/node.h"
+#include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 
 namespace seedbed {
@@ -20,17 +20,17 @@ namespace {
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-// "Dose.duration_ms" and what stands in brackets behind it: "100, 2000".
+// Maps a field, such as "Dose.duration_ms", to the default in brackets after it: "100, 2000".
 std::map<std::string, std::string> told() {
   std::map<std::string, std::string> result;
   std::ifstream schema(repository() + "/sim/run/scenario.proto");
-  const std::regex begin(R"(message (\w+) \{)");
-  const std::regex field(R"( (\w+) = \d+;\s*//.*\[([^\]]*)\])");
+  const Regex begin(R"(message (\w+) \{)");
+  const Regex field(R"( (\w+) = \d+;\s*//.*\[([^\]]*)\])");
   std::string type;
   for (std::string line; std::getline(schema, line);) {
-    std::smatch match;
-    if (std::regex_search(line, match, begin)) type = match[1];
-    if (std::regex_search(line, match, field)) result[type + "." + match[1].str()] = match[2];
+    RegexMatch match;
+    if (begin.search(line, &match)) type = match[1];
+    if (field.search(line, &match)) result[type + "." + match[1]] = match[2];
   }
   return result;
 }

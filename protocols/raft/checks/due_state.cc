@@ -46,14 +46,14 @@ std::optional<DueState> replay(const Persisted& log, LogIndex last, KvStateMachi
   return due;
 }
 
-std::string in_words(const std::optional<std::string>& value) {
+std::string stored_value_text(const std::optional<std::string>& value) {
   return value ? stored_text(*value) : "nothing";
 }
 
 }  // namespace
 
-// A cluster may have been founded by servers of either version. Where all of them apply entries
-// wrongly, nobody has had the state that is due.
+// The cluster may have started with either version. If all servers apply
+// entries wrongly, no replay matches `state_hash`.
 std::optional<DueState> due_state(const std::vector<Persisted>& logs, LogIndex last,
                                   uint64_t state_hash, const KvLimits& limits) {
   std::optional<DueState> found;
@@ -84,8 +84,8 @@ Difference difference(const KvStateMachine& state, const DueState& due) {
     const std::optional<std::string> is = state.value(key);
     const std::optional<std::string> should_be = due.machine.value(key);
     if (is == should_be) continue;
-    return {.actual = fmt::format("{} is {} there", key, in_words(is)),
-            .expected = in_words(should_be)};
+    return {.actual = fmt::format("{} is {} there", key, stored_value_text(is)),
+            .expected = stored_value_text(should_be)};
   }
   if (state.version() != due.machine.version()) {
     return {.actual = fmt::format("it goes by version {}", number(state.version())),

@@ -12,12 +12,11 @@ namespace seedbed {
 namespace {
 
 using Subject = Extreme::Subject;
-using Moment = Extreme::Moment;
 
-// The task in which a client asks the same a second time (sim/workload/client_process.cc).
+// The task in which a client sends a duplicate request (sim/workload/client_process.cc).
 constexpr std::string_view kDuplicate = "duplicate";
 
-// "wal/000017" is "wal/*": files that follow each other are one.
+// Maps "wal/000017" to "wal/*", so that numbered files share one row.
 std::string without_numbers(std::string_view path) {
   std::string text;
   for (const char c : path) {
@@ -93,7 +92,7 @@ ExtremesWatch::Machine& ExtremesWatch::machine(NodeId id) {
   return machines_[number(id)];
 }
 
-void ExtremesWatch::happened(NodeId on, size_t row, Moment moment, Time at) {
+void ExtremesWatch::happened(NodeId on, size_t row, Extreme::Moment moment, Time at) {
   std::vector<Last>& last = machine(on).last;
   const auto known = std::find_if(last.begin(), last.end(), [&](const Last& one) {
     return one.row == row && one.moment == moment;
@@ -108,13 +107,13 @@ void ExtremesWatch::happened(NodeId on, size_t row, Moment moment, Time at) {
 void ExtremesWatch::send(const TraceEvent& event) {
   const size_t row = row_of_message(event);
   ++rows_[row].times;
-  happened(event.node, row, Moment::kSenderAfter, event.time);
+  happened(event.node, row, Extreme::Moment::kSenderAfter, event.time);
   if (messages_.size() <= event.id) messages_.resize(event.id + 1);
   messages_[event.id] = {.row = row, .sent = event.time, .content = content_of(event)};
   request_by_ = {};
 }
 
-// A place of its own, unless a client asks again.
+// The message's index in contents_: a new entry, unless it repeats a client's request.
 size_t ExtremesWatch::content_of(const TraceEvent& event) {
   const uint64_t operation = machine(event.node).operation;
   const size_t next = contents_.size();
@@ -125,7 +124,7 @@ size_t ExtremesWatch::content_of(const TraceEvent& event) {
   serialize_canonically(*event.payload, &scratch_);
   const uint64_t asked = mix(mix(hash_bytes(scratch_), event.value), number(event.node));
   const auto [place, is_new] = requests_.try_emplace(asked, next);
-  // Two operations may well ask the same.
+  // Different operations may send identical requests.
   const bool again =
       !is_new && (request_by_ == kDuplicate || contents_[place->second].operation == operation);
   if (!again) {
@@ -147,10 +146,10 @@ void ExtremesWatch::receive(const TraceEvent& event) {
   } else {
     first = event.time;
   }
-  happened(event.node, message.row, Moment::kReceiverAfter, event.time);
+  happened(event.node, message.row, Extreme::Moment::kReceiverAfter, event.time);
 }
 
-// It was on its way to a machine that died meanwhile; perhaps another incarnation receives it.
+// Records a message whose receiver crashed while it was in flight, even if it has restarted since.
 void ExtremesWatch::miss(const TraceEvent& event) {
   const NodeId receiver = event.kind == EventKind::kReceive ? event.node : event.peer;
   const std::optional<Time> died = machine(receiver).died;
@@ -159,7 +158,8 @@ void ExtremesWatch::miss(const TraceEvent& event) {
   if (!message.content || message.sent > *died) return;
   if (!machine(receiver).missed.insert(message.row).second) return;  // the first is the closest
   const Duration after = event.time - *died;
-  rows_[message.row].deaths[Moment::kReceiverBefore].add(after <= Extreme::kClose ? 1 : 0, after);
+  rows_[message.row].deaths[Extreme::Moment::kReceiverBefore].add(after <= Extreme::kClose ? 1 : 0,
+                                                                  after);
 }
 
 void ExtremesWatch::submit(const TraceEvent& event) {
@@ -179,8 +179,8 @@ void ExtremesWatch::complete(const TraceEvent& event) {
   owner.running.erase(found);
   Extreme& extreme = rows_[operation.row];
   extreme.longest = std::max(extreme.longest, event.time - operation.submitted);
-  happened(event.node, operation.row, Moment::kAfter, event.time);
-  if (event.value != 0) return;  // it failed
+  happened(event.node, operation.row, Extreme::Moment::kAfter, event.time);
+  if (event.value != 0) return;  // the operation failed
   const bool names = changes_names(operation.kind);
   if (names || changes_content(operation.kind)) {
     owner.unsynced.push_back({.place = names ? directory_of(operation.path) + "/" : operation.path,
@@ -200,14 +200,15 @@ void ExtremesWatch::die(const TraceEvent& event) {
     const Duration after = event.time - last.at;
     rows_[last.row].deaths[last.moment].add(after <= Extreme::kClose ? 1 : 0, after);
   }
-  // One death, however many operations of a kind it met.
-  std::set<std::pair<size_t, Moment>> met;
-  const auto meet = [&](size_t row, Moment moment, Time since) {
+  // Count the crash once per row, however many operations it affected.
+  std::set<std::pair<size_t, Extreme::Moment>> met;
+  const auto meet = [&](size_t row, Extreme::Moment moment, Time since) {
     rows_[row].deaths[moment].add(met.insert({row, moment}).second ? 1 : 0, event.time - since);
   };
   for (const auto& [id, running] : dead.running)
-    meet(running.row, Moment::kDuring, running.submitted);
-  for (const Unsynced& change : dead.unsynced) meet(change.row, Moment::kUnsynced, change.at);
+    meet(running.row, Extreme::Moment::kDuring, running.submitted);
+  for (const Unsynced& change : dead.unsynced)
+    meet(change.row, Extreme::Moment::kUnsynced, change.at);
   Machine next{.tasks = dead.tasks, .died = event.time, .operation = dead.operation};
   dead = std::move(next);
 }
@@ -215,14 +216,14 @@ void ExtremesWatch::die(const TraceEvent& event) {
 void ExtremesWatch::on_tasks(NodeId of, const TaskGroup& tasks) {
   if (!begun_ || over_) return;
   const RunArena::Outside outside;
-  // The place may have been another's, who is gone.
+  // The address may have belonged to a task group that has since been destroyed.
   for (Machine& one : machines_) {
     if (one.tasks == &tasks) one.tasks = nullptr;
   }
   machine(of).tasks = &tasks;
 }
 
-// That of a task which dies comes right after the crash event.
+// For a killed task, this call comes right after the crash event.
 void ExtremesWatch::on_timer(const TimedWait& wait) {
   if (!begun_ || over_) return;
   const auto owner = std::find_if(machines_.begin(), machines_.end(),
@@ -234,10 +235,11 @@ void ExtremesWatch::on_timer(const TimedWait& wait) {
   ++rows_[row].times;
   const Duration late = wait.over - wait.begun - wait.timeout;
   if (wait.end == TimedWait::End::kKilled) {
-    rows_[row].deaths[Moment::kDuring].add(1, late < Duration::zero() ? -late : Duration::zero());
+    rows_[row].deaths[Extreme::Moment::kDuring].add(
+        1, late < Duration::zero() ? -late : Duration::zero());
   } else if (wait.end == TimedWait::End::kFired) {
     rows_[row].longest = std::max(rows_[row].longest, late);
-    happened(NodeId{static_cast<uint32_t>(node)}, row, Moment::kAfter, wait.over);
+    happened(NodeId{static_cast<uint32_t>(node)}, row, Extreme::Moment::kAfter, wait.over);
   }
 }
 

@@ -8,6 +8,7 @@
 #include "sim/check/isolation/proof/legal_reads.h"
 #include "sim/check/isolation/proof/proof_text.h"
 #include "sim/check/isolation/written_again.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 namespace {
@@ -26,7 +27,7 @@ std::string levels_text(const IsolationVerdict& verdict) {
   return text;
 }
 
-// Each level of registers takes a search of its own.
+// With register writes, each isolation level needs a separate search.
 bool is_too_large_for_all_levels(const History& history) {
   const std::vector<Step>& steps = history.parts().steps;
   return history.size() > kLargeHistory &&
@@ -84,7 +85,7 @@ void add_anomaly(Page* page, const History& history, const ShownAnomaly& anomaly
   }
   add_reasons(page, anomaly);
   if (!anomaly.legal.empty()) {
-    page->item("  legal", fmt::format("{}", fmt::join(anomaly.legal, ", or ")));
+    page->item("  legal", join_with(anomaly.legal, ", or "));
   }
 }
 
@@ -139,7 +140,7 @@ const LevelInfo* level_asked(const History& history, const std::optional<std::st
     level = find_level(*name);
   }
   if (level == nullptr || !sessions || level->along != Along::kNothing) return level;
-  if (name && has_returns_only(history) && *name != "linearizable") return level;  // as Elle has it
+  if (name && has_returns_only(history) && *name != "linearizable") return level;  // as in Elle
   // AWDIT, Plume and dbcop call this read committed.
   const Strength strength = level->strength == Strength::kReadCommitted
                                 ? Strength::kMonotonicAtomicView

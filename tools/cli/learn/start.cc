@@ -1,12 +1,12 @@
 // seedbed learn list, start and handout.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
 #include <map>
 #include <set>
 
+#include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -24,7 +24,7 @@ std::string language_meant(std::string typed) {
   return other_names.contains(typed) ? other_names.at(typed) : typed;
 }
 
-// What stands between the lines <each> and </each> is repeated for each type of request.
+// The text between the lines <each> and </each> is repeated for each request type.
 std::string filled_skeleton(const std::string& pattern, const Exercise& exercise) {
   constexpr std::string_view kOpen = "<each>\n";
   constexpr std::string_view kClose = "</each>\n";
@@ -47,7 +47,7 @@ std::string filled_skeleton(const std::string& pattern, const Exercise& exercise
 
 // A scenario that `seedbed run` runs with the learner's program.
 std::string learners_scenario(const Course& course, const Attempt& attempt, const Part& part) {
-  // As text, because the program that starts an exercise of the course may have no protocol.
+  // Edit the text without parsing it, because this executable may lack the scenario's protocol.
   if (attempt.in_course) {
     return fmt::format("{}command: \"{}\"\ndirectory: \"..\"\n",
                        read_text(attempt.exercise_folder / scenario_file(part.name())),
@@ -85,7 +85,7 @@ std::string files_in(const std::filesystem::path& folder) {
   std::set<std::string> files;
   for (const auto& entry : std::filesystem::directory_iterator(folder))
     files.insert(entry.path().filename().string() + (entry.is_directory() ? "/" : ""));
-  return fmt::format("in {}: {}", folder.string(), fmt::join(files, ", "));
+  return fmt::format("in {}: {}", folder.string(), join_with(files, ", "));
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ int list_exercises(const Course& course, bool json) {
   }
   page.blank();
   page.item("languages", fmt::format("{}; env is C++ inside the simulator",
-                                     fmt::join(course.languages(), ", ")));
+                                     join_with(course.languages(), ", ")));
   page.verbatim("begin:", course.command("start", "echo") + " --lang python");
   fmt::print("{}", json ? dump(rows) : page.take());
   return kExitExpected;
