@@ -100,7 +100,7 @@ def grading(options: Options) -> None:
         run(ROOT / "tests/learn/make_class", SEEDBED, folder / "class")
         graded = run(SEEDBED, "learn", "grade", *sorted(folder.glob("class/*")), "--exercise",
                      "docs/examples/seats", "--seeds", seeds, "--key", "winter", "--jobs", 1,
-                     "--csv", folder / "grades.csv", accept=(0, 1))
+                     "--csv", folder / "grades.csv", accept=(0, 4))  # 4: not all have points
         with (folder / "grades.csv").open(encoding="utf-8-sig") as file:
             grades = Counter((re.sub(r"-\d+$", "", Path(row["name"]).name), row["points"])
                              for row in csv.DictReader(file))
