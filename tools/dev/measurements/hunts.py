@@ -114,7 +114,9 @@ def printed_commands(page: str) -> None:
         for commands, name in blocks:
             text = run("sh", "-ec", commands, cwd=Path(folder)).text
             if name:
-                fill(page, **{name: text if text.startswith("|") else f"```\n{text}```"})
+                # The last table of `compare` has the measures that the command asks for.
+                tables = [part for part in text.split("\n\n") if part.startswith("|")]
+                fill(page, **{name: tables[-1] if text.startswith("|") else f"```\n{text}```"})
 
 
 def mode_latencies(options: Options) -> None:
