@@ -41,10 +41,11 @@ CHALLENGES = {
     "6b": f"{TRANSACTIONS} read-uncommitted --node-count 2 --nemesis partition",
     "6c": f"{TRANSACTIONS} read-committed --node-count 2 --nemesis partition"}
 
+# In lower case, each name is the prefix of its scenarios.
 SERVERS = {
     "etcd": "etcd --version",
     "NATS": "PATH=$PATH:/usr/sbin nats-server --version",
-    "PostgreSQL": "PATH=$PATH:/usr/lib/postgresql/15/bin postgres --version",
+    "Postgres": "PATH=$PATH:/usr/lib/postgresql/15/bin postgres --version",
     "Redis": "redis-server --version",
     "SQLite": "/usr/bin/python3 -c 'import sqlite3; print(sqlite3.sqlite_version)'"}
 
