@@ -13,7 +13,7 @@ namespace {
 
 constexpr Site kDelay("choreography.bus.delay", ChoiceClass::kAmbient);
 constexpr Site kDetour("choreography.bus.detour", ChoiceClass::kAmbient);
-constexpr Site kJitter("choreography.bus.jitter", ChoiceClass::kAmbient);
+constexpr Site kBusJitter("choreography.bus.jitter", ChoiceClass::kAmbient);
 // A buggify site: the bus repeats an acknowledged delivery, as it would after a crash.
 constexpr Site kTwice("choreography.bus.delivers_twice", ChoiceClass::kFault);
 constexpr uint64_t kMostFailures = 3;
@@ -90,7 +90,7 @@ void Bus::deliver(uint64_t number) {
   // Most deliveries are delayed briefly, and one in twenty for much longer.
   const uint64_t longest = env_.random(kDetour, 20) == 0 ? 400'000 : 3'000;
   env_.sleep(std::chrono::microseconds(env_.random(kDelay, longest)));
-  services::Pauses pauses(env_, kJitter);
+  services::Pauses pauses(env_, kBusJitter);
   for (uint64_t failures = 0;;) {
     const std::optional<LetterView> letter = machine_.state().all().find(number);
     if (!letter) return;

@@ -10,7 +10,7 @@
 namespace seedbed::choreography {
 namespace {
 
-constexpr Site kJitter("choreography.client.jitter", ChoiceClass::kAmbient);
+constexpr Site kClientJitter("choreography.client.jitter", ChoiceClass::kAmbient);
 constexpr Duration kAnswerTime = 250ms;
 // An impatient customer cancels the order after this time.
 constexpr Duration kHaste = 60ms;
@@ -27,7 +27,7 @@ Response ShopClient::attempt(const Operation& what, uint64_t operation) {
   question.set_order(name);
   bool told = false;
   const NodeTime begun = env_.now();
-  calls::Retries retries(env_, services::retry_policy(kJitter, kAnswerTime),
+  calls::Retries retries(env_, services::retry_policy(kClientJitter, kAnswerTime),
                          begun + options_.timeout);
   for (; retries.next(); retries.back_off()) {
     const Duration patience = retries.timeout();

@@ -7,7 +7,7 @@
 namespace seedbed::saga {
 namespace {
 
-constexpr Site kJitter("saga.client.jitter", ChoiceClass::kAmbient);
+constexpr Site kClientJitter("saga.client.jitter", ChoiceClass::kAmbient);
 constexpr Duration kAnswerTime = 250ms;
 // An impatient customer cancels the order after this time.
 constexpr Duration kHaste = 60ms;
@@ -21,7 +21,8 @@ wire::Order::Response Customer::settle(uint64_t operation, const std::string& in
   request.mutable_saga()->set_number(operation);
   request.set_input(input);
   const NodeTime begun = env_.now();
-  calls::Retries retries(env_, services::retry_policy(kJitter, kAnswerTime), begun + timeout_);
+  calls::Retries retries(env_, services::retry_policy(kClientJitter, kAnswerTime),
+                         begun + timeout_);
   for (; retries.next(); retries.back_off()) {
     request.set_cancel(in_haste && env_.now() >= begun + kHaste);
     const NodeId asked = leader_.server();

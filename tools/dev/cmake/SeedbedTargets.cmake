@@ -27,6 +27,10 @@ add_library(seedbed_options INTERFACE)
 target_compile_options(seedbed_options INTERFACE
   -Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer
   -fno-semantic-interposition)
+# Programs do not name the folder of their sources. ccache makes the paths relative by itself.
+if(PROJECT_IS_TOP_LEVEL AND NOT CCACHE)
+  target_compile_options(seedbed_options INTERFACE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
+endif()
 # GCC clears and copies structs of some hundred bytes by `rep stos` and `rep movs`, which take
 # longer to start than plain stores take to finish.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND SEEDBED_COMBINE)
@@ -84,12 +88,13 @@ function(seedbed_files result pattern)
   set(${result} ${files} PARENT_SCOPE)
 endfunction()
 
-# seedbed_library(NAME DEPENDS targets... [COLD|HOT] ...): every .cc and .proto of the current
-# folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the named
-# targets. In a COLD library no run spends its time; a HOT one handles every message. For ALONE,
-# GROUPS and COLD_GROUP see seedbed_combine().
+# seedbed_library(NAME DEPENDS targets... [COLD|HOT|OPTIMISED] ...): every .cc and .proto of the
+# current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the
+# named targets. In a COLD library no run spends its time; a HOT one handles every message. An
+# OPTIMISED protocol is compiled like the kernel. For ALONE, GROUPS and COLD_GROUP see
+# seedbed_combine().
 function(seedbed_library name)
-  cmake_parse_arguments(ARG "COLD;HOT" "COLD_GROUP" "DEPENDS;ALONE;GROUPS" ${ARGN})
+  cmake_parse_arguments(ARG "COLD;HOT;OPTIMISED" "COLD_GROUP" "DEPENDS;ALONE;GROUPS" ${ARGN})
   seedbed_files(sources *.cc */*/*.cc)
   seedbed_files(headers *.h */*/*.h)
   seedbed_files(protos *.proto)
@@ -123,7 +128,7 @@ function(seedbed_library name)
     seedbed_compile_as(cold seedbed_${name})
   elseif(ARG_COLD)
     target_compile_options(seedbed_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
-  elseif(seedbed::run IN_LIST ARG_DEPENDS)
+  elseif(seedbed::run IN_LIST ARG_DEPENDS AND NOT ARG_OPTIMISED)
     seedbed_compile_as(protocol seedbed_${name})
   else()
     seedbed_compile_as(kernel seedbed_${name})
