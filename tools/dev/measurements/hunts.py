@@ -35,7 +35,8 @@ def speed(options: Options) -> None:
         ["scenario", "events in a run", "seeds per core-second"],
         ([name, one.json["events"] / seeds, round(seeds / one.seconds)]
          for name, one in hunts.items()),
-        f"With {seeds} seeds each, the median is {median(rates):.0f} seeds per core-second."))
+        f"Measured with the campaign, at [its revision](README.md). With {seeds} seeds each, the "
+        f"median is {median(rates):.0f} seeds per core-second."))
 
 
 def campaign(options: Options) -> None:
