@@ -53,7 +53,7 @@ GradeOptions grade_options(const LearnArguments& arguments) {
   return options;
 }
 
-// A design may use any protocol. Questions ask a child process, which builds what it needs if it can.
+// A design may use any protocol. Questions ask a child process, which may build what it needs.
 void require_protocols(const Assignment& assignment, const Program& program) {
   if (assignment.has_program()) {
     require_linked("maelstrom", program);

@@ -17,8 +17,8 @@ function(seedbed_take_unit unit_name files_name)
   set(${files_name} ${rest} PARENT_SCOPE)
 endfunction()
 
-# seedbed_include_messages(RESULT protos...): the lines that add the generated code of these files to
-# a unit. protoc gives two local tables the same names in every file.
+# seedbed_include_messages(RESULT protos...): the lines that add the generated code of these files
+# to a unit. protoc gives two local tables the same names in every file.
 function(seedbed_include_messages result)
   set(text "")
   foreach(proto IN LISTS ARGN)

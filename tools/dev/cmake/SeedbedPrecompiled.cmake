@@ -2,7 +2,7 @@
 # GCC may refuse a header that was precompiled at another level. A missing include shows in the
 # presets O0 and clang-asan, which precompile nothing.
 #
-#   kernel    sim/run, the layers below it, and parts that do not use it
+#   kernel    sim/run, the layers below it, parts that do not use it, and Raft
 #   protocol  code above sim/run in which runs spend their time
 #   cold      other code above sim/run
 #   test      code that uses GoogleTest
@@ -52,8 +52,8 @@ set(seedbed_cold_headers ${seedbed_protocol_headers}
 
 # Declares the kinds of the libraries. tests/CMakeLists.txt declares its own.
 function(seedbed_declare_kinds)
-  # Protocols gain their speed from inlining. GCC's other passes of -O2 and -O3 take a third of their
-  # compile time, and save few instructions: see results/build.md.
+  # Protocols gain their speed from inlining. GCC's other passes of -O2 and -O3 take a third of
+  # their compile time, and save few instructions: see results/build.md.
   set(inlining "")
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set(inlining -O1 -finline-functions -finline-small-functions -findirect-inlining -fipa-sra
