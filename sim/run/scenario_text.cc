@@ -165,6 +165,24 @@ const ProtocolSpec& find_component_protocol(std::string_view name, std::string_v
   return find_protocol(name, place, protocols);
 }
 
+// A recorded scenario names the types of its options, so parsing it needs its protocols.
+// Throws UnknownProtocol if that is why `text` cannot be parsed.
+void require_known_protocols(std::string text, const ScenarioSource& source,
+                             std::span<const ProtocolSpec> protocols) {
+  take_block(text, "options");
+  edit_blocks(text, "component", [](std::string& one) { take_block(one, "options"); });
+  run::Scenario data;
+  try {
+    parse_message(text, source.text, source.place, data);
+  } catch (const ConfigError&) {
+    return;
+  }
+  if (!data.protocol().empty())
+    find_protocol(data.protocol(), source.place_of("protocol"), protocols);
+  for (const run::Component& component : data.component())
+    find_component_protocol(component.protocol(), source.place, protocols);
+}
+
 // Makes the scenario's protocol, and stores the complete options of each component in its block.
 void read_components(Scenario& scenario, std::span<const std::optional<std::string>> option_fields,
                      const ScenarioSource& source, std::span<const ProtocolSpec> protocols) {
@@ -224,7 +242,12 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
   std::string expanded = with_ranges_expanded(text);
   const std::optional<std::string> option_fields = take_option_fields(expanded);
   const auto component_option_fields = take_component_option_fields(expanded);
-  parse_message(expanded, text, place, data);
+  try {
+    parse_message(expanded, text, place, data);
+  } catch (const ConfigError&) {
+    require_known_protocols(expanded, source, protocols);
+    throw;
+  }
   imply_composer(data);
   if (data.component().empty()) {
     for (const ProtocolSpec& protocol : protocols) {
