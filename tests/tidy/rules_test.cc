@@ -133,7 +133,7 @@ TEST(BannedWords, EachIsFoundWhereItIsBannedAndNowhereElse) {
       ASSERT_EQ(findings.size(), 1u) << banned.word << " in " << where;
       EXPECT_NE(findings[0].message.find(banned.instead), std::string::npos);
     }
-    EXPECT_EQ(check_banned_words({"tools/cli/a.cc", code}).size(), 0u) << banned.word;
+    EXPECT_EQ(check_banned_words({"nodes/cpp/a.cc", code}).size(), 0u) << banned.word;
     EXPECT_EQ(check_banned_words({"sim/core/a.cc", "// " + code}).size(), 0u) << banned.word;
   }
   EXPECT_EQ(check_banned_words({"sim/core/a.cc", "operand(1); is_steady_clock;\n"}).size(), 0u);
