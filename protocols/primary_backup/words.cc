@@ -54,7 +54,8 @@ class Reader {
   std::string read(const TraceEvent& event) {
     if (const auto* write = payload_as<wire::Write::Request>(event)) {
       if (auto command = idempotent::decode_command(write->command())) {
-        commands_.insert_or_assign({command->client, command->sequence}, *std::move(command));
+        const std::pair key(command->client, command->sequence);
+        commands_.insert_or_assign(key, *std::move(command));
       }
     } else if (const auto* change = payload_as<wire::RoleChanged>(event)) {
       return change->primary() ? fmt::format("PRIMARY e{}", change->epoch()) : "deposed";

@@ -95,9 +95,11 @@ void contend(benchmark::State& state, const Contender& contender) {
       static_cast<double>(work.ok) / seconds / static_cast<double>(state.iterations());
 }
 
+// NOLINTBEGIN(readability-identifier-naming): tools/dev/contention_results selects these names
 void BM_ContentionCalvin(benchmark::State& state) { contend(state, partitions()); }
 void BM_ContentionGroups(benchmark::State& state) { contend(state, committers(3)); }
 void BM_ContentionAlone(benchmark::State& state) { contend(state, committers(1)); }
+// NOLINTEND(readability-identifier-naming)
 
 // The short run is for the smoke test of this benchmark.
 void near(benchmark::internal::Benchmark* benchmark) {

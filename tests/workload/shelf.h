@@ -67,7 +67,11 @@ class OnShelf final : public Transaction {
     }
     if (outcome == Commit::kDone || (outcome == Commit::kUnknown && shelf_.unknown_is_done)) {
       for (const auto& [key, value] : written_) {
-        value ? shelf_.values.insert_or_assign(key, *value).second : shelf_.values.erase(key) > 0;
+        if (value) {
+          shelf_.values.insert_or_assign(key, *value);
+        } else {
+          shelf_.values.erase(key);
+        }
       }
     }
     return outcome;
