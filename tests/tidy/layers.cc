@@ -81,8 +81,8 @@ std::vector<Layer> layers_above_sim() {
       {"protocols/", {}, {"boost/container/", "fmt/", "google/protobuf/"}},
       {"tools/",
        {"sim/", "protocols/", "tools/"},
-       {"CLI/", "fmt/", "google/protobuf/", "nlohmann/", "sqlite3.h", "sys/", "unistd.h",
-        "fcntl.h", "signal.h", "boost/uuid/"}},
+       {"CLI/", "fmt/", "google/protobuf/", "nlohmann/", "sqlite3.h", "sys/", "unistd.h", "fcntl.h",
+        "signal.h", "boost/uuid/"}},
       // The consumer lives outside the repository, as far as its includes go.
       {"tests/consumer/",
        {"sim/", "tools/cli/cli.h", "protocols/raft/spec.h", "protocols/saga/spec_business.h",
