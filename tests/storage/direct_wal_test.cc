@@ -32,30 +32,32 @@ constexpr Duration kCheckpoint = 900ms;
 // together with the next batch. Returns the number of batches that were confirmed but are not
 // durable.
 int confirmed_in_vain(uint64_t failing_operation) {
-  SmallWorld small;
   DiskFollower disk;
+  SmallWorld small;
   small.scheduler.stream().watch(disk);
   small.choices.override_with(
       {{.site = "disk.write_error", .scope = "n1 disk", .ordinal = failing_operation, .value = 1}});
   Lsn confirmed = 0;  // a record each
   int in_vain = 0;
   const NodeId node = small.add("n1", [&](Env& env) {
-    DirectWal wal(env, {.directory = "log", .preallocate = false});
-    if (number(env.incarnation()) > 1 || !wal.recover()) return;
-    const auto write = [&] {
+    // A failed checkpoint unwinds this fiber while the writer still waits in the log.
+    const auto wal =
+        std::make_shared<DirectWal>(env, WalOptions{.directory = "log", .preallocate = false});
+    if (number(env.incarnation()) > 1 || !wal->recover()) return;
+    const auto write = [&, wal] {
       Batch batch;
       batch.add(1, "x");
-      wal.await(wal.commit(batch));
+      wal->await(wal->commit(batch));
       if (disk.end() < ++confirmed) ++in_vain;
     };
     const auto sleep_until = [&](Duration time) { env.sleep(NodeTime(time) - env.now()); };
     write();
-    env.spawn("writer", [&] {
+    env.spawn("writer", [=] {
       sleep_until(kCheckpoint + 20us);
       write();
     });
     sleep_until(kCheckpoint);
-    (void)wal.checkpoint(wal.end(), "state");
+    (void)wal->checkpoint(wal->end(), "state");
     env.sleep(10s);
   });
   small.at(kCheckpoint + 10us, [&] {
