@@ -9,7 +9,7 @@
 
 #include "sim/child/record_file.h"
 #include "sim/child/variables.h"
-#include "sim/guest/calls/record_file.h"
+#include "sim/guest/files/record_file.h"
 
 namespace seedbed::guest {
 namespace {

@@ -23,6 +23,7 @@
 
 #include "sim/child/child.h"
 #include "sim/core/time.h"
+#include "sim/guest/credentials.h"
 #include "sim/guest/port.h"
 
 namespace seedbed::guest {
@@ -50,6 +51,7 @@ struct GuestOptions {
   // Read-only files in /proc/seedbed: their texts, by name.
   std::map<std::string, std::string> published = {};
   std::shared_ptr<DataDirectory> data = nullptr;  // in `files`; null: /data is nothing special
+  Credentials credentials = {};                   // with which commands start
 };
 
 // The constructor and run() throw ChildFailure if the program dies or exceeds a limit.
@@ -91,7 +93,7 @@ class Guest {
   std::string_view unread_output() const;
   // Removes all that the program has written to stderr.
   std::string take_errors();
-  // Removes all that the program has written to its record file (calls/record_file.h).
+  // Removes all that the program has written to its record file (files/record_file.h).
   std::string take_records();
 
   // Derives the program's future entropy from the Port anew.

@@ -83,7 +83,8 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Location& file) {
     if (other != &thread) other->state = Thread::State::kFinished;
   }
   kernel.needs_sweep = true;
-  std::erase_if(process.descriptors, [](const auto& one) { return one.second.closes_on_exec; });
+  process.descriptors.close_on_exec();
+  process.mapped_file = {};
   for (SignalAction& action : process.actions) {
     if (!is_ignored_explicitly(action)) action = {};
   }
@@ -106,19 +107,23 @@ Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& comma
                            const std::string& directory) {
   const int id = command->first_process = kernel.next_id++;
   command->processes = 1;
-  const auto stream = [](Stream::Channels channels) {
-    return Descriptor{std::make_shared<Stream>(std::move(channels))};
+  Process& process = *kernel.processes.emplace_back(
+      std::make_unique<Process>(Process{.id = id,
+                                        .host_id = host_id,
+                                        .group = id,
+                                        .session = id,
+                                        .credentials = kernel.options.credentials,
+                                        .directory = directory,
+                                        .command = command}));
+  const auto open_stream = [&](int number, Stream::Channels channels) {
+    const auto stream = std::make_shared<Stream>(std::move(channels));
+    stream->id.number = ++kernel.anonymous_files_made;
+    process.descriptors.put(number, {stream});
   };
-  return *kernel.processes.emplace_back(std::make_unique<Process>(
-      Process{.id = id,
-              .host_id = host_id,
-              .group = id,
-              .session = id,
-              .descriptors = {{STDIN_FILENO, stream({.in = command->input})},
-                              {STDOUT_FILENO, stream({.out = command->output})},
-                              {STDERR_FILENO, stream({.out = command->errors})}},
-              .directory = directory,
-              .command = command}));
+  open_stream(STDIN_FILENO, {.in = command->input});
+  open_stream(STDOUT_FILENO, {.out = command->output});
+  open_stream(STDERR_FILENO, {.out = command->errors});
+  return process;
 }
 
 }  // namespace
@@ -149,9 +154,7 @@ void start_program(Kernel& kernel) {
 
 void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command) {
-  Launch how{.arguments = words_of(line),
-             .vdso = kernel.vdso.descriptor(),
-             .traps_file_mappings = kernel.options.data != nullptr};
+  Launch how{.arguments = words_of(line), .vdso = kernel.vdso.descriptor()};
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
     how.directory = start_directory(line);

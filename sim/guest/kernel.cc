@@ -32,6 +32,15 @@ void notify_parent(Kernel& kernel, Process& child) {
 
 }  // namespace
 
+ResourceLimits default_resource_limits() {
+  ResourceLimits limits;
+  limits.fill({RLIM_INFINITY, RLIM_INFINITY});
+  limits[RLIMIT_STACK] = {8 << 20, 8 << 20};
+  limits[RLIMIT_NOFILE] = {1 << 14, 1 << 14};
+  limits[RLIMIT_CORE] = {0, 0};
+  return limits;
+}
+
 Kernel::Kernel(GuestOptions guest_options)
     : options(std::move(guest_options)), supervisor(getpid()) {}
 
@@ -115,7 +124,8 @@ void Kernel::finish_call(Thread& thread, int64_t result) {
   thread.state = Thread::State::kReady;
   thread.futex.reset();
   thread.wait = {};
-  thread.tracee.finish_call(result);
+  if (result != kRestartCall) return thread.tracee.finish_call(result);
+  thread.tracee.change_registers().repeat_call(thread.tracee.registers().call());
 }
 
 void Kernel::log_call(Thread& thread, int64_t result) {
@@ -131,7 +141,7 @@ void Kernel::end_process(Process& process, int status) {
   kill_on_host(process, own_threads);
   for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
   process.status = status;
-  process.descriptors.clear();
+  process.descriptors.close_all();
   process.segments.clear();
   process.alarm.reset();
   process.timers.clear();

@@ -2,6 +2,7 @@
 // and timers. The files in calls/ change it, and scheduler.h runs it. Private to sim/guest.
 #pragma once
 
+#include <sys/resource.h>
 #include <sys/types.h>
 
 #include <array>
@@ -21,8 +22,10 @@
 #include "sim/core/time.h"
 #include "sim/guest/call_log.h"
 #include "sim/guest/command.h"
-#include "sim/guest/description.h"
-#include "sim/guest/file_tree.h"
+#include "sim/guest/credentials.h"
+#include "sim/guest/descriptor_table.h"
+#include "sim/guest/epoch.h"
+#include "sim/guest/files/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/port.h"
 #include "sim/guest/stream.h"
@@ -31,18 +34,14 @@
 
 namespace seedbed::guest {
 
-// What a program sees at the start of the world: a machine that has been up for a while, on
-// 1 January 2024.
-inline constexpr Duration kUptimeAtStart = std::chrono::seconds(1'000'000);
-inline constexpr Duration kWallTimeAtStart = std::chrono::seconds(1'704'067'200);
-// The user and group of every program. Most systems call it nobody.
-inline constexpr uint32_t kUserId = 65534;
 // Below the size from which a JVM takes a collector with many threads.
 inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
 
 // The result of a system call, which is a negative errno on failure. Nothing if the call has none
 // yet.
 using Outcome = std::optional<int64_t>;
+// As a result, this makes the thread repeat its call. It is the kernel's ERESTARTNOINTR.
+inline constexpr int64_t kRestartCall = -513;
 
 enum class ClockKind { kMonotonic, kWall };
 
@@ -96,6 +95,23 @@ struct SharedSegment {
   Inode file;  // has no name
 };
 
+// The file that a process has mapped last. The kernel keeps it open, because a loader maps each
+// library several times.
+struct MappedFile {
+  std::weak_ptr<Description> description;
+  std::string host_path;
+  int64_t host_descriptor = -1;
+};
+
+// A description with O_ASYNC.
+struct SignalDrivenIo {
+  std::weak_ptr<Description> description;
+  uint64_t signalled_at = 0;  // its wakeups()
+};
+
+using ResourceLimits = std::array<rlimit, RLIM_NLIMITS>;
+ResourceLimits default_resource_limits();
+
 struct Process {
   int id = 0;  // as the program sees it
   pid_t host_id = 0;
@@ -104,7 +120,10 @@ struct Process {
   int session = 0;
   int address_space = 0;      // the id of the process whose memory this one uses
   std::optional<int> status;  // as wait(2) reports it; set when the process has ended
-  Descriptors descriptors;
+  Credentials credentials;
+  ResourceLimits limits = default_resource_limits();
+  DescriptorTable descriptors;
+  MappedFile mapped_file;
   std::map<Address, std::shared_ptr<SharedSegment>> segments;  // attached with shmat(2)
   std::string directory;
   std::string executable;
@@ -217,6 +236,9 @@ struct Kernel {
 
   std::map<int, std::shared_ptr<SharedSegment>> segments;  // by id
   int segments_made = 0;
+  uint64_t anonymous_files_made = 0;
+  uint64_t renames = 0;
+  std::vector<SignalDrivenIo> signal_driven;
 
   Thread* current = nullptr;   // the thread that ran last
   bool stops_at_line = false;  // Guest::Until::kLine

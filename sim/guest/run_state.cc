@@ -8,7 +8,7 @@
 #include "sim/child/child.h"
 #include "sim/core/guard.h"
 #include "sim/guest/environment.h"
-#include "sim/guest/file_tree.h"
+#include "sim/guest/files/file_tree.h"
 
 namespace seedbed::guest {
 namespace {
@@ -58,7 +58,7 @@ std::shared_ptr<FileTree> RunState::files_of(const std::string& node, const Chil
   } catch (const std::system_error& error) {
     throw ChildFailure(std::string("could not be started: ") + error.what());
   }
-  return files_[node] = std::make_shared<FileTree>(std::move(absolute));
+  return files_[node] = std::make_shared<FileTree>(std::move(absolute), shared_locks_);
 }
 
 void RunState::discard_files(const std::string& node) {

@@ -9,6 +9,7 @@
 
 #include "sim/child/command.h"
 #include "sim/guest/call_log.h"
+#include "sim/guest/files/lock_table.h"
 
 namespace seedbed::guest {
 
@@ -32,6 +33,7 @@ class RunState {
 
  private:
   std::map<std::string, std::shared_ptr<FileTree>> files_;
+  std::shared_ptr<LockTable> shared_locks_ = std::make_shared<LockTable>();
   std::string written_file_;  // of those that were discarded
   std::string directory_;     // in which the programs start
   std::shared_ptr<CallLog> log_ = std::make_shared<CallLog>();

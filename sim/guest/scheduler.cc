@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/guest/calls/descriptors.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/execution.h"
@@ -67,6 +68,7 @@ Outcome attempt_to_finish(Thread& thread) {
 
 // Ends the waits that can end.
 void wake_threads(Kernel& kernel) {
+  send_io_signals(kernel);
   for (const auto& thread : kernel.threads) {
     if (thread->state == State::kWaiting) {
       if (const Outcome result = attempt_to_finish(*thread)) {

@@ -41,15 +41,32 @@ void Channel::append(std::string_view bytes) {
   ++reader_wakeups;
 }
 
+Stream::Channels Stream::channels_for(const std::shared_ptr<Channel>& pipe, int open_flags) {
+  return {.in = (open_flags & O_ACCMODE) == O_WRONLY ? nullptr : pipe,
+          .out = (open_flags & O_ACCMODE) == O_RDONLY ? nullptr : pipe};
+}
+
 Stream::Stream(Channels channels) : in_(std::move(channels.in)), out_(std::move(channels.out)) {
-  flags = out_ == nullptr ? O_RDONLY : O_WRONLY;
+  flags = out_ == nullptr ? O_RDONLY : in_ == nullptr ? O_WRONLY : O_RDWR;
+  if (out_ != nullptr) {
+    ++out_->writers.open;
+    ++out_->writers.ever_opened;
+    out_->writer_closed = false;
+  }
+  if (in_ != nullptr) {
+    ++in_->readers.open;
+    ++in_->readers.ever_opened;
+    in_->reader_closed = false;
+    if (in_->writer_closed && in_->is_fifo) earlier_writers_ = in_->writers.ever_opened;
+  }
 }
 
 Stream::~Stream() {
-  if (in_ != nullptr) {
+  if (in_ != nullptr && --in_->readers.open == 0) {
     in_->reader_closed = true;
     ++in_->writer_wakeups;
-  } else {
+  }
+  if (out_ != nullptr && --out_->writers.open == 0) {
     out_->writer_closed = true;
     ++out_->reader_wakeups;
   }
@@ -65,6 +82,7 @@ int64_t Stream::read(Thread& /*reader*/, size_t max_bytes, std::string& bytes) {
 
 int64_t Stream::write(Thread& /*writer*/, std::string_view bytes) {
   if (out_ == nullptr) return -EBADF;
+  if (bytes.empty()) return 0;
   if (out_->reader_closed || out_->writer_closed) return -EPIPE;
   // A short write is atomic.
   const bool may_split = bytes.size() > PIPE_BUF && !out_->keeps_boundaries();
@@ -78,7 +96,8 @@ uint32_t Stream::events(const Thread& /*poller*/) const {
   uint32_t events = 0;
   if (in_ != nullptr && !in_->unread().empty()) events |= POLLIN | POLLRDNORM;
   if (out_ != nullptr && out_->room() >= PIPE_BUF) events |= POLLOUT | POLLWRNORM;
-  if (in_ != nullptr && in_->writer_closed) events |= POLLHUP;
+  if (in_ != nullptr && in_->writer_closed && earlier_writers_ != in_->writers.ever_opened)
+    events |= POLLHUP;
   if (out_ != nullptr && out_->reader_closed) events |= POLLERR;
   return events;
 }

@@ -33,6 +33,11 @@ class Channel {
   std::string take(size_t max_bytes);
   void append(std::string_view bytes);
 
+  size_t capacity() const { return capacity_; }
+  void set_capacity(size_t capacity) {
+    capacity_ = capacity;
+    ++writer_wakeups;
+  }
   bool keeps_boundaries() const { return keeps_boundaries_; }
   uint64_t bytes_written() const { return bytes_written_; }
 
@@ -40,6 +45,14 @@ class Channel {
   bool writer_closed = false;
   uint64_t reader_wakeups = 0;
   uint64_t writer_wakeups = 0;
+  // A FIFO can have several Streams at each end.
+  struct End {
+    int open = 0;
+    uint64_t ever_opened = 0;
+  };
+  End readers;
+  End writers;
+  bool is_fifo = false;
 
  private:
   size_t capacity_;
@@ -50,13 +63,16 @@ class Channel {
   uint64_t bytes_written_ = 0;
 };
 
-// An end of a pipe. It has either of the two channels.
+// An end of a pipe. It has either of the two channels, or the same one twice.
 class Stream final : public Description {
  public:
   struct Channels {
     std::shared_ptr<Channel> in;
     std::shared_ptr<Channel> out;
   };
+
+  // The ends of `pipe` that the flags of open(2) ask for.
+  static Channels channels_for(const std::shared_ptr<Channel>& pipe, int open_flags);
 
   explicit Stream(Channels channels);
   ~Stream() override;
@@ -66,13 +82,16 @@ class Stream final : public Description {
   uint32_t events(const Thread& poller) const override;
   uint64_t wakeups() const override;
   mode_t type() const override { return S_IFIFO; }
+  int64_t readable_bytes() const override { return std::ssize(channel()->unread()); }
+  Stream* as_pipe() override { return this; }
 
-  // Null for the write end of a pipe.
-  const Channel* input() const { return in_.get(); }
+  const std::shared_ptr<Channel>& channel() const { return in_ != nullptr ? in_ : out_; }
 
  private:
   std::shared_ptr<Channel> in_;
   std::shared_ptr<Channel> out_;
+  // The reader of a FIFO sees no hang-up of writers that had left before it came.
+  std::optional<uint64_t> earlier_writers_;
 };
 
 }  // namespace seedbed::guest

@@ -11,7 +11,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/guest/calls/data_files.h"
 #include "sim/guest/trace/arch.h"
 #include "sim/guest/trace/filter.h"
 #include "tests/golden.h"
@@ -101,9 +100,6 @@ std::string calls_page() {
         simulated.insert(handler.name);
       }
     }
-  }
-  for (const Handler& handler : data_file_calls()) {
-    if (!simulated.contains(handler.name)) only_data.insert(handler.name);
   }
   const std::map<uint32_t, const char*> errors{
       {ENOSPC, "ENOSPC"}, {ENOSYS, "ENOSYS"}, {EOPNOTSUPP, "EOPNOTSUPP"}};

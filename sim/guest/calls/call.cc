@@ -2,13 +2,13 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/syscall.h>
 
 #include <algorithm>
 #include <climits>
 #include <utility>
 
 #include "sim/core/hash.h"
+#include "sim/guest/signals.h"
 
 namespace seedbed::guest {
 namespace {
@@ -63,20 +63,41 @@ std::optional<Deadline> Call::timeout_in_ms(size_t argument) const {
   return kernel.after(std::chrono::milliseconds(integer(argument)));
 }
 
+int Call::flags(size_t argument, uint32_t known, int error) const {
+  if (const uint32_t unknown = static_cast<uint32_t>(raw.arguments[argument]) & ~known)
+    refuse(fmt::format("flags {:#x}", unknown), error);
+  return integer(argument);
+}
+
+Descriptor& Call::descriptor(int number) const {
+  Descriptor* const found = process.descriptors.find(number);
+  if (found == nullptr) throw CallError{EBADF};
+  return *found;
+}
+
 const std::shared_ptr<Description>& Call::description(int descriptor) const {
-  const auto found = process.descriptors.find(descriptor);
-  if (found == process.descriptors.end()) throw CallError{EBADF};
-  return found->second.description;
+  const std::shared_ptr<Description>& found = this->descriptor(descriptor).description;
+  if ((found->flags & O_PATH) != 0) throw CallError{EBADF};
+  return found;
+}
+
+int Call::free_descriptor(int minimum) const {
+  const int number = process.descriptors.lowest_free(minimum);
+  if (static_cast<rlim_t>(number) >= process.limits[RLIMIT_NOFILE].rlim_cur)
+    throw CallError{EMFILE};
+  return number;
 }
 
 int64_t Call::install(std::shared_ptr<Description> description, int flags) const {
-  const bool closes_on_exec = (flags & O_CLOEXEC) != 0;
-  const int64_t placeholder =
-      thread.tracee.execute({SYS_eventfd2, {0, closes_on_exec ? uint64_t{O_CLOEXEC} : 0}});
-  if (placeholder < 0) throw CallError{static_cast<int>(-placeholder)};
+  const int number = free_descriptor();
+  if (description->id == FileId()) description->id.number = ++kernel.anonymous_files_made;
   description->flags |= flags & O_NONBLOCK;
-  process.descriptors[static_cast<int>(placeholder)] = {std::move(description), closes_on_exec};
-  return placeholder;
+  process.descriptors.put(number, {std::move(description), (flags & O_CLOEXEC) != 0});
+  return number;
+}
+
+void Call::raise(int signal) const {
+  send_signal(kernel, process, signal_from(process, signal, SI_USER), &thread);
 }
 
 Outcome Call::wait(Wait wait) const {
@@ -117,6 +138,11 @@ int64_t Call::unsupported(std::string_view variant, int error) const {
   if (!variant.empty()) name += fmt::format("({})", variant);
   kernel.port->report(Limitation::kUnsupportedCall, name);
   return -error;
+}
+
+void Call::refuse(std::string_view variant, int error) const {
+  unsupported(variant, error);
+  throw CallError{error};
 }
 
 void Call::log_sent(std::string_view bytes) const {

@@ -29,6 +29,8 @@ class Call {
   uint64_t operator[](size_t argument) const { return raw.arguments[argument]; }
   // An argument that C declares as an int.
   int integer(size_t argument) const { return static_cast<int>(raw.arguments[argument]); }
+  // An argument of flags. Any that is not `known` is reported, and makes the call fail with `error`.
+  int flags(size_t argument, uint32_t known, int error = EINVAL) const;
   // The same call with other arguments, for a handler that is a special case of another.
   template <class... Values>
   Call with(Values... values) const {
@@ -77,10 +79,18 @@ class Call {
 
   // --- The caller's descriptors ---
 
-  // Fails with EBADF unless `descriptor` is open.
+  // Fails with EBADF unless `descriptor` is open, and without O_PATH.
   const std::shared_ptr<Description>& description(int descriptor) const;
+  // The same for calls that accept O_PATH.
+  Descriptor& descriptor(int number) const;
+  // The number that the next descriptor would get. Fails with EMFILE.
+  int free_descriptor(int minimum = 0) const;
   // Opens a descriptor for `description`. `flags` may have O_CLOEXEC and O_NONBLOCK.
   int64_t install(std::shared_ptr<Description> description, int flags) const;
+
+  FileTree& files() const { return *kernel.options.files; }
+  // Sends the caller a signal that its call causes, such as SIGPIPE.
+  void raise(int signal) const;
 
   // --- Ways to finish ---
 
@@ -95,6 +105,8 @@ class Call {
   int64_t execute() const { return thread.tracee.execute(raw); }
   // Reports that the supervisor lacks this call, or this `variant` of it. Returns `-error`.
   int64_t unsupported(std::string_view variant = "", int error = ENOSYS) const;
+  // The same, but throws CallError.
+  [[noreturn]] void refuse(std::string_view variant, int error) const;
 
   // --- The log ---
 

@@ -99,13 +99,14 @@ std::shared_ptr<Epoll> epoll_of(const Call& call) {
 }
 
 Outcome sys_epoll_create1(const Call& call) {
-  return call.install(std::make_shared<Epoll>(), call.integer(0));
+  return call.install(std::make_shared<Epoll>(), call.flags(0, EPOLL_CLOEXEC));
 }
 
 Outcome sys_epoll_ctl(const Call& call) {
   const std::shared_ptr<Epoll> epoll = epoll_of(call);
   const std::shared_ptr<Description>& target = call.description(call.integer(2));
-  if (target->location() != nullptr) return -EPERM;  // files are always ready
+  // Files are always ready.
+  if (target->location() != nullptr && target->as_pipe() == nullptr) return -EPERM;
   const int operation = call.integer(1);
   return epoll->control(
       operation, call.integer(2), target,

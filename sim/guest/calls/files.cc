@@ -1,200 +1,179 @@
 // Opening files, and changing their size.
 #include <fcntl.h>
-#include <poll.h>
-#include <sys/syscall.h>
-#include <unistd.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
 
-#include <algorithm>
 #include <utility>
 
-#include "sim/guest/calls/data_files.h"
-#include "sim/guest/calls/directories.h"
-#include "sim/guest/calls/disk_work.h"
-#include "sim/guest/calls/entropy.h"
+#include "sim/guest/calls/names.h"
 #include "sim/guest/calls/paths.h"
-#include "sim/guest/calls/record_file.h"
 #include "sim/guest/calls/table.h"
+#include "sim/guest/files/host_handle.h"
+#include "sim/guest/files/open_file.h"
+#include "sim/guest/files/permissions.h"
 
 namespace seedbed::guest {
 namespace {
 
-constexpr int kStatusFlags = O_ACCMODE | O_APPEND | O_NONBLOCK | O_SYNC | O_PATH;
+int64_t install_file(const Call& call, const Location& file, int flags) {
+  return call.install(std::make_shared<OpenFile>(call, file, flags), flags);
+}
 
-// A file that the kernel reads and writes: one of the host's, or the content of a private one.
-class HostFile final : public Description {
- public:
-  explicit HostFile(Location location) : location_(std::move(location)) {}
-  uint32_t events(const Thread& /*poller*/) const override { return POLLIN | POLLOUT; }
-  const Location* location() const override { return &location_; }
-  bool is_host_file() const override { return true; }
+Finish noting_modification(const Call& call, const Location& file) {
+  return [=] {
+    note_modification(call, file);
+    return 0;
+  };
+}
 
- private:
-  Location location_;
-};
+// A link in /proc/PID/fd opens a pipe anew, and nothing else that lacks a file.
+Outcome reopen_description(const Call& call, Description& description, int flags) {
+  if (description.as_pipe() == nullptr) return -ENXIO;
+  const auto end =
+      std::make_shared<Stream>(Stream::channels_for(description.as_pipe()->channel(), flags));
+  end->id = description.id;
+  return call.install(end, flags);
+}
 
-// A file of /proc or /sys, with the content that it had when it was opened.
-class TextFile final : public Description {
- public:
-  explicit TextFile(Location location) : location_(std::move(location)) {}
-
-  int64_t read(Thread& /*reader*/, size_t max_bytes, std::string& bytes) override {
-    bytes = location_.text.substr(std::min(position_, location_.text.size()), max_bytes);
-    position_ += bytes.size();
-    return std::ssize(bytes);
+// fifo(7): the first end waits for the second.
+Outcome open_fifo(const Call& call, Location file, int flags) {
+  file_system_for_change(call, file);
+  if (file.inode == nullptr) return call.unsupported("a FIFO in a shared path", ENXIO);
+  std::shared_ptr<Channel> pipe = file.inode->pipe.lock();
+  if (pipe == nullptr) {
+    file.inode->pipe = pipe = std::make_shared<Channel>(Channel::kPipeCapacity);
+    pipe->is_fifo = pipe->reader_closed = pipe->writer_closed = true;
   }
-  int64_t seek(int64_t offset, int whence) override {
-    const int64_t position = offset + (whence == SEEK_CUR ? static_cast<int64_t>(position_) : 0);
-    if (position < 0) return -EINVAL;
-    position_ = position;
-    return position;
+  const bool only_writes = (flags & O_ACCMODE) == O_WRONLY;
+  const bool waits = (flags & O_NONBLOCK) == 0;
+  const Channel::End& other = only_writes ? pipe->readers : pipe->writers;
+  if (only_writes && !waits && other.open == 0) return -ENXIO;
+  const auto end = std::make_shared<OpenFifo>(call, std::move(file), flags, pipe);
+  if (!waits || other.open > 0) return call.install(end, flags);
+  const auto attempt = [=, &other, before = other.ever_opened]() -> Outcome {
+    return other.ever_opened == before ? std::nullopt : Outcome(call.install(end, flags));
+  };
+  return call.wait({.attempt = attempt, .on_signal = Wait::OnSignal::kRestart});
+}
+
+Outcome open_regular_file(const Call& call, Location file, int flags) {
+  if ((flags & O_TRUNC) == 0) {
+    if ((flags & O_ACCMODE) != O_RDONLY) file_system_for_change(call, file);
+    return install_file(call, file, flags);
   }
-  uint32_t events(const Thread& /*poller*/) const override { return POLLIN; }
-  const Location* location() const override { return &location_; }
-
- private:
-  Location location_;
-  size_t position_ = 0;
-};
-
-int64_t open_on_host(const Call& call, Location location, int flags) {
-  // The supervisor has applied these flags, or they ask for a durability that nobody observes.
-  const int for_kernel = flags & ~(O_NOFOLLOW | O_DIRECT | O_SYNC | O_NOATIME |
-                                   (location.inode != nullptr ? O_CREAT | O_EXCL : 0));
-  const Address path = call.kernel.vdso.stage(location.host_path());
-  const int64_t descriptor = call.thread.tracee.execute(
-      call.with(AT_FDCWD, path, for_kernel, call[3] & ~call.process.umask).as(SYS_openat));
-  if (descriptor < 0) return descriptor;
-  const FileTree& files = *call.kernel.options.files;
-  if (CallLog* log = call.kernel.options.log.get(); log != nullptr && S_ISREG(location.mode) &&
-                                                    location.inode == nullptr &&
-                                                    !files.is_shared(location.path))
-    log->note_input(location.path);
-  const std::shared_ptr<Description> file =
-      !is_on_disk(call, location) ? std::make_shared<HostFile>(std::move(location))
-      : S_ISDIR(location.mode)    ? open_directory(std::move(location))
-                                  : open_data_file(std::move(location));
-  file->flags = flags & kStatusFlags;
-  call.process.descriptors[static_cast<int>(descriptor)] = {file, (flags & O_CLOEXEC) != 0};
-  return descriptor;
+  const FileSystem& system = file_system_for_change(call, file, Copy::kWithoutContent);
+  const Finish finish = [=] {
+    const int64_t descriptor = install_file(call, file, flags);
+    note_modification(call, file);
+    return descriptor;
+  };
+  const std::shared_ptr<FileHandle> handle = system.open(call, file, O_WRONLY);
+  return handle->size() == 0 ? finish() : handle->resize(call, 0, finish);
 }
 
-// The kernel opens an empty file of the host instead, on which it keeps the locks.
-int64_t open_existing_on_disk(const Call& call, Location location, int flags) {
-  call.kernel.options.files->provide_content(*location.inode);
-  return open_on_host(call, std::move(location), flags & ~(O_TRUNC | O_DIRECTORY));
-}
-
-Outcome open_file_on_disk(const Call& call, const Location& location, int flags) {
-  std::vector<FileOperation> operations;
-  if (!location.exists()) {
-    const mode_t permissions = call[3] & 0777 & ~call.process.umask;
-    operations.push_back(creation_of(call, location, S_IFREG | permissions));
-  } else if ((flags & O_TRUNC) != 0 && location.inode->cached->content.size() > 0) {
-    operations.push_back({.kind = FileOperation::Kind::kResize, .file = location.inode->cached});
+Outcome open_existing(const Call& call, const Location& file, int flags) {
+  const bool writes = (flags & O_ACCMODE) != O_RDONLY || (flags & O_TRUNC) != 0;
+  if (S_ISLNK(file.mode)) return -ELOOP;
+  if (S_ISDIR(file.mode) && (writes || (flags & O_CREAT) != 0)) return -EISDIR;
+  require_access(call, file, (writes ? W_OK : 0) | ((flags & O_ACCMODE) != O_WRONLY ? R_OK : 0));
+  if ((flags & O_NOATIME) != 0 && !acts_as_owner(call, file)) return -EPERM;
+  if ((flags & O_DIRECT) != 0 && (!S_ISREG(file.mode) || file.is_virtual)) return -EINVAL;
+  switch (file.mode & S_IFMT) {
+    case S_IFREG: return open_regular_file(call, file, flags);
+    case S_IFDIR: return call.install(std::make_shared<OpenDirectory>(call, file, flags), flags);
+    case S_IFIFO: return open_fifo(call, file, flags);
+    case S_IFSOCK: return -ENXIO;
+    default: return install_file(call, file, flags);
   }
-  return use_disk(call, std::move(operations), [=] {
-    Location file = location.exists()
-                        ? location
-                        : call.kernel.options.files->resolve(location.path, Follow::kNo, {});
-    if ((flags & O_TRUNC) != 0) file.inode->modified = call.kernel.now(ClockKind::kWall);
-    return open_existing_on_disk(call, std::move(file), flags);
-  });
 }
 
-int64_t open_device(const Call& call, Location location, int flags) {
-  const std::string& path = location.path;
-  if (path == "/dev/null" || path == "/dev/zero" || path == "/dev/full")
-    return open_on_host(call, std::move(location), flags);
-  if (path == "/dev/tty") return -ENXIO;  // the process has no terminal
-  if (path != "/dev/random" && path != "/dev/urandom") return call.unsupported(path, ENXIO);
-  return call.install(open_random_device(call.kernel, std::move(location)), flags);
+Outcome open_unnamed(const Call& call, Location directory, int flags) {
+  require_access(call, directory, W_OK | X_OK);
+  const NewFile wanted = new_file_in(call, directory, S_IFREG | (call[3] & ALLPERMS));
+  const std::shared_ptr<Inode> inode =
+      file_system_for_change(call, directory).create_unnamed(call, wanted);
+  inode->is_linkable = (flags & O_EXCL) == 0;
+  return install_file(
+      call, {path_in(directory.path, fmt::format("#{}", inode->number)), inode->mode, inode},
+      flags);
 }
 
-bool opens_to_write(const Location& location, int flags) {
-  return (flags & O_ACCMODE) != O_RDONLY || (flags & O_TRUNC) != 0 || !location.exists();
-}
-
-int64_t open_regular_file(const Call& call, Location location, int flags) {
-  const bool truncates = (flags & O_TRUNC) != 0;
-  const bool writes = opens_to_write(location, flags);
-  if (writes && !writes_through(call, location)) {
-    FileTree& files = *call.kernel.options.files;
-    const Duration now = call.kernel.now(ClockKind::kWall);
-    if (!location.exists())
-      files.create(location, S_IFREG | (call[3] & 0777 & ~call.process.umask), now);
-    files.make_private(location, !truncates);
-    if (truncates) location.inode->modified = now;
-  }
-  if (location.is_virtual)
-    return call.install(std::make_shared<TextFile>(std::move(location)), flags);
-  OutsideData& outside = call.kernel.options.files->outside_data();
-  if (writes) outside.note_write(location, call.process.id);
-  if (truncates) outside.note_truncation(location);
-  if (!location.exists()) location.mode = S_IFREG;
-  return open_on_host(call, std::move(location), flags);
-}
-
+// As in Linux, unknown flags are ignored.
 Outcome sys_openat(const Call& call) {
-  const int flags = call.integer(2);
-  // As on a file system without O_TMPFILE, the program creates a name and removes it instead.
-  if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;
-  const bool must_create = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
+  int flags = call.integer(2);
+  if ((flags & O_PATH) != 0) flags &= O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+  const bool is_unnamed = (flags & O_TMPFILE) == O_TMPFILE;
+  const bool may_create = (flags & O_CREAT) != 0;
+  const bool must_create = may_create && (flags & O_EXCL) != 0;
+  if (may_create ? (flags & O_DIRECTORY) != 0 : is_unnamed && (flags & O_ACCMODE) == O_RDONLY)
+    return -EINVAL;
+  const std::string path = call.read_string(call[1]);
+  call.free_descriptor();
+  if (may_create && path.ends_with('/') &&
+      locate_entry(call, call.integer(0), call[1]).is_ordinary())
+    return -EISDIR;
   const Follow follow = (flags & O_NOFOLLOW) != 0 || must_create ? Follow::kNo : Follow::kYes;
-  Location location = locate(call, call.integer(0), call[1], follow);
-  if (location.exists() ? must_create : (flags & O_CREAT) == 0)
-    return location.exists() ? -EEXIST : -ENOENT;
-  if (location.descriptor)
-    return call.install(call.description(*location.descriptor), flags & O_CLOEXEC);
-  if (S_ISLNK(location.mode)) return -ELOOP;
-  if (S_ISDIR(location.mode)) {
-    if ((flags & O_ACCMODE) != O_RDONLY || (flags & O_CREAT) != 0) return -EISDIR;
-    if (moves_to_disk(call, location))
-      return open_existing_on_disk(call, std::move(location), flags);
-    return call.install(open_directory(std::move(location)), flags);
+  const Location file = locate_text(call, call.integer(0), path, follow);
+  if (!file.exists()) {
+    if (!may_create) return -ENOENT;
+    return create_file(call, file, S_IFREG | (call[3] & ALLPERMS),
+                       [=](const Location& created) { return install_file(call, created, flags); });
   }
-  if ((flags & O_DIRECTORY) != 0) return -ENOTDIR;
-  if (location.path == kRecordFile)
-    return call.install(open_record_file(call.kernel, std::move(location)), flags);
-  if (location.exists() && !S_ISREG(location.mode))
-    return open_device(call, std::move(location), flags);
-  if (opens_to_write(location, flags) ? moves_to_disk(call, location) : is_on_disk(call, location))
-    return open_file_on_disk(call, location, flags);
-  return open_regular_file(call, std::move(location), flags);
-}
-
-Outcome sys_truncate(const Call& call) {
-  Location file = locate_existing(call, AT_FDCWD, call[0], Follow::kYes);
-  if (!S_ISREG(file.mode)) return S_ISDIR(file.mode) ? -EISDIR : -EINVAL;
-  if (moves_to_disk(call, file))
-    return resize_data_file(call, file.inode, static_cast<int64_t>(call[1]));
-  if (!writes_through(call, file)) {
-    call.kernel.options.files->make_private(file);
-    file.inode->modified = call.kernel.now(ClockKind::kWall);
-  }
-  if (call[1] == 0) call.kernel.options.files->outside_data().note_truncation(file);
-  return host_result(truncate(file.host_path().c_str(), static_cast<off_t>(call[1])));
-}
-
-// ftruncate(2) and fallocate(2). The descriptor is open for writing only if the file is private or
-// shared.
-Outcome resize_open_file(const Call& call) {
-  const Description& file = *call.description(call.integer(0));
-  if (file.location() != nullptr && file.location()->path == kRecordFile) return 0;
-  if (!file.is_host_file()) return -EINVAL;
-  if (call.raw.number == SYS_ftruncate && call[1] == 0)
-    call.kernel.options.files->outside_data().note_truncation(*file.location());
-  return call.pass_to_kernel();
+  if (must_create) return -EEXIST;
+  if ((flags & O_DIRECTORY) != 0 && !S_ISDIR(file.mode)) return -ENOTDIR;
+  if (file.description != nullptr && follow == Follow::kYes)
+    return reopen_description(call, *file.description, flags);
+  if ((flags & O_PATH) != 0)
+    return call.install(std::make_shared<NamedFile>(call, file, flags), flags);
+  return is_unnamed ? open_unnamed(call, file, flags) : open_existing(call, file, flags);
 }
 
 Outcome sys_memfd_create(const Call& call) {
-  const int64_t descriptor = call.execute();
-  if (descriptor < 0) return descriptor;
-  const auto file = std::make_shared<HostFile>(
-      Location{.path = "/memfd:" + call.read_string(call[0]), .mode = S_IFREG | 0777});
-  file->flags = O_RDWR;
-  constexpr uint64_t kClosesOnExec = 1;  // MFD_CLOEXEC
-  call.process.descriptors[static_cast<int>(descriptor)] = {file, (call[1] & kClosesOnExec) != 0};
-  return descriptor;
+  const int flags = call.flags(1, MFD_CLOEXEC | MFD_ALLOW_SEALING);
+  const std::string name = "/memfd:" + call.read_string(call[0]);
+  const std::shared_ptr<Inode> inode =
+      call.files().new_inode(0, new_file_in(call, {}, 0).attributes);
+  inode->mode = S_IFREG | ACCESSPERMS;
+  provide_memory(call, *inode, flags);
+  return install_file(call, {name, inode->mode, inode},
+                      O_RDWR | ((flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0));
+}
+
+Outcome resize_file(const Call& call, const Location& file, FileHandle& handle, uint64_t size) {
+  if (size > handle.size()) require_file_size(call, size);
+  return handle.resize(call, size, noting_modification(call, file));
+}
+
+Outcome sys_truncate(const Call& call) {
+  if (static_cast<int64_t>(call[1]) < 0) return -EINVAL;
+  Location file = locate_existing(call, AT_FDCWD, call[0], Follow::kYes);
+  if (!S_ISREG(file.mode)) return S_ISDIR(file.mode) ? -EISDIR : -EINVAL;
+  require_access(call, file, W_OK);
+  const FileSystem& system = file_system_for_change(call, file);
+  return resize_file(call, file, *system.open(call, file, O_WRONLY), call[1]);
+}
+
+Outcome sys_ftruncate(const Call& call) {
+  if (static_cast<int64_t>(call[1]) < 0) return -EINVAL;
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  if (file == nullptr || !S_ISREG(file->type()) || !file->can_write()) return -EINVAL;
+  return resize_file(call, *file->location(), file->handle(), call[1]);
+}
+
+Outcome sys_fallocate(const Call& call) {
+  const Description& description = *call.description(call.integer(0));
+  if (static_cast<int64_t>(call[2]) < 0 || static_cast<int64_t>(call[3]) <= 0) return -EINVAL;
+  constexpr int kPunch = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
+  const int mode = call.flags(1, kPunch | FALLOC_FL_ZERO_RANGE, EOPNOTSUPP);
+  if ((mode & FALLOC_FL_PUNCH_HOLE) != 0 && mode != kPunch) return -EOPNOTSUPP;
+  if (!description.can_write()) return -EBADF;
+  if (!S_ISREG(description.type())) return S_ISFIFO(description.type()) ? -ESPIPE : -ENODEV;
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  const uint64_t end = call[2] + call[3];
+  if (end > kMaxFileBytes) return -EFBIG;
+  if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > file->size()) require_file_size(call, end);
+  return file->handle().allocate(call, mode, {call[2], call[3]},
+                                 noting_modification(call, *file->location()));
 }
 
 }  // namespace
@@ -207,8 +186,8 @@ Family file_calls() {
       {"creat", [](const Call& c) { return sys_openat(c.with(AT_FDCWD, c[0], kCreate, c[1])); }},
       {"memfd_create", sys_memfd_create},
       {"truncate", sys_truncate},
-      {"ftruncate", resize_open_file},
-      {"fallocate", resize_open_file}};
+      {"ftruncate", sys_ftruncate},
+      {"fallocate", sys_fallocate}};
 }
 
 }  // namespace seedbed::guest

@@ -2,6 +2,7 @@
 #include "sim/guest/calls/io.h"
 
 #include <fcntl.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,13 +11,12 @@
 
 #include "sim/guest/calls/sockets.h"
 #include "sim/guest/calls/table.h"
-#include "sim/guest/signals.h"
+#include "sim/guest/files/open_file.h"
 
 namespace seedbed::guest {
 namespace {
 
-// A longer write is cut short, which its caller must expect.
-constexpr size_t kMaxTransferBytes = 64 << 20;
+constexpr uint32_t kTransferFlags = RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND;
 
 // Waits as `wait` says, unless the descriptor forbids it.
 Outcome wait_unless_nonblocking(const Call& call, const Description& description, Wait wait) {
@@ -28,18 +28,8 @@ Outcome wait_unless_nonblocking(const Call& call, const Description& description
   return call.wait(std::move(wait));
 }
 
-// Lets the kernel write to a file of the host.
-Outcome write_host_file(const Call& call, const Description& description, const Buffers& buffers) {
-  if (call.thread.logged) call.log_sent(gather(call, buffers));
-  if (const auto& inode = description.location()->inode)
-    inode->modified = call.kernel.now(ClockKind::kWall);
-  return call.pass_to_kernel();
-}
-
-Outcome receive(const Call& call, const Buffers& buffers) {
+Outcome read_stream(const Call& call, const Buffers& buffers) {
   const std::shared_ptr<Description> description = call.description(call.integer(0));
-  if (description->is_host_file()) return read_host_file(call, *description);
-  if (description->type() == S_IFSOCK) return read_socket(call, buffers);
   const auto attempt = [=]() -> Outcome {
     std::string bytes;
     const int64_t result = description->read(call.thread, total_size(buffers), bytes);
@@ -50,10 +40,8 @@ Outcome receive(const Call& call, const Buffers& buffers) {
   return wait_unless_nonblocking(call, *description, {.attempt = attempt});
 }
 
-Outcome transmit(const Call& call, const Buffers& buffers) {
+Outcome write_stream(const Call& call, const Buffers& buffers) {
   const std::shared_ptr<Description> description = call.description(call.integer(0));
-  if (description->is_host_file()) return write_host_file(call, *description, buffers);
-  if (description->type() == S_IFSOCK) return write_socket(call, buffers);
   struct Progress {
     std::string bytes;
     size_t written = 0;
@@ -66,10 +54,7 @@ Outcome transmit(const Call& call, const Buffers& buffers) {
     const int64_t result = description->write(
         call.thread, std::string_view(progress->bytes).substr(progress->written));
     if (result == -EAGAIN) return std::nullopt;
-    if (result == -EPIPE) {
-      send_signal(call.kernel, call.process, signal_from(call.process, SIGPIPE, SI_USER),
-                  &call.thread);
-    }
+    if (result == -EPIPE) call.raise(SIGPIPE);
     if (result < 0) return progress->partial().value_or(result);
     progress->written += result;
     const bool goes_on =
@@ -81,39 +66,89 @@ Outcome transmit(const Call& call, const Buffers& buffers) {
       {.attempt = attempt, .interrupted = [progress] { return progress->partial(); }});
 }
 
-// pread(2) and pwrite(2). Of the supervisor's own descriptions, only files can be read so.
-Outcome read_at_offset(const Call& call, const Buffers& buffers) {
-  Description& description = *call.description(call.integer(0));
-  if (description.is_host_file()) return read_host_file(call, description);
-  const int64_t position = description.seek(0, SEEK_CUR);
-  if (position < 0) return position;
-  description.seek(static_cast<int64_t>(call[3]), SEEK_SET);
-  const Outcome result = receive(call, buffers);
-  description.seek(position, SEEK_SET);
-  return result;
+// O_DIRECT transfers whole sectors, from and to aligned memory.
+void require_alignment(const OpenFile& file, const Buffers& buffers, uint64_t offset) {
+  constexpr uint64_t kSector = 512;
+  if ((file.flags & O_DIRECT) == 0) return;
+  for (const Buffer& buffer : buffers) {
+    if (buffer.size > 0 && (buffer.address | buffer.size | offset) % kSector != 0)
+      throw CallError{EINVAL};
+  }
 }
 
-Outcome write_at_offset(const Call& call, const Buffers& buffers) {
-  const Description& description = *call.description(call.integer(0));
-  return description.is_host_file() ? write_host_file(call, description, buffers) : -ESPIPE;
+Outcome read_descriptor(const Call& call, const Buffers& buffers, Start start = std::nullopt) {
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  if (file == nullptr) {
+    if (start) return -ESPIPE;
+    const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
+    return is_socket ? read_socket(call, buffers) : read_stream(call, buffers);
+  }
+  if (!file->can_read()) return -EBADF;
+  if (S_ISDIR(file->type())) return -EISDIR;
+  const ByteRange range{start.value_or(file->position), total_size(buffers)};
+  if (range.size == 0 || ((file->flags & O_DIRECT) != 0 && range.offset >= file->size())) return 0;
+  require_alignment(*file, buffers, range.offset);
+  if (!file->handle().is_cached(range)) return file->handle().load(call, range);
+  const std::string bytes = file->handle().read(call, range);
+  scatter(call, buffers, bytes);
+  file->note_read(call, start, bytes.size());
+  return std::ssize(bytes);
+}
+
+Outcome write_descriptor(const Call& call, const Buffers& buffers, Start start = std::nullopt,
+                         int flags = 0) {
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  if (file == nullptr) {
+    if (start) return -ESPIPE;
+    const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
+    return is_socket ? write_socket(call, buffers) : write_stream(call, buffers);
+  }
+  if (!file->can_write()) return -EBADF;
+  require_alignment(*file, buffers, file->offset_of_write(start, flags));
+  return write_to_file(call, file, gather(call, buffers), start, flags);
 }
 
 Outcome sys_lseek(const Call& call) {
-  Description& description = *call.description(call.integer(0));
-  if (description.is_host_file()) return call.pass_to_kernel();
-  return description.seek(static_cast<int64_t>(call[1]), call.integer(2));
+  open_file_of(call, call.integer(0));  // the size may be that of a copy by now
+  if (static_cast<uint32_t>(call[2]) > SEEK_HOLE) return -EINVAL;
+  return call.description(call.integer(0))->seek(static_cast<int64_t>(call[1]), call.integer(2));
+}
+
+Start offset_argument(const Call& call) {
+  if (static_cast<int64_t>(call[3]) < 0) throw CallError{EINVAL};
+  return call[3];
+}
+
+Start offset_or_position(const Call& call) {
+  return call[3] == ~uint64_t{0} ? std::nullopt : offset_argument(call);
 }
 
 Buffers one_buffer(const Call& call) { return {{call[1], call[2]}}; }
 Buffers many_buffers(const Call& call) { return read_buffers(call, call[1], call[2]); }
 
-}  // namespace
-
-Outcome read_host_file(const Call& call, const Description& description) {
-  const GuestOptions& options = call.kernel.options;
-  options.files->outside_data().note_read(*description.location(), options.command);
-  return call.pass_to_kernel();
+Outcome sys_preadv2(const Call& call) {
+  call.flags(5, kTransferFlags, EOPNOTSUPP);
+  const Start start = offset_or_position(call);
+  return read_descriptor(call, many_buffers(call), start);
 }
+
+Outcome sys_pwritev2(const Call& call) {
+  const int flags = call.flags(5, kTransferFlags, EOPNOTSUPP);
+  const Start start = offset_or_position(call);
+  return write_descriptor(call, many_buffers(call), start, flags);
+}
+
+Outcome sys_preadv(const Call& call) {
+  const Start start = offset_argument(call);
+  return read_descriptor(call, many_buffers(call), start);
+}
+
+Outcome sys_pwritev(const Call& call) {
+  const Start start = offset_argument(call);
+  return write_descriptor(call, many_buffers(call), start);
+}
+
+}  // namespace
 
 Buffers read_buffers(const Call& call, Address address, size_t count) {
   if (count > IOV_MAX) throw CallError{EINVAL};
@@ -148,14 +183,18 @@ void scatter(const Call& call, const Buffers& buffers, std::string_view bytes, s
 }
 
 Family io_calls() {
-  return {{"read", [](const Call& call) { return receive(call, one_buffer(call)); }},
-          {"readv", [](const Call& call) { return receive(call, many_buffers(call)); }},
-          {"write", [](const Call& call) { return transmit(call, one_buffer(call)); }},
-          {"writev", [](const Call& call) { return transmit(call, many_buffers(call)); }},
-          {"pread64", [](const Call& call) { return read_at_offset(call, one_buffer(call)); }},
-          {"preadv", [](const Call& call) { return read_at_offset(call, many_buffers(call)); }},
-          {"pwrite64", [](const Call& call) { return write_at_offset(call, one_buffer(call)); }},
-          {"pwritev", [](const Call& call) { return write_at_offset(call, many_buffers(call)); }},
+  return {{"read", [](const Call& c) { return read_descriptor(c, one_buffer(c)); }},
+          {"readv", [](const Call& c) { return read_descriptor(c, many_buffers(c)); }},
+          {"pread64",
+           [](const Call& c) { return read_descriptor(c, one_buffer(c), offset_argument(c)); }},
+          {"preadv", sys_preadv},
+          {"preadv2", sys_preadv2},
+          {"write", [](const Call& c) { return write_descriptor(c, one_buffer(c)); }},
+          {"writev", [](const Call& c) { return write_descriptor(c, many_buffers(c)); }},
+          {"pwrite64",
+           [](const Call& c) { return write_descriptor(c, one_buffer(c), offset_argument(c)); }},
+          {"pwritev", sys_pwritev},
+          {"pwritev2", sys_pwritev2},
           {"lseek", sys_lseek}};
 }
 

@@ -10,6 +10,9 @@
 
 namespace seedbed::guest {
 
+// Linux cuts a longer transfer short.
+inline constexpr size_t kMaxTransferBytes = 0x7ffff000;
+
 // An iovec in the memory of the program.
 struct Buffer {
   Address address = 0;
@@ -25,8 +28,5 @@ size_t total_size(const Buffers& buffers);
 std::string gather(const Call& call, const Buffers& buffers, size_t max_bytes = ~size_t{0});
 // Writes `bytes` into `buffers`, behind their first `offset` bytes.
 void scatter(const Call& call, const Buffers& buffers, std::string_view bytes, size_t offset = 0);
-
-// Lets the kernel read or map a file of the host.
-Outcome read_host_file(const Call& call, const Description& description);
 
 }  // namespace seedbed::guest

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "sim/core/hash.h"
-#include "sim/guest/calls/virtual_files.h"
-#include "sim/guest/net/names.h"
+#include "sim/guest/files/permissions.h"
+#include "sim/guest/files/virtual_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -17,6 +17,15 @@ uint64_t version_of(const Location& location) {
   return mix(mix(status.st_mtim.tv_sec, status.st_mtim.tv_nsec), status.st_size);
 }
 
+// The directory from which a relative path is resolved.
+std::string base_directory(const Call& call, int descriptor) {
+  if (descriptor == AT_FDCWD) return call.process.directory;
+  const Location* const base = call.descriptor(descriptor).description->location();
+  if (base == nullptr || !S_ISDIR(base->mode)) throw CallError{ENOTDIR};
+  if (base->is_unlinked()) throw CallError{ENOENT};
+  return call.files().current(*base).path;
+}
+
 }  // namespace
 
 Location locate(const Call& call, int directory, Address path, Follow follow) {
@@ -25,20 +34,19 @@ Location locate(const Call& call, int directory, Address path, Follow follow) {
 
 Location locate_text(const Call& call, int directory, std::string text, Follow follow) {
   if (text.empty()) throw CallError{ENOENT};
-  if (!text.starts_with('/')) {
-    const Location* const base =
-        directory == AT_FDCWD ? nullptr : call.description(directory)->location();
-    if (directory != AT_FDCWD && base == nullptr) throw CallError{ENOTDIR};
-    const FileTree& files = *call.kernel.options.files;
-    text = (base == nullptr ? call.process.directory : files.current_path(*base)) + "/" + text;
-  }
+  const std::string base = text.starts_with('/') ? "" : base_directory(call, directory);
+  if (!base.empty()) text = base + "/" + text;
   call.log_file(text, 0);
-  if (const auto& network = call.kernel.options.network) {
-    if (std::optional<std::string> content = net::resolver_file(*network, text))
-      return {.path = text, .mode = S_IFREG | 0444, .is_virtual = true, .text = *content};
-  }
-  Location location = call.kernel.options.files->resolve(
-      text, follow, [&](const std::string& name) { return virtual_file(call, name); });
+  // The walk begins at the root, but the way to `base` needs no permission.
+  bool has_reached_base = base.empty();
+  const PathWalker walker{
+      .find_virtual = [&](const std::string& path) { return virtual_file(call, path); },
+      .require_search =
+          [&](const Location& folder) {
+            has_reached_base |= folder.path == base;
+            if (has_reached_base) require_access(call, folder, X_OK);
+          }};
+  Location location = call.files().resolve(text, follow, walker);
   if (call.thread.logged && location.inode == nullptr && !location.is_virtual)
     call.log_file(location.path, version_of(location));
   return location;
@@ -50,20 +58,27 @@ Location locate_existing(const Call& call, int directory, Address path, Follow f
   return location;
 }
 
-Location locate_new(const Call& call, int directory, Address path) {
-  Location location = locate(call, directory, path, Follow::kNo);
-  if (location.exists()) throw CallError{EEXIST};
-  if (location.is_virtual) throw CallError{EACCES};
-  return location;
+Location locate_with_flags(const Call& call, int flags) {
+  const int directory = call.integer(0);
+  if ((flags & AT_EMPTY_PATH) == 0 || (call[1] != 0 && call.read<char>(call[1]) != '\0')) {
+    if ((flags & AT_SYMLINK_NOFOLLOW) != 0)
+      return locate_existing(call, directory, call[1], Follow::kNo);
+    Location file = locate_existing(call, directory, call[1], Follow::kYes);
+    return file.description == nullptr ? file : Location{.description = file.description};
+  }
+  if (directory == AT_FDCWD) return locate_text(call, AT_FDCWD, ".", Follow::kYes);
+  const std::shared_ptr<Description>& description = call.descriptor(directory).description;
+  const Location* const file = description->location();
+  return file == nullptr ? Location{.description = description} : call.files().current(*file);
 }
 
-Follow follow_unless_flagged(uint64_t flags) {
-  return (flags & AT_SYMLINK_NOFOLLOW) != 0 ? Follow::kNo : Follow::kYes;
-}
-
-bool writes_through(const Call& call, const Location& location) {
-  if (location.is_virtual) throw CallError{EACCES};
-  return call.kernel.options.files->is_shared(location.path);
+DirectoryEntry locate_entry(const Call& call, int directory, Address path) {
+  std::string text = call.read_string(path);
+  const bool has_final_slash = text.ends_with('/');
+  while (text.size() > 1 && text.ends_with('/')) text.pop_back();
+  return {.file = locate_text(call, directory, text, Follow::kNo),
+          .name = text.substr(text.rfind('/') + 1),
+          .has_final_slash = has_final_slash};
 }
 
 bool kernel_finds(const Call& call, const std::string& path, const Location& location) {

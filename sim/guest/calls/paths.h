@@ -14,13 +14,20 @@ Location locate(const Call& call, int directory, Address path, Follow follow);
 Location locate_text(const Call& call, int directory, std::string text, Follow follow);
 // The same, but fails with ENOENT if nothing has that name.
 Location locate_existing(const Call& call, int directory, Address path, Follow follow);
-// The same for a name that is about to be created: it fails with EEXIST or EACCES.
-Location locate_new(const Call& call, int directory, Address path);
+// The file that the first two arguments name, with AT_EMPTY_PATH and AT_SYMLINK_NOFOLLOW in `flags`.
+// If they lead to a description without a file, only Location::description is set.
+Location locate_with_flags(const Call& call, int flags);
 
-// Follow::kNo if `flags` has AT_SYMLINK_NOFOLLOW.
-Follow follow_unless_flagged(uint64_t flags);
-// True if changes to `location` go to the host's file. Fails with EACCES for /proc and /sys.
-bool writes_through(const Call& call, const Location& location);
+// A name that a call adds or removes. A symbolic link in the last component is never followed.
+struct DirectoryEntry {
+  bool is_ordinary() const { return !name.empty() && name != "." && name != ".."; }
+
+  Location file;     // may be absent
+  std::string name;  // the last component as it was written; empty for the root
+  bool has_final_slash = false;
+};
+DirectoryEntry locate_entry(const Call& call, int directory, Address path);
+
 // True if the kernel, given `path` by this process, finds the file at `location`.
 bool kernel_finds(const Call& call, const std::string& path, const Location& location);
 

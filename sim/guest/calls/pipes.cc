@@ -12,13 +12,15 @@ namespace seedbed::guest {
 namespace {
 
 Outcome sys_pipe2(const Call& call) {
-  const int flags = call.integer(1);
+  const int flags = call.flags(1, O_CLOEXEC | O_NONBLOCK | O_DIRECT);
+  const int first = call.free_descriptor();
+  call.write(call[0], std::array{first, call.free_descriptor(first + 1)});
   const auto channel = std::make_shared<Channel>(Channel::kPipeCapacity, (flags & O_DIRECT) != 0);
-  const int64_t reader =
-      call.install(std::make_shared<Stream>(Stream::Channels{.in = channel}), flags);
-  const int64_t writer =
-      call.install(std::make_shared<Stream>(Stream::Channels{.out = channel}), flags);
-  call.write(call[0], std::array{static_cast<int>(reader), static_cast<int>(writer)});
+  const auto reader = std::make_shared<Stream>(Stream::Channels{.in = channel});
+  const auto writer = std::make_shared<Stream>(Stream::Channels{.out = channel});
+  call.install(reader, flags);
+  writer->id = reader->id;
+  call.install(writer, flags);
   return 0;
 }
 
@@ -63,7 +65,7 @@ class EventCounter final : public Description {
 Outcome sys_eventfd2(const Call& call) {
   const bool is_semaphore = (call[1] & EFD_SEMAPHORE) != 0;
   return call.install(std::make_shared<EventCounter>(static_cast<uint32_t>(call[0]), is_semaphore),
-                      call.integer(1));
+                      call.flags(1, EFD_SEMAPHORE | EFD_CLOEXEC | EFD_NONBLOCK));
 }
 
 }  // namespace

@@ -15,12 +15,12 @@ constexpr size_t kMaxPolled = 1 << 14;
 // Sets `revents` of each entry, and returns how many have any.
 int64_t scan_descriptors(const Call& call, std::vector<pollfd>& entries) {
   for (pollfd& entry : entries) {
-    const auto found = call.process.descriptors.find(entry.fd);
-    if (found == call.process.descriptors.end()) {
+    const Descriptor* const found = call.process.descriptors.find(entry.fd);
+    if (found == nullptr) {
       entry.revents = entry.fd < 0 ? 0 : POLLNVAL;
     } else {
-      const uint32_t events = found->second.description->events(call.thread);
-      entry.revents = static_cast<int16_t>(events & (entry.events | POLLERR | POLLHUP));
+      const uint32_t events = found->description->events(call.thread);
+      entry.revents = static_cast<int16_t>(events & (entry.events | POLLERR | POLLHUP | POLLNVAL));
     }
   }
   return std::count_if(entries.begin(), entries.end(),

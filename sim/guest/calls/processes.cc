@@ -13,7 +13,7 @@
 #include "sim/guest/calls/futex.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"
-#include "sim/guest/data/data_directory.h"
+#include "sim/guest/files/permissions.h"
 #include "sim/guest/image.h"
 #include "sim/guest/signals.h"
 
@@ -84,9 +84,10 @@ Outcome sys_vfork(const Call& call) {
 Outcome sys_execve(const Call& call) {
   const std::string path = call.read_string(call[0]);
   const Location file = locate_existing(call, AT_FDCWD, call[0], Follow::kYes);
-  if (!S_ISREG(file.mode) || (file.mode & 0111) == 0 || file.is_virtual) return -EACCES;
-  if (file.inode != nullptr && file.inode->cached != nullptr)
-    call.kernel.options.data->copy_to_host(*file.inode, false);
+  if (!S_ISREG(file.mode) || file.is_virtual) return -EACCES;
+  require_access(call, file, X_OK);
+  if (file.inode != nullptr)
+    file_system_of(file).open(call, file, O_RDONLY)->path_to_map(call, false);
   // An interpreter gets the path of its script, so the path is changed only where it has to be.
   SystemCall real = call.raw;
   if (!kernel_finds(call, path, file)) real.arguments[0] = call.kernel.vdso.stage(file.host_path());

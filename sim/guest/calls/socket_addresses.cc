@@ -7,8 +7,10 @@
 
 #include <cstring>
 
+#include "sim/guest/calls/names.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/sockets.h"
+#include "sim/guest/files/permissions.h"
 
 namespace seedbed::guest {
 namespace {
@@ -18,7 +20,9 @@ bool names_file(const net::SocketAddress& address) {
 }
 
 // A socket is found by its file, so that renaming or linking the file works.
-std::string key_of(const Inode& inode) { return std::to_string(inode.number); }
+std::string key_of(FileId file) {
+  return fmt::format("{}:{}", static_cast<int>(file.device), file.number);
+}
 
 template <class T>
 std::string bytes_of_address(const T& address) {
@@ -54,14 +58,16 @@ net::SocketAddress read_destination(const Call& call, const Buffer& buffer) {
   // A socket of the host, such as that of the name service cache, does not exist for a node.
   if (!file.exists() || (S_ISSOCK(file.mode) && file.inode == nullptr)) throw CallError{ENOENT};
   if (!S_ISSOCK(file.mode)) throw CallError{ECONNREFUSED};
-  address.key = key_of(*file.inode);
+  require_access(call, file, W_OK);
+  address.key = key_of(file.id());
   return address;
 }
 
-int64_t bind_to_address(const Call& call, net::Socket& socket, const Buffer& buffer) {
+Outcome bind_to_address(const Call& call, const std::shared_ptr<net::Socket>& socket,
+                        const Buffer& buffer) {
   net::SocketAddress address = read_address(call, buffer);
-  if (address.family != AF_UNIX || socket.kind.family != AF_UNIX) return socket.bind(address);
-  if (!socket.local_address().path.empty()) return -EINVAL;
+  if (address.family != AF_UNIX || socket->kind.family != AF_UNIX) return socket->bind(address);
+  if (!socket->local_address().path.empty()) return -EINVAL;
   if (address.path.empty()) {  // unix(7), "Autobind feature"
     address.path = '\0' + fmt::format("{:05x}", call.kernel.random_bits() & 0xfffff);
     address.key = address.path;
@@ -69,12 +75,13 @@ int64_t bind_to_address(const Call& call, net::Socket& socket, const Buffer& buf
     Location file = locate_text(call, AT_FDCWD, address.path, Follow::kNo);
     // A socket of the host is hidden, so that the run does not depend on the host's servers.
     if (file.exists() && (file.inode != nullptr || !S_ISSOCK(file.mode))) return -EADDRINUSE;
-    if (writes_through(call, file)) return call.unsupported("in a shared path", EPERM);
-    call.kernel.options.files->create(file, S_IFSOCK | (0777 & ~call.process.umask),
-                                      call.kernel.now(ClockKind::kWall));
-    address.key = key_of(*file.inode);
+    return create_file(call, {.path = file.path, .is_virtual = file.is_virtual},
+                       S_IFSOCK | ACCESSPERMS, [=](const Location& created) mutable {
+                         address.key = key_of(created.id());
+                         return socket->bind(address);
+                       });
   }
-  return socket.bind(address);
+  return socket->bind(address);
 }
 
 std::string encode_address(const net::SocketAddress& address) {

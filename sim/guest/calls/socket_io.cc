@@ -1,4 +1,4 @@
-// Sending and receiving on sockets: send(2), recv(2), their kin, and sendfile(2).
+// Sending and receiving on sockets: send(2), recv(2) and their kin.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
@@ -164,8 +164,7 @@ std::vector<std::shared_ptr<Description>> read_rights(const Call& call, const ms
     const bool has_rights = entry.cmsg_level == SOL_SOCKET && entry.cmsg_type == SCM_RIGHTS;
     const size_t count = has_rights ? (entry.cmsg_len - sizeof(entry)) / sizeof(int) : 0;
     for (const int descriptor : call.read_array<int>(control + at + sizeof(entry), count)) {
-      if (rights.emplace_back(call.description(descriptor))->is_host_file())
-        throw CallError{static_cast<int>(-call.unsupported("SCM_RIGHTS with a file", EINVAL))};
+      rights.push_back(call.descriptor(descriptor).description);
     }
     at += CMSG_ALIGN(entry.cmsg_len);
   }
@@ -191,39 +190,6 @@ Outcome sys_sendto(const Call& call) {
   return run_transfer(call, std::make_shared<Sending>(
                                 call, flags, std::move(bytes),
                                 envelope_to(call, {call[4], static_cast<socklen_t>(call[5])})));
-}
-
-// The kernel cannot read the file for the supervisor, which opens it again.
-std::string read_host_file(const Call& call, int descriptor, int64_t offset, size_t max_bytes) {
-  const std::string path = fmt::format("/proc/{}/fd/{}", call.process.host_id, descriptor);
-  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) throw CallError{errno};
-  std::string bytes(max_bytes, '\0');
-  const int64_t size = host_result(pread(file, bytes.data(), bytes.size(), offset));
-  close(file);
-  if (size < 0) throw CallError{static_cast<int>(-size)};
-  bytes.resize(size);
-  return bytes;
-}
-
-Outcome sys_sendfile(const Call& call) {
-  if (call.description(call.integer(0))->type() != S_IFSOCK)
-    return call.kernel.options.network == nullptr ? call.unsupported() : -EINVAL;
-  const int source = call.integer(1);
-  const Description& file = *call.description(source);
-  if ((file.flags & O_ACCMODE) == O_WRONLY) return -EBADF;
-  if (!file.is_host_file()) return -EINVAL;
-  const auto seek = [call, source](int64_t offset, int whence) {
-    return call.thread.tracee.execute(call.with(source, offset, whence).as(SYS_lseek));
-  };
-  const int64_t offset = call[2] == 0 ? seek(0, SEEK_CUR) : call.read<int64_t>(call[2]);
-  const auto sending = std::make_shared<Sending>(
-      call, 0, read_host_file(call, source, offset, std::min<size_t>(call[3], kMaxBytesAtOnce)));
-  sending->on_success = [call, seek, offset](int64_t bytes) {
-    if (call[2] == 0) seek(offset + bytes, SEEK_SET);
-    call.write(call[2], offset + bytes);
-  };
-  return run_transfer(call, sending);
 }
 
 // --- Receiving ---
@@ -314,7 +280,6 @@ Family socket_io_calls() {
       {"sendto", sys_sendto},
       {"sendmsg", [](const Call& c) { return run_transfer(c, sending_of(c, c[1], c.integer(2))); }},
       {"sendmmsg", [](const Call& call) { return transfer_many(call, sending_of); }},
-      {"sendfile", sys_sendfile},
       {"recvfrom", sys_recvfrom},
       {"recvmsg",
        [](const Call& c) { return run_transfer(c, receiving_of(c, c[1], c.integer(2))); }},

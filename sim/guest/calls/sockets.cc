@@ -74,7 +74,7 @@ Buffer address_argument(const Call& call) { return {call[1], static_cast<socklen
 Outcome sys_bind(const Call& call) {
   const std::shared_ptr<net::Socket> socket = socket_of(call);
   if (call.kernel.options.network == nullptr) return call.unsupported();
-  return bind_to_address(call, *socket, address_argument(call));
+  return bind_to_address(call, socket, address_argument(call));
 }
 
 Outcome sys_listen(const Call& call) {

@@ -28,7 +28,8 @@ net::SocketAddress read_address(const Call& call, const Buffer& buffer);
 // The same for an address to connect or send to, whose file must exist.
 net::SocketAddress read_destination(const Call& call, const Buffer& buffer);
 // Binds `socket` to the address in `buffer`, and creates the file of a Unix socket.
-int64_t bind_to_address(const Call& call, net::Socket& socket, const Buffer& buffer);
+Outcome bind_to_address(const Call& call, const std::shared_ptr<net::Socket>& socket,
+                        const Buffer& buffer);
 // The bytes of a sockaddr.
 std::string encode_address(const net::SocketAddress& address);
 // Writes as much of `address` to `into` as the socklen_t at `length` allows, and then its full

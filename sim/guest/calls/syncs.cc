@@ -1,5 +1,4 @@
-// Syncs, and mappings of files. Outside of the data directory a sync has nothing to do, because
-// private files survive every crash. mmap(2) and msync(2) arrive only if there is a data directory.
+// The calls that make changes durable. Only the simulated disk has anything to do for them.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
@@ -8,11 +7,10 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/guest/calls/data_files.h"
-#include "sim/guest/calls/disk_work.h"
-#include "sim/guest/calls/io.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
+#include "sim/guest/files/disk_work.h"
+#include "sim/guest/files/open_file.h"
 
 namespace seedbed::guest {
 namespace {
@@ -24,16 +22,19 @@ FileOperation sync_of(const Call& call, const Inode& inode) {
 
 // Starts or awaits write-back, but flushes neither the metadata nor the cache of the device.
 Outcome sys_sync_file_range(const Call& call) {
-  return call.description(call.integer(0))->location() != nullptr ? 0 : -EINVAL;
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  call.flags(3, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+  if (static_cast<int64_t>(call[1] | call[2]) < 0) return -EINVAL;
+  return file == nullptr || S_ISCHR(file->type()) ? -ESPIPE : 0;
 }
 
-// fdatasync(2) also makes the size durable, so the two calls do not differ here.
-Outcome sys_fsync(const Call& call) {
-  const Inode* const inode = inode_on_disk(call, call.integer(0));
-  if (inode == nullptr) return sys_sync_file_range(call);
-  if ((call.description(call.integer(0))->flags & O_PATH) != 0) return -EBADF;
-  return use_disk(call, {sync_of(call, *inode)});
+Outcome sync_descriptor(const Call& call, SyncKind kind) {
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  return file == nullptr ? -EINVAL : file->handle().sync(call, kind);
 }
+
+Outcome sys_fsync(const Call& call) { return sync_descriptor(call, SyncKind::kFile); }
+Outcome sys_fdatasync(const Call& call) { return sync_descriptor(call, SyncKind::kData); }
 
 Outcome sys_sync(const Call& call) {
   if (call.kernel.options.data == nullptr) return 0;
@@ -42,29 +43,12 @@ Outcome sys_sync(const Call& call) {
 }
 
 Outcome sys_syncfs(const Call& call) {
-  const Inode* const inode = inode_on_disk(call, call.integer(0));
-  if (inode == nullptr) return sys_sync_file_range(call);
-  call.kernel.options.data->collect_stores();
-  return use_disk(call, {{.kind = FileOperation::Kind::kSyncAll, .file = inode->cached}});
-}
-
-Outcome sys_mmap(const Call& call) {
-  if (!call.process.descriptors.contains(call.integer(4))) return call.pass_to_kernel();
-  const Description& file = *call.description(call.integer(4));
-  if (!is_data_file(call, call.integer(4)))
-    return file.is_host_file() ? read_host_file(call, file) : call.pass_to_kernel();
-  const std::shared_ptr<Inode> inode = file.location()->inode;
-  // A mapping without access is a reservation, which mprotect(2) may open for writing.
-  const bool may_write = (call[2] & PROT_WRITE) != 0 || call[2] == PROT_NONE;
-  const bool is_writable =
-      may_write && (call[3] & MAP_SHARED) != 0 && (file.flags & O_ACCMODE) == O_RDWR;
-  std::vector<FileOperation> operations;
-  if (inode->cached->needs_read)
-    operations.push_back({.kind = FileOperation::Kind::kRead, .file = inode->cached});
-  return use_disk(call, std::move(operations), [=] {
-    call.kernel.options.data->copy_to_host(*inode, is_writable);
-    return call.execute();
-  });
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  if (file == nullptr) return 0;
+  // A file that is still the host's may lie in a folder of the disk.
+  if (Location location = *file->location(); &file_system_over(call, location) == &disk_files())
+    file_system_for_change(call, location);
+  return sync_descriptor(call, SyncKind::kFileSystem);
 }
 
 // The files of the data directory that have a shared mapping in the range of an msync(2).
@@ -93,7 +77,7 @@ Outcome sys_msync(const Call& call) {
   const bool waits = (call[2] & (MS_SYNC | MS_ASYNC)) == MS_SYNC;
   const int64_t result = call.thread.tracee.execute(
       call.with(call[0], call[1], waits ? call[2] ^ (MS_SYNC | MS_ASYNC) : call[2]).raw);
-  if (result < 0 || !waits) return result;
+  if (result < 0 || !waits || call.kernel.options.data == nullptr) return result;
   std::vector<FileOperation> operations;
   for (const auto& inode : files_mapped_in_range(call)) operations.push_back(sync_of(call, *inode));
   return use_disk(call, std::move(operations));
@@ -102,10 +86,9 @@ Outcome sys_msync(const Call& call) {
 }  // namespace
 
 Family sync_calls() {
-  return {{"fsync", sys_fsync},   {"fdatasync", sys_fsync},
+  return {{"fsync", sys_fsync},   {"fdatasync", sys_fdatasync},
           {"sync", sys_sync},     {"sync_file_range", sys_sync_file_range},
-          {"syncfs", sys_syncfs}, {"mmap", sys_mmap},
-          {"msync", sys_msync}};
+          {"syncfs", sys_syncfs}, {"msync", sys_msync}};
 }
 
 }  // namespace seedbed::guest

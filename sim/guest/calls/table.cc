@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
-#include "sim/guest/calls/data_files.h"
 #include "sim/guest/signals.h"
 
 namespace seedbed::guest {
@@ -27,22 +26,40 @@ std::vector<Handle> handlers_by_number(const std::vector<Family>& families) {
 // Null if the supervisor lacks the call.
 Handle handler_of(const Call& call) {
   static const std::vector<Handle> common = handlers_by_number(common_families());
-  static const std::vector<Handle> of_data_files = handlers_by_number({data_file_calls()});
   const auto number = static_cast<uint64_t>(call.raw.number);
-  if (call.kernel.options.data != nullptr && number < of_data_files.size() &&
-      of_data_files[number] != nullptr && is_data_file(call, call.integer(0)))
-    return of_data_files[number];
   return number < common.size() ? common[number] : nullptr;
 }
 
 }  // namespace
 
 std::vector<Family> common_families() {
-  return {clock_calls(),     descriptor_calls(),    directory_calls(), entropy_calls(),
-          epoll_calls(),     file_calls(),          futex_calls(),     io_calls(),
-          machine_calls(),   metadata_calls(),      pipe_calls(),      poll_calls(),
-          process_calls(),   shared_memory_calls(), signal_calls(),    socket_calls(),
-          socket_io_calls(), socket_option_calls(), sync_calls(),      timer_calls()};
+  return {attribute_calls(),
+          clock_calls(),
+          descriptor_calls(),
+          directory_calls(),
+          entropy_calls(),
+          epoll_calls(),
+          extended_attribute_calls(),
+          file_calls(),
+          futex_calls(),
+          io_calls(),
+          lock_calls(),
+          machine_calls(),
+          mapping_calls(),
+          metadata_calls(),
+          name_calls(),
+          pipe_calls(),
+          poll_calls(),
+          process_calls(),
+          shared_memory_calls(),
+          signal_calls(),
+          socket_calls(),
+          socket_io_calls(),
+          socket_option_calls(),
+          splice_calls(),
+          sync_calls(),
+          timer_calls(),
+          watch_calls()};
 }
 
 Outcome ignore_call(const Call& /*call*/) { return 0; }

@@ -16,16 +16,21 @@ struct Handler {
 };
 using Family = std::vector<Handler>;
 
+Family attribute_calls();
 Family clock_calls();
 Family descriptor_calls();
 Family directory_calls();
 Family entropy_calls();
 Family epoll_calls();
+Family extended_attribute_calls();
 Family file_calls();
 Family futex_calls();
 Family io_calls();
+Family lock_calls();
 Family machine_calls();
+Family mapping_calls();
 Family metadata_calls();
+Family name_calls();
 Family pipe_calls();
 Family poll_calls();
 Family process_calls();
@@ -34,8 +39,10 @@ Family signal_calls();
 Family socket_calls();
 Family socket_io_calls();
 Family socket_option_calls();
+Family splice_calls();
 Family sync_calls();
 Family timer_calls();
+Family watch_calls();
 // All of the families above.
 std::vector<Family> common_families();
 

@@ -12,31 +12,29 @@
 #include <fstream>
 #include <utility>
 
+#include "sim/child/child.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/guest/data/host_copy.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/kernel.h"
+#include "sim/guest/files/file_tree.h"
+#include "sim/guest/trace/tracee.h"
 
 namespace seedbed::guest {
 
 namespace {
 
-std::string parent_of(const std::string& path) {
-  return path.substr(0, std::max<size_t>(path.rfind('/'), 1));
-}
-
 // Throws CallError if the file cannot be read, or has more than `max_bytes`.
 CachedFile copy_of_host_file(const Location& location, uint64_t max_bytes) {
   constexpr size_t kChunkBytes = size_t{1} << 18;
-  CachedFile file{
-      .mode = location.mode, .target = location.target, .shows_host = S_ISDIR(location.mode)};
+  CachedFile file{.mode = location.mode,
+                  .attributes = attributes_on_host(location),
+                  .target = location.target,
+                  .shows_host = S_ISDIR(location.mode)};
   if (!S_ISREG(location.mode)) return file;
   struct stat status {};
   std::ifstream stream(location.path, std::ios::binary);
   if (!stream || stat(location.path.c_str(), &status) != 0) throw CallError{EACCES};
   if (static_cast<uint64_t>(status.st_size) > max_bytes) throw CallError{ENOSPC};
-  file.modified = std::chrono::seconds(status.st_mtime);
   for (std::string chunk(kChunkBytes, '\0'); stream.read(chunk.data(), kChunkBytes).gcount() > 0;)
     file.content.write(file.content.size(), std::string_view(chunk).substr(0, stream.gcount()));
   return file;
@@ -70,12 +68,12 @@ DataDirectory::DataDirectory(Storage& storage, std::shared_ptr<FileTree> files,
 
 void DataDirectory::mount(const std::string& folder) {
   if (folder == "/") return;
-  mount(parent_of(folder));
+  mount(directory_of(folder));
   Location location = files_->resolve(folder, Follow::kNo, {});
   if (location.exists() && !S_ISDIR(location.mode)) throw CallError{ENOTDIR};
   constexpr mode_t kMode = S_IFDIR | S_IRWXU;
   if (!covers(folder)) {
-    if (!location.exists()) files_->create(location, kMode, kWallTimeAtStart);
+    if (!location.exists()) files_->create(location, kMode, {});
   } else if (location.exists()) {
     adopt(location);
   } else if (!storage_.adopted_paths().contains(folder)) {
@@ -91,13 +89,14 @@ bool DataDirectory::covers(const std::string& path) const {
 void DataDirectory::adopt(Location& location) {
   if (location.inode != nullptr || is_within(location.path, kDataDirectory)) return;
   if (!is_mount_point(location.path)) {
-    Location folder = files_->resolve(parent_of(location.path), Follow::kNo, {});
+    Location folder = files_->resolve(directory_of(location.path), Follow::kNo, {});
     adopt(folder);
   }
-  if (!S_ISREG(location.mode) && !S_ISDIR(location.mode) && !S_ISLNK(location.mode)) return;
+  if (!location.exists()) return;
   const uint64_t space = S_ISREG(location.mode) ? storage_.space().total_bytes : 0;
   add_name(location.path, storage_.adopt(location.path, copy_of_host_file(location, space)));
   location = files_->resolve(location.path, Follow::kNo, {});
+  files_->note_copy(location);
 }
 
 bool DataDirectory::is_empty() const {
@@ -108,18 +107,23 @@ bool DataDirectory::is_empty() const {
   });
 }
 
-void DataDirectory::add_name(const std::string& path, const std::shared_ptr<CachedFile>& file) {
+std::shared_ptr<Inode> DataDirectory::inode_of(const std::shared_ptr<CachedFile>& file) {
   std::shared_ptr<Inode> inode = shown_[file->number].inode.lock();
   if (inode == nullptr) {
     inode = std::make_shared<Inode>();
     inode->number = file->number;
     inode->mode = file->mode;
-    inode->modified = file->modified == Duration::zero() ? kWallTimeAtStart : file->modified;
+    inode->attributes = file->attributes;
+    inode->shows_host = file->shows_host;
     inode->target = file->target;
     inode->cached = file;
     shown_[file->number] = {.inode = inode};
   }
-  files_->link({.inode = inode}, {.path = path});
+  return inode;
+}
+
+void DataDirectory::add_name(const std::string& path, const std::shared_ptr<CachedFile>& file) {
+  files_->link({.inode = inode_of(file)}, {.path = path});
 }
 
 std::shared_ptr<DiskTurn> DataDirectory::queue_turn(int thread) {
@@ -167,10 +171,7 @@ void DataDirectory::apply(const FileOperation& operation) {
     case FileOperation::Kind::kCreate:
     case FileOperation::Kind::kLink: return add_name(operation.to, operation.file);
     case FileOperation::Kind::kRemove: return files_->remove(at(operation.from));
-    case FileOperation::Kind::kRename: {
-      Location from = at(operation.from);
-      return files_->rename(from, at(operation.to));
-    }
+    case FileOperation::Kind::kRename: return files_->rename(at(operation.from), at(operation.to));
     case FileOperation::Kind::kWrite:
     case FileOperation::Kind::kResize:
     case FileOperation::Kind::kAllocate:
@@ -228,7 +229,7 @@ void DataDirectory::close() {
   for (const auto& [number, shown] : shown_) {
     const std::shared_ptr<Inode> inode = shown.inode.lock();
     inode->cached->mode = inode->mode;
-    inode->cached->modified = inode->modified;
+    inode->cached->attributes = inode->attributes;
   }
 }
 

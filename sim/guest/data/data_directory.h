@@ -74,6 +74,7 @@ class DataDirectory {
   // Moves a file of the host and its folders to the disk, and updates `location`, which must be
   // covered and may be absent. Throws CallError.
   void adopt(Location& location);
+  std::shared_ptr<Inode> inode_of(const std::shared_ptr<CachedFile>& file);
   bool has_operation() const { return started_ != nullptr && !is_in_flight_; }
   // A turn leaves the queue when it is over, or when nothing else refers to it.
   std::shared_ptr<DiskTurn> queue_turn(int thread);

@@ -12,19 +12,19 @@
 #include <string>
 #include <string_view>
 
-#include "sim/core/time.h"
 #include "sim/guest/data/content.h"
+#include "sim/guest/files/attributes.h"
 
 namespace seedbed::guest {
 
 inline constexpr const char* kDataDirectory = "/data";
 
-// A regular file, directory or symbolic link, as the page cache has it.
+// A file of any type, as the page cache has it.
 struct CachedFile {
   uint64_t number = 0;  // of the inode
   mode_t mode = 0;      // with the type
-  Duration modified{};  // since 1970; zero: before the world began
-  std::string target;   // of a symbolic link
+  Attributes attributes;
+  std::string target;  // of a symbolic link
   Content content;
   bool needs_read = false;  // the cache lost the content with the power: a kRead must come first
   bool shows_host = false;  // an adopted directory: the host's entries lie under its own

@@ -19,11 +19,9 @@ namespace {
 constexpr uint32_t kSucceed = SECCOMP_RET_ERRNO;
 constexpr FilterRule kFilterRules[] = {
     // These affect only the memory or the signal mask of the caller.
-    {"mmap", SECCOMP_RET_ALLOW},
     {"munmap", SECCOMP_RET_ALLOW},
     {"mprotect", SECCOMP_RET_ALLOW},
     {"mremap", SECCOMP_RET_ALLOW},
-    {"msync", SECCOMP_RET_ALLOW},
     {"brk", SECCOMP_RET_ALLOW},
     {"rt_sigprocmask", SECCOMP_RET_ALLOW},
     {"rt_sigreturn", SECCOMP_RET_ALLOW},
@@ -87,7 +85,7 @@ std::vector<FilterRule> filter_rules() {
   return {std::begin(kFilterRules), std::end(kFilterRules)};
 }
 
-std::vector<sock_filter> make_filter(bool traps_file_mappings) {
+std::vector<sock_filter> make_filter() {
   using enum WordTest;
   const Bpf allow = decide(SECCOMP_RET_ALLOW);
   const Bpf trace = decide(SECCOMP_RET_TRACE);
@@ -98,10 +96,7 @@ std::vector<sock_filter> make_filter(bool traps_file_mappings) {
   const auto on_call = [&](std::string_view name, std::initializer_list<Bpf> body) {
     filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
   };
-  if (traps_file_mappings) {
-    on_call("msync", {trace});
-    on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow}), trace});
-  }
+  on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow}), trace});
   for (const FilterRule& rule : kFilterRules) on_call(rule.call, {decide(rule.action)});
   // After MADV_FREE a page keeps or loses its content, depending on the host's memory pressure.
   on_call("madvise", {load_argument(2),

@@ -18,8 +18,7 @@ struct FilterRule {
 // The calls that the filter decides by their number.
 std::vector<FilterRule> filter_rules();
 
-// With `traps_file_mappings`, the supervisor also gets msync(2), and mmap(2) of a file.
-std::vector<sock_filter> make_filter(bool traps_file_mappings);
+std::vector<sock_filter> make_filter();
 
 // Applies `filter` to the calling thread and all that it starts. Returns false, and sets errno, on
 // failure. Allocates nothing.

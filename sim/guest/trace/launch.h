@@ -13,8 +13,7 @@ struct Launch {
   std::vector<std::string> arguments;
   std::vector<std::string> environment;
   std::string directory;
-  int vdso = -1;                     // becomes kVdsoDescriptor
-  bool traps_file_mappings = false;  // see filter.h
+  int vdso = -1;  // becomes kVdsoDescriptor
 };
 
 // Returns a traced process that is stopped at the entry of its execve. The kernel kills the process

@@ -12,7 +12,7 @@
 #include "sim/core/join.h"
 #include "sim/guest/command.h"
 #include "sim/guest/data/host_copy.h"
-#include "sim/guest/file_tree.h"
+#include "sim/guest/files/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/programs/records/values.h"
 
@@ -61,7 +61,7 @@ void add_to_image(const guest::FileTree& files, const std::string& path, guest::
   const guest::Inode& inode = *location.inode;
   guest::CachedFile& file = image[path] = {.number = inode.number,
                                            .mode = inode.mode,
-                                           .modified = inode.modified,
+                                           .attributes = inode.attributes,
                                            .target = inode.target};
   if (S_ISREG(inode.mode)) file.content = guest::HostCopy(inode.content).load();
   if (!S_ISDIR(inode.mode)) return;

@@ -7,7 +7,7 @@
 
 namespace seedbed::guest {
 
-// What the caller of `call` finds at `path`, which is /proc, /sys or below them.
-Location virtual_file(const Call& call, const std::string& path);
+// What the caller of `call` finds at the canonical `path`; nothing unless the supervisor makes it up.
+std::optional<Location> virtual_file(const Call& call, const std::string& path);
 
 }  // namespace seedbed::guest

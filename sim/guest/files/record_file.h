@@ -2,15 +2,9 @@
 // is written to it is appended to Kernel::records.
 #pragma once
 
-#include <memory>
-
-#include "sim/guest/kernel.h"
-
 namespace seedbed::guest {
 
 inline constexpr const char* kRecordFolder = "/proc/seedbed";
 inline constexpr const char* kRecordFile = "/proc/seedbed/sdk.jsonl";
-
-std::shared_ptr<Description> open_record_file(Kernel& kernel, Location location);
 
 }  // namespace seedbed::guest

@@ -1,4 +1,4 @@
-#include "sim/guest/calls/disk_work.h"
+#include "sim/guest/files/disk_work.h"
 
 #include <memory>
 #include <utility>
@@ -25,43 +25,7 @@ Outcome continue_turn(const Call call, const std::shared_ptr<DiskTurn> turn) {
   return turn->finish ? turn->finish() : 0;
 }
 
-bool is_covered(const Call& call, const Location& location) {
-  const GuestOptions& options = call.kernel.options;
-  return options.data != nullptr && options.data->covers(location.path) && !location.is_virtual &&
-         (is_within(location.path, kDataDirectory) || !options.files->is_shared(location.path));
-}
-
 }  // namespace
-
-bool is_on_disk(const Call& call, const Location& location) {
-  if (location.inode != nullptr) return location.inode->cached != nullptr;
-  return !location.exists() && is_covered(call, location);
-}
-
-bool moves_to_disk(const Call& call, Location& location) {
-  if (location.inode == nullptr && is_covered(call, location)) {
-    if (CallLog* log = call.kernel.options.log.get(); log != nullptr && S_ISREG(location.mode))
-      log->note_input(location.path);
-    call.kernel.options.data->adopt(location);
-  }
-  return is_on_disk(call, location);
-}
-
-Inode* inode_on_disk(const Call& call, int descriptor) {
-  const auto found = call.process.descriptors.find(descriptor);
-  if (found == call.process.descriptors.end()) return nullptr;
-  const Location* const location = found->second.description->location();
-  if (location == nullptr || location->inode == nullptr) return nullptr;
-  return location->inode->cached == nullptr ? nullptr : location->inode.get();
-}
-
-FileOperation creation_of(const Call& call, const Location& absent, mode_t mode) {
-  const std::shared_ptr<CachedFile> file = call.kernel.options.data->storage().new_file();
-  file->mode = mode;
-  file->modified = call.kernel.now(ClockKind::kWall);
-  file->target = absent.target;
-  return {.kind = FileOperation::Kind::kCreate, .file = file, .to = absent.path};
-}
 
 Outcome use_disk(const Call& call, std::vector<FileOperation> operations,
                  std::function<int64_t()> finish) {

@@ -1,4 +1,4 @@
-#include "sim/guest/file_tree.h"
+#include "sim/guest/files/file_tree.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -15,6 +15,7 @@
 #include "sim/core/hash.h"
 #include "sim/guest/data/host_copy.h"
 #include "sim/guest/data/storage.h"
+#include "sim/guest/description.h"
 #include "sim/guest/trace/tracee.h"
 
 namespace seedbed::guest {
@@ -50,10 +51,8 @@ Location on_host(std::string path) {
   return location;
 }
 
-// True if the entries of `directory` include those that the host has at its path.
-bool shows_host(const Location& directory) {
-  const Inode* const inode = directory.inode.get();
-  return inode == nullptr || (inode->cached != nullptr && inode->cached->shows_host);
+Location with_inode(std::string path, const std::shared_ptr<Inode>& inode) {
+  return {.path = std::move(path), .mode = inode->mode, .inode = inode, .target = inode->target};
 }
 
 }  // namespace
@@ -65,12 +64,41 @@ bool is_within(const std::string& path, const std::string& folder) {
 
 uint64_t inode_number_of(const std::string& path) { return (hash_bytes(path) >> 16) | 1; }
 
-Inode::~Inode() {
-  const ChildDoor door;
-  if (!content.empty()) unlink(content.c_str());
+std::string directory_of(const std::string& path) {
+  return path.substr(0, std::max<size_t>(path.rfind('/'), 1));
 }
 
-FileTree::FileTree(std::vector<std::string> shared) : shared_(std::move(shared)) {}
+std::string path_in(const std::string& directory, const std::string& name) {
+  return below(directory) + name;
+}
+
+Attributes attributes_on_host(const Location& file) {
+  Attributes attributes{.has_host_mode = true};
+  if (struct stat status{}; S_ISREG(file.mode) && stat(file.path.c_str(), &status) == 0) {
+    attributes.accessed = attributes.modified = attributes.changed =
+        std::chrono::seconds(status.st_mtim.tv_sec) + Duration(status.st_mtim.tv_nsec);
+  }
+  return attributes;
+}
+
+Inode::~Inode() {
+  const ChildDoor door;
+  if (memory >= 0) {
+    close(memory);
+  } else if (!content.empty()) {
+    unlink(content.c_str());
+  }
+}
+
+FileId Location::id() const {
+  using enum FileId::Device;
+  if (inode == nullptr) return {kRoot, inode_number_of(path)};
+  if (!inode->origin.empty()) return {kRoot, inode_number_of(inode->origin)};
+  return {inode->cached == nullptr ? kRoot : kDisk, inode->number};
+}
+
+FileTree::FileTree(std::vector<std::string> shared, std::shared_ptr<LockTable> shared_locks)
+    : shared_(std::move(shared)), shared_locks_(std::move(shared_locks)) {}
 
 FileTree::~FileTree() {
   const ChildDoor door;
@@ -91,40 +119,78 @@ std::string FileTree::any_private_file() const {
   return "";
 }
 
-Location FileTree::look_up(const Location& parent, const std::string& name,
-                           const VirtualFiles& virtual_files) const {
-  if (name.size() > kMaxNameBytes) throw CallError{ENAMETOOLONG};
-  std::string path = below(parent.path) + name;
-  if (is_within(path, "/proc") || is_within(path, "/sys")) return virtual_files(path);
+std::shared_ptr<Inode> FileTree::inode_at(const std::string& path) const {
   const auto entry = entries_.find(path);
-  if (entry == entries_.end() && shows_host(parent)) return on_host(std::move(path));
-  if (entry == entries_.end() || entry->second == nullptr) return {.path = std::move(path)};
-  const Inode& inode = *entry->second;
-  return {
-      .path = std::move(path), .mode = inode.mode, .inode = entry->second, .target = inode.target};
+  return entry == entries_.end() ? nullptr : entry->second;
 }
 
-Location FileTree::resolve(const std::string& path, Follow follow,
-                           const VirtualFiles& virtual_files) const {
-  const bool names_directory = path.ends_with('/');
+FileId FileTree::id_at(const std::string& path) const {
+  return Location{.path = path, .inode = inode_at(path)}.id();
+}
+
+uint64_t FileTree::inode_number_at(const std::string& path) const {
+  const std::shared_ptr<Inode> inode = inode_at(path);
+  return inode == nullptr ? inode_number_of(path) : inode->number;
+}
+
+Location FileTree::root() const { return current({.path = "/", .mode = S_IFDIR | 0755}); }
+
+Location FileTree::parent_of(const Location& file) const {
+  const std::string path = directory_of(file.path);
+  if (const std::shared_ptr<Inode> inode = inode_at(path)) return with_inode(path, inode);
+  return path == "/" ? root() : on_host(path);
+}
+
+std::shared_ptr<Inode> FileTree::copy_of(const std::string& origin) const {
+  const auto copy = copies_.find(origin);
+  return copy == copies_.end() ? nullptr : copy->second.lock();
+}
+
+Location FileTree::current(const Location& file) const {
+  const std::shared_ptr<Inode> inode = file.inode != nullptr ? file.inode : copy_of(file.path);
+  if (inode == nullptr) return file;
+  const bool has_moved = !inode->path.empty() && inode_at(file.path) != inode;
+  return with_inode(has_moved ? inode->path : file.path, inode);
+}
+
+Location FileTree::look_up(const Location& parent, const std::string& name,
+                           const PathWalker& walker) const {
+  if (name.size() > kMaxNameBytes) throw CallError{ENAMETOOLONG};
+  std::string path = path_in(parent.path, name);
+  if (walker.find_virtual) {
+    if (std::optional<Location> found = walker.find_virtual(path)) return std::move(*found);
+  }
+  const auto entry = entries_.find(path);
+  if (entry == entries_.end() && parent.shows_host()) return on_host(std::move(path));
+  if (entry == entries_.end() || entry->second == nullptr) return {.path = std::move(path)};
+  return with_inode(std::move(path), entry->second);
+}
+
+Location FileTree::resolve(const std::string& path, Follow follow, const PathWalker& walker) const {
+  bool names_directory = path.ends_with('/');
   std::vector<std::string> pending;
   push_components(path, pending);
-  std::vector<Location> walked{{.path = "/", .mode = S_IFDIR | 0755}};
+  std::vector<Location> walked{root()};
   for (int links = 0; !pending.empty();) {
     if (!S_ISDIR(walked.back().mode)) throw CallError{walked.back().exists() ? ENOTDIR : ENOENT};
+    if (walker.require_search) walker.require_search(walked.back());
     const std::string name = std::move(pending.back());
     pending.pop_back();
     if (name == ".." && walked.size() > 1) walked.pop_back();
     if (name == "." || name == "..") continue;
-    Location next = look_up(walked.back(), name, virtual_files);
+    Location next = look_up(walked.back(), name, walker);
     const bool follows = follow == Follow::kYes || names_directory || !pending.empty();
-    if (!S_ISLNK(next.mode) || !follows || next.descriptor) {
+    const Location* const opened = next.description ? next.description->location() : nullptr;
+    if (!S_ISLNK(next.mode) || !follows || (next.description != nullptr && opened == nullptr)) {
       walked.push_back(std::move(next));
-      continue;
+    } else if (opened != nullptr && !S_ISDIR(opened->mode)) {
+      walked.push_back(current(*opened));  // it may have no name
+    } else {
+      if (++links > kMaxSymbolicLinks) throw CallError{ELOOP};
+      if (next.target.starts_with('/')) walked.resize(1);
+      names_directory |= pending.empty() && next.target.ends_with('/');
+      push_components(next.target, pending);
     }
-    if (++links > kMaxSymbolicLinks) throw CallError{ELOOP};
-    if (next.target.starts_with('/')) walked.resize(1);
-    push_components(next.target, pending);
   }
   if (names_directory && walked.back().exists() && !S_ISDIR(walked.back().mode))
     throw CallError{ENOTDIR};
@@ -135,7 +201,7 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
   std::map<std::string, mode_t> listing;
   for (const std::string& name : directory.names) listing[name] = 0;
   if (directory.is_virtual) return listing;
-  if (shows_host(directory)) {
+  if (directory.shows_host()) {
     std::error_code error;
     for (fs::directory_iterator entry(directory.path, error); !error && entry != end(entry);
          entry.increment(error)) {
@@ -151,7 +217,7 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
   for (auto entry = entries_.lower_bound(prefix);
        entry != entries_.end() && entry->first.starts_with(prefix); ++entry) {
     const std::string name = entry->first.substr(prefix.size());
-    if (name.find('/') != std::string::npos) continue;
+    if (name.empty() || name.find('/') != std::string::npos) continue;
     listing.erase(name);
     if (entry->second != nullptr) listing[name] = entry->second->mode & S_IFMT;
   }
@@ -178,31 +244,42 @@ std::string FileTree::new_content() {
 
 void FileTree::set_entry(const std::string& path, std::shared_ptr<Inode> inode) {
   std::shared_ptr<Inode>& entry = entries_[path];
-  if (inode != nullptr) ++inode->links;
+  if (inode != nullptr && inode->links++ == 0) inode->path = path;
   if (entry != nullptr) --entry->links;
   entry = std::move(inode);
   if (struct stat status{}; entry == nullptr && lstat(path.c_str(), &status) != 0)
     entries_.erase(path);  // there is nothing to hide
 }
 
-void FileTree::create(Location& absent, mode_t mode, Duration now) {
+std::shared_ptr<Inode> FileTree::new_inode(mode_t mode, const Attributes& attributes) {
   auto inode = std::make_shared<Inode>();
   inode->number = 2 * ++next_inode_;  // those of the host's files are odd
-  inode->mode = absent.mode = mode;
-  inode->modified = now;
-  inode->target = absent.target;
+  inode->mode = mode;
+  inode->attributes = attributes;
   if (S_ISREG(mode)) inode->content = new_content();
-  set_entry(absent.path, absent.inode = inode);
+  return inode;
+}
+
+void FileTree::create(Location& absent, mode_t mode, const Attributes& attributes) {
+  absent.inode = new_inode(mode, attributes);
+  absent.inode->target = absent.target;
+  absent.mode = mode;
+  set_entry(absent.path, absent.inode);
+}
+
+void FileTree::note_copy(const Location& file) {
+  file.inode->origin = file.path;
+  copies_[file.path] = file.inode;
 }
 
 void FileTree::make_private(Location& file, bool keeps_content) {
   if (file.inode != nullptr) return;
-  struct stat status {};
-  if (lstat(file.path.c_str(), &status) != 0) throw CallError{errno};
   const bool copies = keeps_content && S_ISREG(file.mode);
   if (copies && access(file.path.c_str(), R_OK) != 0) throw CallError{errno};
-  create(file, file.mode, std::chrono::seconds(status.st_mtime));
+  create(file, file.mode, attributes_on_host(file));
+  note_copy(file);
   file.inode->number = inode_number_of(file.path);
+  file.inode->shows_host = S_ISDIR(file.mode);
   if (!copies) return;
   std::error_code error;
   fs::copy_file(file.path, file.inode->content, fs::copy_options::overwrite_existing, error);
@@ -220,59 +297,35 @@ void FileTree::provide_content(Inode& inode) {
   inode.content = new_content();
 }
 
-std::string FileTree::current_path(const Location& directory) const {
-  const auto own = entries_.find(directory.path);
-  if (directory.inode == nullptr || (own != entries_.end() && own->second == directory.inode))
-    return directory.path;
-  for (const auto& [path, inode] : entries_) {
-    if (inode == directory.inode) return path;
-  }
-  return directory.path;
-}
-
 void FileTree::forget_below(const std::string& directory) {
   const std::string prefix = below(directory);
-  std::erase_if(entries_, [&](const auto& entry) { return entry.first.starts_with(prefix); });
-}
-
-void FileTree::check_remove(const Location& location) const {
-  if (S_ISDIR(location.mode) && !list(location).empty()) throw CallError{ENOTEMPTY};
+  auto entry = entries_.lower_bound(prefix);
+  while (entry != entries_.end() && entry->first.starts_with(prefix)) entry = entries_.erase(entry);
 }
 
 void FileTree::remove(const Location& location) {
-  check_remove(location);
   if (S_ISDIR(location.mode)) forget_below(location.path);
   set_entry(location.path, nullptr);
 }
 
-bool FileTree::check_rename(const Location& from, const Location& to) const {
-  if (from.path == to.path || (from.inode != nullptr && from.inode == to.inode)) return false;
-  if (to.exists() && S_ISDIR(from.mode) != S_ISDIR(to.mode))
-    throw CallError{S_ISDIR(to.mode) ? EISDIR : ENOTDIR};
-  if (is_within(to.path, from.path)) throw CallError{EINVAL};
-  if (S_ISDIR(from.mode) && shows_host(from)) throw CallError{EXDEV};
-  check_remove(to);
-  return true;
-}
-
-void FileTree::rename(Location& from, const Location& to) {
-  if (!check_rename(from, to)) return;
-  make_private(from);
+void FileTree::rename(const Location& from, const Location& to) {
   if (to.exists()) remove(to);
   const std::string prefix = below(from.path);
   for (auto entry = entries_.lower_bound(prefix);
        entry != entries_.end() && entry->first.starts_with(prefix);) {
     auto moved = entries_.extract(entry++);
     moved.key() = below(to.path) + moved.key().substr(prefix.size());
+    if (moved.mapped() != nullptr) moved.mapped()->path = moved.key();
     entries_.insert(std::move(moved));
   }
   set_entry(to.path, from.inode);
   set_entry(from.path, nullptr);
+  from.inode->path = to.path;
 }
 
 void FileTree::copy_to(const std::string& folder, const std::string& start) const {
   for (const auto& [path, inode] : entries_) {
-    if (inode == nullptr) continue;
+    if (inode == nullptr || inode->shows_host) continue;
     const fs::path copy = path.starts_with(below(start))
                               ? below(folder) + path.substr(below(start).size())
                               : below(folder) + "_root" + path;

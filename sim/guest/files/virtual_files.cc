@@ -1,4 +1,4 @@
-#include "sim/guest/calls/virtual_files.h"
+#include "sim/guest/files/virtual_files.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,8 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/guest/calls/record_file.h"
+#include "sim/guest/files/record_file.h"
+#include "sim/guest/net/names.h"
 
 namespace seedbed::guest {
 namespace {
@@ -54,13 +55,22 @@ std::string process_status_line(const Call& call) {
   return line + "\n";
 }
 
+std::string name_of_description(const Call& call, const Description& description) {
+  if (description.location() != nullptr) {
+    const Location file = call.files().current(*description.location());
+    return file.path + (file.is_unlinked() ? " (deleted)" : "");
+  }
+  const char* const kind = description.type() == S_IFIFO    ? "pipe"
+                           : description.type() == S_IFSOCK ? "socket"
+                                                            : "anon_inode";
+  return fmt::format("{}:[{}]", kind, description.id.number);
+}
+
 Location descriptor_link(const Call& call, std::string_view name) {
-  for (const auto& [number, descriptor] : call.process.descriptors) {
+  for (const auto& [number, descriptor] : call.process.descriptors.entries()) {
     if (std::to_string(number) != name) continue;
-    const Description& description = *descriptor.description;
-    if (description.location() != nullptr) return link_to(description.location()->path);
-    Location link = link_to(fmt::format("pipe:[{}]", number));
-    link.descriptor = number;
+    Location link = link_to(name_of_description(call, *descriptor.description));
+    link.description = descriptor.description;
     return link;
   }
   return {};
@@ -81,7 +91,8 @@ Location own_process_file(const Call& call, std::string_view name) {
   if (name.starts_with("/fd/")) return descriptor_link(call, name.substr(4));
   if (name != "/fd") return {};
   std::vector<std::string> names;
-  for (const auto& entry : process.descriptors) names.push_back(std::to_string(entry.first));
+  for (const auto& entry : process.descriptors.entries())
+    names.push_back(std::to_string(entry.first));
   return directory_with(std::move(names));
 }
 
@@ -101,7 +112,11 @@ std::string random_uuid(Kernel& kernel) {
 }
 
 Location seedbed_file(const Kernel& kernel, const std::string& path) {
-  if (path == kRecordFile) return {.mode = S_IFREG | 0666};
+  if (path == kRecordFile) {
+    return {.mode = S_IFREG | 0666, .on_write = [records = kernel.records](std::string_view bytes) {
+              records->append(bytes);
+            }};
+  }
   std::vector<std::string> names;
   for (const auto& [name, text] : kernel.options.published) {
     if (path == fmt::format("{}/{}", kRecordFolder, name)) return text_file(text);
@@ -136,7 +151,12 @@ Location machine_file(Kernel& kernel, const std::string& path) {
 
 }  // namespace
 
-Location virtual_file(const Call& call, const std::string& path) {
+std::optional<Location> virtual_file(const Call& call, const std::string& path) {
+  if (const auto& network = call.kernel.options.network) {
+    if (std::optional<std::string> content = net::resolver_file(*network, path))
+      return Location{.path = path, .mode = S_IFREG | 0444, .is_virtual = true, .text = *content};
+  }
+  if (!is_within(path, "/proc") && !is_within(path, "/sys")) return std::nullopt;
   const std::string own = fmt::format("/proc/{}", call.process.id);
   Location location = path == "/proc/self"   ? link_to(own)
                       : is_within(path, own) ? own_process_file(call, path.substr(own.size()))

@@ -1,0 +1,53 @@
+// mmap(2) of a file. The kernel knows none of the program's descriptors, so the thread first opens
+// the file on the host.
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <utility>
+
+#include "sim/guest/calls/table.h"
+#include "sim/guest/files/open_file.h"
+
+namespace seedbed::guest {
+namespace {
+
+void close_mapped_file(const Call& call) {
+  const int64_t descriptor = std::exchange(call.process.mapped_file, {}).host_descriptor;
+  if (descriptor >= 0) call.thread.tracee.execute(call.with(descriptor).as(SYS_close));
+}
+
+int64_t open_in_program(const Call& call, const std::string& path, int access) {
+  const int64_t descriptor = call.thread.tracee.execute(
+      call.with(AT_FDCWD, call.kernel.vdso.stage(path), access | O_CLOEXEC).as(SYS_openat));
+  if (descriptor < 0)
+    call.refuse("a file that the host no longer opens", static_cast<int>(-descriptor));
+  return descriptor;
+}
+
+Outcome sys_mmap(const Call& call) {
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(4));
+  if (!call.description(call.integer(4))->can_read()) return -EACCES;
+  if (file == nullptr || S_ISDIR(file->type())) return -ENODEV;
+  const ByteRange range{call[5], call[1]};
+  if (!file->handle().is_cached(range)) return file->handle().load(call, range);
+  const bool shares_writes = (call[3] & MAP_SHARED) != 0 && file->can_write();
+  // A mapping without access is a reservation, which mprotect(2) may open for writing.
+  const bool may_write = (call[2] & PROT_WRITE) != 0 || call[2] == PROT_NONE;
+  const std::string path = file->handle().path_to_map(call, shares_writes && may_write);
+  MappedFile& mapped = call.process.mapped_file;
+  if (shares_writes || mapped.description.lock() != file || mapped.host_path != path) {
+    close_mapped_file(call);
+    mapped = {file, path, open_in_program(call, path, shares_writes ? O_RDWR : O_RDONLY)};
+  }
+  const int64_t address = call.thread.tracee.execute(
+      call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw);
+  // A file that is open for writing cannot be executed.
+  if (shares_writes) close_mapped_file(call);
+  return address;
+}
+
+}  // namespace
+
+Family mapping_calls() { return {{"mmap", sys_mmap}}; }
+
+}  // namespace seedbed::guest

@@ -1,0 +1,47 @@
+#include "sim/guest/files/file_system.h"
+
+#include "sim/guest/data/data_directory.h"
+
+namespace seedbed::guest {
+
+Attributes FileSystem::attributes(const Location& file) const {
+  return file.inode == nullptr ? Attributes() : file.inode->attributes;
+}
+
+void FileSystem::set_attributes(const Call& /*call*/, const Location& file, mode_t mode,
+                                const Attributes& attributes) const {
+  if (file.inode == nullptr) throw CallError{EPERM};
+  file.inode->mode = mode;
+  file.inode->attributes = attributes;
+}
+
+const FileSystem& file_system_of(const Location& file) {
+  if (file.is_virtual) return proc_files();
+  if (file.inode == nullptr) return host_files();
+  return file.inode->cached == nullptr ? private_files() : disk_files();
+}
+
+const FileSystem& file_system_over(const Call& call, const Location& location) {
+  if (location.is_virtual || location.inode != nullptr) return file_system_of(location);
+  const DataDirectory* const data = call.kernel.options.data.get();
+  if (data != nullptr && is_within(location.path, kDataDirectory)) return disk_files();
+  if (call.files().is_shared(location.path)) return host_files();
+  return data != nullptr && data->covers(location.path) ? disk_files() : private_files();
+}
+
+const FileSystem& file_system_for_change(const Call& call, Location& location, Copy copy) {
+  const FileSystem& system = file_system_over(call, location);
+  if (&system == &file_system_of(location)) return system;
+  if (CallLog* const log = call.kernel.options.log.get();
+      log != nullptr && S_ISREG(location.mode) &&
+      (copy == Copy::kWhole || &system == &disk_files()))
+    log->note_input(location.path);
+  if (&system == &disk_files()) {
+    call.kernel.options.data->adopt(location);
+  } else if (location.exists()) {
+    call.files().make_private(location, copy == Copy::kWhole);
+  }
+  return system;
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,185 @@
+// FileTree: the files of one node. The node reads the host's files, but what it creates, changes or
+// removes is private: it lies over the host's tree, and no other node sees it. The tree outlives
+// the node's processes.
+//
+//   Location log = tree.resolve("/srv/app/log", Follow::kYes, {});
+//   tree.make_private(log);          // copies the host's file, if it is still the host's
+//   open(log.host_path().c_str(), O_WRONLY);
+//
+// The content of a private file is in a temporary file of the host, so that the kernel can map it.
+// Names, directories and links are in memory. The functions that change the tree throw CallError,
+// and leave the checks of a system call to its handler.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/guest/data/outside_data.h"
+#include "sim/guest/files/attributes.h"
+#include "sim/guest/files/lock_table.h"
+
+namespace seedbed::guest {
+
+class Channel;
+class Description;
+class Inotify;
+struct CachedFile;
+
+// A file of any type that is private, or on the disk. Hard links share one.
+struct Inode {
+  Inode() = default;
+  ~Inode();  // removes `content`
+  Inode(const Inode&) = delete;
+  Inode& operator=(const Inode&) = delete;
+
+  uint64_t number = 0;
+  mode_t mode = 0;  // with the type
+  Attributes attributes;
+  std::string path;    // its latest name
+  std::string origin;  // the host's file of which this is a copy; empty: none
+  nlink_t links = 0;
+  int descriptions = 0;      // that are open
+  bool is_linkable = false;  // O_TMPFILE has made it, and linkat(2) may give it its first name
+
+  std::string content;  // of a regular file: its path on the host
+  int memory = -1;      // of memfd_create(2): the supervisor's descriptor, which `content` names
+  std::string target;   // of a symbolic link
+  bool shows_host = false;      // of a directory: the host's entries lie under its own
+  std::weak_ptr<Channel> pipe;  // of a FIFO that is open
+  // Null unless the file is on the disk. It has the bytes, and `content` only serves mappings.
+  std::shared_ptr<CachedFile> cached;
+};
+
+// What a path names.
+struct Location {
+  std::string path;              // absolute, without symbolic links before its last component
+  mode_t mode = 0;               // with the type; 0: nothing has this name
+  std::shared_ptr<Inode> inode;  // null for a file of the host, or a virtual one
+  std::string target;            // of a symbolic link
+
+  // Of what the supervisor makes up (virtual_files.h):
+  bool is_virtual = false;
+  std::string text;                                      // the content of a regular file
+  std::function<void(std::string_view bytes)> on_write;  // empty: it is read-only
+  std::vector<std::string> names;                        // the entries of a directory
+  std::shared_ptr<Description> description;              // to which a link in /proc/PID/fd leads
+  std::optional<uint32_t> user;                          // as in Attributes
+  std::optional<uint32_t> group;
+
+  bool exists() const { return mode != 0; }
+  bool is_unlinked() const { return inode != nullptr && inode->links == 0; }
+  // True if the entries of this directory include those that the host has at its path.
+  bool shows_host() const { return inode == nullptr || inode->shows_host; }
+  const std::string& host_path() const { return inode == nullptr ? path : inode->content; }
+  // A copy has the id of its origin, so that locks and watches go on.
+  FileId id() const;
+};
+
+enum class Follow { kNo, kYes };  // a symbolic link in the last component
+
+// What depends on the process that resolves a path. Both functions may be empty.
+struct PathWalker {
+  // Returns nothing unless the supervisor makes up what is at `path`.
+  std::function<std::optional<Location>(const std::string& path)> find_virtual;
+  // Throws CallError unless names may be looked up in `directory`.
+  std::function<void(const Location& directory)> require_search;
+};
+
+class FileTree {
+ public:
+  // Changes at or below the `shared` paths, which are absolute, go to the host's files. The nodes of
+  // a run have the same `shared_locks`.
+  explicit FileTree(std::vector<std::string> shared = {},
+                    std::shared_ptr<LockTable> shared_locks = std::make_shared<LockTable>());
+  ~FileTree();
+  FileTree(const FileTree&) = delete;
+  FileTree& operator=(const FileTree&) = delete;
+
+  // Walks the absolute `path`. Only its last component may be absent.
+  Location resolve(const std::string& path, Follow follow, const PathWalker& walker) const;
+  // The directory that has, or would have, the name of a `file` that is not virtual.
+  Location parent_of(const Location& file) const;
+  // What has become of a file that was opened earlier: it may have another name or mode, or a copy.
+  Location current(const Location& file) const;
+  // The inode that has replaced the host's file at `origin`; null if there is none.
+  std::shared_ptr<Inode> copy_of(const std::string& origin) const;
+  // Of the file at a canonical `path`, which must exist. Neither asks the host.
+  FileId id_at(const std::string& path) const;
+  uint64_t inode_number_at(const std::string& path) const;
+  // The entries of a directory with their types, in the order of their names.
+  std::map<std::string, mode_t> list(const Location& directory) const;
+  bool is_shared(const std::string& path) const;
+  // True if the node has changed nothing.
+  bool is_pristine() const { return next_inode_ == 0 && entries_.empty(); }
+
+  OutsideData& outside_data() { return outside_data_; }
+  LockTable& locks_of(FileId file) {
+    return file.device == FileId::Device::kShared ? *shared_locks_ : locks_;
+  }
+
+  // The path of some private regular file; empty if there is none.
+  std::string any_private_file() const;
+
+  // An inode without a name.
+  std::shared_ptr<Inode> new_inode(mode_t mode, const Attributes& attributes);
+  // Each of these is for a path that is not shared.
+  void create(Location& absent, mode_t mode, const Attributes& attributes);
+  // Replaces a file of the host by a private copy, which is empty unless `keeps_content`.
+  void make_private(Location& file, bool keeps_content = true);
+  // `file` has just replaced the host's file at its path.
+  void note_copy(const Location& file);
+  void link(const Location& file, const Location& absent);
+  void remove(const Location& location);
+  // `from` must have an inode.
+  void rename(const Location& from, const Location& to);
+  // Makes the host's file at `path` look absent.
+  void hide(const std::string& path) { set_entry(path, nullptr); }
+  // Drops all entries below `directory`.
+  void forget_below(const std::string& directory);
+  void forget(const std::string& path) { entries_.erase(path); }
+  // Creates the host's file of an inode that has none yet.
+  void provide_content(Inode& inode);
+
+  // Copies the private files into `folder`. Those below `start` keep their path relative to it, and
+  // the others go to `folder`/_root. Throws std::runtime_error.
+  void copy_to(const std::string& folder, const std::string& start) const;
+
+  std::vector<std::weak_ptr<Inotify>> watchers;
+
+ private:
+  std::shared_ptr<Inode> inode_at(const std::string& path) const;
+  Location root() const;
+  Location look_up(const Location& parent, const std::string& name, const PathWalker& walker) const;
+  std::string new_content();
+  void set_entry(const std::string& path, std::shared_ptr<Inode> inode);
+
+  std::vector<std::string> shared_;
+  // By path. A null entry hides a file of the host. A private directory hides all that the host has
+  // below it, unless it stands for a directory of the host (Inode::shows_host).
+  std::map<std::string, std::shared_ptr<Inode>> entries_;
+  std::map<std::string, std::weak_ptr<Inode>> copies_;  // by origin
+  std::string folder_;  // holds the contents; empty until the first one is needed
+  uint64_t next_inode_ = 0;
+  OutsideData outside_data_;
+  LockTable locks_;
+  std::shared_ptr<LockTable> shared_locks_;
+};
+
+// True if `path` is `folder` or lies below it.
+bool is_within(const std::string& path, const std::string& folder);
+// Both take an absolute path without a final slash. The root is its own directory.
+std::string directory_of(const std::string& path);
+std::string path_in(const std::string& directory, const std::string& name);
+// The attributes and the inode number that a program sees for a file of the host.
+Attributes attributes_on_host(const Location& file);
+uint64_t inode_number_of(const std::string& path);
+
+}  // namespace seedbed::guest

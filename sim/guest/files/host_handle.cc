@@ -1,0 +1,137 @@
+#include "sim/guest/files/host_handle.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/core/guard.h"
+
+namespace seedbed::guest {
+namespace {
+
+// Returns `result` of a call on the host, or throws its error. A shortage of the host is reported.
+int64_t require_on_host(const Call& call, int64_t result) {
+  if (result >= 0) return result;
+  const int error = errno;
+  if (error == EMFILE || error == ENFILE) call.refuse("the host's limit of open files", ENFILE);
+  if (error == ENOSPC || error == EDQUOT) call.refuse("the host's disk is full", error);
+  throw CallError{error};
+}
+
+// The same for a new descriptor. The supervisor holds the files of all nodes, so it raises its own
+// limit well before it gets there.
+int require_descriptor(const Call& call, int descriptor) {
+  require_on_host(call, descriptor);
+  rlimit limit{};
+  if (getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
+      static_cast<rlim_t>(descriptor) > limit.rlim_cur / 2) {
+    limit.rlim_cur = std::min(limit.rlim_max, 2 * limit.rlim_cur);
+    setrlimit(RLIMIT_NOFILE, &limit);
+  }
+  return descriptor;
+}
+
+std::string path_of_descriptor(const Call& call, int descriptor) {
+  return fmt::format("/proc/{}/fd/{}", call.kernel.supervisor, descriptor);
+}
+
+class HostHandle final : public FileHandle {
+ public:
+  HostHandle(Location file, int descriptor) : file_(std::move(file)), descriptor_(descriptor) {}
+  ~HostHandle() override {
+    const ChildDoor door;
+    close(descriptor_);
+  }
+  HostHandle(const HostHandle&) = delete;
+  HostHandle& operator=(const HostHandle&) = delete;
+
+  uint64_t size() const override { return std::max<off_t>(lseek(descriptor_, 0, SEEK_END), 0); }
+
+  std::string read(const Call& call, ByteRange range) override {
+    constexpr uint64_t kSmallRead = 64 << 10;
+    note_read(call);
+    if (range.size > kSmallRead) range.size = std::min(range.size, size());
+    std::string bytes(range.size, '\0');
+    bytes.resize(require_on_host(
+        call, pread(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(range.offset))));
+    return bytes;
+  }
+
+  Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
+    // Other processes of the host may append to a shared file at the same time.
+    if (std::exchange(appends_, write.appends) != write.appends)
+      fcntl(descriptor_, F_SETFL, appends_ ? O_APPEND : 0);
+    return finish(require_on_host(call, pwrite(descriptor_, write.bytes.data(), write.bytes.size(),
+                                               static_cast<off_t>(write.offset))));
+  }
+
+  Outcome resize(const Call& call, uint64_t size, const Finish& finish) override {
+    require_on_host(call, ftruncate(descriptor_, static_cast<off_t>(size)));
+    if (size == 0) call.files().outside_data().note_truncation(file_);
+    return finish();
+  }
+
+  // Only holes are asked of the host, because its file systems differ in the other modes.
+  Outcome allocate(const Call& call, int mode, ByteRange range, const Finish& finish) override {
+    if ((mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0) {
+      require_on_host(call,
+                      fallocate(descriptor_, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                                static_cast<off_t>(range.offset), static_cast<off_t>(range.size)));
+    }
+    const uint64_t end = range.offset + range.size;
+    return (mode & FALLOC_FL_KEEP_SIZE) == 0 && end > size() ? resize(call, end, finish) : finish();
+  }
+
+  std::string path_to_map(const Call& call, bool /*is_writable*/) override {
+    note_read(call);
+    const bool may_have_moved = file_.inode == nullptr && call.files().is_shared(file_.path);
+    return may_have_moved ? path_of_descriptor(call, descriptor_) : file_.host_path();
+  }
+
+  int64_t control_seals(int command, int seals) override {
+    if (file_.inode == nullptr || file_.inode->memory < 0) return -EINVAL;
+    return host_result(fcntl(descriptor_, command, seals));
+  }
+
+ private:
+  void note_read(const Call& call) const {
+    call.files().outside_data().note_read(file_, call.kernel.options.command);
+  }
+
+  Location file_;
+  int descriptor_;
+  bool appends_ = false;
+};
+
+}  // namespace
+
+std::shared_ptr<FileHandle> open_on_host(const Call& call, const Location& file, int flags) {
+  if (S_ISDIR(file.mode)) return std::make_shared<FileHandle>();
+  const int access = flags & O_ACCMODE;
+  const int descriptor =
+      require_descriptor(call, open(file.host_path().c_str(), access | O_CLOEXEC));
+  if (access != O_RDONLY && (file.inode == nullptr || file.inode->memory < 0))
+    call.files().outside_data().note_write(file, call.process.id);
+  return std::make_shared<HostHandle>(file, descriptor);
+}
+
+StoredFile measure_on_host(const Location& file) {
+  struct stat status {};
+  // A private device file only has other attributes than the host's.
+  const bool is_copied_device = S_ISCHR(file.mode) && file.inode != nullptr;
+  stat((is_copied_device ? file.inode->origin : file.host_path()).c_str(), &status);
+  const auto size = static_cast<uint64_t>(status.st_size);
+  return {.size = size, .allocated_bytes = size, .device_number = status.st_rdev};
+}
+
+void provide_memory(const Call& call, Inode& inode, uint32_t flags) {
+  inode.memory = require_descriptor(call, memfd_create("file", flags | MFD_CLOEXEC));
+  inode.content = path_of_descriptor(call, inode.memory);
+}
+
+}  // namespace seedbed::guest
