@@ -56,11 +56,21 @@ ChildLimits limits_of(const Setup& setup) {
 }
 
 programs::DataOptions data_options(const wire::DataDirectory& wanted) {
-  programs::DataOptions data{.file_sync_saves_name = wanted.file_sync_saves_name()};
+  programs::DataOptions data{.file_sync_saves_name = wanted.file_sync_saves_name(),
+                             .file_system = guest::file_system_named(wanted.file_system()).value()};
   if (wanted.has_capacity_mib()) data.capacity_bytes = uint64_t{wanted.capacity_mib()} << 20;
   for (const wire::DataImage& image : wanted.image())
     data.image_commands[image.role()] = image.command();
   return data;
+}
+
+std::map<std::string, guest::Credentials> users_by_role(const wire::Options& options) {
+  std::map<std::string, guest::Credentials> users;
+  for (const wire::User& user : options.user()) {
+    const uint32_t group = user.has_group() ? user.group() : user.id();
+    users[user.role()] = {{user.id(), user.id(), user.id()}, {group, group, group}};
+  }
+  return users;
 }
 
 std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
@@ -72,7 +82,8 @@ std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
                             .supervision = options.supervision(),
                             .shows_logs = options.show_stderr(),
                             .restarts_on_exit = options.restart_on_exit(),
-                            .data = data_options(options.data())});
+                            .data = data_options(options.data()),
+                            .users = users_by_role(options)});
 }
 
 auto server_of(Version version) {

@@ -10,6 +10,7 @@
 #include "protocols/servers/composer/composer.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/fault/catalogue.h"
+#include "sim/guest/data/file_system_type.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
@@ -52,6 +53,10 @@ std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, co
   if (wanted.has_capacity_mib() &&
       (wanted.capacity_mib() == 0 || wanted.capacity_mib() > kMaxCapacityMib))
     rules.object("options.data.capacity_mib", fmt::format("choose 1 to {}", kMaxCapacityMib));
+  if (!guest::file_system_named(wanted.file_system())) {
+    rules.object("options.data.file_system",
+                 fmt::format("'{}' is none of ext4, xfs and posix", wanted.file_system()));
+  }
   std::set<std::string> roles;
   for (const run::Role& role : setup.scenario->role()) roles.insert(role.name());
   for (const wire::DataImage& image : wanted.image()) {
@@ -60,6 +65,21 @@ std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, co
                    fmt::format("'{}' is no role of the scenario, or has two images", image.role()));
     }
     rules.command("options.data.image", image.command());
+  }
+  return rules.first;
+}
+
+std::optional<Objection> objection_to_users(const wire::Options& options, const Setup& setup) {
+  programs::TextRules rules(setup, setup.servers.front());
+  std::set<std::string> roles;
+  for (const run::Role& role : setup.scenario->role()) roles.insert(role.name());
+  for (const wire::User& user : options.user()) {
+    if (roles.erase(user.role()) == 0) {
+      rules.object("options.user",
+                   fmt::format("'{}' is no role of the scenario, or has two users", user.role()));
+    }
+    if (!user.has_id() || user.id() == UINT32_MAX || user.group() == UINT32_MAX)
+      rules.object("options.user", "give an id below 4294967295, such as id: 0 for root");
   }
   return rules.first;
 }
@@ -84,6 +104,7 @@ std::optional<Objection> objection_to(const Setup& setup) {
   for (const wire::LostWrites& loss : options.lost_writes()) {
     if (auto objection = objection_to_loss(loss, data)) return objection;
   }
+  if (auto objection = objection_to_users(options, setup)) return objection;
   if (auto objection = objection_to_data(options.data(), setup)) return objection;
   return programs::objection_to_texts(setup, programs::BracesInCommand::kPlaceholders);
 }

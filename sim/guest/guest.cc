@@ -139,7 +139,7 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
   return now() + *wait;
 }
 
-Duration Guest::now() const { return kernel_->now() - kUptimeAtStart; }
+Duration Guest::now() const { return kernel_->now() - kernel_->options.uptime_offset; }
 void Guest::skip_to(Duration time) { kernel_->advance_clock(std::max(time, now()) - now()); }
 uint64_t Guest::calls() const { return kernel_->calls; }
 

@@ -24,6 +24,7 @@
 #include "sim/child/child.h"
 #include "sim/core/time.h"
 #include "sim/guest/credentials.h"
+#include "sim/guest/epoch.h"
 #include "sim/guest/port.h"
 
 namespace seedbed::guest {
@@ -52,6 +53,7 @@ struct GuestOptions {
   std::map<std::string, std::string> published = {};
   std::shared_ptr<DataDirectory> data = nullptr;  // in `files`; null: /data is nothing special
   Credentials credentials = {};                   // with which commands start
+  Duration uptime_offset = kUptimeAtStart;        // the machine's monotonic clock, minus the Port's
 };
 
 // The constructor and run() throw ChildFailure if the program dies or exceeds a limit.

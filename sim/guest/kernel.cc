@@ -63,10 +63,10 @@ Duration Kernel::read_clock(ClockKind clock) {
 
 void Kernel::synchronize_clock() {
   ClockPage& page = vdso.clock();
-  const Duration monotonic = kUptimeAtStart + port->monotonic_time();
+  const Duration monotonic = options.uptime_offset + port->monotonic_time();
   page.monotonic = std::max(page.monotonic, monotonic);
   page.wall_offset = kWallTimeAtStart + port->wall_time() - monotonic;
-  if (options.network != nullptr) options.network->set_time(monotonic - kUptimeAtStart);
+  if (options.network != nullptr) options.network->set_time(monotonic - options.uptime_offset);
 }
 
 std::shared_ptr<Timer> Kernel::add_timer(std::function<void(uint64_t expirations)> expire) {
@@ -126,12 +126,6 @@ void Kernel::finish_call(Thread& thread, int64_t result) {
   thread.wait = {};
   if (result != kRestartCall) return thread.tracee.finish_call(result);
   thread.tracee.change_registers().repeat_call(thread.tracee.registers().call());
-}
-
-void Kernel::log_call(Thread& thread, int64_t result) {
-  if (!thread.logged) return;
-  thread.logged->received = mix(thread.logged->received, static_cast<uint64_t>(result));
-  options.log->add(*std::exchange(thread.logged, std::nullopt));
 }
 
 void Kernel::end_process(Process& process, int status) {

@@ -168,6 +168,7 @@ struct Thread {
   uint64_t parked_state = 0;     // a hash of its registers
   uint64_t parked_progress = 0;  // Kernel::progress at that time
   std::optional<CallLog::Entry> logged;  // the current call
+  std::string shown_call;                // its beginning, for --strace
 };
 
 struct Kernel {

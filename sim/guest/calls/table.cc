@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
+#include "sim/core/hash.h"
 #include "sim/guest/signals.h"
 
 namespace seedbed::guest {
@@ -75,12 +76,18 @@ Outcome dispatch_call(const Call& call) {
   }
 }
 
+void Kernel::log_call(Thread& thread, int64_t result) {
+  if (!thread.logged) return;
+  thread.logged->received = mix(thread.logged->received, static_cast<uint64_t>(result));
+  options.log->add(*std::exchange(thread.logged, std::nullopt));
+}
+
 void handle_call(Kernel& kernel, Thread& thread) {
   const Registers& registers = thread.tracee.registers();
   const Call call(kernel, thread, registers.call());
   ++kernel.calls;
   if (kernel.options.log != nullptr) {
-    thread.logged = {.time = kernel.now() - kUptimeAtStart,
+    thread.logged = {.time = kernel.now() - kernel.options.uptime_offset,
                      .place = registers.instruction_pointer(),
                      .node = kernel.logged_name,
                      .thread = thread.id,

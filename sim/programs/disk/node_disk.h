@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/guest/data/file_system_type.h"
 #include "sim/guest/guest.h"
 #include "sim/world/env.h"
 
@@ -30,6 +31,7 @@ bool may_lie_on_disk(const std::string& folder);
 struct NodeDiskOptions {
   std::optional<uint64_t> capacity_bytes;
   bool file_sync_saves_name = false;
+  guest::FileSystemType file_system = guest::FileSystemType::kUnnamed;
   std::optional<ChildCommand> image = std::nullopt;  // fills /data, once for all runs
   std::vector<std::string> folders = {};  // beside /data; relative to the working directory
 };

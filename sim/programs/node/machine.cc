@@ -26,6 +26,7 @@ constexpr size_t kMaxLogBytes = size_t{8} << 20;  // of one incarnation
 constexpr size_t kLastLines = 5;
 constexpr size_t kMaxLastLineBytes = 240;
 constexpr size_t kMaxRecordBytes = size_t{2} << 20;
+constexpr Duration kTimeToBoot = 20s;  // the uptime at which programs start after a power cut
 
 // The content of /proc/seedbed/node.json.
 std::string describe_node(const Setup& setup, NodeId self) {
@@ -48,7 +49,8 @@ std::string describe_node(const Setup& setup, NodeId self) {
 NodeDiskOptions disk_of_node(const DataOptions& data, const Setup& setup, NodeId node) {
   const run::Role& role = *role_of(*setup.scenario, node);
   NodeDiskOptions disk{.capacity_bytes = data.capacity_bytes,
-                       .file_sync_saves_name = data.file_sync_saves_name};
+                       .file_sync_saves_name = data.file_sync_saves_name,
+                       .file_system = data.file_system};
   if (const auto image = data.image_commands.find(role.name());
       image != data.image_commands.end()) {
     disk.image = command_of_node(setup, node);
@@ -128,6 +130,14 @@ guest::GuestOptions Machine::options_of_guest() {
     if (folder.inode == nullptr) options.files->create(folder, S_IFDIR | S_IRWXU, {});
     return options;
   }
+  SharedRun::NodeState& node = run_->nodes[env_.self()];
+  if (std::exchange(node.lost_power, false)) {
+    node.uptime_offset = kTimeToBoot - port_.monotonic_time();
+    options.files->forget_below("/dev/shm");
+  }
+  options.uptime_offset = node.uptime_offset;
+  if (const auto user = run_->options.users.find(role_.name()); user != run_->options.users.end())
+    options.credentials = user->second;
   network_->configure(options);
   options.published = python_library();
   options.published["node.json"] = describe_node(setup_, env_.self());

@@ -9,6 +9,8 @@
 #include <string>
 
 #include "sim/child/child.h"
+#include "sim/guest/credentials.h"
+#include "sim/guest/data/file_system_type.h"
 #include "sim/programs/node/breakdown.h"
 #include "sim/programs/supervision.pb.h"
 #include "sim/run/scenario.pb.h"
@@ -19,6 +21,7 @@ namespace seedbed::programs {
 struct DataOptions {
   std::optional<uint64_t> capacity_bytes;
   bool file_sync_saves_name = false;
+  guest::FileSystemType file_system = guest::FileSystemType::kUnnamed;
   std::map<std::string, std::string> image_commands;  // by role
 };
 
@@ -30,6 +33,7 @@ struct NodeOptions {
   bool restarts_on_exit = false;  // a server that fails is started again
   // Set if programs have sockets, and files on the simulated disk. Otherwise /data is private.
   std::optional<DataOptions> data = std::nullopt;
+  std::map<std::string, guest::Credentials> users = {};  // by role
 };
 
 // The limits of one node. `options` are a protocol's, with step_limit_ms and memory_limit_mib.

@@ -29,12 +29,14 @@ void SharedRun::show(std::string_view source, std::string_view text) const {
 
 EventKinds SharedRun::interests() const {
   using enum EventKind;
-  return EventKinds(kStart, kDiskComplete, kFaultBegin, kFaultEnd);
+  return EventKinds(kStart, kCrash, kDiskComplete, kFaultBegin, kFaultEnd);
 }
 
 void SharedRun::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) {
     nodes[event.node].had_disk_error = false;
+  } else if (event.kind == EventKind::kCrash) {
+    nodes[event.node].lost_power |= event.bytes != "killed";
   } else if (event.kind == EventKind::kDiskComplete) {
     const auto is = [&](Error error) { return event.value == static_cast<uint64_t>(error) + 1; };
     if (is(Error::kIo) || is(Error::kNoSpace)) nodes[event.node].had_disk_error = true;

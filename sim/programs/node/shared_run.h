@@ -8,6 +8,7 @@
 
 #include "sim/core/event.h"
 #include "sim/core/wait.h"
+#include "sim/guest/epoch.h"
 #include "sim/guest/run_state.h"
 #include "sim/programs/node/node_options.h"
 #include "sim/run/plan/setup_phase.h"
@@ -24,6 +25,8 @@ class SharedRun final : public EventSink {
     bool client_exited = false;   // with status 0, so a restart does not run it again
     bool had_disk_error = false;  // in this incarnation
     bool disk_is_damaged = false;
+    bool lost_power = false;                         // since it last started
+    Duration uptime_offset = guest::kUptimeAtStart;  // see GuestOptions
   };
 
   // Watches the events of `scheduler` from now on.
