@@ -13,6 +13,7 @@
 #include "sim/report/failure_story.h"
 #include "sim/report/fault_spans.h"
 #include "sim/report/last_mentions.h"
+#include "sim/report/logs/lost_changes.h"
 #include "sim/report/logs/node_logs.h"
 #include "sim/report/scene.h"
 #include "sim/report/sections.h"
@@ -541,6 +542,7 @@ void story(Page& page, const ReportInput& input, const CheckResult* decided,
     faults(page, input, end_of_story(list, at), ink);
     necessary_fault(page, input);
   }
+  lost_changes(page, input, end_of_story(list, at), ink);
   whereabouts(page, input, decided, ink);
   diagram(page, input, decided, at, style,
           {.rows = input.size.empty() ? SceneLimits().rows : kRowsOfSmallRun});

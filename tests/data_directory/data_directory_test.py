@@ -358,12 +358,13 @@ class Faults(Case):
 
     def test_a_disk_fills_up_at_its_capacity(self):
         self.script("""
-            write(create("a"), b"x" * 600_000)
-            print(attempt(write, b := create("b"), b"x" * 600_000), os.statvfs(".").f_bavail)
-            os.remove("a")
+            write(a := create("a"), b"x" * 600_000)
+            print(write(b := create("b"), b"x" * 600_000) / 4096, attempt(write, b, b"x"),
+                  os.statvfs(".").f_bavail)
+            os.remove("a"), os.close(a)
             print(attempt(write, b, b"x" * 600_000), os.statvfs(".").f_blocks)""",
                     "options { data { capacity_mib: 1 } } faults { end_ms: 1000 }")
-        self.assertEqual(self.output(), ["ENOSPC 109", "ok 256"])
+        self.assertEqual(self.output(), ["109.0 ENOSPC 0", "ok 256"])
 
     def test_a_slow_sync_blocks_only_its_own_thread(self):
         self.script("""

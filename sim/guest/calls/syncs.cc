@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
-#include <utility>
 
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
@@ -14,11 +14,6 @@
 
 namespace seedbed::guest {
 namespace {
-
-FileOperation sync_of(const Call& call, const Inode& inode) {
-  call.kernel.options.data->collect_stores(inode);
-  return {.kind = FileOperation::Kind::kSync, .file = inode.cached};
-}
 
 // Starts or awaits write-back, but flushes neither the metadata nor the cache of the device.
 Outcome sys_sync_file_range(const Call& call) {
@@ -51,25 +46,34 @@ Outcome sys_syncfs(const Call& call) {
   return sync_descriptor(call, SyncKind::kFileSystem);
 }
 
-// The files of the data directory that have a shared mapping in the range of an msync(2).
-std::vector<std::shared_ptr<Inode>> files_mapped_in_range(const Call& call) {
-  std::vector<std::shared_ptr<Inode>> files;
+// A sync for each shared mapping of a file on the disk, as far as an msync(2) covers it.
+std::vector<FileOperation> syncs_of_mappings(const Call& call) {
+  std::vector<FileOperation> syncs;
   std::ifstream maps(fmt::format("/proc/{}/maps", call.thread.tracee.id()));
   for (std::string line; std::getline(maps, line);) {
     std::istringstream fields(line);
     Address begin = 0;
     Address end = 0;
     char dash = 0;
-    std::string permissions, offset, device, number, path;
+    uint64_t offset = 0;
+    std::string permissions, device, number, path;
     fields >> std::hex >> begin >> dash >> end >> permissions >> offset >> device >> number;
-    if (end <= call[0] || begin >= call[0] + call[1] || !permissions.ends_with('s')) continue;
+    const Address from = std::max<Address>(begin, call[0]);
+    const Address to = std::min<Address>(end, call[0] + call[1]);
+    if (from >= to || !permissions.ends_with('s')) continue;
     std::getline(fields >> std::ws, path);
     std::shared_ptr<Inode> inode = call.kernel.options.data->file_copied_to(path);
-    if (inode == nullptr || (!files.empty() && files.back() == inode)) continue;
+    if (inode == nullptr) continue;
     if (permissions[1] == 'w') call.kernel.options.data->copy_to_host(*inode, true);
-    files.push_back(std::move(inode));
+    collect_stores_for_sync(call, *inode);
+    syncs.push_back({.kind = FileOperation::Kind::kSync,
+                     .file = inode->cached,
+                     .offset = offset + from - begin,
+                     .size = to - from,
+                     .is_data_only = true,
+                     .seen_errors = inode->cached->seen_by_mapping});
   }
-  return files;
+  return syncs;
 }
 
 Outcome sys_msync(const Call& call) {
@@ -78,9 +82,7 @@ Outcome sys_msync(const Call& call) {
   const int64_t result = call.thread.tracee.execute(
       call.with(call[0], call[1], waits ? call[2] ^ (MS_SYNC | MS_ASYNC) : call[2]).raw);
   if (result < 0 || !waits || call.kernel.options.data == nullptr) return result;
-  std::vector<FileOperation> operations;
-  for (const auto& inode : files_mapped_in_range(call)) operations.push_back(sync_of(call, *inode));
-  return use_disk(call, std::move(operations));
+  return use_disk(call, syncs_of_mappings(call));
 }
 
 }  // namespace

@@ -126,43 +126,61 @@ void DataDirectory::add_name(const std::string& path, const std::shared_ptr<Cach
   files_->link({.inode = inode_of(file)}, {.path = path});
 }
 
-std::shared_ptr<DiskTurn> DataDirectory::queue_turn(int thread) {
-  auto turn = std::make_shared<DiskTurn>(DiskTurn{.thread = thread});
+std::shared_ptr<DiskTurn> DataDirectory::queue_turn(int thread, const FileHandle* writer) {
+  auto turn = std::make_shared<DiskTurn>(DiskTurn{.thread = thread, .writer = writer});
   turns_.push_back(turn);
   return turn;
 }
 
 std::shared_ptr<DiskTurn> DataDirectory::current_turn() {
-  for (; !turns_.empty(); turns_.pop_front()) {
-    std::shared_ptr<DiskTurn> turn = turns_.front().lock();
-    if (turn != nullptr && turn->state != DiskTurn::State::kOver) return turn;
+  std::vector<const FileHandle*> busy;
+  for (auto entry = turns_.begin(); entry != turns_.end();) {
+    std::shared_ptr<DiskTurn> turn = entry->lock();
+    if (turn == nullptr || turn->state == DiskTurn::State::kOver) {
+      entry = turns_.erase(entry);
+      continue;
+    }
+    if (turn->state == DiskTurn::State::kSyncing) {
+      if (turn->writer != nullptr) busy.push_back(turn->writer);
+    } else if (std::find(busy.begin(), busy.end(), turn->writer) == busy.end()) {
+      return turn;
+    }
+    ++entry;
   }
   return nullptr;
 }
 
 void DataDirectory::start_turn() {
-  CHECK(started_ == nullptr);
-  started_ = current_turn();
-  CHECK(started_ != nullptr && !started_->operations.empty());
-  started_->state = DiskTurn::State::kStarted;
+  const std::shared_ptr<DiskTurn> turn = current_turn();
+  CHECK(turn != nullptr && turn->state == DiskTurn::State::kQueued && !turn->operations.empty());
+  turn->state = DiskTurn::State::kStarted;
+  // It stays the current turn, even if one that it has passed can begin.
+  std::erase_if(turns_, [&](const auto& entry) { return entry.lock() == turn; });
+  turns_.push_front(turn);
+  ready_.push_back(turn);
 }
 
 std::shared_ptr<const FileOperation> DataDirectory::take_operation() {
   if (!has_operation()) return nullptr;
-  is_in_flight_ = true;
-  return started_->operations.front();
+  DiskTurn& turn = *in_flight_.emplace_back(std::move(ready_.front()));
+  ready_.pop_front();
+  if (turn.operations.front()->is_sync()) turn.state = DiskTurn::State::kSyncing;
+  return turn.operations.front();
 }
 
-void DataDirectory::complete(int error) {
-  CHECK(is_in_flight_);
+void DataDirectory::complete(const FileOperation& operation, int error) {
+  const auto entry = std::find_if(in_flight_.begin(), in_flight_.end(), [&](const auto& turn) {
+    return turn->operations.front().get() == &operation;
+  });
+  CHECK(entry != in_flight_.end());
   const ChildDoor door;
-  is_in_flight_ = false;
-  const std::shared_ptr<const FileOperation> operation = started_->operations.front();
-  started_->operations.pop_front();
-  started_->error = error;
-  if (error != 0) started_->operations.clear();
-  if (started_->operations.empty()) started_.reset();
-  if (error == 0) apply(*operation);
+  const std::shared_ptr<DiskTurn> turn = *entry;
+  in_flight_.erase(entry);
+  if (error == 0) apply(operation);
+  turn->operations.pop_front();
+  turn->error = error;
+  if (error != 0) turn->operations.clear();
+  if (!turn->operations.empty()) ready_.push_back(turn);
 }
 
 void DataDirectory::apply(const FileOperation& operation) {
@@ -175,6 +193,7 @@ void DataDirectory::apply(const FileOperation& operation) {
     case FileOperation::Kind::kWrite:
     case FileOperation::Kind::kResize:
     case FileOperation::Kind::kAllocate:
+    case FileOperation::Kind::kPunch:
     case FileOperation::Kind::kZero: return update_copy(operation);
     default: return;
   }
@@ -187,8 +206,9 @@ void DataDirectory::update_copy(const FileOperation& operation) {
   if (inode == nullptr) return;
   HostCopy copy(inode->content);
   if (operation.kind == FileOperation::Kind::kWrite) {
-    copy.write(operation.offset, operation.bytes);
-  } else if (operation.kind == FileOperation::Kind::kZero) {
+    copy.write(operation.offset, std::string_view(operation.bytes).substr(0, *operation.written));
+  } else if (operation.kind == FileOperation::Kind::kZero ||
+             operation.kind == FileOperation::Kind::kPunch) {
     copy.zero(operation.offset, operation.size);
   } else {
     copy.resize(operation.file->content.size());
@@ -212,10 +232,12 @@ std::shared_ptr<Inode> DataDirectory::file_copied_to(const std::string& host_pat
   return nullptr;
 }
 
-void DataDirectory::collect_stores(const Inode& inode) {
-  if (!shown_.at(inode.number).is_writable) return;
+bool DataDirectory::collect_stores(const Inode& inode) {
+  if (!shown_.at(inode.number).is_writable) return true;
+  bool fits = true;
   for (const auto& page : HostCopy(inode.content).differences_from(inode.cached->content))
-    storage_.store(inode.cached, page.offset, page.bytes);
+    fits &= storage_.store(inode.cached, page.offset, page.bytes);
+  return fits;
 }
 
 void DataDirectory::collect_stores() {

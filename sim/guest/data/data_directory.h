@@ -1,10 +1,10 @@
 // DataDirectory: /data, for one life of a node's programs. It shows the files of a Storage in the
-// node's FileTree, and hands the programs' disk operations to its owner, one at a time.
+// node's FileTree, and hands the programs' disk operations to its owner.
 //
 //   options.data = std::make_shared<DataDirectory>(storage, options.files);
 //   guest.run(port);                              // stops when a thread needs the disk
 //   if (auto operation = data.take_operation())   // the owner performs it, and later calls
-//     data.complete(0);
+//     data.complete(*operation, 0);
 //
 // Further folders may lie on the disk too. Their files stay the host's until a program changes
 // them, and are adopted then.
@@ -21,21 +21,25 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sim/guest/data/storage.h"
 
 namespace seedbed::guest {
 
+class FileHandle;
 class FileTree;
 struct Inode;
 struct Location;
 
 // One system call's use of the disk. Calls take turns, so that the tree cannot change between the
-// checks of a call and its effect.
+// checks of a call and its effect. A call that has only syncs left lets the next one begin.
 struct DiskTurn {
-  enum class State { kQueued, kStarted, kOver };
+  enum class State { kQueued, kStarted, kSyncing, kOver };
 
   int thread = 0;
+  // The open file of a write. Its writes never overlap, because they share a position.
+  const FileHandle* writer = nullptr;
   State state = State::kQueued;
   std::deque<std::shared_ptr<const FileOperation>> operations;  // that are not complete
   int error = 0;                                                // of the one that failed
@@ -52,10 +56,11 @@ class DataDirectory {
 
   // --- For the owner ---
 
-  // The operation that the disk is to perform next. Null if there is none, or one is in flight.
+  // The operation that the disk is to perform next. Null if there is none. Any number of syncs
+  // can be in flight, and one other operation.
   std::shared_ptr<const FileOperation> take_operation();
-  // The operation in flight has succeeded (0), or failed with this errno.
-  void complete(int error);
+  // An operation in flight has succeeded (0), or failed with this errno.
+  void complete(const FileOperation& operation, int error);
   // Tells the Storage what programs have stored through their mappings.
   void collect_stores();
   // True if a program may have changed a file without any disk operation.
@@ -75,10 +80,10 @@ class DataDirectory {
   // covered and may be absent. Throws CallError.
   void adopt(Location& location);
   std::shared_ptr<Inode> inode_of(const std::shared_ptr<CachedFile>& file);
-  bool has_operation() const { return started_ != nullptr && !is_in_flight_; }
+  bool has_operation() const { return !ready_.empty(); }
   // A turn leaves the queue when it is over, or when nothing else refers to it.
-  std::shared_ptr<DiskTurn> queue_turn(int thread);
-  // The first turn of the queue; null if that is empty.
+  std::shared_ptr<DiskTurn> queue_turn(int thread, const FileHandle* writer);
+  // The first turn of the queue that neither syncs nor waits for its open file; may be null.
   std::shared_ptr<DiskTurn> current_turn();
   // The current turn has got its operations.
   void start_turn();
@@ -88,7 +93,8 @@ class DataDirectory {
   void copy_to_host(Inode& inode, bool is_writable);
   // The file whose copy is at `host_path`; null if there is none.
   std::shared_ptr<Inode> file_copied_to(const std::string& host_path) const;
-  void collect_stores(const Inode& inode);
+  // Returns false if the disk has no space for some of them.
+  bool collect_stores(const Inode& inode);
   // Reads the page cache, which includes stores that have not been collected.
   std::string read(const Inode& inode, uint64_t offset, uint64_t max_bytes) const;
 
@@ -109,8 +115,9 @@ class DataDirectory {
   std::set<std::string> mount_points_{kDataDirectory};
   std::map<uint64_t, Shown> shown_;  // by inode number
   std::deque<std::weak_ptr<DiskTurn>> turns_;
-  std::shared_ptr<DiskTurn> started_;  // has operations left; it outlives a thread that is killed
-  bool is_in_flight_ = false;
+  // The turns that have operations left. They outlive a thread that is killed.
+  std::deque<std::shared_ptr<DiskTurn>> ready_;
+  std::vector<std::shared_ptr<DiskTurn>> in_flight_;
   bool allows_stores_ = false;
 };
 

@@ -13,11 +13,18 @@
 #include <string_view>
 
 #include "sim/guest/data/content.h"
+#include "sim/guest/data/file_system_type.h"
+#include "sim/guest/data/range_set.h"
 #include "sim/guest/files/attributes.h"
 
 namespace seedbed::guest {
 
 inline constexpr const char* kDataDirectory = "/data";
+// The unit in which space is allocated, and in which a part of a file is synced.
+inline constexpr uint64_t kDiskBlockBytes = 4096;
+
+// How many failed syncs of its file an open file knows of. Linux tells each open file once.
+using SeenSyncErrors = std::shared_ptr<uint64_t>;
 
 // A file of any type, as the page cache has it.
 struct CachedFile {
@@ -26,8 +33,12 @@ struct CachedFile {
   Attributes attributes;
   std::string target;  // of a symbolic link
   Content content;
-  bool needs_read = false;  // the cache lost the content with the power: a kRead must come first
-  bool shows_host = false;  // an adopted directory: the host's entries lie under its own
+  RangeSet blocks;  // that are allocated
+  RangeSet unread;  // the bytes that the cache lost with the power: a kRead must come first
+  int open_files = 0;
+  uint64_t sync_errors = 0;
+  SeenSyncErrors seen_by_mapping;  // of the open file that last mapped it for writing
+  bool shows_host = false;         // an adopted directory: the host's entries lie under its own
 };
 
 // All files of a data directory, by absolute path. Hard links have the same number.
@@ -39,13 +50,14 @@ struct FileOperation {
     kLink,      // gives `file` the further name `to`
     kRemove,    // removes the name `from` of `file`
     kRename,    // moves `file` from `from` to `to`, which it replaces
-    kWrite,     // writes `bytes` at `offset`
+    kWrite,     // writes `bytes` at `offset`, or as many as fit
     kResize,    // sets the file's size to `size`
-    kReserve,   // reserves space for the first `size` bytes
-    kAllocate,  // the same, and extends a shorter file to `size`
+    kReserve,   // reserves space for `size` bytes at `offset`
+    kAllocate,  // the same, and extends a shorter file over them
     kZero,      // zeroes `size` bytes at `offset`, without extending the file
+    kPunch,     // the same, and frees their whole blocks
     kRead,      // brings the content into the page cache
-    kSync,      // of a regular file or a directory
+    kSync,      // of a regular file or a directory; with a `size`, only of those bytes
     kSyncAll,   // syncfs(2) on `file`; without one it is sync(2), which cannot fail
   };
 
@@ -56,6 +68,11 @@ struct FileOperation {
   uint64_t offset = 0;
   uint64_t size = 0;
   std::string bytes;
+  std::shared_ptr<uint64_t> written;  // a kWrite leaves its count here
+  bool is_data_only = false;          // a kSync as by fdatasync(2)
+  SeenSyncErrors seen_errors;         // of a kSync; may be null
+
+  bool is_sync() const { return kind == Kind::kSync || kind == Kind::kSyncAll; }
 };
 
 class Storage {
@@ -75,10 +92,12 @@ class Storage {
   virtual std::shared_ptr<CachedFile> adopt(const std::string& path, const CachedFile& file) = 0;
   // The paths that adopt() has been given, whether or not they still exist.
   virtual const std::set<std::string>& adopted_paths() const = 0;
-  // The program has stored `bytes` through a mapping. That takes no time and cannot fail.
-  virtual void store(const std::shared_ptr<CachedFile>& file, uint64_t offset,
+  // The program has stored `bytes` through a mapping. That takes no time. Returns false, and
+  // changes nothing, if they exceed the capacity.
+  virtual bool store(const std::shared_ptr<CachedFile>& file, uint64_t offset,
                      std::string_view bytes) = 0;
   virtual Space space() const = 0;
+  virtual FileSystemType type() const = 0;
 };
 
 }  // namespace seedbed::guest

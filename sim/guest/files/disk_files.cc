@@ -2,6 +2,7 @@
 // thread waits.
 #include <fcntl.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/guest/data/data_directory.h"
@@ -13,15 +14,26 @@ namespace {
 
 using DataKind = FileOperation::Kind;
 
+constexpr int64_t kXfsMagic = 0x58465342;
+
 DataDirectory& data_of(const Call& call) { return *call.kernel.options.data; }
 
 class DiskHandle final : public FileHandle {
  public:
   explicit DiskHandle(std::shared_ptr<Inode> inode)
-      : inode_(std::move(inode)), file_(inode_->cached) {}
+      : inode_(std::move(inode)),
+        file_(inode_->cached),
+        seen_errors_(std::make_shared<uint64_t>(file_->sync_errors)) {
+    ++file_->open_files;
+  }
+  ~DiskHandle() override { --file_->open_files; }
+  DiskHandle(const DiskHandle&) = delete;
+  DiskHandle& operator=(const DiskHandle&) = delete;
 
   uint64_t size() const override { return file_->content.size(); }
-  bool is_cached(ByteRange /*range*/) const override { return !file_->needs_read; }
+  bool is_cached(ByteRange range) const override {
+    return !file_->unread.overlaps({range.offset, range.offset + std::min(range.size, size())});
+  }
 
   Outcome load(const Call& call, ByteRange /*range*/) override {
     return use_disk(call, {{.kind = DataKind::kRead, .file = file_}}, [] { return kRestartCall; });
@@ -32,15 +44,18 @@ class DiskHandle final : public FileHandle {
   }
 
   Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
-    const int64_t count = std::ssize(write.bytes);
+    const uint64_t count = write.bytes.size();
+    const auto written = std::make_shared<uint64_t>();
     std::vector<FileOperation> operations;
     operations.push_back({.kind = DataKind::kWrite,
                           .file = file_,
                           .offset = write.offset,
-                          .bytes = std::move(write.bytes)});
+                          .bytes = std::move(write.bytes),
+                          .written = written});
     if (write.sync != SyncKind::kNone)
-      operations.push_back({.kind = DataKind::kSync, .file = file_});
-    return use_disk(call, std::move(operations), [=] { return finish(count); });
+      operations.push_back(sync_operation(write.sync, {write.offset, count}));
+    return use_disk(
+        call, std::move(operations), [=] { return finish(static_cast<int64_t>(*written)); }, this);
   }
 
   Outcome resize(const Call& call, uint64_t size, const Finish& finish) override {
@@ -53,11 +68,15 @@ class DiskHandle final : public FileHandle {
       const bool keeps_size = (mode & FALLOC_FL_KEEP_SIZE) != 0;
       operations.push_back({.kind = keeps_size ? DataKind::kReserve : DataKind::kAllocate,
                             .file = file_,
-                            .size = range.offset + range.size});
+                            .offset = range.offset,
+                            .size = range.size});
     }
     if ((mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0) {
       operations.push_back(
-          {.kind = DataKind::kZero, .file = file_, .offset = range.offset, .size = range.size});
+          {.kind = (mode & FALLOC_FL_PUNCH_HOLE) != 0 ? DataKind::kPunch : DataKind::kZero,
+           .file = file_,
+           .offset = range.offset,
+           .size = range.size});
     }
     return use_disk(call, std::move(operations), finish);
   }
@@ -67,18 +86,29 @@ class DiskHandle final : public FileHandle {
       data_of(call).collect_stores();
       return use_disk(call, {{.kind = DataKind::kSyncAll, .file = file_}});
     }
-    data_of(call).collect_stores(*inode_);
-    return use_disk(call, {{.kind = DataKind::kSync, .file = file_}});
+    collect_stores_for_sync(call, *inode_);
+    return use_disk(call, {sync_operation(kind, {})});
   }
 
   std::string path_to_map(const Call& call, bool is_writable) override {
     data_of(call).copy_to_host(*inode_, is_writable);
+    if (is_writable) file_->seen_by_mapping = seen_errors_;
     return inode_->content;
   }
 
  private:
+  FileOperation sync_operation(SyncKind kind, ByteRange range) const {
+    return {.kind = DataKind::kSync,
+            .file = file_,
+            .offset = range.offset,
+            .size = range.size,
+            .is_data_only = kind == SyncKind::kData,
+            .seen_errors = seen_errors_};
+  }
+
   std::shared_ptr<Inode> inode_;
   std::shared_ptr<CachedFile> file_;
+  SeenSyncErrors seen_errors_;
 };
 
 std::shared_ptr<CachedFile> new_cached_file(const Call& call, const NewFile& wanted) {
@@ -92,12 +122,15 @@ class DiskFiles final : public FileSystem {
  public:
   FileSystemStatus status(const Call& call) const override {
     const Storage::Space space = data_of(call).storage().space();
-    return {.total_bytes = space.total_bytes, .free_bytes = space.free_bytes};
+    FileSystemStatus status{.total_bytes = space.total_bytes, .free_bytes = space.free_bytes};
+    if (data_of(call).storage().type() == FileSystemType::kXfs) status.type = kXfsMagic;
+    return status;
   }
 
   StoredFile measure(const Call& /*call*/, const Location& file) const override {
-    const uint64_t size = file.inode->cached->content.size();
-    return {.size = size, .allocated_bytes = size};
+    const CachedFile& cached = *file.inode->cached;
+    return {.size = cached.content.size(),
+            .allocated_bytes = cached.blocks.count() * kDiskBlockBytes};
   }
 
   std::shared_ptr<FileHandle> open(const Call& /*call*/, const Location& file,

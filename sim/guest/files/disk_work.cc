@@ -1,5 +1,6 @@
 #include "sim/guest/files/disk_work.h"
 
+#include <csignal>
 #include <memory>
 #include <utility>
 
@@ -12,8 +13,8 @@ namespace {
 // Takes its arguments by value, because the handler that runs again may replace the thread's Wait.
 // NOLINTNEXTLINE(performance-unnecessary-value-param)
 Outcome continue_turn(const Call call, const std::shared_ptr<DiskTurn> turn) {
-  if (call.kernel.options.data->current_turn() != turn) return std::nullopt;
   if (turn->state == DiskTurn::State::kQueued) {
+    if (call.kernel.options.data->current_turn() != turn) return std::nullopt;
     const Outcome result =
         dispatch_call(Call(call.kernel, call.thread, call.thread.tracee.registers().call()));
     if (turn->state == DiskTurn::State::kQueued) turn->state = DiskTurn::State::kOver;
@@ -28,14 +29,15 @@ Outcome continue_turn(const Call call, const std::shared_ptr<DiskTurn> turn) {
 }  // namespace
 
 Outcome use_disk(const Call& call, std::vector<FileOperation> operations,
-                 std::function<int64_t()> finish) {
+                 std::function<int64_t()> finish, const FileHandle* writer) {
   if (operations.empty()) return finish ? finish() : 0;
   DataDirectory& data = *call.kernel.options.data;
   const std::shared_ptr<DiskTurn> current = data.current_turn();
   const bool runs_again = current != nullptr && current->thread == call.thread.id &&
                           current->state == DiskTurn::State::kQueued;
-  const std::shared_ptr<DiskTurn> turn = runs_again ? current : data.queue_turn(call.thread.id);
-  if (runs_again || current == nullptr) {
+  const std::shared_ptr<DiskTurn> turn =
+      runs_again ? current : data.queue_turn(call.thread.id, writer);
+  if (data.current_turn() == turn) {
     for (FileOperation& operation : operations)
       turn->operations.push_back(std::make_shared<const FileOperation>(std::move(operation)));
     turn->finish = std::move(finish);
@@ -44,6 +46,12 @@ Outcome use_disk(const Call& call, std::vector<FileOperation> operations,
   if (runs_again) return std::nullopt;
   return call.wait({.attempt = [call, turn] { return continue_turn(call, turn); },
                     .on_signal = Wait::OnSignal::kGoOn});
+}
+
+void collect_stores_for_sync(const Call& call, const Inode& inode) {
+  if (call.kernel.options.data->collect_stores(inode)) return;
+  call.raise(SIGBUS);
+  throw CallError{ENOSPC};
 }
 
 }  // namespace seedbed::guest

@@ -38,14 +38,17 @@ void FileSystem::misplace(const Change& change) {
 
 Status FileSystem::read_into_cache(File& file, uint64_t operation) {
   if (read_fails(operation)) return Error::kIo;
-  file.needs_read = false;
+  const guest::RangeSet unread = std::exchange(file.unread, {});
   const guest::Content::Sectors& sectors = file.content.sectors();
   if (!read_is_misdirected(operation) || sectors.empty()) return {};
   const uint64_t bits = bits_for_place(operation);
   if (const std::optional<Place> source = draw_place(bits)) {
     const auto skip = static_cast<int64_t>(below(scramble(bits), sectors.size()));
-    file.content.replace(std::next(sectors.begin(), skip)->first,
-                         source->file->durable.sector(source->sector));
+    const uint64_t index = std::next(sectors.begin(), skip)->first;
+    const uint64_t end = std::min((index + 1) * guest::kSectorBytes, file.content.size());
+    // What has been written since the crash does not come from the disk.
+    if (!unread.gaps({index * guest::kSectorBytes, end}).empty()) return {};
+    file.content.replace(index, source->file->durable.sector(source->sector));
     count(Damage::kMisdirectedRead);
   }
   return {};
@@ -89,6 +92,8 @@ void FileSystem::load(const guest::DataImage* image) {
   for (const auto& [path, file] : durable_names_)
     emit_durable(DurableChange::kUnlink, file->number, 0, path, {});
   names_.clear();
+  journal_.clear();
+  dirty_.clear();
   adopted_.clear();
   unannounced_.clear();
   const guest::DataImage empty{{guest::kDataDirectory, {.mode = S_IFDIR | 0700}}};
@@ -101,7 +106,7 @@ void FileSystem::load(const guest::DataImage* image) {
       emit_durable(DurableChange::kLink, file->number, 0, path, {});
   }
   durable_names_ = names_;
-  used_at_most_ = used_bytes();
+  used_at_most_ = used_blocks();
 }
 
 }  // namespace seedbed::programs

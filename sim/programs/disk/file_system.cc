@@ -27,8 +27,12 @@ std::string_view measured_kind(OperationKind kind) {
 
 }  // namespace
 
-FileSystem::FileSystem(Disk& disk, FileSystemOptions options)
-    : DiskVolume(disk), options_(std::move(options)) {
+FileSystem::FileSystem(Disk& disk, NodeId owner, FileSystemOptions options)
+    : DiskVolume(disk),
+      options_(std::move(options)),
+      rules_(crash_rules_of(options_.type)),
+      owner_(owner),
+      overtaking_(scheduler(), owner) {
   load(options_.image.get());
 }
 
@@ -41,6 +45,7 @@ std::map<std::string, std::shared_ptr<guest::CachedFile>> FileSystem::cached_fil
 std::shared_ptr<guest::CachedFile> FileSystem::new_file() {
   auto file = std::make_shared<File>();
   file->number = ++files_made_;
+  orphans_[file->number] = file;
   return file;
 }
 
@@ -49,9 +54,10 @@ FileSystem::FilePtr FileSystem::make_durable_copy(const guest::CachedFile& file,
   auto copy = std::make_shared<File>();
   static_cast<guest::CachedFile&>(*copy) = file;
   copy->number = ++files_made_;
-  copy->needs_read = false;
+  copy->unread = copy->blocks = {};
+  copy->open_files = 0;
   copy->durable = file.content;
-  copy->reserved_end = copy->used = file.content.size();
+  allocate(*copy, {0, file.content.size()});
   copy->path = path;
   return copy;
 }
@@ -59,7 +65,6 @@ FileSystem::FilePtr FileSystem::make_durable_copy(const guest::CachedFile& file,
 std::shared_ptr<guest::CachedFile> FileSystem::adopt(const std::string& path,
                                                      const guest::CachedFile& file) {
   adopted_.insert(path);
-  used_at_most_ += file.content.size();
   return names_[path] = durable_names_[path] = unannounced_[path] = make_durable_copy(file, path);
 }
 
@@ -72,13 +77,28 @@ Future<Nothing> FileSystem::perform(const std::shared_ptr<const guest::FileOpera
                            : !operation->to.empty() ? operation->to
                            : file != nullptr        ? file->path
                                                     : guest::kDataDirectory;
-  return submit({.kind = kind,
-                 .path = path,
-                 .bytes = operation->bytes.size(),
-                 .access = kind == "read"   ? Access::kRead
-                           : kind == "sync" ? Access::kSync
-                                            : Access::kChange},
-                [this, operation](uint64_t number) { return execute(*operation, number); });
+  const uint64_t bytes = operation->bytes.size();
+  const Access access = kind == "read"   ? Access::kRead
+                        : kind == "sync" ? Access::kSync
+                                         : Access::kChange;
+  const auto effect = [this, operation](uint64_t number) {
+    if (operation->is_sync()) --syncs_in_flight_;
+    return execute(*operation, number);
+  };
+  if (access == Access::kChange && syncs_in_flight_ > 0 && !is_stalled()) {
+    return overtaking_.submit({.number = take_operation_number(),
+                               .kind = kind,
+                               .path = path,
+                               .bytes = bytes,
+                               .effect = effect});
+  }
+  if (operation->is_sync()) ++syncs_in_flight_;
+  return submit({.kind = kind, .path = path, .bytes = bytes, .access = access}, effect);
+}
+
+void FileSystem::abandon_operations() {
+  syncs_in_flight_ = 0;
+  overtaking_.abandon();
 }
 
 Status FileSystem::execute(const guest::FileOperation& request, uint64_t operation) {
@@ -87,7 +107,8 @@ Status FileSystem::execute(const guest::FileOperation& request, uint64_t operati
     case OperationKind::kRead: return read_into_cache(*file, operation);
     case OperationKind::kSyncAll: return sync_everything(operation, file != nullptr);
     case OperationKind::kSync:
-      return S_ISDIR(file->mode) ? sync_directory(*file, operation) : sync_file(file, operation);
+      return S_ISDIR(file->mode) ? sync_directory(*file, operation)
+                                 : sync_file(file, request, operation);
     case OperationKind::kCreate:
     case OperationKind::kLink:
     case OperationKind::kRemove:
@@ -102,38 +123,57 @@ Status FileSystem::change_content(const FilePtr& file, const guest::FileOperatio
                                   uint64_t operation) {
   if (change_fails(operation)) return Error::kIo;
   guest::Content& content = file->content;
-  if (request.kind == OperationKind::kWrite) {
-    const uint64_t end = request.offset + request.bytes.size();
-    if (!reserve(*file, request.offset, end)) return Error::kNoSpace;
-    record_write(file,
-                 {.operation = operation,
-                  .begin = request.offset,
-                  .end = end,
-                  .destination = destination_of_write(operation)},
-                 [&] { content.write(request.offset, request.bytes); });
-  } else if (request.kind == OperationKind::kZero) {
-    const uint64_t end = std::min(request.offset + request.size, content.size());
+  if (request.kind == OperationKind::kWrite) return write(file, request, operation);
+  const Range bytes{request.offset, request.offset + request.size};
+  if (request.kind == OperationKind::kPunch)
+    file->blocks.remove({blocks_of({0, bytes.begin}).end, bytes.end / guest::kDiskBlockBytes});
+  if (request.kind == OperationKind::kZero || request.kind == OperationKind::kPunch) {
+    const uint64_t end = std::min(bytes.end, content.size());
     if (request.offset >= end) return {};
     record_write(file, {.operation = operation, .begin = request.offset, .end = end},
                  [&] { content.zero(request.offset, end); });
   } else if (request.kind == OperationKind::kResize) {
-    file->reserved_end = std::min(file->reserved_end, request.size);
-    file->used = std::min(file->used, request.size);
+    if (request.size <= content.size()) free_past(*file, request.size);
     record_resize(file, request.size, operation);
   } else {
-    if (!reserve(*file, 0, request.size)) return Error::kNoSpace;
+    if (end_of_room(*file, bytes) < bytes.end) return Error::kNoSpace;
+    allocate(*file, bytes);
     if (request.kind == OperationKind::kAllocate)
-      record_resize(file, std::max(request.size, content.size()), operation);
+      record_resize(file, std::max(bytes.end, content.size()), operation);
   }
   return {};
 }
 
-void FileSystem::store(const std::shared_ptr<guest::CachedFile>& file, uint64_t offset,
-                       std::string_view bytes) {
+Status FileSystem::write(const FilePtr& file, const guest::FileOperation& request,
+                         uint64_t operation) {
+  const uint64_t begin = request.offset;
+  const uint64_t end = end_of_room(*file, {begin, begin + request.bytes.size()});
+  if (end <= begin) return Error::kNoSpace;
+  *request.written = end - begin;
   record_write(
-      std::static_pointer_cast<File>(file),
-      {.operation = take_operation_number(), .begin = offset, .end = offset + bytes.size()},
-      [&] { file->content.write(offset, bytes); });
+      file,
+      {.operation = operation,
+       .begin = begin,
+       .end = end,
+       .destination = destination_of_write(operation),
+       .allocates = allocate(*file, {begin, end})},
+      [&] { file->content.write(begin, std::string_view(request.bytes).substr(0, end - begin)); });
+  return {};
+}
+
+// The fault disk_full does not apply, because the store may have preceded it.
+bool FileSystem::store(const std::shared_ptr<guest::CachedFile>& cached, uint64_t offset,
+                       std::string_view bytes) {
+  const FilePtr file = std::static_pointer_cast<File>(cached);
+  const uint64_t end = offset + bytes.size();
+  if (end_within_capacity(*file, {offset, end}) < end) return false;
+  record_write(file,
+               {.operation = take_operation_number(),
+                .begin = offset,
+                .end = end,
+                .allocates = allocate(*file, {offset, end})},
+               [&] { file->content.write(offset, bytes); });
+  return true;
 }
 
 void FileSystem::record_write(const FilePtr& file, Change change,
@@ -149,6 +189,7 @@ void FileSystem::record_write(const FilePtr& file, Change change,
   note_sectors(file->content);
   change.size_before = file->content.size();
   edit();
+  file->unread.remove({change.begin, change.end});
   change.size_after = file->content.size();
   note_sectors(file->content);
   for (const uint64_t index : indexes)
@@ -161,43 +202,19 @@ void FileSystem::record_resize(const FilePtr& file, uint64_t size, uint64_t oper
   if (size == before) return;
   file->content.resize(size);
   record(file, {.operation = operation, .size_before = before, .size_after = size});
+  file->unread.remove({.begin = size});
+  file->last_resize = last_change_ = operation;
+  file->was_emptied |= size == 0;
 }
 
 void FileSystem::record(const FilePtr& file, Change change) {
   if (file->changes.empty()) {
     file->dirty_since = scheduler().now();
+    file->was_emptied = false;
     dirty_[file->number] = file;
     schedule_write_back();
   }
-  file->needs_read = false;
   file->changes.push_back(std::move(change));
-}
-
-bool FileSystem::reserve(File& file, uint64_t begin, uint64_t end) {
-  if (end <= file.reserved_end) return true;
-  if (refuses_growth()) return false;
-  const uint64_t more = end - std::max(begin, file.reserved_end);
-  if (used_at_most_ + more > options_.capacity_bytes) used_at_most_ = used_bytes();
-  if (used_at_most_ + more > options_.capacity_bytes) return false;
-  used_at_most_ += more;
-  file.used += more;
-  file.reserved_end = end;
-  return true;
-}
-
-uint64_t FileSystem::used_bytes() const {
-  std::set<uint64_t> counted;
-  uint64_t bytes = 0;
-  for (const auto& [path, file] : names_) {
-    if (counted.insert(file->number).second) bytes += file->used;
-  }
-  return bytes;
-}
-
-guest::Storage::Space FileSystem::space() const {
-  const uint64_t total = options_.capacity_bytes;
-  return {.total_bytes = total,
-          .free_bytes = is_full() ? 0 : total - std::min(used_bytes(), total)};
 }
 
 }  // namespace seedbed::programs

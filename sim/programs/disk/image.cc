@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/core/guard.h"
@@ -29,18 +30,23 @@ class FixedPort final : public guest::Port {
   Duration wall_time() override { return now - kMaxImageTime; }
   uint64_t random_bits() override { return scramble(++draws_); }
   size_t choose_thread(size_t /*runnable*/) override { return 0; }
-  void report(guest::Limitation /*limitation*/, std::string_view /*detail*/) override {}
+  void report(guest::Limitation limitation, std::string_view detail) override {
+    if (limitation == guest::Limitation::kUnsupportedCall) refused.emplace(detail);
+  }
 
   Duration now{};
+  std::set<std::string> refused;
 
  private:
   uint64_t draws_ = 0;
 };
 
 void run_image_command(const ChildCommand& options, const ChildLimits& limits,
+                       const guest::Credentials& user,
                        const std::shared_ptr<guest::FileTree>& files) {
   FixedPort port;
-  guest::Guest machine({.limits = limits, .files = files}, port, guest::Guest::WithoutProgram{});
+  guest::Guest machine({.limits = limits, .files = files, .credentials = user}, port,
+                       guest::Guest::WithoutProgram{});
   const std::shared_ptr<guest::Command> command = machine.start(options, port);
   command->close_input();
   for (std::optional<Duration> next; (next = machine.run(port)) && !command->status;) {
@@ -51,7 +57,9 @@ void run_image_command(const ChildCommand& options, const ChildLimits& limits,
   if (output.empty()) output = command->output->unread();
   output.remove_prefix(output.size() - std::min(output.size(), kMaxShownImageOutput));
   throw ChildFailure(fmt::format(
-      "{}{}{}", command->status ? guest::describe_status(*command->status) : "did not end",
+      "{}{}{}{}{}", command->status ? guest::describe_status(*command->status) : "did not end",
+      port.refused.empty() ? "" : " after Seedbed refused it ",
+      one_line(join_with(port.refused, ", "), kMaxShownImageOutput),
       output.empty() ? "" : "; its last lines: ", one_line(output, kMaxShownImageOutput)));
 }
 
@@ -69,11 +77,12 @@ void add_to_image(const guest::FileTree& files, const std::string& path, guest::
     add_to_image(files, fmt::format("{}/{}", path, name), image);
 }
 
-guest::DataImage make_image(const ChildCommand& command, const ChildLimits& limits) {
+guest::DataImage make_image(const ChildCommand& command, const ChildLimits& limits,
+                            const guest::Credentials& user) {
   const auto files = std::make_shared<guest::FileTree>();
   guest::Location root{.path = guest::kDataDirectory};
   files->create(root, S_IFDIR | 0700, {});
-  run_image_command(command, limits, files);
+  run_image_command(command, limits, user, files);
   guest::DataImage image;
   add_to_image(*files, guest::kDataDirectory, image);
   if (image.empty() || !S_ISDIR(image.begin()->second.mode))
@@ -84,15 +93,17 @@ guest::DataImage make_image(const ChildCommand& command, const ChildLimits& limi
 }  // namespace
 
 std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& command,
-                                                      const ChildLimits& limits) {
+                                                      const ChildLimits& limits,
+                                                      const guest::Credentials& user) {
   // An image is a function of its key, so a run cannot tell whether an earlier one has made it.
   static std::map<std::string, std::shared_ptr<const guest::DataImage>> images;
   const ChildDoor door;
-  std::shared_ptr<const guest::DataImage>& image = images[fmt::format(
-      "{}\n{}\n{}", command.line, command.directory, join_with(command.environment, "\n"))];
+  std::shared_ptr<const guest::DataImage>& image =
+      images[fmt::format("{}:{}\n{}\n{}\n{}", user.user.effective, user.group.effective,
+                         command.line, command.directory, join_with(command.environment, "\n"))];
   try {
     if (image == nullptr)
-      image = std::make_shared<const guest::DataImage>(make_image(command, limits));
+      image = std::make_shared<const guest::DataImage>(make_image(command, limits, user));
   } catch (const ChildStarved&) {
     throw;
   } catch (const ChildFailure& failure) {

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "sim/child/child.h"
+#include "sim/guest/credentials.h"
 #include "sim/guest/data/storage.h"
 
 namespace seedbed::programs {
@@ -13,6 +14,7 @@ namespace seedbed::programs {
 // The data directory after `command` has run. This process keeps the result, and runs the same
 // command only once. Takes no virtual time. Throws ChildFailure if the command fails.
 std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& command,
-                                                      const ChildLimits& limits);
+                                                      const ChildLimits& limits,
+                                                      const guest::Credentials& user);
 
 }  // namespace seedbed::programs

@@ -15,10 +15,12 @@
 namespace seedbed::programs {
 namespace {
 
-FileSystemOptions file_system_options(const NodeDiskOptions& wanted, const ChildLimits& limits) {
-  FileSystemOptions options{.file_sync_saves_name = wanted.file_sync_saves_name};
+FileSystemOptions file_system_options(const NodeDiskOptions& wanted,
+                                      const guest::GuestOptions& node) {
+  FileSystemOptions options{.type = wanted.file_system,
+                            .file_sync_saves_name = wanted.file_sync_saves_name};
   if (wanted.capacity_bytes) options.capacity_bytes = *wanted.capacity_bytes;
-  if (wanted.image) options.image = image_made_by(*wanted.image, limits);
+  if (wanted.image) options.image = image_made_by(*wanted.image, node.limits, node.credentials);
   return options;
 }
 
@@ -50,6 +52,7 @@ NodeDisk::NodeDisk(Env& env, NodeDiskOptions wanted, std::function<void()> wake)
     : env_(env), wanted_(std::move(wanted)), wake_(std::move(wake)) {}
 
 NodeDisk::~NodeDisk() {
+  if (file_system_ != nullptr) file_system_->abandon_operations();
   try {
     if (data_ != nullptr) data_->close();
   } catch (const ChildFailure&) {
@@ -64,7 +67,7 @@ void NodeDisk::fill_in(guest::GuestOptions& options) {
   DiskVolume* volume = DiskVolume::mounted_on(disk);
   if (volume == nullptr) {
     volume = &DiskVolume::mount(
-        std::make_unique<FileSystem>(disk, file_system_options(wanted_, options.limits)));
+        std::make_unique<FileSystem>(disk, env_.self(), file_system_options(wanted_, options)));
   }
   file_system_ = &dynamic_cast<FileSystem&>(*volume);
   options.data = data_ = std::make_shared<guest::DataDirectory>(
@@ -79,15 +82,19 @@ void NodeDisk::flush() {
     stores_collected_ = env_.now();
     data_->collect_stores();
   }
-  if (const auto operation = data_->take_operation())
-    file_system_->perform(operation).then([this](const auto& result) { complete(result); });
+  while (const auto operation = data_->take_operation()) {
+    file_system_->perform(operation).then(
+        [this, operation](const auto& result) { complete(*operation, result); });
+    // The calls that have waited for their turn need not wait for a sync.
+    if (operation->is_sync() && data_->current_turn() != nullptr) wake_();
+  }
 }
 
 bool NodeDisk::changes_without_flush() const { return data_->allows_stores(); }
 
-void NodeDisk::complete(const Result<Nothing>& result) {
+void NodeDisk::complete(const guest::FileOperation& operation, const Result<Nothing>& result) {
   try {
-    data_->complete(result ? 0 : result.error() == Error::kNoSpace ? ENOSPC : EIO);
+    data_->complete(operation, result ? 0 : result.error() == Error::kNoSpace ? ENOSPC : EIO);
   } catch (const ChildFailure& failure) {
     failure_ = failure.what();
   }

@@ -21,6 +21,10 @@
 #include "sim/guest/guest.h"
 #include "sim/world/env.h"
 
+namespace seedbed::guest {
+struct FileOperation;
+}
+
 namespace seedbed::programs {
 
 class FileSystem;
@@ -48,7 +52,7 @@ class NodeDisk {
   // Both throw ChildFailure, and neither blocks.
   // Shows the data directory in `options.files`, as the page cache has it now.
   void fill_in(guest::GuestOptions& options);
-  // Submits the operation for which a thread waits.
+  // Submits the operations for which threads wait.
   void flush();
 
   // True once a file has had a writable shared mapping. A store to it reaches the page cache while
@@ -56,7 +60,7 @@ class NodeDisk {
   bool changes_without_flush() const;
 
  private:
-  void complete(const Result<Nothing>& result);
+  void complete(const guest::FileOperation& operation, const Result<Nothing>& result);
 
   Env& env_;
   NodeDiskOptions wanted_;

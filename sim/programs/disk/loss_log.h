@@ -1,0 +1,41 @@
+// LossLog: what one power cut has lost, as a few remarks in the node's log. The report of a failure
+// finds them in the trace (sim/report/logs/lost_changes.h).
+//
+//   (the power cut lost the rename of /data/new to /data/db; ext4 could lose that too)
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/core/scheduler.h"
+#include "sim/guest/data/range_set.h"
+
+namespace seedbed::programs {
+
+class LossLog {
+ public:
+  struct Name {
+    std::string from;  // empty: a new name
+    std::string to;    // empty: a removal
+    bool ext4_keeps = false;
+  };
+  struct Content {
+    std::string path;
+    guest::RangeSet::Range bytes;  // empty: the size was set
+    uint64_t size = 0;
+    bool ext4_keeps = false;
+    uint64_t writes = 1;
+  };
+
+  void add_name(const Name& name) { names_.push_back(name); }
+  // Successive writes to a file share a remark.
+  void add_content(const Content& content);
+  void emit(Scheduler& scheduler, NodeId node) const;
+
+ private:
+  std::vector<Name> names_;
+  std::vector<Content> contents_;
+};
+
+}  // namespace seedbed::programs
