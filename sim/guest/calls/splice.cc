@@ -108,6 +108,10 @@ Outcome continue_splice(const Call& call, Splice& splice) {
     std::string bytes;
     int64_t result = splice.source.peek(call, std::min(splice.size - splice.done, room), bytes);
     if (result == -EAGAIN && splice.source.may_wait) return splice.partial();
+    if (result == 0 && sink.pipe != nullptr && sink.pipe->reader_closed) {
+      call.raise(SIGPIPE);
+      return -EPIPE;
+    }
     if (result <= 0) return splice.partial().value_or(result);
     result = sink.pipe == nullptr ? sink.socket->send(bytes, {})
                                   : sink.description->write(call.thread, bytes);

@@ -1,0 +1,140 @@
+"""Programs print the same natively and under the supervisor.
+
+    SEEDBED=build/release/bin/seedbed python3 tests/differential/differential_test.py [SUITE]
+"""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import textwrap
+import unittest
+
+SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+HERE = pathlib.Path(__file__).resolve().parent
+PYTHON = "/usr/bin/python3 -S"
+SEEDS = 300 if os.environ.get("SEEDBED_FULL") else 20
+NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
+SKIPPED = 77
+
+
+def lines_by_case(output):
+    cases = {}
+    for case, line in re.findall(r"^(?: +[\d.]+ n\d +)?@(\S+) (.*)$", output, re.MULTILINE):
+        cases.setdefault(case, []).append(line)
+    return cases
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder.chmod(0o777)
+
+    def simulate(self, command, count=1, options=""):
+        (self.folder / "s.textproto").write_text(
+            f'protocol: "servers" role {{ name: "s" count: {count} command: "{command}" }}\n'
+            f"options {{ show_stderr: true {options} }} limits {{ settle_ms: 600000 }}")
+        ran = subprocess.run([SEEDBED, "run", "s.textproto", "--seed", "1"], cwd=self.folder,
+                             capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+        if "need the supervisor" in ran.stderr:
+            self.skipTest(ran.stderr.strip())
+        for expected in ("exited with status 0", "run twice: the same"):
+            self.assertTrue(expected in ran.stderr + ran.stdout, ran.stderr[-900:] + ran.stdout)
+        self.report = ran.stdout
+        return lines_by_case(ran.stderr)
+
+
+class RandomCalls(Case):
+    def compare(self, script, arguments, folders=("private",)):
+        shutil.copyfile(HERE / script, self.folder / script)
+        command = f"{PYTHON} {script} {arguments}"
+        native = lines_by_case(subprocess.check_output(
+            command.format(self.folder / "native").split(), cwd=self.folder, text=True, **NOBODY))
+        self.assertTrue(native)
+        for folder in folders:
+            simulated = self.simulate(command.format(self.folder / folder))
+            self.assertEqual(simulated.keys(), native.keys())
+            for case, lines in native.items():
+                with self.subTest(folder=folder, case=case):
+                    for index, (real, ours) in enumerate(zip(lines, simulated[case], strict=True)):
+                        if real != ours:
+                            self.fail("\n".join([*lines[:index], f"Linux:   {real}",
+                                                 f"Seedbed: {ours}"]))
+
+    def test_names(self):
+        self.compare("random_calls.py", f"names {{}} {SEEDS}", ("private", "/data"))
+
+    def test_contents(self):
+        self.compare("random_calls.py", f"contents {{}} {SEEDS}", ("private", "/data"))
+
+    def test_pipes(self):
+        self.compare("random_calls.py", f"pipes {{}} {SEEDS}")
+
+    def test_sockets(self):
+        self.compare("random_calls.py", f"sockets {{}} {SEEDS}")
+
+    def test_signals(self):
+        self.compare("random_calls.py", f"signals {{}} {SEEDS}")
+
+    def test_calls_that_wait(self):
+        self.compare("single_calls.py", "{}", ("private", "/data"))
+
+
+class Nodes(Case):
+    """What has no counterpart on the host, or depends on its file system."""
+
+    def results_of(self, script, **more):
+        (self.folder / "s.py").write_text(
+            "import errno, fcntl, mmap, os, time\n"
+            "def show(function, *arguments):\n"
+            "    try: print('@result', function(*arguments))\n"
+            "    except OSError as error: print('@result', errno.errorcode[error.errno])\n"
+            + textwrap.dedent(script))
+        return self.simulate(f"{PYTHON} s.py", **more)["result"]
+
+    def test_nodes_share_locks_only_in_a_shared_path(self):
+        script = """
+            for path in ".", "s.py":
+                show(fcntl.flock, os.open(path, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+            time.sleep(1)"""
+        self.assertEqual(self.results_of(script, count=2), ["None"] * 4)
+        shared = self.results_of(script, count=2, options='supervision { shared_path: "." }')
+        self.assertCountEqual(shared, ["None", "None", "EAGAIN", "EAGAIN"])
+
+    def test_an_open_file_of_the_host_shows_later_changes(self):
+        (self.folder / "file").write_text("old")
+        self.assertEqual(self.results_of("""
+            reader = os.open("file", os.O_RDONLY)
+            os.write(os.open("file", os.O_WRONLY), b"new")
+            show(os.read, reader, 9)"""), ["b'new'"])
+        self.assertEqual((self.folder / "file").read_text(), "old")
+
+    def test_direct_writes_must_be_aligned(self):
+        self.assertEqual(self.results_of("""
+            file = os.open("/data/file", os.O_WRONLY | os.O_CREAT | os.O_DIRECT)
+            show(os.write, file, b"abc")
+            show(os.write, file, mmap.mmap(-1, 512))"""), ["EINVAL", "512"])
+
+    def test_an_unnamed_file_gets_a_name_and_keeps_its_attributes(self):
+        self.assertEqual(self.results_of("""
+            file = os.open("/data", os.O_WRONLY | os.O_TMPFILE)
+            os.setxattr(file, "user.a", b"b")
+            show(os.listdir, "/data")
+            os.link(f"/proc/self/fd/{file}", "/data/file", src_dir_fd=file)
+            show(os.getxattr, "/data/file", "user.a")
+            show(os.removexattr, "/data/file", "user.b")"""), ["[]", "b'b'", "ENODATA"])
+
+    def test_unknown_flags_and_commands_are_reported(self):
+        self.assertEqual(self.results_of("""
+            show(os.pipe2, 2)
+            show(fcntl.ioctl, 1, 0x7777)"""), ["EINVAL", "ENOTTY"])
+        self.assertRegex(self.report, r"pipe2\(flags\s+0x2\)")
+        self.assertRegex(self.report, r"ioctl\(command\s+0x7777\)")
+
+
+if __name__ == "__main__":
+    outcome = unittest.main(exit=False).result
+    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
