@@ -90,7 +90,7 @@ struct StoredFile {
 struct FileSystemStatus {
   int64_t type = 0xef53;  // ext4
   uint64_t total_bytes = uint64_t{64} << 30;
-  uint64_t free_bytes = uint64_t{64} << 30;
+  uint64_t free_bytes = uint64_t{56} << 30;
 };
 
 struct NewFile {
