@@ -26,7 +26,9 @@ int main(int count, char** arguments) {
   if (read(memory, &acknowledged, sizeof(acknowledged)) > 0) {
     long found = 0;
     for (char record = 0; read(file, &record, 1) == 1 && record == 'x';) ++found;
-    dprintf(open(records, O_WRONLY | O_APPEND), "{\"type\":\"assert\",\"kind\":\"always\",\"name\":\"no record is lost\",\"holds\":%s}\n", acknowledged <= found ? "true" : "false");
+    dprintf(open(records, O_WRONLY | O_APPEND),
+            "{\"type\":\"assert\",\"kind\":\"always\",\"name\":\"nothing lost\",\"holds\":%s}\n",
+            acknowledged <= found ? "true" : "false");
     return 0;
   }
   pthread_t thread;
