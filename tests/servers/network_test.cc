@@ -213,10 +213,10 @@ TEST(Tcp, ConnectIsRefusedAtOnceOrTimesOutAfter127Seconds) {
 
 TEST(Tcp, AnAddressOfNoNodeHasNoRoute) {
   const net::NetworkStack stack({.hosts = {{"n2", net::kSubnet + 2}}});
-  EXPECT_EQ(stack.route({}, net::kSubnet + 2), 0);
-  EXPECT_EQ(stack.route({}, net::kSubnet + 3), -EHOSTUNREACH);
-  EXPECT_EQ(stack.route({}, net::kSubnet + 0x10002), -ENETUNREACH);
-  EXPECT_EQ(stack.route({.local = {net::kLoopbackAddress}}, net::kSubnet + 2), -EINVAL);
+  EXPECT_EQ(stack.route({}, {net::kSubnet + 2}), 0);
+  EXPECT_EQ(stack.route({}, {net::kSubnet + 3}), -EHOSTUNREACH);
+  EXPECT_EQ(stack.route({}, {net::kSubnet + 0x10002}), -ENETUNREACH);
+  EXPECT_EQ(stack.route({.local = {net::kLoopbackAddress}}, {net::kSubnet + 2}), -EINVAL);
 }
 
 // The client connects, and `fault` strikes after 1 s. Returns what the client reads from 2 s on.
@@ -300,6 +300,133 @@ TEST(Tcp, AWriterWaitsForASlowReaderHoweverLong) {
         while (written < bytes.size()) written += node.write(socket, bytes.substr(written));
       });
   EXPECT_EQ(nodes.notes, Lines{"100000 at 3600"});
+}
+
+// The seeds vary the order in which the segments arrive.
+void expect_answer_before_reset(const std::string& request, const net::SocketOptions& options) {
+  for (uint64_t seed = 1; seed <= 50; ++seed) {
+    TwoNodes nodes({}, seed);
+    nodes.run(
+        [&](SocketNode& node) {
+          const SocketPtr socket = node.accept(options);
+          node.read(socket, 3);
+          socket->send("answer", {});
+        },
+        [&](SocketNode& node) {
+          const SocketPtr socket = node.connect();
+          node.write(socket, request);
+          for (int i = 0; i < 2; ++i) nodes.note(node.read(socket));
+        });
+    ASSERT_EQ(nodes.notes, (Lines{"answer at 0", "ECONNRESET at 0"})) << "seed " << seed;
+  }
+}
+
+TEST(Tcp, AnAnswerArrivesBeforeTheResetForUnreadBytes) {
+  expect_answer_before_reset("request", {});
+  expect_answer_before_reset(std::string(100'000, 'x'), {});
+}
+
+TEST(Tcp, AnAnswerArrivesBeforeTheResetForALingerTimeOfZero) {
+  expect_answer_before_reset("GET", {.lingers = 1});
+}
+
+TEST(Tcp, ASmallSendBufferDoesNotWaitForDelayedAcknowledgements) {
+  for (const int buffer : {4608, 16 << 10, 40 << 10, 50 << 10}) {
+    TwoNodes nodes;
+    nodes.run(
+        [&](SocketNode& node) {
+          const SocketPtr socket = node.accept();
+          while (node.read(socket).starts_with('x')) continue;
+          nodes.note("done");
+        },
+        [&](SocketNode& node) {
+          const SocketPtr socket = node.connect({.send_buffer = buffer});
+          for (int i = 0; i < 50; ++i) node.write(socket, std::string(buffer, 'x'));
+        });
+    EXPECT_EQ(nodes.notes, Lines{"done at 0"}) << buffer;
+  }
+}
+
+TEST(Tcp, AShortUserTimeoutOutlastsASlowAnswer) {
+  TwoNodes nodes;
+  nodes.run(
+      [](SocketNode& node) {
+        const SocketPtr socket = node.accept();
+        node.read(socket);
+        node.sleep(2s);
+        node.write(socket, "answer");
+      },
+      [&](SocketNode& node) {
+        const SocketPtr socket = node.connect({.user_timeout_ms = 100});
+        node.write(socket, "request");
+        nodes.note(node.read(socket));
+      });
+  EXPECT_EQ(nodes.notes, Lines{"answer at 2"});
+}
+
+// A broken invariant fails a CHECK.
+TEST(Tcp, DamagedAndRepeatedSegmentsBreakNoInvariant) {
+  uint64_t state = 0;
+  const auto random = [&](uint64_t bound) { return scramble(++state) % bound; };
+  size_t bytes_read = 0;
+  for (int round = 0; round < 1000; ++round) {
+    const net::SocketOptions small{.send_buffer = 64, .receive_buffer = 64};
+    std::array ends{net::TcpConnection({}, small), net::TcpConnection({.acceptance = 1}, small)};
+    std::array<std::vector<net::Packet>, 2> sent;
+    for (Duration now{}; now < 10s; now += 50ms) {
+      const size_t side = random(2);
+      net::TcpConnection& end = ends.at(side);
+      std::string bytes;
+      end.write(std::string(random(20), 'x'));
+      end.read(random(30), false, bytes);
+      bytes_read += bytes.size();
+      if (random(100) == 0) end.shut_down_writing();
+      if (random(300) == 0) end.close();
+      std::vector<net::Packet>& segments = sent.at(side);
+      end.poll(now, segments);
+      if (segments.empty()) continue;
+      net::Packet segment =
+          segments.rbegin()[static_cast<int>(random(std::min<size_t>(segments.size(), 4)))];
+      for (uint64_t* field : {&segment.sequence, &segment.acknowledged, &segment.window_end}) {
+        if (random(20) == 0) *field += random(64) - 32;
+      }
+      if (random(100) == 0) segment.fin = !segment.fin;
+      ends.at(1 - side).receive(segment, now);
+    }
+  }
+  EXPECT_GT(bytes_read, 50'000U);
+}
+
+TEST(Ipv6, ADualStackSocketTellsTheVersionsOfAnotherNodeApart) {
+  for (const net::Ipv6Prefix& prefix : {net::kMappedPrefix, net::kNodePrefix}) {
+    TwoNodes nodes;
+    std::vector<net::Endpoint> senders;
+    nodes.run(
+        [&](SocketNode& node) {
+          const SocketPtr tcp = net::open_tcp_socket(node.stack, AF_INET6);
+          const SocketPtr udp = net::open_udp_socket(node.stack, AF_INET6);
+          for (const SocketPtr& socket : {tcp, udp})
+            socket->bind({AF_INET6, {0, 80, net::kZeroPrefix}});
+          tcp->listen(1);
+          SocketPtr accepted;
+          net::Message message;
+          node.block_on([&] { return tcp->accept(accepted); });
+          node.block_on([&] { return udp->receive(9, false, message); });
+          senders = {accepted->remote_end().with_port(0),
+                     message.envelope.address->endpoint.with_port(0)};
+        },
+        [&](SocketNode& node) {
+          for (const auto open : {net::open_tcp_socket, net::open_udp_socket}) {
+            const SocketPtr socket = open(node.stack, AF_INET6);
+            node.block_on([&] {
+              return socket->connect({AF_INET6, {ip_address_of(kServer), 80, prefix}});
+            });
+            node.write(socket, "hello");
+          }
+        });
+    EXPECT_EQ(senders, std::vector(2, net::Endpoint{ip_address_of(kClient), 0, prefix}));
+    EXPECT_EQ(nodes.log.packets.front(), "SYN port 80");
+  }
 }
 
 // One end of a connection over which both ends send a seeded text, and then end their stream.

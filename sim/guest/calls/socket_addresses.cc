@@ -11,6 +11,7 @@
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/sockets.h"
 #include "sim/guest/files/permissions.h"
+#include "sim/guest/net/raw_bytes.h"
 
 namespace seedbed::guest {
 namespace {
@@ -24,12 +25,12 @@ std::string key_of(FileId file) {
   return fmt::format("{}:{}", static_cast<int>(file.device), file.number);
 }
 
-template <class T>
-std::string bytes_of_address(const T& address) {
-  return {reinterpret_cast<const char*>(&address), sizeof(address)};
-}
-
 }  // namespace
+
+net::Endpoint ipv6_endpoint(const in6_addr& address) {
+  const auto word = [&](int index) { return ntohl(address.s6_addr32[index]); };
+  return {.address = word(3), .prefix = {word(0), word(1), word(2)}};
+}
 
 net::SocketAddress read_address(const Call& call, const Buffer& buffer) {
   if (buffer.size < sizeof(sa_family_t) || buffer.size > sizeof(sockaddr_storage))
@@ -39,6 +40,11 @@ net::SocketAddress read_address(const Call& call, const Buffer& buffer) {
     if (buffer.size < sizeof(sockaddr_in)) throw CallError{EINVAL};
     const auto raw = call.read<sockaddr_in>(buffer.address);
     address.endpoint = {ntohl(raw.sin_addr.s_addr), ntohs(raw.sin_port)};
+  } else if (address.family == AF_INET6) {
+    if (buffer.size < offsetof(sockaddr_in6, sin6_scope_id)) throw CallError{EINVAL};
+    const auto host = call.read<in6_addr>(buffer.address + offsetof(sockaddr_in6, sin6_addr));
+    const auto port = call.read<in_port_t>(buffer.address + offsetof(sockaddr_in6, sin6_port));
+    address.endpoint = ipv6_endpoint(host).with_port(ntohs(port));
   } else if (address.family == AF_UNIX) {
     if (buffer.size > sizeof(sockaddr_un)) throw CallError{EINVAL};
     const auto path = call.read_array<char>(buffer.address + sizeof(sa_family_t),
@@ -86,14 +92,19 @@ Outcome bind_to_address(const Call& call, const std::shared_ptr<net::Socket>& so
 
 std::string encode_address(const net::SocketAddress& address) {
   if (address.family == AF_INET) {
-    return bytes_of_address(sockaddr_in{.sin_family = AF_INET,
-                                        .sin_port = htons(address.endpoint.port),
-                                        .sin_addr = {htonl(address.endpoint.address)}});
+    return net::raw_bytes(sockaddr_in{.sin_family = AF_INET,
+                                      .sin_port = htons(address.endpoint.port),
+                                      .sin_addr = {htonl(address.endpoint.address)}});
+  }
+  if (address.family == AF_INET6) {
+    return net::raw_bytes(sockaddr_in6{
+        .sin6_family = AF_INET6,
+        .sin6_port = htons(address.endpoint.port),
+        .sin6_addr = net::from_raw_bytes<in6_addr>(address.endpoint.address_bytes(AF_INET6))});
   }
   if (address.family == AF_NETLINK)
-    return bytes_of_address(
-        sockaddr_nl{.nl_family = AF_NETLINK, .nl_pid = address.endpoint.address});
-  return bytes_of_address(static_cast<sa_family_t>(address.family)) + address.path +
+    return net::raw_bytes(sockaddr_nl{.nl_family = AF_NETLINK, .nl_pid = address.endpoint.address});
+  return net::raw_bytes(static_cast<sa_family_t>(address.family)) + address.path +
          std::string(names_file(address) ? 1 : 0, '\0');
 }
 

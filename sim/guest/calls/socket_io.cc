@@ -15,7 +15,7 @@
 
 #include "sim/guest/calls/sockets.h"
 #include "sim/guest/calls/table.h"
-#include "sim/guest/signals.h"
+#include "sim/guest/net/raw_bytes.h"
 
 namespace seedbed::guest {
 namespace {
@@ -23,13 +23,19 @@ namespace {
 constexpr size_t kMaxControlBytes = 20 << 10;
 // A call transfers at most this much unless it waits, so that it copies little more than fits.
 constexpr size_t kMaxBytesAtOnce = 1 << 20;
+constexpr size_t kMaxPassedDescriptors = 253;
+// Linux ignores those that belong to the other direction.
+constexpr uint32_t kKnownMessageFlags =
+    MSG_PEEK | MSG_DONTROUTE | MSG_CTRUNC | MSG_TRUNC | MSG_DONTWAIT | MSG_EOR | MSG_WAITALL |
+    MSG_CONFIRM | MSG_ERRQUEUE | MSG_NOSIGNAL | MSG_MORE | MSG_WAITFORONE | MSG_CMSG_CLOEXEC;
 
 // The transfer of one message. attempt() continues it, and returns its result once it is complete.
 class Transfer {
  public:
   Transfer(const Call& call, int flags) : call_(call), socket_(socket_of(call)), flags_(flags) {
-    if ((flags & MSG_OOB) != 0)
-      throw CallError{static_cast<int>(-call.unsupported("MSG_OOB", EOPNOTSUPP))};
+    if ((flags & MSG_OOB) != 0) call.refuse("MSG_OOB", EOPNOTSUPP);
+    if (const uint32_t unknown = flags & ~kKnownMessageFlags)
+      call.refuse(fmt::format("flags {:#x}", unknown), EOPNOTSUPP);
   }
   virtual ~Transfer() = default;
 
@@ -37,6 +43,7 @@ class Transfer {
   virtual Duration timeout() const = 0;
   // The result if a signal or a timeout ends the transfer after some of its bytes.
   Outcome partial() const { return done_ > 0 ? Outcome(done_) : std::nullopt; }
+  const net::Socket& socket() const { return *socket_; }
   bool may_wait() const { return may_block(*socket_, flags_); }
 
   // Called with the number of bytes when the transfer has succeeded, in whole or in part.
@@ -53,16 +60,23 @@ class Sending final : public Transfer {
  public:
   Sending(const Call& call, int flags, std::string bytes, net::Envelope envelope = {})
       : Transfer(call, flags), bytes_(std::move(bytes)), envelope_(std::move(envelope)) {
+    if ((flags & MSG_MORE) != 0 && socket_->kind.protocol == IPPROTO_UDP)
+      call.refuse("MSG_MORE with UDP", EOPNOTSUPP);
+    const Credentials& ids = call.process.credentials;
+    if (!envelope_.sender) envelope_.sender = ucred{call.process.id, ids.user.real, ids.group.real};
     call.log_sent(bytes_);
   }
 
   Outcome attempt() override {
+    // An error that follows some bytes is left for the next call.
+    if (done_ > 0 && (socket_->events(call_.thread) & POLLERR) != 0) return partial();
     const int64_t result = socket_->send(std::string_view(bytes_).substr(done_), envelope_);
+    if (const std::string request = socket_->take_unsupported_request(); !request.empty())
+      call_.unsupported(request);
     if (result == -EAGAIN) return std::nullopt;
     if (result == -EPIPE && done_ == 0 && (flags_ & MSG_NOSIGNAL) == 0 &&
         socket_->kind.type == SOCK_STREAM) {
-      send_signal(call_.kernel, call_.process, signal_from(call_.process, SIGPIPE, SI_USER),
-                  &call_.thread);
+      call_.raise(SIGPIPE);
     }
     if (result < 0) return partial().value_or(result);
     envelope_.rights.clear();
@@ -79,7 +93,9 @@ class Sending final : public Transfer {
 class Receiving final : public Transfer {
  public:
   Receiving(const Call& call, int flags, Buffers buffers)
-      : Transfer(call, flags), buffers_(std::move(buffers)), capacity_(total_size(buffers_)) {}
+      : Transfer(call, (flags & MSG_ERRQUEUE) != 0 ? flags | MSG_DONTWAIT : flags),
+        buffers_(std::move(buffers)),
+        capacity_(total_size(buffers_)) {}
 
   Outcome attempt() override {
     if ((flags_ & MSG_ERRQUEUE) != 0) return std::nullopt;
@@ -92,7 +108,11 @@ class Receiving final : public Transfer {
     const int64_t result = socket_->receive(capacity_ - done_, peeks, message);
     if (result == -EAGAIN) return std::nullopt;
     if (result < 0) return partial().value_or(result);
-    scatter(call_, buffers_, message.bytes, done_);
+    const bool is_tcp = socket_->kind.protocol == IPPROTO_TCP;
+    if (!is_tcp || (flags_ & MSG_TRUNC) == 0) scatter(call_, buffers_, message.bytes, done_);
+    if (is_tcp && peeks && (flags_ & MSG_WAITALL) != 0 && message.bytes.size() < capacity_ &&
+        may_wait() && (socket_->events(call_.thread) & POLLRDHUP) == 0)
+      call_.unsupported("MSG_PEEK with MSG_WAITALL");
     done_ += message.bytes.size();
     envelope = std::move(message.envelope);
     is_truncated = result > std::ssize(message.bytes);
@@ -152,23 +172,59 @@ net::Envelope envelope_to(const Call& call, const Buffer& address) {
   return {.address = read_destination(call, address)};
 }
 
-// The descriptors in the control messages of `header`. Other control messages are ignored.
-std::vector<std::shared_ptr<Description>> read_rights(const Call& call, const msghdr& header) {
+template <class T>
+T read_control_value(const Call& call, const Buffer& data) {
+  if (data.size != sizeof(T)) throw CallError{EINVAL};
+  return call.read<T>(data.address);
+}
+
+// unix(7): only root may send other ids than its own.
+ucred read_claimed_credentials(const Call& call, const Buffer& data) {
+  const auto claimed = read_control_value<ucred>(call, data);
+  const auto has = [](const Credentials::Ids& ids, uint32_t id) {
+    return id == ids.real || id == ids.effective || id == ids.saved;
+  };
+  const Credentials& own = call.process.credentials;
+  const bool is_own =
+      claimed.pid == call.process.id && has(own.user, claimed.uid) && has(own.group, claimed.gid);
+  if (!is_own && !own.is_root()) throw CallError{EPERM};
+  if (call.kernel.find_process(claimed.pid) == nullptr) throw CallError{ESRCH};
+  return claimed;
+}
+
+void read_control_message(const Call& call, const cmsghdr& entry, const Buffer& data,
+                          net::Envelope& envelope) {
+  const int level = entry.cmsg_level;
+  const int type = entry.cmsg_type;
+  if (level == SOL_SOCKET && type == SCM_RIGHTS) {
+    const size_t count = data.size / sizeof(int);
+    if (envelope.rights.size() + count > kMaxPassedDescriptors) throw CallError{EINVAL};
+    for (const int descriptor : call.read_array<int>(data.address, count))
+      envelope.rights.push_back(call.descriptor(descriptor).description);
+  } else if (level == SOL_SOCKET && type == SCM_CREDENTIALS) {
+    envelope.sender = read_claimed_credentials(call, data);
+  } else if (level == IPPROTO_IP && type == IP_PKTINFO) {
+    envelope.local =
+        net::Endpoint{ntohl(read_control_value<in_pktinfo>(call, data).ipi_spec_dst.s_addr)};
+  } else if (level == IPPROTO_IPV6 && type == IPV6_PKTINFO) {
+    envelope.local = ipv6_endpoint(read_control_value<in6_pktinfo>(call, data).ipi6_addr);
+  } else if (!(level == IPPROTO_IP && (type == IP_TOS || type == IP_TTL)) &&
+             !(level == IPPROTO_IPV6 && (type == IPV6_TCLASS || type == IPV6_HOPLIMIT))) {
+    call.refuse(fmt::format("control message of level {}, type {}", level, type), EINVAL);
+  }
+}
+
+void read_control_messages(const Call& call, const msghdr& header, net::Envelope& envelope) {
   if (header.msg_controllen > kMaxControlBytes) throw CallError{ENOBUFS};
   const auto control = reinterpret_cast<Address>(header.msg_control);
-  std::vector<std::shared_ptr<Description>> rights;
   for (size_t at = 0; at + sizeof(cmsghdr) <= header.msg_controllen;) {
     const auto entry = call.read<cmsghdr>(control + at);
     if (entry.cmsg_len < sizeof(entry) || entry.cmsg_len > header.msg_controllen - at)
       throw CallError{EINVAL};
-    const bool has_rights = entry.cmsg_level == SOL_SOCKET && entry.cmsg_type == SCM_RIGHTS;
-    const size_t count = has_rights ? (entry.cmsg_len - sizeof(entry)) / sizeof(int) : 0;
-    for (const int descriptor : call.read_array<int>(control + at + sizeof(entry), count)) {
-      rights.push_back(call.descriptor(descriptor).description);
-    }
+    read_control_message(call, entry,
+                         {control + at + sizeof(entry), entry.cmsg_len - sizeof(entry)}, envelope);
     at += CMSG_ALIGN(entry.cmsg_len);
   }
-  return rights;
 }
 
 Buffers buffers_of(const Call& call, const msghdr& header) {
@@ -179,7 +235,7 @@ std::shared_ptr<Transfer> sending_of(const Call& call, Address message, int flag
   const auto header = call.read<msghdr>(message);
   net::Envelope envelope =
       envelope_to(call, {reinterpret_cast<Address>(header.msg_name), header.msg_namelen});
-  envelope.rights = read_rights(call, header);
+  read_control_messages(call, header, envelope);
   return std::make_shared<Sending>(
       call, flags, bytes_to_send(call, buffers_of(call, header), flags), std::move(envelope));
 }
@@ -194,26 +250,61 @@ Outcome sys_sendto(const Call& call) {
 
 // --- Receiving ---
 
-// Opens the descriptors that `header` has room for, and describes them in its control buffer.
-void write_rights(const Call& call, const net::Envelope& envelope, int flags, msghdr& header) {
-  const size_t room = std::exchange(header.msg_controllen, 0);
-  const size_t count =
-      std::min(envelope.rights.size(), (room - std::min(room, sizeof(cmsghdr))) / sizeof(int));
-  if (count < envelope.rights.size()) header.msg_flags |= MSG_CTRUNC;
-  if (count == 0) return;
-  std::vector<int> descriptors(count);
-  for (size_t i = 0; i < count; ++i) {
-    descriptors[i] = static_cast<int>(
-        call.install(envelope.rights[i], (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0));
+// The control messages for a buffer of `capacity` bytes.
+struct ControlMessages {
+  size_t room() const { return capacity - bytes.size(); }
+
+  void add(std::pair<int, int> level_and_type, const std::string& data) {
+    is_truncated |= room() < CMSG_LEN(data.size());
+    if (room() < sizeof(cmsghdr)) return;
+    cmsghdr entry{};
+    entry.cmsg_len = std::min<size_t>(room(), CMSG_LEN(data.size()));
+    entry.cmsg_level = level_and_type.first;
+    entry.cmsg_type = level_and_type.second;
+    bytes += net::raw_bytes(entry) + data;
+    bytes.resize(std::min<size_t>(capacity, CMSG_ALIGN(bytes.size())));
   }
-  cmsghdr entry{};
-  entry.cmsg_len = CMSG_LEN(count * sizeof(int));
-  entry.cmsg_level = SOL_SOCKET;
-  entry.cmsg_type = SCM_RIGHTS;
-  const auto control = reinterpret_cast<Address>(header.msg_control);
-  call.write(control, entry);
-  call.write_array(control + sizeof(entry), descriptors);
-  header.msg_controllen = std::min<size_t>(room, CMSG_SPACE(count * sizeof(int)));
+
+  size_t capacity = 0;
+  std::string bytes;
+  bool is_truncated = false;
+};
+
+// Opens the descriptors that `control` and the process have room for. The others are dropped.
+void add_rights(const Call& call, const net::Envelope& envelope, int flags,
+                ControlMessages& control) {
+  std::string numbers;
+  for (const std::shared_ptr<Description>& right : envelope.rights) {
+    const int number = call.process.descriptors.lowest_free(0);
+    if (CMSG_LEN(numbers.size() + sizeof(number)) > control.room() ||
+        static_cast<rlim_t>(number) >= call.process.limits[RLIMIT_NOFILE].rlim_cur) {
+      control.is_truncated = true;
+      break;
+    }
+    call.install(right, (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0);
+    numbers += net::raw_bytes(number);
+  }
+  if (!numbers.empty()) control.add({SOL_SOCKET, SCM_RIGHTS}, numbers);
+}
+
+void write_control_messages(const Call& call, const Receiving& done, int flags, msghdr& header) {
+  ControlMessages control{.capacity = header.msg_control == nullptr ? 0 : header.msg_controllen};
+  const net::SocketOptions& options = done.socket().options;
+  if (options.pass_credentials != 0 && done.envelope.sender)
+    control.add({SOL_SOCKET, SCM_CREDENTIALS}, net::raw_bytes(*done.envelope.sender));
+  if (const std::optional<net::Endpoint>& local = done.envelope.local) {
+    const std::string interface = net::raw_bytes(local->is_loopback() ? 1 : 2);
+    const std::string ipv4 = local->address_bytes(AF_INET);
+    if (options.ipv6_packet_info != 0)
+      control.add({IPPROTO_IPV6, IPV6_PKTINFO}, local->address_bytes(AF_INET6) + interface);
+    if (options.packet_info != 0 && !local->is_ipv6())
+      control.add({IPPROTO_IP, IP_PKTINFO}, interface + ipv4 + ipv4);
+  }
+  add_rights(call, done.envelope, flags, control);
+  if (!control.bytes.empty())
+    call.write_bytes(reinterpret_cast<Address>(header.msg_control), control.bytes);
+  header.msg_controllen = control.bytes.size();
+  if (control.is_truncated) header.msg_flags |= MSG_CTRUNC;
 }
 
 std::shared_ptr<Transfer> receiving_of(const Call& call, Address message, int flags) {
@@ -227,7 +318,7 @@ std::shared_ptr<Transfer> receiving_of(const Call& call, Address message, int fl
       header.msg_namelen = sender.size();
     }
     header.msg_flags = done.is_truncated ? MSG_TRUNC : 0;
-    write_rights(call, done.envelope, flags, header);
+    write_control_messages(call, done, flags, header);
     call.write(message, header);
   };
   return receiving;

@@ -1,5 +1,6 @@
 // setsockopt(2), getsockopt(2), and the commands of ioctl(2) for sockets.
 #include <fmt/format.h>
+#include <linux/netlink.h>
 #include <linux/sockios.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -11,6 +12,7 @@
 #include <climits>
 #include <cstring>
 
+#include "sim/guest/calls/descriptors.h"
 #include "sim/guest/calls/sockets.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/net/interfaces.h"
@@ -32,12 +34,19 @@ struct IntegerOption {
 };
 
 constexpr int kMaxKeepAliveSeconds = 32767;
+// The headers of Linux 4.18 lack these.
+constexpr int kIpv6MulticastAll = 29;
+constexpr int kNetlinkStrictCheck = 12;
+
 constexpr IntegerOption kIntegerOptions[] = {
     {SOL_SOCKET, SO_REUSEADDR, &SocketOptions::reuse_address},
     {SOL_SOCKET, SO_REUSEPORT, &SocketOptions::reuse_port},
     {SOL_SOCKET, SO_KEEPALIVE, &SocketOptions::keep_alive},
     {SOL_SOCKET, SO_SNDBUF, &SocketOptions::send_buffer, INT_MIN, INT_MAX},
     {SOL_SOCKET, SO_RCVBUF, &SocketOptions::receive_buffer, INT_MIN, INT_MAX},
+    {SOL_SOCKET, SO_PASSCRED, &SocketOptions::pass_credentials},
+    {SOL_SOCKET, SO_INCOMING_CPU, nullptr, INT_MIN, INT_MAX, -1},
+    {SOL_SOCKET, SO_BUSY_POLL, nullptr, 0, INT_MAX},
     {SOL_SOCKET, SO_BROADCAST},
     {SOL_SOCKET, SO_DONTROUTE},
     {SOL_SOCKET, SO_OOBINLINE},
@@ -60,6 +69,21 @@ constexpr IntegerOption kIntegerOptions[] = {
     {IPPROTO_IP, IP_RECVERR},
     {IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT},
     {IPPROTO_IP, IP_MULTICAST_ALL, nullptr, 0, 1, 1},
+    {IPPROTO_IP, IP_MULTICAST_TTL, nullptr, -1, 255, 1},
+    {IPPROTO_IP, IP_MULTICAST_LOOP, nullptr, 0, 1, 1},
+    {IPPROTO_IP, IP_FREEBIND, &SocketOptions::free_bind},
+    {IPPROTO_IP, IP_PKTINFO, &SocketOptions::packet_info},
+    {IPPROTO_IPV6, IPV6_V6ONLY, &SocketOptions::ipv6_only},
+    {IPPROTO_IPV6, IPV6_RECVPKTINFO, &SocketOptions::ipv6_packet_info},
+    {IPPROTO_IPV6, IPV6_TCLASS, nullptr, -1, 255},
+    {IPPROTO_IPV6, IPV6_UNICAST_HOPS, nullptr, -1, 255, 64},
+    {IPPROTO_IPV6, IPV6_MTU_DISCOVER, nullptr, 0, 5, IPV6_PMTUDISC_WANT},
+    {IPPROTO_IPV6, IPV6_RECVERR},
+    {IPPROTO_IPV6, IPV6_MULTICAST_HOPS, nullptr, -1, 255, 1},
+    {IPPROTO_IPV6, IPV6_MULTICAST_LOOP, nullptr, 0, 1, 1},
+    {IPPROTO_IPV6, kIpv6MulticastAll, nullptr, 0, 1, 1},
+    {SOL_NETLINK, NETLINK_EXT_ACK},
+    {SOL_NETLINK, NETLINK_CAP_ACK},
 };
 
 // The option in arguments 1 and 2; null if it is not in the table.
@@ -74,19 +98,23 @@ bool is_option(const Call& call, int level, int name) {
   return call.integer(1) == level && call.integer(2) == name;
 }
 
-// 0 if `socket` has options of the level in argument 1.
+// An error if the level in argument 1 belongs to another kind of socket; otherwise 0.
 int64_t check_level(const Call& call, const net::Socket& socket) {
   const int level = call.integer(1);
   if (level == SOL_SOCKET) return 0;
   if (socket.kind.family == AF_UNIX) return -EOPNOTSUPP;
-  const bool has_level = level == socket.kind.protocol || level == IPPROTO_IP;
-  return has_level && socket.kind.family == AF_INET ? 0 : -ENOPROTOOPT;
+  if (socket.kind.family == AF_NETLINK) return level == SOL_NETLINK ? 0 : -ENOPROTOOPT;
+  if (level == IPPROTO_IPV6) return socket.kind.family == AF_INET6 ? 0 : -ENOPROTOOPT;
+  const bool is_known = level == IPPROTO_TCP || level == IPPROTO_UDP || level == SOL_NETLINK;
+  return is_known && level != socket.kind.protocol ? -ENOPROTOOPT : 0;
 }
 
 int64_t unknown_option(const Call& call) {
   // gRPC tries this on every connection, and does without it as on Linux before 4.18.
   constexpr int kTcpInq = 36;
   if (is_option(call, IPPROTO_TCP, kTcpInq)) return -ENOPROTOOPT;
+  // Without this, as on Linux before 4.20, ip(8) filters the lists itself.
+  if (is_option(call, SOL_NETLINK, kNetlinkStrictCheck)) return -ENOPROTOOPT;
   return call.unsupported(fmt::format("level {}, option {}", call.integer(1), call.integer(2)),
                           ENOPROTOOPT);
 }
@@ -116,6 +144,8 @@ void set_integer_option(const IntegerOption& option, int value, SocketOptions& o
 Outcome sys_setsockopt(const Call& call) {
   const std::shared_ptr<net::Socket> socket = socket_of(call);
   if (const int64_t error = check_level(call, *socket)) return error;
+  if (is_option(call, IPPROTO_IPV6, IPV6_V6ONLY) && socket->local_address().endpoint.port != 0)
+    return -EINVAL;
   SocketOptions& options = socket->options;
   if (const IntegerOption* option = find_integer_option(call)) {
     set_integer_option(*option, read_option<int>(call), options);
@@ -127,7 +157,7 @@ Outcome sys_setsockopt(const Call& call) {
     const auto setting = read_option<linger>(call);
     options.lingers = setting.l_onoff != 0 ? 1 : 0;
     options.linger_seconds = setting.l_linger;
-  } else {
+  } else if (!is_option(call, SOL_SOCKET, SO_RCVLOWAT) || read_option<int>(call) != 1) {
     return unknown_option(call);
   }
   socket->on_options_changed();
@@ -153,9 +183,12 @@ Outcome write_timeout_option(const Call& call, Duration timeout) {
 Outcome write_tcp_info(const Call& call, const net::Socket& socket) {
   tcp_info info;
   std::memset(&info, 0, sizeof(info));
-  info.tcpi_state = socket.is_listening()   ? TCP_LISTEN
-                    : socket.peer_address() ? TCP_ESTABLISHED
-                                            : TCP_CLOSE;
+  const net::SocketStatus status = socket.status();
+  info.tcpi_state = status.state;
+  if (socket.is_listening()) {
+    info.tcpi_unacked = static_cast<uint32_t>(status.receive_queue);
+    info.tcpi_sacked = static_cast<uint32_t>(status.send_queue);
+  }
   info.tcpi_snd_mss = info.tcpi_rcv_mss = net::TcpConnection::kMaxSegmentBytes;
   return write_option(call, info);
 }
@@ -180,7 +213,8 @@ Outcome sys_getsockopt(const Call& call) {
     case SO_RCVTIMEO: return write_timeout_option(call, options.receive_timeout);
     case SO_SNDTIMEO: return write_timeout_option(call, options.send_timeout);
     case SO_LINGER: return write_option(call, linger{options.lingers, options.linger_seconds});
-    case SO_PEERCRED: return write_option(call, ucred{socket->peer_process(), kUserId, kUserId});
+    case SO_PEERCRED: return write_option(call, socket->peer_credentials());
+    case SO_INCOMING_NAPI_ID: return write_option(call, 0);
     case SO_RCVLOWAT:
     case SO_SNDLOWAT: return write_option(call, 1);
     default: return unknown_option(call);
@@ -224,7 +258,11 @@ Outcome describe_interface(const Call& call, uint32_t command) {
       case SIOCGIFNAME: set_name(request, interface); break;
       case SIOCGIFINDEX: request.ifr_ifindex = interface.index; break;
       case SIOCGIFFLAGS: request.ifr_flags = static_cast<int16_t>(interface.flags); break;
+      case SIOCGIFMETRIC: request.ifr_metric = 0; break;
+      case SIOCGIFTXQLEN: request.ifr_qlen = 0; break;
+      case SIOCGIFMAP: std::memset(&request.ifr_map, 0, sizeof(request.ifr_map)); break;
       case SIOCGIFMTU: request.ifr_mtu = interface.mtu; break;
+      case SIOCGIFDSTADDR:
       case SIOCGIFADDR: set_address(request, interface.address); break;
       case SIOCGIFNETMASK: set_address(request, interface.netmask()); break;
       case SIOCGIFBRDADDR: set_address(request, net::kAnyAddress); break;
@@ -250,18 +288,26 @@ Outcome control_socket(const Call& call) {
     // A program polls until there is something to read, or until all is acknowledged.
     return (bytes == 0) == (command == FIONREAD) ? call.fruitless(0) : 0;
   }
-  if (call.kernel.options.network == nullptr) return -ENOTTY;
+  if (command == SIOCATMARK) {  // there is no urgent data
+    call.write(call[2], 0);
+    return 0;
+  }
+  if (call.kernel.options.network == nullptr) return unknown_ioctl(call);
   switch (command) {
     case SIOCGIFCONF: return list_interfaces(call);
     case SIOCGIFNAME:
     case SIOCGIFINDEX:
     case SIOCGIFFLAGS:
     case SIOCGIFMTU:
+    case SIOCGIFMETRIC:
+    case SIOCGIFTXQLEN:
+    case SIOCGIFMAP:
+    case SIOCGIFDSTADDR:
     case SIOCGIFADDR:
     case SIOCGIFNETMASK:
     case SIOCGIFBRDADDR:
     case SIOCGIFHWADDR: return describe_interface(call, command);
-    default: return -ENOTTY;
+    default: return unknown_ioctl(call);
   }
 }
 

@@ -7,10 +7,11 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
+#include <vector>
 
 #include "sim/guest/calls/table.h"
+#include "sim/guest/net/proc_net.h"
 
 namespace seedbed::guest {
 namespace {
@@ -19,39 +20,54 @@ constexpr int kSocketFlags = SOCK_CLOEXEC | SOCK_NONBLOCK;
 // The default of somaxconn.
 constexpr uint32_t kMaxBacklog = 4096;
 
+std::shared_ptr<net::Socket> owned_by_caller(const Call& call,
+                                             std::shared_ptr<net::Socket> socket) {
+  const Credentials& ids = call.process.credentials;
+  socket->owner = {call.process.id, ids.user.effective, ids.group.effective};
+  return socket;
+}
+
 std::shared_ptr<net::Socket> new_unix_socket(const Call& call) {
   const int type = call.integer(1) & ~kSocketFlags;
   if (type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET)
     throw CallError{ESOCKTNOSUPPORT};
-  return net::open_unix_socket(call.kernel.options.network, type, call.process.id);
+  return owned_by_caller(call, net::open_unix_socket(call.kernel.options.network, type));
 }
 
 Outcome open_internet_socket(const Call& call) {
   const auto& network = call.kernel.options.network;
+  const int family = call.integer(0);
   const int type = call.integer(1) & ~kSocketFlags;
   const int protocol = call.integer(2);
   if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP))
-    return call.install(net::open_tcp_socket(network), call.integer(1));
+    return call.install(owned_by_caller(call, net::open_tcp_socket(network, family)),
+                        call.integer(1));
   if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP))
-    return call.install(net::open_udp_socket(network), call.integer(1));
+    return call.install(owned_by_caller(call, net::open_udp_socket(network, family)),
+                        call.integer(1));
   // Go tries multipath TCP first, and then does without.
   if (protocol == IPPROTO_MPTCP) return -EPROTONOSUPPORT;
-  return call.unsupported(fmt::format("AF_INET, type {}, protocol {}", type, protocol),
+  return call.unsupported(fmt::format("{}, type {}, protocol {}",
+                                      family == AF_INET ? "AF_INET" : "AF_INET6", type, protocol),
                           EPROTONOSUPPORT);
+}
+
+Outcome open_netlink(const Call& call) {
+  const net::Socket::Kind kind{AF_NETLINK, call.integer(1) & ~kSocketFlags, call.integer(2)};
+  if (kind.type != SOCK_RAW && kind.type != SOCK_DGRAM) return -ESOCKTNOSUPPORT;
+  if (kind.protocol != NETLINK_ROUTE && kind.protocol != NETLINK_SOCK_DIAG)
+    return call.unsupported(fmt::format("AF_NETLINK, protocol {}", kind.protocol), EPROTONOSUPPORT);
+  const auto list = [&kernel = call.kernel] { return net::listed_sockets(kernel); };
+  const auto socket = net::open_netlink_socket(*call.kernel.options.network, kind, list);
+  return call.install(owned_by_caller(call, socket), call.integer(1));
 }
 
 Outcome sys_socket(const Call& call) {
   const int family = call.integer(0);
   if (family == AF_UNIX) return call.install(new_unix_socket(call), call.integer(1));
-  if (const auto& network = call.kernel.options.network) {
-    if (family == AF_INET) return open_internet_socket(call);
-    // As on a machine without IPv6, which programs expect.
-    if (family == AF_INET6) return -EAFNOSUPPORT;
-    if (family == AF_NETLINK && call.integer(2) == NETLINK_ROUTE) {
-      const int type = call.integer(1) & ~kSocketFlags;
-      return call.install(net::open_netlink_socket(*network, type, call.process.id),
-                          call.integer(1));
-    }
+  if (call.kernel.options.network != nullptr) {
+    if (family == AF_INET || family == AF_INET6) return open_internet_socket(call);
+    if (family == AF_NETLINK) return open_netlink(call);
   }
   return call.unsupported(family == AF_INET    ? "AF_INET"
                           : family == AF_INET6 ? "AF_INET6"
@@ -64,8 +80,11 @@ Outcome sys_socketpair(const Call& call) {
   const std::shared_ptr<net::Socket> first = new_unix_socket(call);
   const std::shared_ptr<net::Socket> second = new_unix_socket(call);
   net::join_unix_sockets(*first, *second);
-  call.write(call[3], std::array{static_cast<int>(call.install(first, call.integer(1))),
-                                 static_cast<int>(call.install(second, call.integer(1)))});
+  // Whatever can fail comes first, so that a failure leaves no descriptor open.
+  const int lower = call.free_descriptor();
+  call.write_array(call[3], std::vector{lower, call.free_descriptor(lower + 1)});
+  call.install(first, call.integer(1));
+  call.install(second, call.integer(1));
   return 0;
 }
 
@@ -78,11 +97,12 @@ Outcome sys_bind(const Call& call) {
 }
 
 Outcome sys_listen(const Call& call) {
-  return socket_of(call)->listen(std::min(static_cast<uint32_t>(call[1]), kMaxBacklog));
+  return owned_by_caller(call, socket_of(call))
+      ->listen(std::min(static_cast<uint32_t>(call[1]), kMaxBacklog));
 }
 
 Outcome sys_connect(const Call& call) {
-  const std::shared_ptr<net::Socket> socket = socket_of(call);
+  const std::shared_ptr<net::Socket> socket = owned_by_caller(call, socket_of(call));
   const net::SocketAddress address = read_destination(call, address_argument(call));
   const auto is_pending = [](int64_t result) {
     return result == -EINPROGRESS || result == -EALREADY || result == -EAGAIN;
@@ -101,13 +121,16 @@ Outcome sys_connect(const Call& call) {
 Outcome sys_accept4(const Call& call) {
   const std::shared_ptr<net::Socket> listener = socket_of(call);
   if ((call.integer(3) & ~kSocketFlags) != 0) return -EINVAL;
+  call.free_descriptor();
   const auto attempt = [=]() -> Outcome {
+    // At the limit of descriptors, the connection stays in the queue.
+    if (listener->status().receive_queue > 0) call.free_descriptor();
     std::shared_ptr<net::Socket> accepted;
     const int64_t result = listener->accept(accepted);
     if (result < 0) return result == -EAGAIN ? std::nullopt : Outcome(result);
     if (call[1] != 0)
       write_address(call, encode_address(accepted->accepted_from()), call[1], call[2]);
-    return call.install(std::move(accepted), call.integer(3));
+    return call.install(owned_by_caller(call, std::move(accepted)), call.integer(3));
   };
   Wait wait{.attempt = attempt, .on_timeout = -EAGAIN};
   if (!may_block(*listener, 0)) wait.deadline = call.kernel.after({});

@@ -2,6 +2,8 @@
 // functions throw CallError.
 #pragma once
 
+#include <netinet/in.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -23,6 +25,7 @@ Outcome wait_on_socket(const Call& call, Duration timeout, Wait wait);
 
 // --- socket_addresses.cc ---
 
+net::Endpoint ipv6_endpoint(const in6_addr& address);
 // The address in `buffer`. The file of a Unix socket is not looked up.
 net::SocketAddress read_address(const Call& call, const Buffer& buffer);
 // The same for an address to connect or send to, whose file must exist.

@@ -16,6 +16,8 @@ struct Interface {
   std::string_view name;
   IpAddress address = kAnyAddress;
   int prefix_bits = 0;
+  Endpoint ipv6;
+  int ipv6_prefix_bits = 0;
   uint32_t flags = 0;          // IFF_UP and others
   uint16_t hardware_type = 0;  // ARPHRD_ETHER or ARPHRD_LOOPBACK
   std::array<uint8_t, 6> hardware_address{};

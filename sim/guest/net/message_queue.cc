@@ -10,6 +10,17 @@ void MessageQueue::push(Message message) {
   messages_.push_back(std::move(message));
 }
 
+size_t MessageQueue::bytes_of_first_sender() const {
+  size_t bytes = 0;
+  for (const Message& message : messages_) {
+    const ucred first = messages_.front().envelope.sender.value_or(kNoCredentials);
+    const ucred sender = message.envelope.sender.value_or(kNoCredentials);
+    if (sender.pid != first.pid || sender.uid != first.uid || sender.gid != first.gid) break;
+    bytes += message.bytes.size();
+  }
+  return bytes;
+}
+
 int64_t MessageQueue::take_datagram(size_t max_bytes, bool peeks, Message& message) {
   const Message& first = messages_.front();
   const size_t size = first.bytes.size();

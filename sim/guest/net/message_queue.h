@@ -22,6 +22,8 @@ class MessageQueue {
   // What the messages count against the size of the buffer. An empty one takes room too.
   size_t cost() const { return bytes_ + messages_.size(); }
   size_t first_size() const { return empty() ? 0 : messages_.front().bytes.size(); }
+  // The bytes before the first message with other credentials.
+  size_t bytes_of_first_sender() const;
 
  private:
   std::deque<Message> messages_;

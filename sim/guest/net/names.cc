@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/guest/net/name_server.h"
 #include "sim/guest/net/stack.h"
 
 namespace seedbed::guest::net {
@@ -9,6 +10,7 @@ namespace seedbed::guest::net {
 std::optional<std::string> resolver_file(const NetworkStack& stack, std::string_view path) {
   if (!path.starts_with("/etc/")) return std::nullopt;
   if (path == "/etc/hosts") {
+    // Only the name server has IPv6 addresses, so a program that takes either version gets IPv4.
     std::string text = "127.0.0.1 localhost\n";
     for (const Host& host : stack.options().hosts)
       text += fmt::format("{} {}\n", dotted(host.address), host.name);
@@ -20,12 +22,14 @@ std::optional<std::string> resolver_file(const NetworkStack& stack, std::string_
     }
   }
   if (path == "/etc/nsswitch.conf") {
-    return "passwd: files\ngroup: files\nhosts: files\nnetworks: files\nprotocols: files\n"
+    return "passwd: files\ngroup: files\nhosts: files dns\nnetworks: files\nprotocols: files\n"
            "services: files\n";
   }
-  // A resolver that asks DNS all the same is refused by its own node at once.
-  if (path == "/etc/resolv.conf") return "nameserver 127.0.0.1\noptions timeout:1 attempts:1\n";
-  if (path == "/etc/host.conf" || path == "/etc/gai.conf") return "";
+  if (path == "/etc/resolv.conf")
+    return fmt::format("nameserver {}\noptions timeout:1 attempts:1\n",
+                       dotted(kNameServer.address));
+  if (path == "/etc/gai.conf") return "precedence ::ffff:0:0/96 100\n";  // IPv4 first
+  if (path == "/etc/host.conf") return "";
   return std::nullopt;
 }
 

@@ -26,6 +26,12 @@ struct SocketOptions {
   int syn_retries = 6;
   int user_timeout_ms = 0;  // 0: none
 
+  int ipv6_only = 0;
+  int free_bind = 0;
+  int pass_credentials = 0;
+  int packet_info = 0;
+  int ipv6_packet_info = 0;
+
   // Options that change nothing in a simulation, by level and name. A program can read them back.
   std::map<std::pair<int, int>, int> inert;
 };

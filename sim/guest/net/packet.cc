@@ -1,12 +1,21 @@
 #include "sim/guest/net/packet.h"
 
 #include <fmt/format.h>
+#include <netinet/in.h>
+
+#include "sim/guest/net/raw_bytes.h"
 
 namespace seedbed::guest::net {
 
 std::string dotted(IpAddress address) {
   return fmt::format("{}.{}.{}.{}", address >> 24, address >> 16 & 0xff, address >> 8 & 0xff,
                      address & 0xff);
+}
+
+std::string Endpoint::address_bytes(int family) const {
+  if (family == AF_INET) return raw_bytes(htonl(address));
+  return raw_bytes(
+      std::array{htonl(prefix[0]), htonl(prefix[1]), htonl(prefix[2]), htonl(address)});
 }
 
 Packet refusal_of(const Packet& packet) {

@@ -1,6 +1,7 @@
 // Packet: a TCP segment or a UDP datagram, as the network stacks of two nodes exchange them.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 
@@ -11,16 +12,38 @@ using IpAddress = uint32_t;
 inline constexpr IpAddress kAnyAddress = 0;
 inline constexpr IpAddress kLoopbackAddress = 0x7f000001;
 
-constexpr bool is_loopback(IpAddress address) { return address >> 24 == kLoopbackAddress >> 24; }
 // For example "10.0.0.1".
 std::string dotted(IpAddress address);
 
+// The first 96 bits of an IPv6 address, as words in the byte order of the host.
+using Ipv6Prefix = std::array<uint32_t, 3>;
+inline constexpr Ipv6Prefix kMappedPrefix{0, 0, 0xffff};  // of IPv4 (RFC 4291, section 2.5.5.2)
+inline constexpr Ipv6Prefix kZeroPrefix{};                // of :: and ::1
+// The IPv6 address of a node is this prefix and then its IPv4 address.
+inline constexpr Ipv6Prefix kNodePrefix{0xfd000000, 0, 0};
+
+// An address of either version, and a port.
 struct Endpoint {
-  IpAddress address = kAnyAddress;
+  IpAddress address = kAnyAddress;  // with IPv6, the last 32 bits
   uint16_t port = 0;
+  Ipv6Prefix prefix = kMappedPrefix;
+
+  bool is_ipv6() const { return prefix != kMappedPrefix; }
+  bool is_wildcard() const {
+    return address == kAnyAddress && (!is_ipv6() || prefix == kZeroPrefix);
+  }
+  bool is_loopback() const {
+    return is_ipv6() ? prefix == kZeroPrefix && address == 1
+                     : address >> 24 == kLoopbackAddress >> 24;
+  }
+  Endpoint with_port(uint16_t other) const { return {address, other, prefix}; }
+  // The address in the byte order of the network: 4 bytes for AF_INET, and 16 for AF_INET6.
+  std::string address_bytes(int family) const;
 
   bool operator==(const Endpoint&) const = default;
 };
+
+inline constexpr Endpoint kIpv6Loopback{.address = 1, .prefix = kZeroPrefix};
 
 struct Packet {
   enum class Kind {

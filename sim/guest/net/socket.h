@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,7 +25,7 @@ class NetworkStack;
 
 struct SocketAddress {
   int family = AF_UNSPEC;
-  Endpoint endpoint;  // AF_INET. For AF_NETLINK, `address` is the port id.
+  Endpoint endpoint;  // AF_INET and AF_INET6. For AF_NETLINK, `address` is the port id.
   std::string path;   // AF_UNIX; an abstract name begins with a zero byte
   std::string key;    // AF_UNIX: identifies the socket file, or is the abstract name
 };
@@ -33,12 +34,23 @@ struct SocketAddress {
 struct Envelope {
   std::optional<SocketAddress> address;              // of the receiver, or of the sender
   std::vector<std::shared_ptr<Description>> rights;  // SCM_RIGHTS
+  std::optional<ucred> sender;                       // SCM_CREDENTIALS
+  std::optional<Endpoint> local;                     // IP_PKTINFO: the address of this end
 };
 
 struct Message {
   std::string bytes;
   Envelope envelope;
 };
+
+// What ss(8) shows of a socket, apart from its addresses.
+struct SocketStatus {
+  uint8_t state = 0;         // such as TCP_LISTEN, which Linux uses for all families
+  size_t receive_queue = 0;  // in bytes; of a listener, the connections that wait
+  size_t send_queue = 0;     // in bytes; of a listener, its backlog
+};
+
+inline constexpr ucred kNoCredentials{0, ~uid_t{0}, ~gid_t{0}};
 
 class Socket : public Description {
  public:
@@ -68,29 +80,36 @@ class Socket : public Description {
   virtual std::optional<SocketAddress> peer_address() const = 0;
   // The peer of a socket that accept() has returned, even if the connection has ended since.
   virtual SocketAddress accepted_from() const { return peer_address().value_or(SocketAddress()); }
+  // The peer of a TCP or UDP socket, also during the handshake; all zeros if it has none.
+  virtual Endpoint remote_end() const { return {.prefix = kZeroPrefix}; }
   virtual bool is_listening() const { return false; }
   virtual size_t unread_bytes() const = 0;
   virtual size_t unacknowledged_bytes() const { return 0; }
   // The pending error as a positive errno, or 0. Reading it clears it.
   virtual int take_error() { return 0; }
-  // The id of the process that created the other end of a Unix socket.
-  virtual int peer_process() const { return 0; }
+  virtual SocketStatus status() const = 0;
+  // The `owner` that the other end of a Unix socket had when the two were connected.
+  virtual ucred peer_credentials() const { return kNoCredentials; }
+  // Describes a request that send() could not serve, once; otherwise empty.
+  virtual std::string take_unsupported_request() { return {}; }
   virtual void on_options_changed() {}
 
   mode_t type() const final { return S_IFSOCK; }
 
   const Kind kind;
   SocketOptions options;
+  ucred owner = kNoCredentials;  // the process that last created, connected or listened on it
 };
 
-std::shared_ptr<Socket> open_tcp_socket(std::shared_ptr<NetworkStack> stack);
-std::shared_ptr<Socket> open_udp_socket(std::shared_ptr<NetworkStack> stack);
-// Answers the requests for interfaces and addresses that getifaddrs(3) makes.
-std::shared_ptr<Socket> open_netlink_socket(const NetworkStack& stack, int type, int process);
-// `stack` holds the names; it may be null if the socket is given no address. `process` is the
-// creator.
-std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type,
-                                         int process);
+using SocketList = std::vector<const Socket*>;
+
+std::shared_ptr<Socket> open_tcp_socket(std::shared_ptr<NetworkStack> stack, int family = AF_INET);
+std::shared_ptr<Socket> open_udp_socket(std::shared_ptr<NetworkStack> stack, int family = AF_INET);
+// For NETLINK_ROUTE or NETLINK_SOCK_DIAG. The latter calls `list_sockets` during send().
+std::shared_ptr<Socket> open_netlink_socket(const NetworkStack& stack, const Socket::Kind& kind,
+                                            std::function<SocketList()> list_sockets);
+// `stack` holds the names; it may be null if the socket is given no address.
+std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type);
 // Connects two new Unix sockets, as socketpair(2) does.
 void join_unix_sockets(Socket& first, Socket& second);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "sim/guest/net/name_server.h"
+
 namespace seedbed::guest::net {
 namespace {
 
@@ -12,8 +14,14 @@ constexpr uint32_t kEphemeralPorts = 28232;
 // Each incarnation begins elsewhere in that range.
 constexpr uint32_t kPortsPerIncarnation = 1000;
 
-bool addresses_overlap(IpAddress a, IpAddress b) {
-  return a == b || a == kAnyAddress || b == kAnyAddress;
+// True if the socket of `binding`, when bound to `local`, has the address of `end`.
+bool covers_address(const Binding& binding, Endpoint local, Endpoint end) {
+  if (!local.is_wildcard()) return local.with_port(0) == end.with_port(0);
+  return local.is_ipv6() == end.is_ipv6() || (local.is_ipv6() && binding.options->ipv6_only == 0);
+}
+
+Endpoint loopback_for(Endpoint end) {
+  return end.is_ipv6() ? kIpv6Loopback : Endpoint{kLoopbackAddress};
 }
 
 // The rules of SO_REUSEADDR and SO_REUSEPORT in socket(7).
@@ -31,16 +39,22 @@ NetworkStack::NetworkStack(StackOptions options)
 
 // --- Addresses and ports ---
 
-bool NetworkStack::is_local(IpAddress address) const {
-  return address == options_.address || address == kAnyAddress || is_loopback(address);
+bool NetworkStack::is_local(Endpoint end) const {
+  return end.is_wildcard() || end.is_loopback() ||
+         (end.address == options_.address && (!end.is_ipv6() || end.prefix == kNodePrefix));
 }
 
-int NetworkStack::route(const Binding& binding, IpAddress address) const {
-  if (is_local(address)) return 0;
-  if (is_loopback(binding.local.address)) return -EINVAL;
-  const auto has_address = [&](const Host& host) { return host.address == address; };
+int NetworkStack::route(const Binding& binding, Endpoint to) const {
+  if (binding.local.is_ipv6() != to.is_ipv6() && !covers_address(binding, binding.local, to))
+    return to.is_ipv6() ? -EAFNOSUPPORT : -ENETUNREACH;
+  if (!is_local(binding.local)) return -ENETUNREACH;  // IP_FREEBIND
+  if (is_local(to)) return 0;
+  if (to.is_ipv6() && to.prefix != kNodePrefix) return -ENETUNREACH;
+  if (binding.local.is_loopback()) return -EINVAL;
+  const auto has_address = [&](const Host& host) { return host.address == to.address; };
   if (std::any_of(options_.hosts.begin(), options_.hosts.end(), has_address)) return 0;
-  return (address ^ kSubnet) >> (32 - kSubnetBits) == 0 ? -EHOSTUNREACH : -ENETUNREACH;
+  if (to.is_ipv6()) return -EHOSTUNREACH;
+  return (to.address ^ kSubnet) >> (32 - kSubnetBits) == 0 ? -EHOSTUNREACH : -ENETUNREACH;
 }
 
 bool NetworkStack::is_taken(const Binding& binding, Endpoint wanted) const {
@@ -48,13 +62,15 @@ bool NetworkStack::is_taken(const Binding& binding, Endpoint wanted) const {
   return std::any_of(first, last, [&](const auto& entry) {
     const Binding& holder = *entry.second;
     return &holder != &binding && holder.is_tcp == binding.is_tcp &&
-           addresses_overlap(holder.local.address, wanted.address) &&
+           (covers_address(holder, holder.local, wanted) ||
+            covers_address(binding, wanted, holder.local)) &&
            !may_share_port(binding, holder);
   });
 }
 
 int NetworkStack::bind(Binding& binding, Endpoint wanted) {
-  if (!is_local(wanted.address)) return -EADDRNOTAVAIL;
+  if (binding.options->ipv6_only != 0 && !wanted.is_ipv6()) return -EINVAL;
+  if (!is_local(wanted) && binding.options->free_bind == 0) return -EADDRNOTAVAIL;
   if (binding.local.port != 0) return -EINVAL;
   for (uint32_t tries = 0; wanted.port == 0 && tries < kEphemeralPorts; ++tries) {
     const auto port = static_cast<uint16_t>(kFirstEphemeralPort + ports_tried_++ % kEphemeralPorts);
@@ -72,7 +88,7 @@ void NetworkStack::share_port(Binding& binding, Endpoint local) {
 
 int NetworkStack::listen(Binding& binding, size_t backlog) {
   if (binding.local.port == 0) {
-    if (const int error = bind(binding, {})) return error;
+    if (const int error = bind(binding, binding.local)) return error;
   }
   if (!binding.backlog && is_taken(binding, binding.local)) return -EADDRINUSE;
   binding.backlog = backlog;
@@ -97,10 +113,11 @@ void NetworkStack::release(Binding& binding) {
 
 std::pair<Endpoint, Endpoint> NetworkStack::ends(const Binding& binding, Endpoint to) const {
   Endpoint from = binding.local;
-  if (to.address == kAnyAddress)
-    to.address = from.address == kAnyAddress ? kLoopbackAddress : from.address;
-  if (from.address == kAnyAddress)
-    from.address = is_loopback(to.address) ? kLoopbackAddress : options_.address;
+  if (to.is_wildcard()) to = (from.is_wildcard() ? loopback_for(to) : from).with_port(to.port);
+  if (from.is_wildcard()) {
+    const Endpoint own{options_.address, from.port, to.is_ipv6() ? kNodePrefix : kMappedPrefix};
+    from = to.is_loopback() ? loopback_for(to).with_port(from.port) : own;
+  }
   return {from, to};
 }
 
@@ -111,9 +128,10 @@ Binding* NetworkStack::find_receiver(bool is_tcp, Endpoint from, Endpoint to) co
   const auto [first, last] = bindings_.equal_range(to.port);
   for (auto entry = first; entry != last; ++entry) {
     Binding& binding = *entry->second;
-    if (binding.is_tcp != is_tcp || !addresses_overlap(binding.local.address, to.address)) continue;
+    if (binding.is_tcp != is_tcp || !covers_address(binding, binding.local, to)) continue;
     if (is_tcp ? !binding.backlog : binding.peer.value_or(from) != from) continue;
-    const int score = (binding.peer ? 2 : 0) + (binding.local.address != kAnyAddress ? 1 : 0);
+    const int score = (binding.peer ? 4 : 0) + (binding.local.is_wildcard() ? 0 : 2) +
+                      (binding.local.is_ipv6() ? 0 : 1);
     if (score > best_score) best.clear();
     best_score = std::max(best_score, score);
     if (score == best_score) best.push_back(&binding);
@@ -129,7 +147,7 @@ std::shared_ptr<TcpConnection> NetworkStack::connect(const Binding& binding, End
                           uint64_t{options_.incarnation & 0xffff} << 32 | ++opened_;
   auto connection = std::make_shared<TcpConnection>(
       TcpConnection::Identity{
-          .local = local, .peer = peer, .number = number, .is_loopback = is_local(peer.address)},
+          .local = local, .peer = peer, .number = number, .is_loopback = is_local(peer)},
       *binding.options);
   connections_[{number, true}] = connection;
   update(*connection);
@@ -157,7 +175,7 @@ void NetworkStack::dispatch(std::vector<Packet> packets) {
   while (!packets.empty()) {
     std::vector<Packet> answers;
     for (Packet& packet : packets) {
-      if (is_local(packet.to.address)) {
+      if (is_local(packet.to)) {
         deliver(packet, answers);
       } else {
         outgoing_.push_back(std::move(packet));
@@ -181,9 +199,10 @@ void NetworkStack::deliver(const Packet& packet, std::vector<Packet>& answers) {
   TcpConnection* connection = found == connections_.end() ? nullptr : found->second.get();
   if (connection == nullptr && packet.kind == Packet::Kind::kSyn) {
     connection = accept(packet, answers);
-  } else if (connection == nullptr || !connection->matches(packet) ||
-             connection->state() == TcpConnection::State::kClosed) {
+  } else if (connection == nullptr || !connection->matches(packet)) {
     if (packet.kind != Packet::Kind::kReset) answers.push_back(refusal_of(packet));
+  } else if (connection->state() == TcpConnection::State::kClosed) {
+    if (packet.kind != Packet::Kind::kReset) answers.push_back(connection->refusal(packet));
   } else {
     const bool was_accepting = connection->state() == TcpConnection::State::kAccepting;
     const uint64_t wakeups = connection->wakeups();
@@ -195,7 +214,15 @@ void NetworkStack::deliver(const Packet& packet, std::vector<Packet>& answers) {
 }
 
 void NetworkStack::deliver_datagram(const Packet& packet, std::vector<Packet>& answers) {
-  if (Binding* const receiver = find_receiver(false, packet.from, packet.to)) {
+  Binding* const receiver = find_receiver(false, packet.from, packet.to);
+  if (packet.to == kNameServer && (receiver == nullptr || receiver->local != kNameServer)) {
+    if (std::optional<std::string> answer = answer_dns_query(options_.hosts, packet.bytes)) {
+      answers.push_back({.kind = Packet::Kind::kDatagram,
+                         .from = packet.to,
+                         .to = packet.from,
+                         .bytes = std::move(*answer)});
+    }
+  } else if (receiver != nullptr) {
     receiver->on_packet(packet);
     has_news_ = true;
   } else if (packet.kind == Packet::Kind::kDatagram) {
@@ -218,7 +245,7 @@ TcpConnection* NetworkStack::accept(const Packet& syn, std::vector<Packet>& answ
                               .peer = syn.from,
                               .number = syn.connection,
                               .acceptance = options_.incarnation << kCounterBits | counter,
-                              .is_loopback = is_local(syn.from.address)},
+                              .is_loopback = is_local(syn.from)},
       *listener->options);
   return (connections_[{syn.connection, !syn.from_opener}] = std::move(connection)).get();
 }
@@ -243,9 +270,8 @@ std::vector<Packet> NetworkStack::poll(Duration now) {
     has_news_ |= connection->wakeups() != wakeups;
   }
   dispatch(std::move(packets));
-  std::erase_if(connections_, [](const auto& entry) {
-    return entry.second->state() == TcpConnection::State::kClosed;
-  });
+  std::erase_if(connections_,
+                [now](const auto& entry) { return entry.second->can_be_forgotten(now); });
   return std::exchange(outgoing_, {});
 }
 

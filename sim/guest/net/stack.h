@@ -32,7 +32,7 @@ namespace seedbed::guest::net {
 
 class Socket;
 
-// The nodes are in the subnet 10.0.0.0/16.
+// The nodes are in the subnet 10.0.0.0/16, and in fd00::/64.
 inline constexpr IpAddress kSubnet = 0x0a000000;
 inline constexpr int kSubnetBits = 16;
 
@@ -85,8 +85,8 @@ class NetworkStack {
 
   const StackOptions& options() const { return options_; }
   void set_time(Duration now) { now_ = now; }
-  // 0 if packets can be sent from `binding` to `address`.
-  int route(const Binding& binding, IpAddress address) const;
+  // 0 if packets can be sent from `binding` to `to`.
+  int route(const Binding& binding, Endpoint to) const;
   // Takes the port `wanted`, or any free one for port 0. `binding` must be released before it goes.
   int bind(Binding& binding, Endpoint wanted);
   // Registers the port of an accepted socket, which it shares with the listener.
@@ -108,7 +108,7 @@ class NetworkStack {
  private:
   using ConnectionKey = std::pair<uint64_t, bool>;  // its number, and whether it was opened here
 
-  bool is_local(IpAddress address) const;
+  bool is_local(Endpoint end) const;
   bool is_taken(const Binding& binding, Endpoint wanted) const;
   Binding* find_receiver(bool is_tcp, Endpoint from, Endpoint to) const;
   // These append the packets that answer to `answers`.

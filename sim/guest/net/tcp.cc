@@ -1,11 +1,20 @@
+// Invariants, which hold whatever segments arrive:
+// 1. Only what was sent is acknowledged or retransmitted.
+// 2. Only what was written is sent, and then one FIN if writing has ended.
+// 3. Until the connection is closed, the outbox holds exactly the unacknowledged bytes.
+// 4. The received offset counts the bytes that have entered the inbox, and at most one FIN.
+// 5. The inbox stays within the announced window, and early bytes lie behind a gap.
 #include "sim/guest/net/tcp.h"
 
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <utility>
+
+#include "sim/core/check.h"
 
 namespace seedbed::guest::net {
 namespace {
@@ -36,6 +45,18 @@ TcpConnection::TcpConnection(const Identity& identity, SocketOptions socket_opti
       identity_(identity),
       is_opener_(identity.acceptance == 0),
       state_(is_opener_ ? State::kConnecting : State::kAccepting) {}
+
+void TcpConnection::check_invariants() const {
+  const uint64_t written = outbox_.bytes_written();
+  const uint64_t arrived = inbox_.bytes_written();
+  CHECK(acknowledged_ <= sent_ && recovery_end_ <= sent_);
+  CHECK(sent_ <= written + (writing_ended_ ? 1 : 0));
+  CHECK(state_ == State::kClosed ||
+        unacknowledged_bytes() == written - std::min(acknowledged_, written));
+  CHECK(received_ == arrived || (received_ == arrived + 1 && fin_offset_));
+  CHECK(arrived <= announced_window_end_);
+  CHECK(early_.empty() || early_.begin()->first > arrived);
+}
 
 // --- The socket's side ---
 
@@ -76,18 +97,28 @@ void TcpConnection::shut_down_writing() {
 }
 
 void TcpConnection::close() {
-  is_orphan_ = writing_ended_ = true;
   const bool discards = options.lingers != 0 && options.linger_seconds == 0;
   if (state_ != State::kOpen || unread_bytes() > 0 || discards) abort();
+  is_orphan_ = writing_ended_ = true;
 }
 
 void TcpConnection::abort() {
   if (state_ == State::kClosed) return;
   owes_reset_ = state_ != State::kConnecting;
+  // Linux would have sent these bytes when they were written.
+  if (state_ == State::kOpen && has_unsent_bytes()) send_data(before_reset_);
   fail(ECONNRESET);
 }
 
 int TcpConnection::take_error() { return std::exchange(error_, 0); }
+
+uint8_t TcpConnection::linux_state() const {
+  if (state_ == State::kClosed) return TCP_CLOSE;
+  if (state_ != State::kOpen) return is_opener_ ? TCP_SYN_SENT : TCP_SYN_RECV;
+  if (has_received_fin()) return writing_ended_ ? TCP_LAST_ACK : TCP_CLOSE_WAIT;
+  if (!writing_ended_) return TCP_ESTABLISHED;
+  return acknowledged_ > outbox_.bytes_written() ? TCP_FIN_WAIT2 : TCP_FIN_WAIT1;
+}
 
 bool TcpConnection::is_writable() const {
   return unacknowledged_bytes() <= static_cast<size_t>(options.send_buffer) * 2 / 3;
@@ -114,7 +145,7 @@ bool TcpConnection::matches(const Packet& segment) const {
 
 void TcpConnection::receive(const Packet& segment, Duration now) {
   if (state_ == State::kClosed) return;
-  if (segment.kind == Packet::Kind::kReset) return on_reset(segment);
+  if (segment.kind == Packet::Kind::kReset) return on_reset(segment, now);
   if (segment.kind == Packet::Kind::kSyn) {
     if (state_ == State::kAccepting) must_resend_ = true;
     return;
@@ -127,11 +158,14 @@ void TcpConnection::receive(const Packet& segment, Duration now) {
   last_heard_ = now;
   keep_alives_ = 0;
   on_acknowledgement(segment);
+  if (segment.kind == Packet::Kind::kProbe) probed_offset_ = segment.sequence;
   if (segment.kind != Packet::Kind::kData) {
     acknowledge_at_ = kAtOnce;
   } else if (!segment.bytes.empty() || segment.fin) {
     on_data(segment, now);
   }
+  if (state_ == State::kOpen && reset_at_ && received_ >= reset_offset_) obey_reset();
+  check_invariants();
 }
 
 void TcpConnection::establish(Duration now) {
@@ -152,9 +186,15 @@ void TcpConnection::fail(int error) {
   ++wakeups_;
 }
 
-void TcpConnection::on_reset(const Packet& reset) {
+void TcpConnection::on_reset(const Packet& reset, Duration now) {
   if (state_ == State::kConnecting) return fail(ECONNREFUSED);
   if (reset.acceptance == 0) return;  // the refusal of an earlier SYN
+  if (reset.sequence <= received_) return obey_reset();
+  reset_offset_ = reset.sequence;
+  if (!reset_at_) reset_at_ = now + kMinRetransmissionTimeout;
+}
+
+void TcpConnection::obey_reset() {
   // After both FINs the peer has forgotten the connection, where TCP would be in TIME-WAIT.
   fail(!has_received_fin() ? ECONNRESET : has_sent_fin() ? 0 : EPIPE);
 }
@@ -187,7 +227,7 @@ void TcpConnection::on_data(const Packet& segment, Duration now) {
     reassemble();
   }
   const uint64_t threshold = std::min<uint64_t>(2 * kMaxSegmentBytes, options.receive_buffer / 2);
-  const bool is_urgent = !is_next || identity_.is_loopback ||
+  const bool is_urgent = !is_next || segment.sequence < probed_offset_ || identity_.is_loopback ||
                          received_ - announced_received_ >= threshold ||
                          (has_received_fin() && has_sent_fin());
   acknowledge_at_ = is_urgent ? kAtOnce : acknowledge_at_.value_or(now + kAcknowledgementDelay);
@@ -217,7 +257,10 @@ Duration TcpConnection::retry_interval() const {
 
 std::optional<Duration> TcpConnection::user_deadline() const {
   if (options.user_timeout_ms == 0 || !retry_at_) return std::nullopt;
-  return waiting_since_ + milliseconds(options.user_timeout_ms);
+  // Linux counts from the first retransmission, so a delayed acknowledgement is never too late.
+  const Duration grace =
+      state_ == State::kOpen ? kMinRetransmissionTimeout + round_trip_ : Duration::zero();
+  return waiting_since_ + grace + milliseconds(options.user_timeout_ms);
 }
 
 // When a connection with nothing in flight sends a keep-alive, or ends if it is an orphan.
@@ -232,13 +275,15 @@ std::optional<Duration> TcpConnection::idle_deadline() const {
 std::optional<Duration> TcpConnection::next_deadline() const {
   std::optional<Duration> nearest;
   if (state_ == State::kClosed) return nearest;
-  for (const auto& deadline : {retry_at_, acknowledge_at_, user_deadline(), idle_deadline()}) {
+  for (const auto& deadline :
+       {retry_at_, acknowledge_at_, reset_at_, user_deadline(), idle_deadline()}) {
     if (deadline && (!nearest || *deadline < *nearest)) nearest = deadline;
   }
   return nearest;
 }
 
 void TcpConnection::expire_timers(Duration now, std::vector<Packet>& segments) {
+  if (has_passed(reset_at_, now)) return obey_reset();
   if (has_passed(user_deadline(), now)) return fail(ETIMEDOUT);
   if (has_passed(retry_at_, now)) {
     const int retries = state_ == State::kConnecting  ? options.syn_retries
@@ -271,10 +316,17 @@ void TcpConnection::expire_timers(Duration now, std::vector<Packet>& segments) {
 
 void TcpConnection::poll(Duration now, std::vector<Packet>& segments) {
   if (state_ != State::kClosed) expire_timers(now, segments);
+  for (Packet& segment : std::exchange(before_reset_, {})) segments.push_back(std::move(segment));
+  if (owes_reset_ && acknowledged_ < sent_) remembered_until_ = now + kMinRetransmissionTimeout;
   if (std::exchange(owes_reset_, false)) emit(header(Packet::Kind::kReset), segments);
   if (state_ == State::kClosed) return;
   if (state_ == State::kOpen) {
+    const uint64_t sent_before = sent_;
     send_data(segments);
+    // A small buffer is full before the peer has enough bytes to acknowledge them at once.
+    if (sent_ > sent_before && !is_writable() && !identity_.is_loopback &&
+        static_cast<size_t>(options.send_buffer) <= 3 * kMaxSegmentBytes)
+      emit(header(Packet::Kind::kProbe), segments);
     if (has_passed(acknowledge_at_, now)) emit(header(Packet::Kind::kData), segments);
   } else if (std::exchange(must_resend_, false)) {
     emit(header(is_opener_ ? Packet::Kind::kSyn : Packet::Kind::kSynAck), segments);
@@ -287,6 +339,7 @@ void TcpConnection::poll(Duration now, std::vector<Packet>& segments) {
     waiting_since_ = now;
     retry_at_ = now + retry_interval();
   }
+  check_invariants();
 }
 
 void TcpConnection::send_data(std::vector<Packet>& segments) {
@@ -336,6 +389,12 @@ void TcpConnection::emit(Packet segment, std::vector<Packet>& segments) {
   announced_window_end_ = segment.window_end;
   acknowledge_at_.reset();
   segments.push_back(std::move(segment));
+}
+
+Packet TcpConnection::refusal(const Packet& segment) const {
+  Packet reset = refusal_of(segment);
+  if (acknowledged_ < sent_) reset.sequence = sent_;
+  return reset;
 }
 
 std::optional<Packet> TcpConnection::farewell() const {

@@ -62,6 +62,8 @@ class TcpConnection {
   size_t unread_bytes() const { return inbox_.unread().size(); }
   size_t unacknowledged_bytes() const { return outbox_.unread().size(); }
   State state() const { return state_; }
+  // The state as Linux numbers it, such as TCP_CLOSE_WAIT.
+  uint8_t linux_state() const;
   bool was_established() const { return was_established_; }
   const Identity& identity() const { return identity_; }
 
@@ -73,6 +75,12 @@ class TcpConnection {
   void poll(Duration now, std::vector<Packet>& segments);
   // When poll() has work again, unless something is written or received first.
   std::optional<Duration> next_deadline() const;
+  // The answer to a segment that arrives after the connection was closed.
+  Packet refusal(const Packet& segment) const;
+  // True once the connection is closed, and no refusal can overtake its last bytes.
+  bool can_be_forgotten(Duration now) const {
+    return state_ == State::kClosed && now >= remembered_until_;
+  }
   // The last segment of a killed process: a FIN with the unacknowledged bytes. It is a reset if
   // bytes are unread, or if one segment cannot complete the stream.
   std::optional<Packet> farewell() const;
@@ -86,9 +94,11 @@ class TcpConnection {
   bool has_received_fin() const { return received_ > inbox_.bytes_written(); }
   uint64_t window_end() const;
 
+  void check_invariants() const;
   void establish(Duration now);
   void fail(int error);
-  void on_reset(const Packet& reset);
+  void on_reset(const Packet& reset, Duration now);
+  void obey_reset();
   void on_acknowledgement(const Packet& segment);
   void on_data(const Packet& segment, Duration now);
   void reassemble();
@@ -109,6 +119,7 @@ class TcpConnection {
   bool was_established_ = false;
   bool is_orphan_ = false;  // no descriptor refers to this end
   bool owes_reset_ = false;
+  std::vector<Packet> before_reset_;  // what had been written when the connection was aborted
   int error_ = 0;
   uint64_t wakeups_ = 0;
 
@@ -138,6 +149,13 @@ class TcpConnection {
   uint64_t announced_received_ = 0;  // what the last segment said
   uint64_t announced_window_end_ = 0;
   std::optional<Duration> acknowledge_at_;
+
+  // Segments overtake each other even without a fault, which they hardly do on a real link. So a
+  // probe or a reset takes effect when the bytes before it have arrived.
+  uint64_t probed_offset_ = 0;
+  uint64_t reset_offset_ = 0;
+  std::optional<Duration> reset_at_;  // in case those bytes are lost
+  Duration remembered_until_ = Duration::min();
 
   Duration last_heard_{};
   int keep_alives_ = 0;  // sent since last_heard_

@@ -1,5 +1,6 @@
 // A TCP socket: a port, and either a queue of connections to accept or one connection.
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <utility>
@@ -12,9 +13,10 @@ namespace {
 
 class TcpSocket final : public Socket {
  public:
-  explicit TcpSocket(std::shared_ptr<NetworkStack> stack)
-      : Socket({AF_INET, SOCK_STREAM, IPPROTO_TCP}), stack_(std::move(stack)) {
+  TcpSocket(std::shared_ptr<NetworkStack> stack, int family)
+      : Socket({family, SOCK_STREAM, IPPROTO_TCP}), stack_(std::move(stack)) {
     binding_.options = &options;
+    if (family == AF_INET6) binding_.local.prefix = kZeroPrefix;
   }
   ~TcpSocket() override {
     stack_->release(binding_);
@@ -24,16 +26,18 @@ class TcpSocket final : public Socket {
   }
 
   int64_t bind(const SocketAddress& address) override {
-    return address.family == AF_INET ? stack_->bind(binding_, address.endpoint) : -EAFNOSUPPORT;
+    if (kind.family == AF_INET6 && address.family == AF_INET) return -EINVAL;  // too short
+    return address.family == kind.family ? stack_->bind(binding_, address.endpoint) : -EAFNOSUPPORT;
   }
 
   int64_t connect(const SocketAddress& address) override {
     if (address.family == AF_UNSPEC) return disconnect();
     if (is_listening() || (connection_ != nullptr && !is_connecting_)) return -EISCONN;
     if (connection_ != nullptr) return finish_connecting();
-    if (address.family != AF_INET) return -EAFNOSUPPORT;
-    if (const int error = stack_->route(binding_, address.endpoint.address)) return error;
-    if (binding_.local.port == 0 && stack_->bind(binding_, {}) != 0) return -EADDRNOTAVAIL;
+    if (address.family != kind.family) return address.family == AF_INET ? -EINVAL : -EAFNOSUPPORT;
+    if (const int error = stack_->route(binding_, address.endpoint)) return error;
+    if (binding_.local.port == 0 && stack_->bind(binding_, binding_.local) != 0)
+      return -EADDRNOTAVAIL;
     connection_ = stack_->connect(binding_, address.endpoint);
     is_connecting_ = true;
     return -EINPROGRESS;
@@ -46,7 +50,7 @@ class TcpSocket final : public Socket {
   int64_t accept(std::shared_ptr<Socket>& accepted) override {
     if (!is_listening()) return -EINVAL;
     if (binding_.accept_queue.empty()) return -EAGAIN;
-    const auto socket = std::make_shared<TcpSocket>(stack_);
+    const auto socket = std::make_shared<TcpSocket>(stack_, kind.family);
     socket->connection_ = std::move(binding_.accept_queue.front());
     binding_.accept_queue.pop_front();
     socket->options = socket->connection_->options;
@@ -89,20 +93,30 @@ class TcpSocket final : public Socket {
   }
 
   SocketAddress local_address() const override {
-    return {AF_INET, connection_ == nullptr ? binding_.local : connection_->identity().local};
+    return {kind.family, connection_ == nullptr ? binding_.local : connection_->identity().local};
   }
   std::optional<SocketAddress> peer_address() const override {
     if (connection_ == nullptr || connection_->state() != TcpConnection::State::kOpen)
       return std::nullopt;
     return accepted_from();
   }
-  SocketAddress accepted_from() const override { return {AF_INET, connection_->identity().peer}; }
+  SocketAddress accepted_from() const override {
+    return {kind.family, connection_->identity().peer};
+  }
+  Endpoint remote_end() const override {
+    return connection_ == nullptr ? Socket::remote_end() : connection_->identity().peer;
+  }
   bool is_listening() const override { return binding_.backlog.has_value(); }
   size_t unread_bytes() const override {
     return connection_ == nullptr ? 0 : connection_->unread_bytes();
   }
   size_t unacknowledged_bytes() const override {
     return connection_ == nullptr ? 0 : connection_->unacknowledged_bytes();
+  }
+  SocketStatus status() const override {
+    if (is_listening()) return {TCP_LISTEN, binding_.accept_queue.size(), *binding_.backlog};
+    if (connection_ == nullptr) return {TCP_CLOSE};
+    return {connection_->linux_state(), unread_bytes(), unacknowledged_bytes()};
   }
   int take_error() override { return connection_ == nullptr ? 0 : connection_->take_error(); }
   void on_options_changed() override {
@@ -146,8 +160,8 @@ class TcpSocket final : public Socket {
 
 }  // namespace
 
-std::shared_ptr<Socket> open_tcp_socket(std::shared_ptr<NetworkStack> stack) {
-  return std::make_shared<TcpSocket>(std::move(stack));
+std::shared_ptr<Socket> open_tcp_socket(std::shared_ptr<NetworkStack> stack, int family) {
+  return std::make_shared<TcpSocket>(std::move(stack), family);
 }
 
 }  // namespace seedbed::guest::net

@@ -1,5 +1,6 @@
 // A UDP socket. A datagram travels whole, as one packet.
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <utility>
@@ -15,25 +16,30 @@ constexpr size_t kMaxDatagramBytes = 65507;
 
 class UdpSocket final : public Socket {
  public:
-  explicit UdpSocket(std::shared_ptr<NetworkStack> stack)
-      : Socket({AF_INET, SOCK_DGRAM, IPPROTO_UDP}), stack_(std::move(stack)) {
+  UdpSocket(std::shared_ptr<NetworkStack> stack, int family)
+      : Socket({family, SOCK_DGRAM, IPPROTO_UDP}), stack_(std::move(stack)) {
     binding_.is_tcp = false;
     binding_.options = &options;
+    if (family == AF_INET6) binding_.local.prefix = kZeroPrefix;
     binding_.on_packet = [this](const Packet& packet) { on_packet(packet); };
   }
   ~UdpSocket() override { stack_->release(binding_); }
 
   int64_t bind(const SocketAddress& address) override {
-    return address.family == AF_INET ? stack_->bind(binding_, address.endpoint) : -EAFNOSUPPORT;
+    if (kind.family == AF_INET6 && address.family == AF_INET) return -EINVAL;  // too short
+    return address.family == kind.family ? stack_->bind(binding_, address.endpoint) : -EAFNOSUPPORT;
   }
 
-  // Any address is accepted, because programs connect to a public one to learn their own.
+  // Any IPv4 address is accepted, because programs connect to a public one to learn their own.
   int64_t connect(const SocketAddress& address) override {
     if (address.family == AF_UNSPEC) {
       binding_.peer.reset();
       return 0;
     }
     if (const int error = prepare_for(address)) return error;
+    if (address.endpoint.is_ipv6() || options.ipv6_only != 0) {
+      if (const int error = stack_->route(binding_, address.endpoint)) return error;
+    }
     binding_.peer = stack_->ends(binding_, address.endpoint).second;
     return 0;
   }
@@ -52,10 +58,14 @@ class UdpSocket final : public Socket {
     if (bytes.size() > kMaxDatagramBytes) return -EMSGSIZE;
     if (const int error = prepare_for(*address)) return error;
     if (address->endpoint.port == 0) return -EINVAL;
-    if (const int error = stack_->route(binding_, address->endpoint.address)) return error;
+    if (const int error = stack_->route(binding_, address->endpoint)) return error;
     if (error_ != 0) return -take_error();
     if (writing_ended_) return -EPIPE;
-    const auto [from, to] = stack_->ends(binding_, address->endpoint);
+    auto [from, to] = stack_->ends(binding_, address->endpoint);
+    if (envelope.local && !envelope.local->is_wildcard()) {
+      from = envelope.local->with_port(from.port);
+      if (const int error = stack_->route({.options = &options, .local = from}, to)) return error;
+    }
     stack_->send_datagram(
         {.kind = Packet::Kind::kDatagram, .from = from, .to = to, .bytes = std::string(bytes)});
     return std::ssize(bytes);
@@ -68,13 +78,18 @@ class UdpSocket final : public Socket {
   }
 
   SocketAddress local_address() const override {
-    return {AF_INET, binding_.peer ? stack_->ends(binding_, *binding_.peer).first : binding_.local};
+    return {kind.family,
+            binding_.peer ? stack_->ends(binding_, *binding_.peer).first : binding_.local};
   }
   std::optional<SocketAddress> peer_address() const override {
     if (!binding_.peer) return std::nullopt;
-    return SocketAddress{AF_INET, *binding_.peer};
+    return SocketAddress{kind.family, *binding_.peer};
   }
+  Endpoint remote_end() const override { return binding_.peer.value_or(Socket::remote_end()); }
   size_t unread_bytes() const override { return inbox_.first_size(); }
+  SocketStatus status() const override {
+    return {static_cast<uint8_t>(binding_.peer ? TCP_ESTABLISHED : TCP_CLOSE), inbox_.bytes()};
+  }
   int take_error() override { return std::exchange(error_, 0); }
 
   uint32_t events(const Thread& /*poller*/) const override {
@@ -89,8 +104,8 @@ class UdpSocket final : public Socket {
  private:
   // Checks the family of `address`, and binds the socket if it has no port yet.
   int prepare_for(const SocketAddress& address) {
-    if (address.family != AF_INET) return -EAFNOSUPPORT;
-    return binding_.local.port == 0 ? stack_->bind(binding_, {}) : 0;
+    if (address.family != AF_INET && address.family != kind.family) return -EAFNOSUPPORT;
+    return binding_.local.port == 0 ? stack_->bind(binding_, binding_.local) : 0;
   }
 
   void on_packet(const Packet& packet) {
@@ -99,7 +114,8 @@ class UdpSocket final : public Socket {
       error_ = ECONNREFUSED;
     } else {
       if (inbox_.cost() >= static_cast<size_t>(options.receive_buffer)) return;
-      inbox_.push({packet.bytes, {.address = SocketAddress{AF_INET, packet.from}}});
+      inbox_.push(
+          {packet.bytes, {.address = SocketAddress{kind.family, packet.from}, .local = packet.to}});
     }
     ++binding_.wakeups;
   }
@@ -114,8 +130,8 @@ class UdpSocket final : public Socket {
 
 }  // namespace
 
-std::shared_ptr<Socket> open_udp_socket(std::shared_ptr<NetworkStack> stack) {
-  return std::make_shared<UdpSocket>(std::move(stack));
+std::shared_ptr<Socket> open_udp_socket(std::shared_ptr<NetworkStack> stack, int family) {
+  return std::make_shared<UdpSocket>(std::move(stack), family);
 }
 
 }  // namespace seedbed::guest::net

@@ -1,7 +1,9 @@
 // Unix sockets (unix(7)): streams, datagrams and sequenced packets within one node. A sender puts
 // its message straight into the receiver's queue.
+#include <netinet/tcp.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <deque>
 #include <utility>
 
@@ -17,8 +19,8 @@ constexpr int kUnixBufferBytes = 208 << 10;
 
 class UnixSocket final : public Socket, public std::enable_shared_from_this<UnixSocket> {
  public:
-  UnixSocket(std::shared_ptr<NetworkStack> stack, int type, int process)
-      : Socket({AF_UNIX, type}), stack_(std::move(stack)), process_(process) {
+  UnixSocket(std::shared_ptr<NetworkStack> stack, int type)
+      : Socket({AF_UNIX, type}), stack_(std::move(stack)) {
     options.send_buffer = options.receive_buffer = kUnixBufferBytes;
   }
   ~UnixSocket() override {
@@ -32,7 +34,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   void join(UnixSocket& peer) {
     peer_ = peer.weak_from_this();
     peer_address_ = peer.address_;
-    peer_process_ = peer.process_;
+    if (has_connections() || !peer.is_bound_) peer_credentials_ = peer.owner;
     ++wakeups_;
   }
 
@@ -59,7 +61,9 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     if (!target->backlog_ || target->reading_ended_) return -ECONNREFUSED;
     if (peer_address_ || backlog_) return backlog_ ? -EINVAL : -EISCONN;
     if (target->accept_queue_.size() > target->backlog_) return -EAGAIN;
-    const auto accepted = std::make_shared<UnixSocket>(stack_, kind.type, target->process_);
+    const auto accepted = std::make_shared<UnixSocket>(stack_, kind.type);
+    accepted->owner = target->owner;
+    accepted->options.pass_credentials = target->options.pass_credentials;
     accepted->address_ = target->address_;
     accepted->awaits_accept_ = true;
     accepted->join(*this);
@@ -107,7 +111,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     if (!is_stream && bytes.size() > capacity) return -EMSGSIZE;
     if (target->inbox_.cost() >= capacity) return -EAGAIN;
     if (is_stream) bytes = bytes.substr(0, capacity - target->inbox_.cost());
-    Message message{std::string(bytes), {.rights = envelope.rights}};
+    Message message{std::string(bytes), {.rights = envelope.rights, .sender = envelope.sender}};
     if (!address_.path.empty()) message.envelope.address = address_;
     target->inbox_.push(std::move(message));
     ++target->wakeups_;
@@ -119,6 +123,8 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     if (inbox_.empty()) return error_ != 0 ? -take_error() : reading_ended_ ? 0 : -EAGAIN;
     const std::shared_ptr<UnixSocket> peer = peer_.lock();
     if (peer != nullptr && !peer->is_writable()) ++peer->wakeups_;
+    if (kind.type == SOCK_STREAM && options.pass_credentials != 0)
+      max_bytes = std::min(max_bytes, inbox_.bytes_of_first_sender());
     return kind.type == SOCK_STREAM ? inbox_.take_bytes(max_bytes, peeks, message)
                                     : inbox_.take_datagram(max_bytes, peeks, message);
   }
@@ -130,7 +136,11 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     return has_connections() ? inbox_.bytes() : inbox_.first_size();
   }
   int take_error() override { return std::exchange(error_, 0); }
-  int peer_process() const override { return peer_process_; }
+  SocketStatus status() const override {
+    if (backlog_) return {TCP_LISTEN, accept_queue_.size(), *backlog_};
+    return {static_cast<uint8_t>(peer_address_ ? TCP_ESTABLISHED : TCP_CLOSE), unread_bytes()};
+  }
+  ucred peer_credentials() const override { return backlog_ ? owner : peer_credentials_; }
 
   uint32_t events(const Thread& /*poller*/) const override {
     uint32_t events = error_ != 0 ? POLLERR : 0;
@@ -165,7 +175,6 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   }
 
   std::shared_ptr<NetworkStack> stack_;
-  int process_;
   SocketAddress address_{AF_UNIX};  // an accepted socket has that of its listener
   bool is_bound_ = false;           // the stack has this socket under address_.key
 
@@ -175,7 +184,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
   std::weak_ptr<UnixSocket> peer_;
   std::optional<SocketAddress> peer_address_;  // stays when the peer is closed
-  int peer_process_ = 0;
+  ucred peer_credentials_ = kNoCredentials;
 
   MessageQueue inbox_;
   int error_ = 0;
@@ -186,9 +195,8 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
 }  // namespace
 
-std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type,
-                                         int process) {
-  return std::make_shared<UnixSocket>(std::move(stack), type, process);
+std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type) {
+  return std::make_shared<UnixSocket>(std::move(stack), type);
 }
 
 void join_unix_sockets(Socket& first, Socket& second) {

@@ -8,6 +8,20 @@ namespace {
 using connection::Segment;
 using PacketKind = guest::net::Packet::Kind;
 
+// A message has no addresses, because its nodes imply them. This bit in both ports marks IPv6.
+constexpr uint32_t kIpv6PortBit = 1 << 16;
+
+uint32_t port_field_of(const guest::net::Endpoint& end) {
+  return end.port | (end.is_ipv6() ? kIpv6PortBit : 0);
+}
+
+template <class Wire>
+guest::net::Endpoint endpoint_in(const Wire& message, uint32_t port_field) {
+  const bool is_ipv6 = (message.from_port() & message.to_port() & kIpv6PortBit) != 0;
+  return {.port = static_cast<uint16_t>(port_field),
+          .prefix = is_ipv6 ? guest::net::kNodePrefix : guest::net::kMappedPrefix};
+}
+
 Segment::Kind segment_kind_of(const guest::net::Packet& packet) {
   switch (packet.kind) {
     case PacketKind::kSyn: return Segment::OPEN;
@@ -33,8 +47,8 @@ PacketKind packet_kind_of(const Segment& segment) {
 Segment segment_of(guest::net::Packet packet) {
   Segment segment;
   segment.set_kind(segment_kind_of(packet));
-  segment.set_from_port(packet.from.port);
-  segment.set_to_port(packet.to.port);
+  segment.set_from_port(port_field_of(packet.from));
+  segment.set_to_port(port_field_of(packet.to));
   segment.set_connection(packet.connection);
   segment.set_from_opener(packet.from_opener);
   segment.set_acceptor(packet.acceptance);
@@ -48,8 +62,8 @@ Segment segment_of(guest::net::Packet packet) {
 
 Datagram datagram_of(guest::net::Packet packet) {
   Datagram datagram;
-  datagram.set_from_port(packet.from.port);
-  datagram.set_to_port(packet.to.port);
+  datagram.set_from_port(port_field_of(packet.from));
+  datagram.set_to_port(port_field_of(packet.to));
   datagram.set_port_unreachable(packet.kind == PacketKind::kPortUnreachable);
   datagram.set_payload(std::move(packet.bytes));
   return datagram;
@@ -57,8 +71,8 @@ Datagram datagram_of(guest::net::Packet packet) {
 
 guest::net::Packet packet_of(const Segment& segment) {
   return {.kind = packet_kind_of(segment),
-          .from = {.port = static_cast<uint16_t>(segment.from_port())},
-          .to = {.port = static_cast<uint16_t>(segment.to_port())},
+          .from = endpoint_in(segment, segment.from_port()),
+          .to = endpoint_in(segment, segment.to_port()),
           .bytes = segment.payload(),
           .connection = segment.connection(),
           .from_opener = segment.from_opener(),
@@ -72,8 +86,8 @@ guest::net::Packet packet_of(const Segment& segment) {
 guest::net::Packet packet_of(const Datagram& datagram) {
   return {
       .kind = datagram.port_unreachable() ? PacketKind::kPortUnreachable : PacketKind::kDatagram,
-      .from = {.port = static_cast<uint16_t>(datagram.from_port())},
-      .to = {.port = static_cast<uint16_t>(datagram.to_port())},
+      .from = endpoint_in(datagram, datagram.from_port()),
+      .to = endpoint_in(datagram, datagram.to_port()),
       .bytes = datagram.payload()};
 }
 

@@ -110,13 +110,14 @@ std::string name_of_packet(const TraceEvent& event) {
 
 std::string content_of_packet(const TraceEvent& event) {
   if (const auto* datagram = dynamic_cast<const Datagram*>(event.payload)) {
-    return datagram->port_unreachable() ? std::to_string(datagram->from_port())
+    return datagram->port_unreachable() ? std::to_string(packet_of(*datagram).from.port)
                                         : readable(datagram->payload());
   }
   const auto* segment = dynamic_cast<const connection::Segment*>(event.payload);
   if (segment == nullptr) return "";
-  return segment->kind() == connection::Segment::OPEN ? fmt::format("port {}", segment->to_port())
-                                                      : readable(segment->payload());
+  return segment->kind() == connection::Segment::OPEN
+             ? fmt::format("port {}", packet_of(*segment).to.port)
+             : readable(segment->payload());
 }
 
 }  // namespace seedbed::programs

@@ -31,4 +31,5 @@ func main() {
 	}
 	text, _ := io.ReadAll(connection)
 	fmt.Println(string(text))
+	fmt.Println(net.LookupAddr("fd00::a00:1")) // only the name server knows this
 }

@@ -1,0 +1,20 @@
+// The name server (RFC 1035) that each node's stack runs for its own programs, over UDP. It knows
+// the A, AAAA and PTR records of the nodes and of localhost, and no other name exists.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/guest/net/stack.h"
+
+namespace seedbed::guest::net {
+
+// 127.0.0.53. The server holds no port, and yields to a socket that binds exactly this address.
+inline constexpr Endpoint kNameServer{0x7f000035, 53};
+
+// The answer, of at most 512 bytes. Nothing if `query` lacks a header, or is itself an answer.
+std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts, std::string_view query);
+
+}  // namespace seedbed::guest::net
