@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <sstream>
 
+#include "sim/child/crash_lines.h"
+
 namespace seedbed {
 
 std::vector<std::string> lines_without_indentation(const std::string& text) {
@@ -16,14 +18,14 @@ std::vector<std::string> lines_without_indentation(const std::string& text) {
 // Some runtimes print the error at the top of a stack trace and others at its end, so both ends are
 // kept.
 std::string stderr_summary(const std::string& errors) {
-  constexpr ptrdiff_t kAtEachEnd = 3;
+  constexpr size_t kAtEachEnd = 3;
   std::vector<std::string> lines = lines_without_indentation(errors);
   std::erase_if(lines, [](const std::string& line) {
     return line.find_first_not_of("^~ ") == std::string::npos;
   });
-  if (std::ssize(lines) > 2 * kAtEachEnd) {
-    const ptrdiff_t top = lines.front().starts_with("Traceback") ? 0 : kAtEachEnd;
-    *lines.erase(lines.begin() + top, lines.end() - kAtEachEnd - 1) = "...";
+  if (lines.size() > 2 * kAtEachEnd) {
+    const size_t top = lines.front().starts_with("Traceback") ? 0 : kAtEachEnd;
+    lines = crash_lines(lines, {.first = top, .last = kAtEachEnd});
   }
   std::string text;
   for (const std::string& line : lines)

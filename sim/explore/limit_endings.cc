@@ -7,6 +7,8 @@
 namespace seedbed {
 
 bool was_starved(Verdict verdict, std::string_view reason) {
+  // The reason for a failure after a refused call quotes the program, which may print anything.
+  if (reason.starts_with("Seedbed does not support ")) return false;
   return verdict == Verdict::kInconclusive && reason.find(kRealStepOption) != std::string::npos;
 }
 

@@ -9,6 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/files/file_tree.h"
+#include "sim/guest/strace/strace.h"
 
 namespace seedbed::guest {
 namespace {
@@ -29,6 +30,7 @@ Observers& observers() {
 
 RunState::~RunState() {
   const ChildDoor door;
+  Strace::stop();
   observers().last_log = std::exchange(*log_, {});
   for (const auto& [node, files] : files_) {
     if (written_file_.empty()) written_file_ = files->any_private_file();

@@ -5,12 +5,12 @@
 #include <gtest/gtest.h>
 #include <sys/syscall.h>
 
-#include <cerrno>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
 
+#include "sim/guest/catalogue/catalogue.h"
 #include "sim/guest/trace/arch.h"
 #include "sim/guest/trace/filter.h"
 #include "tests/golden.h"
@@ -20,48 +20,30 @@ namespace {
 
 constexpr const char* kCallsPage = R"(# System calls
 
-This page lists what the [supervisor](programs.md) does with each system call on x86-64. The names
-are the kernel's, which can differ from the C library's. `tests/guest/table_test.cc` writes the page
-from the supervisor's tables.
+This page says how far the [supervisor](programs.md) supports each system call of Linux 6.17 on
+x86-64, by the kernel's names. `seedbed list syscalls` prints the same table, from which
+`tests/guest/table_test.cc` writes this page.
 
-## Simulated
+An unknown flag, command or option fails, and is [reported](servers.md#refused-calls) like an
+unsupported call. Calls through the 32-bit interface fail with `ENOSYS` and are not reported.
 
-The supervisor answers these calls, or checks them before the kernel executes them. An option that
-the supervisor lacks, such as an unknown `prctl`, fails and is reported.
-
-{}
-
-These work only on files in the [data directory](data_directory.md): {}.
-
-## Passed to the kernel
-
-These calls affect only the caller's memory, registers or signal mask.
+## Supported
 
 {}
 
-`madvise` also passes, except that `MADV_FREE` fails with `EINVAL`. On a node with a data directory,
-the supervisor handles `msync`, and `mmap` of a file.
+## Partial
 
-## Accepted and ignored
-
-These calls return 0, have no effect, and are not reported.
-
-{}
-
-`prlimit64` returns fixed limits and ignores new ones, so a program cannot lower its own limits.
-
-## Refused
-
-These calls always fail, and are not reported, because programs commonly try them and do without.
-
-| error | calls |
+| calls | limit |
 |---|---|
 {}
-## All other calls
+## Unsupported
 
-Any other call fails with `ENOSYS`, and the run's report names and counts it. Examples are
-`io_uring_setup`, `inotify_init1`, and `mknodat`, which `mkfifo` uses. Calls through the 32-bit
-interface fail with `ENOSYS` and are not reported.
+These calls fail with `ENOSYS`, and the run's report names and counts them.
+
+{}
+
+These fail without a report, because runtimes try them and do without:
+{}.
 )";
 
 using CallNames = std::set<std::string_view>;
@@ -80,34 +62,44 @@ std::string call_list(const CallNames& names, size_t columns = 99) {
 }
 
 std::string calls_page() {
-  CallNames simulated, only_data, passed, ignored;
-  std::map<uint32_t, CallNames> refused;  // by error number
-  for (const FilterRule& rule : filter_rules()) {
-    const uint32_t error = rule.action & SECCOMP_RET_DATA;
-    if (rule.action == SECCOMP_RET_ALLOW) {
-      passed.insert(rule.call);
-    } else {
-      (error == 0 ? ignored : refused[error]).insert(rule.call);
+  CallNames supported, reported, unreported;
+  std::map<std::string_view, CallNames> partial;  // by note
+  for (const CallDeclaration& call : call_declarations()) {
+    switch (call.support) {
+      case CallSupport::kSupported: supported.insert(call.name); break;
+      case CallSupport::kPartial: partial[call.note].insert(call.name); break;
+      case CallSupport::kUnsupported: (call.note.empty() ? reported : unreported).insert(call.name);
     }
   }
+  std::set<std::string> rows;
+  for (const auto& [note, names] : partial)
+    rows.insert(fmt::format("| {} | {} |\n", call_list(names, std::string::npos), note));
+  std::string table;
+  for (const std::string& row : rows) table += row;
+  return fmt::format(kCallsPage, call_list(supported), table, call_list(reported),
+                     call_list(unreported));
+}
+
+TEST(CallTable, TheCatalogueAgreesWithTheHandlersAndTheFilter) {
+  CallNames served{"madvise"};  // the filter decides it by an argument
+  CallNames ignored, unreported;
   for (const Family& family : common_families()) {
-    for (const Handler& handler : family) {
-      if (handler.handle == ignore_call) {
-        ignored.insert(handler.name);
-      } else if (handler.handle == refuse_call) {
-        refused[EOPNOTSUPP].insert(handler.name);
-      } else if (!passed.contains(handler.name)) {
-        simulated.insert(handler.name);
-      }
-    }
+    for (const Handler& handler : family) served.insert(handler.name);
   }
-  const std::map<uint32_t, const char*> errors{
-      {ENOSPC, "ENOSPC"}, {ENOSYS, "ENOSYS"}, {EOPNOTSUPP, "EOPNOTSUPP"}};
-  std::string rows;
-  for (const auto& [error, names] : refused)
-    rows += fmt::format("| `{}` | {} |\n", errors.at(error), call_list(names, std::string::npos));
-  return fmt::format(kCallsPage, call_list(simulated), call_list(only_data), call_list(passed),
-                     call_list(ignored), rows);
+  for (const FilterRule& rule : filter_rules()) {
+    EXPECT_FALSE(served.contains(rule.call)) << rule.call << " never reaches its handler";
+    ((rule.action & SECCOMP_RET_DATA) == 0 ? served : unreported).insert(rule.call);
+    if (rule.action == SECCOMP_RET_ERRNO) ignored.insert(rule.call);
+  }
+  for (const CallDeclaration& call : call_declarations()) {
+    SCOPED_TRACE(call.name);
+    const bool is_partial = call.support == CallSupport::kPartial;
+    EXPECT_EQ(call.support != CallSupport::kUnsupported, served.erase(call.name) == 1);
+    EXPECT_EQ(!call.note.empty(), is_partial || unreported.contains(call.name));
+    EXPECT_TRUE(is_partial || !ignored.contains(call.name));
+    EXPECT_LE(call.arguments.size(), Arguments().size());
+  }
+  EXPECT_EQ(served, CallNames());
 }
 
 TEST(CallTable, ThePageListsEveryCall) {
@@ -119,8 +111,10 @@ TEST(CallTable, NamesDoNotDependOnTheVersionOfTheKernelsHeader) {
   EXPECT_EQ(arch::call_number("openat"), SYS_openat);
   EXPECT_EQ(arch::call_number("close_range"), 436);
   for (int64_t call = -1; call < 600; ++call) {
-    const bool is_named = (call >= 0 && call <= 334) || (call >= 424 && call <= 456);
+    const bool is_named = (call >= 0 && call <= 335) || (call >= 424 && call <= 469);
     EXPECT_EQ(!arch::call_name(call).empty(), is_named) << call;
+    const CallDeclaration* const declared = find_declaration(call);
+    EXPECT_EQ(declared == nullptr ? "" : declared->name, arch::call_name(call));
   }
 }
 

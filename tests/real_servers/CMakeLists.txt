@@ -6,3 +6,9 @@ foreach(suite IN ITEMS Nodes Clients Refusals Losses Records Etcd)
   set_tests_properties(RealServers.${suite} PROPERTIES
     TIMEOUT 900 LABELS slow SKIP_RETURN_CODE 77 ENVIRONMENT SEEDBED=$<TARGET_FILE:seedbed>)
 endforeach()
+foreach(suite IN ITEMS RefusedCalls Crashes Strace Machines)
+  add_test(NAME RealServers.${suite}
+    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/reports_test.py ${suite})
+  set_tests_properties(RealServers.${suite} PROPERTIES
+    TIMEOUT 900 LABELS slow SKIP_RETURN_CODE 77 ENVIRONMENT SEEDBED=$<TARGET_FILE:seedbed>)
+endforeach()

@@ -111,7 +111,11 @@ Words arguments_of(const std::string& verb, size_t position, const CLI::App& app
                    const Context& context) {
   if (verb == "run" || verb == "hunt" || verb == "test" || verb == "compare")
     return scenarios(context);
-  if (verb == "list" && position == 0) return catalogue_names();
+  if (verb == "list" && position == 0) {
+    Words lists = catalogue_names();
+    lists.emplace_back("syscalls");
+    return lists;
+  }
   if (verb == "list") return column("protocols", "protocol", context);
   if (verb == "analyze" && position == 0) return {"state", "access", "migration"};
   if (verb == "completion") return {"bash", "zsh", "fish"};

@@ -8,6 +8,7 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/explore/campaign/store.h"
+#include "sim/guest/catalogue/catalogue.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/catalogue.h"
@@ -26,6 +27,7 @@ struct ListArguments {
 };
 
 constexpr std::string_view kFindings = "findings";
+constexpr std::string_view kSyscalls = "syscalls";
 
 bool matches(const Json& row, const std::string& filter) {
   return std::any_of(row.begin(), row.end(), [&](const Json& value) {
@@ -88,6 +90,8 @@ std::string table(const Catalogue& catalogue, const Context& context) {
       prose += fmt::format("  [{}]", row["caught_by"].get<std::string>());
     if (commands) {
       page.line(lead + prose);
+    } else if (prose.empty() && !below) {
+      page.line(lead.substr(0, lead.find_last_not_of(' ') + 1));
     } else {
       page.hanging(lead, prose);
     }
@@ -153,6 +157,17 @@ Catalogue findings(const ListArguments& arguments, const Context& context) {
   return listed;
 }
 
+Catalogue system_calls() {
+  Catalogue listed{.name = std::string(kSyscalls), .columns = {"syscall", "support", "note"}};
+  for (const guest::CallDeclaration& call : guest::call_declarations()) {
+    listed.rows.push_back({{"syscall", call.name},
+                           {"number", call.number},
+                           {"support", guest::name_of_support(call.support)},
+                           {"note", call.note}});
+  }
+  return listed;
+}
+
 // Builds the protocols whose code the list needs. An installed program lists those that it has.
 void require_listed_protocols(const ListArguments& arguments, const Context& context) {
   const std::string& what = arguments.what;
@@ -169,13 +184,16 @@ void require_listed_protocols(const ListArguments& arguments, const Context& con
 int list(const ListArguments& arguments, const Context& context) {
   require_listed_protocols(arguments, context);
   if (arguments.what.empty()) return list_everything(arguments, context);
-  const auto& names = catalogue_names();
+  std::vector<std::string> names = catalogue_names();
+  names.emplace_back(kSyscalls);
   const bool of_a_store = arguments.what == kFindings;
   if (!of_a_store && std::find(names.begin(), names.end(), arguments.what) == names.end()) {
     throw ConfigError(unknown_name("list", arguments.what, names, "seedbed list --help"));
   }
   Catalogue listed = of_a_store ? findings(arguments, context)
-                                : catalogue(arguments.what, context, arguments.directory);
+                     : arguments.what == kSyscalls
+                         ? system_calls()
+                         : catalogue(arguments.what, context, arguments.directory);
   warn(listed, context);
   if (!arguments.filter.empty()) keep_matching(listed, arguments, context);
   fmt::print("{}", arguments.json ? dump(listed.rows) : table(listed, context));
@@ -193,9 +211,10 @@ void add_list(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed list\n"
                             "  seedbed list mutants raft\n"
                             "  seedbed list scenarios --json");
-  verb.add_option("WHAT", arguments->what,
-                  fmt::format("{}, or findings (of a store of hunts);\nwithout it an overview",
-                              join_with(catalogue_names(), ", ")));
+  verb.add_option(
+      "WHAT", arguments->what,
+      fmt::format("{}, syscalls, or findings (of a store of hunts);\nwithout it an overview",
+                  join_with(catalogue_names(), ", ")));
   verb.add_option("FILTER", arguments->filter,
                   "Only what has this text in it, or is of this protocol");
   verb.add_option("--scenarios", arguments->directory, "Look up scenarios there, and nowhere else")

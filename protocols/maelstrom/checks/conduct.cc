@@ -10,6 +10,7 @@
 #include "sim/check/replicas/progress.h"
 #include "sim/core/limits.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/refusals.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/scenario.pb.h"
 
@@ -138,6 +139,57 @@ class TimerExcuse final : public Checker {
   RunEnd end_ = RunEnd::kRunning;
 };
 
+// Leaves a program that stays silent after a refused system call to ProgramRuns.
+class RefusalExcuse final : public Checker {
+ public:
+  RefusalExcuse(std::unique_ptr<Checker> inner, const Setup& setup)
+      : Checker(inner->name()),
+        inner_(std::move(inner)),
+        inner_interests_(inner_->interests()),
+        refusals_(setup, kDialect.name) {}
+
+  EventKinds interests() const override {
+    return inner_interests_.with(EventKind::kStart)
+        .with(EventKind::kReached)
+        .with(EventKind::kProbe);
+  }
+  bool needs(Topic topic) const override { return inner_->needs(topic); }
+
+  void on_event(const TraceEvent& event) override {
+    refusals_.on_event(event);
+    const std::optional<programs::Breakdown> breakdown = kDialect.read(event);
+    if (breakdown && !refusals_.suspects(event.node, *breakdown).empty()) excused_ = event.index;
+    if (inner_interests_.contains(event.kind)) inner_->on_event(event);
+  }
+
+  void finish() override {
+    inner_->finish();
+    CheckResult found = inner_->result();
+    evaluated(found.evaluated);
+    if (found.event == excused_) return;
+    conclude(found.status, found.message, std::move(found.facts), found.event,
+             std::move(found.contrast));
+  }
+
+ private:
+  std::unique_ptr<Checker> inner_;
+  EventKinds inner_interests_;
+  programs::Refusals refusals_;
+  std::optional<EventIndex> excused_;
+};
+
+CheckSpec check_of_speech() {
+  CheckSpec spec = check(
+      "SpeaksProtocol",
+      "a program prints only messages, and its replies have the fields that the workload asks for",
+      speaks_protocol);
+  spec.make = [make = spec.make](const Setup& setup) -> std::unique_ptr<Checker> {
+    if (!runs_programs(*setup.scenario)) return make(setup);
+    return std::make_unique<RefusalExcuse>(make(setup), setup);
+  };
+  return spec;
+}
+
 }  // namespace
 
 std::unique_ptr<Checker> excuse_pending_timers(std::unique_ptr<Checker> checker,
@@ -151,10 +203,7 @@ std::unique_ptr<Checker> excuse_pending_timers(std::unique_ptr<Checker> checker,
 
 std::vector<CheckSpec> checks_of_conduct() {
   return {programs::check_of_programs(kDialect, programs::BadOutputIs::kLeftOut),
-          check("SpeaksProtocol",
-                "a program prints only messages, and its replies have the fields that the workload "
-                "asks for",
-                speaks_protocol)};
+          check_of_speech()};
 }
 
 std::vector<CheckSpec> checks_of_service() {

@@ -5,6 +5,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/strace/strace.h"
 
 namespace seedbed::guest {
 namespace {
@@ -77,6 +78,7 @@ Outcome dispatch_call(const Call& call) {
 }
 
 void Kernel::log_call(Thread& thread, int64_t result) {
+  if (Strace* const strace = Strace::active()) strace->end_call(*this, thread, result);
   if (!thread.logged) return;
   thread.logged->received = mix(thread.logged->received, static_cast<uint64_t>(result));
   options.log->add(*std::exchange(thread.logged, std::nullopt));
@@ -93,9 +95,13 @@ void handle_call(Kernel& kernel, Thread& thread) {
                      .thread = thread.id,
                      .call = static_cast<int32_t>(call.raw.number)};
   }
+  Strace* const strace = Strace::active();
+  if (strace != nullptr) strace->begin_call(kernel, thread);
   if (const Outcome result = dispatch_call(call)) {
     kernel.finish_call(thread, *result);
     deliver_signal(kernel, thread);  // the thread may have sent one to itself
+  } else if (strace != nullptr) {
+    strace->suspend_call(kernel, thread);
   }
 }
 

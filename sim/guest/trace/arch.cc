@@ -166,7 +166,20 @@ constexpr std::string_view kLaterCalls[] = {"pidfd_send_signal",
                                             "map_shadow_stack",
                                             "futex_wake",
                                             "futex_wait",
-                                            "futex_requeue"};
+                                            "futex_requeue",
+                                            "statmount",
+                                            "listmount",
+                                            "lsm_get_self_attr",
+                                            "lsm_set_self_attr",
+                                            "lsm_list_modules",
+                                            "mseal",
+                                            "setxattrat",
+                                            "getxattrat",
+                                            "listxattrat",
+                                            "removexattrat",
+                                            "open_tree_attr",
+                                            "file_getattr",
+                                            "file_setattr"};
 
 // Indexed by number. The names between the two ranges are empty.
 constexpr auto kCallNames = [] {
@@ -175,6 +188,7 @@ constexpr auto kCallNames = [] {
   for (const NumberedCall& call : kCallsOfHeader) {
     if (call.number <= kLastCallOfHeader) names[call.number] = call.name;
   }
+  names[kLastCallOfHeader + 1] = "uretprobe";
   std::copy(std::begin(kLaterCalls), std::end(kLaterCalls), names.begin() + kFirstLaterCall);
   return names;
 }();

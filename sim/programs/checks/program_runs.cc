@@ -1,22 +1,50 @@
-// ProgramRuns: reports the first breakdown of a run.
+// ProgramRuns: reports the first breakdown of a run. A program may fail only because the
+// supervisor has refused it a call, so such a failure is no finding until a fault has fired.
 #include <fmt/format.h>
 
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/checks/refusals.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
 namespace {
 
+bool shows_fired_fault(const TraceEvent& event) {
+  if (event.kind != EventKind::kDrop)
+    return event.kind == EventKind::kFaultBegin || event.kind == EventKind::kFault;
+  const auto reason = static_cast<DropReason>(event.value);
+  return reason == DropReason::kLoss || reason == DropReason::kCorrupt;
+}
+
+// "bpf, mount and 2 more"
+std::string list_refusals(const std::vector<Fact>& refusals) {
+  constexpr size_t kMaxNamed = 5;
+  std::string text;
+  for (size_t i = 0; i < refusals.size(); ++i) {
+    if (i == kMaxNamed) return fmt::format("{} and {} more", text, refusals.size() - i);
+    text += (i == 0 ? "" : ", ") + refusals[i].text;
+  }
+  return text;
+}
+
 class ProgramRuns final : public RecordsCheck {
  public:
   ProgramRuns(const Setup& setup, const Dialect& dialect, BadOutputIs bad_output)
-      : RecordsCheck("ProgramRuns", setup), dialect_(dialect), bad_output_(bad_output) {}
+      : RecordsCheck("ProgramRuns", setup),
+        dialect_(dialect),
+        bad_output_(bad_output),
+        refusals_(setup, dialect.name) {}
 
-  EventKinds interests() const override { return EventKinds(EventKind::kStart, EventKind::kProbe); }
+  EventKinds interests() const override {
+    return EventKinds(EventKind::kStart, EventKind::kProbe, EventKind::kReached,
+                      EventKind::kFaultBegin, EventKind::kFault, EventKind::kDrop);
+  }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kStart && runs_program(event.node)) evaluated();
+    fault_has_fired_ |= shows_fired_fault(event);
+    refusals_.on_event(event);
     if (const std::optional<Breakdown> breakdown = dialect_.read(event)) report(event, *breakdown);
   }
 
@@ -28,8 +56,10 @@ class ProgramRuns final : public RecordsCheck {
 
   void report(const TraceEvent& event, const Breakdown& breakdown) {
     using enum Breakdown::Kind;
-    if (breakdown.kind == kBadOutput && bad_output_ == BadOutputIs::kLeftOut) return;
-    const bool is_finding = breakdown.kind == kFailed || breakdown.kind == kBadOutput;
+    const std::vector<Fact> refused = refusals_.suspects(event.node, breakdown);
+    if (breakdown.kind == kBadOutput && bad_output_ == BadOutputIs::kLeftOut && refused.empty())
+      return;
+    bool is_finding = breakdown.kind == kFailed || breakdown.kind == kBadOutput;
     // A breakdown that begins with a parenthesis names the role itself.
     const std::string node =
         breakdown.what.starts_with('(') ? run().name(event.node) : run().name_with_role(event.node);
@@ -38,14 +68,23 @@ class ProgramRuns final : public RecordsCheck {
             ? ": it polls or has timers of its own, so run it with --real-time"
             : "";
     const Fact end = fact(event, "cannot continue");
-    conclude(is_finding ? CheckStatus::kViolation : CheckStatus::kInconclusive,
-             fmt::format("{}{} {}{}", node, breakdown.what.starts_with('`') ? ":" : "",
-                         breakdown.what, advice),
-             {end}, event.index, {.expected = breakdown.due, .decided = end});
+    std::vector<Fact> facts{end};
+    std::string message = fmt::format("{}{} {}{}", node, breakdown.what.starts_with('`') ? ":" : "",
+                                      breakdown.what, advice);
+    if (!refused.empty()) {
+      message = fmt::format("Seedbed does not support {}, which {} tried. Then {}",
+                            list_refusals(refused), run().name(event.node), message);
+      facts.insert(facts.begin(), refused.front())->text.insert(0, "is refused ");
+      is_finding = fault_has_fired_;
+    }
+    conclude(is_finding ? CheckStatus::kViolation : CheckStatus::kInconclusive, message, facts,
+             event.index, {.expected = breakdown.due, .decided = end});
   }
 
   Dialect dialect_;
   BadOutputIs bad_output_;
+  Refusals refusals_;
+  bool fault_has_fired_ = false;
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/crash_lines.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
 #include "sim/guest/data/data_directory.h"
@@ -24,6 +25,7 @@ namespace {
 constexpr size_t kMaxLogLineBytes = 1000;
 constexpr size_t kMaxLogBytes = size_t{8} << 20;  // of one incarnation
 constexpr size_t kLastLines = 5;
+constexpr size_t kLinesSearchedForCrash = 5000;  // Go may print the stacks of all goroutines
 constexpr size_t kMaxLastLineBytes = 240;
 constexpr size_t kMaxRecordBytes = size_t{2} << 20;
 constexpr Duration kTimeToBoot = 20s;  // the uptime at which programs start after a power cut
@@ -72,8 +74,11 @@ std::string Job::describe_end() const {
 }
 
 std::string Job::describe_output() const {
-  return last_lines.empty() ? ""
-                            : fmt::format("; its last lines: {}", join_with(last_lines, " | "));
+  if (last_lines.empty()) return "";
+  std::vector<std::string> lines =
+      crash_lines({last_lines.begin(), last_lines.end()}, {.last = kLastLines});
+  if (lines.size() > kLastLines && lines.front() == "...") lines.erase(lines.begin());
+  return fmt::format("; its last lines: {}", join_with(lines, " | "));
 }
 
 Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
@@ -244,6 +249,7 @@ void Machine::pump() {
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
   }
+  port_.emit_events();  // of the slice that has failed
   update_jobs();
   break_down(breakdown);
 }
@@ -290,7 +296,7 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
     if (job.options.is_logged) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
     line.remove_prefix(line.find_first_not_of(" \t"));
     job.last_lines.push_back(one_line(line, kMaxLastLineBytes));
-    if (job.last_lines.size() > kLastLines) job.last_lines.pop_front();
+    if (job.last_lines.size() > kLinesSearchedForCrash) job.last_lines.pop_front();
     if (&channel == job.command->errors.get()) job.last_errors.push_back(job.last_lines.back());
     if (job.last_errors.size() > kLastLines) job.last_errors.pop_front();
   }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/guest/strace/strace.h"
 #include "sim/programs/node/world_port.h"
 
 namespace seedbed::programs {
@@ -63,6 +64,8 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
   options.log = run.log();
+  if (guest::Strace* const strace = guest::Strace::active())
+    strace->use_clock([&scheduler = env.scheduler()] { return scheduler.now() - kStart; });
   return options;
 }
 

@@ -4,6 +4,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/guest/files/file_tree.h"
+#include "sim/guest/strace/strace.h"
 
 namespace seedbed::programs {
 namespace {
@@ -51,6 +52,8 @@ size_t WorldPort::choose_thread(size_t runnable) {
 
 void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
   const bool is_call = limitation == guest::Limitation::kUnsupportedCall;
+  if (guest::Strace* const strace = guest::Strace::active(); strace != nullptr && is_call)
+    strace->mark_refusal(detail);
   limitations_.emplace_back(is_call ? kUnsupportedCallProbe : kParkedLoopProbe, detail);
 }
 

@@ -41,6 +41,17 @@ bool says_done(std::string_view lines) {
   return false;
 }
 
+// Returns `run()`. If the program fails in it, emits the events that led to the failure.
+template <class Function>
+auto emitting_on_failure(WorldPort& port, const Function& run) {
+  try {
+    return run();
+  } catch (const ChildFailure&) {
+    port.emit_events();
+    throw;
+  }
+}
+
 }  // namespace
 
 SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
@@ -82,7 +93,7 @@ void SupervisedRunner::offer_for_reuse() {
 
 std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& init) {
   guest_->write_input(to_line(init) + "\n");
-  run_to_first_line();
+  emitting_on_failure(port_, [&] { run_to_first_line(); });
   if (!read_greeting()) {
     port_.enable_switches(Ratio(options_.supervision.switch_percent(), 100));
     return std::vector<Output>();
@@ -99,7 +110,7 @@ std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& in
   // A reused program has drawn less entropy, and read its clock less often, than a new one.
   guest_->reseed(port_);
   guest_->skip_to(port_.monotonic_time() + 2 * kMaxStartDelay);
-  std::vector<Output> outputs = run_until_done(port_);
+  std::vector<Output> outputs = emitting_on_failure(port_, [&] { return run_until_done(port_); });
   port_.emit_events();
   if (!outputs.empty() && is_hello(outputs.front())) outputs.erase(outputs.begin());
   return outputs;
@@ -123,14 +134,14 @@ bool SupervisedRunner::read_greeting() {
   can_restart_ = field(offer, "restart") == true;
   if (!offer.contains("first_msg_id")) return true;
   // A program that copies the body of `init` into its reply cooperates only if it also says `done`.
-  pacer_.next_timer = guest_->run(port_);
+  pacer_.next_timer = emitting_on_failure(port_, [&] { return guest_->run(port_); });
   return says_done(guest_->unread_output());
 }
 
 std::vector<Output> SupervisedRunner::step(const Json& message, NodeId sender) {
   guest_->write_input(to_line(message) + "\n");
   if (level_ == Level::kCooperative) {
-    std::vector<Output> outputs = run_until_done(port_);
+    std::vector<Output> outputs = emitting_on_failure(port_, [&] { return run_until_done(port_); });
     port_.emit_events();
     return outputs;
   }
@@ -166,7 +177,7 @@ std::vector<Output> SupervisedRunner::advance() {
   if (std::exchange(has_run_ahead_, false)) {
     port_.emit_events();
   } else {
-    pacer_.run_when_due(*guest_);
+    emitting_on_failure(port_, [&] { pacer_.run_when_due(*guest_); });
   }
   pacer_.catch_up(*guest_);
   std::vector<Output> outputs;

@@ -118,7 +118,8 @@ int real_exit_code(Verdict verdict) {
 void RealRunArguments::add_to(CLI::App& verb) {
   CLI::Option* real =
       verb.add_flag("--real", wanted, "Run the servers as processes, on real sockets and files");
-  for (const char* name : {"--trace", "--record", "--twice", "--keep-files", "--real-time"}) {
+  for (const char* name :
+       {"--trace", "--record", "--twice", "--keep-files", "--strace", "--real-time"}) {
     real->excludes(name);
   }
   verb.add_option("--addresses", addresses, "Use servers that `serve` runs at these addresses")

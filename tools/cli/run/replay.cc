@@ -32,6 +32,7 @@
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/run/debug/debug_at.h"
+#include "tools/cli/run/strace_option.h"
 
 namespace seedbed {
 namespace {
@@ -41,6 +42,7 @@ struct ReplayArguments {
   std::optional<std::string> new_trace;
   std::optional<std::string> html;
   std::optional<std::string> keep_files;
+  std::optional<std::string> strace;
   bool json = false;
 };
 
@@ -230,6 +232,7 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
   RunResult result;
   PageFile page(arguments.html, arguments.json);
   std::string recording;
+  StraceOption strace(arguments.strace, reproducer.scenario);
   KeptFiles kept(arguments.keep_files, reproducer.scenario);
   {
     const CrashReport report =
@@ -239,6 +242,7 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
                            {.watchers = {&watcher}, .script = &reproducer.script}, trace, context,
                            arguments.html ? &recording : nullptr);
   }
+  strace.finish();
   kept.finish();
   const ReportFacts facts{.events = log.events(),
                           .reproduce = again,
@@ -284,9 +288,11 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
   {
     const CrashReport report =
         report_crash(recorded.scenario, recorded.seed, again, context, arguments.json);
+    StraceOption strace(arguments.strace, recorded.scenario);
     KeptFiles kept(arguments.keep_files, recorded.scenario);
     const auto tap = page.tap_stderr();
     replayed = run_again(recorded, {content, arguments.trace});
+    strace.finish();
     kept.finish();
     if (trace != nullptr) {
       run_and_trace(recorded.scenario, recorded.seed, {.script = script_of(recorded)}, trace,
@@ -331,6 +337,8 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
       ->type_name("FILE");
   verb.add_option("--html", arguments->html, "Write a page that shows the run there")
       ->type_name("FILE");
+  verb.add_option("--strace", arguments->strace, "Print the system calls of that node to stderr")
+      ->type_name("NODE");
   verb.add_option("--keep-files", arguments->keep_files,
                   "Copy the files that each node wrote there")
       ->type_name("DIR");

@@ -28,6 +28,7 @@
 #include "tools/cli/common/verb.h"
 #include "tools/cli/real/run_real.h"
 #include "tools/cli/run/small_run.h"
+#include "tools/cli/run/strace_option.h"
 
 namespace seedbed {
 namespace {
@@ -39,6 +40,7 @@ struct RunArguments {
   std::optional<std::string> record;
   std::optional<std::string> html;
   std::optional<std::string> keep_files;
+  std::optional<std::string> strace;
   bool twice = false;
   bool json = false;
   SelectionArguments selection;
@@ -74,6 +76,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   RunOptions options;
   if (!arguments.json) options.watchers.push_back(&watcher);
   Executed executed{.scenario = resolve(selection.scenario, seed)};
+  StraceOption strace(arguments.strace, executed.scenario);
   KeptFiles kept(arguments.keep_files, selection.scenario);
   auto tap = page.tap_stderr();
   const auto begin = std::chrono::steady_clock::now();
@@ -89,6 +92,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
   tap.reset();
+  strace.finish();
   kept.finish();
   executed.repeated = arguments.twice || is_worth_repeating(executed.scenario, executed.result);
   // JSON needs the events only to say what the servers wait for.
@@ -230,6 +234,8 @@ void add_run(CLI::App& app, const Context& context, Command* chosen) {
       ->type_name("FILE");
   verb.add_option("--html", arguments->html, "Write a page that shows the run there")
       ->type_name("FILE");
+  verb.add_option("--strace", arguments->strace, "Print the system calls of that node to stderr")
+      ->type_name("NODE");
   verb.add_option("--keep-files", arguments->keep_files,
                   "Copy the files that each node wrote there")
       ->type_name("DIR");
