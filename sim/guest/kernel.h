@@ -25,7 +25,7 @@
 #include "sim/guest/credentials.h"
 #include "sim/guest/descriptor_table.h"
 #include "sim/guest/epoch.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/port.h"
 #include "sim/guest/stream.h"

@@ -8,7 +8,7 @@
 #include "sim/child/child.h"
 #include "sim/core/guard.h"
 #include "sim/guest/environment.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
 
 namespace seedbed::guest {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "tests/shell/shell.h"
 

@@ -21,7 +21,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/guest/",
        {"sim/core/", "sim/child/"},
        {"fmt/", "linux/", "net/", "netinet/", "sys/", "cpuid.h", "cxxabi.h", "dirent.h", "elf.h",
-        "fcntl.h", "poll.h", "sched.h", "unistd.h"}},
+        "fcntl.h", "poll.h", "sched.h", "unistd.h", "utime.h"}},
       {"sim/world/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
       {"sim/trace/", {"sim/core/"}, {"fmt/", "google/protobuf/", "zstd.h"}},
       {"sim/fault/", {"sim/core/", "sim/world/"}, {"fmt/", "google/protobuf/"}},

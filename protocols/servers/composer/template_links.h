@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/child/test_template.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 
 namespace seedbed::servers {
 

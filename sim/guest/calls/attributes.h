@@ -1,7 +1,7 @@
 // Changing the mode, owner and times of files.
 #pragma once
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 

@@ -1,7 +1,7 @@
 // Closing, duplicating and controlling descriptors.
 #pragma once
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 

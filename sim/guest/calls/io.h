@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 

@@ -1,7 +1,7 @@
 // Advisory locks on files.
 #pragma once
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 

@@ -3,11 +3,12 @@
 
 #include <functional>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 
-// Creates a file of any type, if the caller may. `finish`, if there is one, gives the call's result.
+// Creates a file of any type, if the caller may. `finish`, if there is one, gives the call's
+// result.
 // The rules of FileSystem's functions apply to the handler.
 Outcome create_file(const Call& call, Location absent, mode_t mode,
                     const std::function<int64_t(const Location& created)>& finish = nullptr);

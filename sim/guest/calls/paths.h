@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 
@@ -14,7 +14,8 @@ Location locate(const Call& call, int directory, Address path, Follow follow);
 Location locate_text(const Call& call, int directory, std::string text, Follow follow);
 // The same, but fails with ENOENT if nothing has that name.
 Location locate_existing(const Call& call, int directory, Address path, Follow follow);
-// The file that the first two arguments name, with AT_EMPTY_PATH and AT_SYMLINK_NOFOLLOW in `flags`.
+// The file that the first two arguments name, with AT_EMPTY_PATH and AT_SYMLINK_NOFOLLOW in
+// `flags`.
 // If they lead to a description without a file, only Location::description is set.
 Location locate_with_flags(const Call& call, int flags);
 

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 #include "sim/guest/calls/io.h"
 #include "sim/guest/net/socket.h"
 

@@ -67,16 +67,6 @@ std::vector<Family> common_families() {
 Outcome ignore_call(const Call& /*call*/) { return 0; }
 Outcome refuse_call(const Call& /*call*/) { return -EOPNOTSUPP; }
 
-Outcome dispatch_call(const Call& call) {
-  const Handle handle = handler_of(call);
-  if (handle == nullptr) return call.unsupported();
-  try {
-    return handle(call);
-  } catch (const CallError& error) {
-    return -error.number;
-  }
-}
-
 void Kernel::log_call(Thread& thread, int64_t result) {
   if (Strace* const strace = Strace::active()) strace->end_call(*this, thread, result);
   if (!thread.logged) return;
@@ -86,7 +76,8 @@ void Kernel::log_call(Thread& thread, int64_t result) {
 
 void handle_call(Kernel& kernel, Thread& thread) {
   const Registers& registers = thread.tracee.registers();
-  const Call call(kernel, thread, registers.call());
+  Call call(kernel, thread, registers.call());
+  call.handler = handler_of(call);
   ++kernel.calls;
   if (kernel.options.log != nullptr) {
     thread.logged = {.time = kernel.now() - kernel.options.uptime_offset,
@@ -97,7 +88,7 @@ void handle_call(Kernel& kernel, Thread& thread) {
   }
   Strace* const strace = Strace::active();
   if (strace != nullptr) strace->begin_call(kernel, thread);
-  if (const Outcome result = dispatch_call(call)) {
+  if (const Outcome result = call.dispatch()) {
     kernel.finish_call(thread, *result);
     deliver_signal(kernel, thread);  // the thread may have sent one to itself
   } else if (strace != nullptr) {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 
@@ -50,8 +50,6 @@ std::vector<Family> common_families();
 Outcome ignore_call(const Call& call);
 Outcome refuse_call(const Call& call);
 
-// Runs the handler of `call`.
-Outcome dispatch_call(const Call& call);
 // Handles the call at which `thread` is stopped. Afterwards it is ready, waiting or finished. A
 // call without a handler fails with ENOSYS, and is reported to the Port.
 void handle_call(Kernel& kernel, Thread& thread);

@@ -16,7 +16,7 @@
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/guest/data/host_copy.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/trace/tracee.h"
 
 namespace seedbed::guest {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "sim/guest/environment.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 
 namespace seedbed::guest {
 namespace {

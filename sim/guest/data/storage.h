@@ -15,7 +15,7 @@
 #include "sim/guest/data/content.h"
 #include "sim/guest/data/file_system_type.h"
 #include "sim/guest/data/range_set.h"
-#include "sim/guest/files/attributes.h"
+#include "sim/guest/file_attributes.h"
 
 namespace seedbed::guest {
 

@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
 
 namespace seedbed::guest {
@@ -15,8 +14,7 @@ namespace {
 Outcome continue_turn(const Call call, const std::shared_ptr<DiskTurn> turn) {
   if (turn->state == DiskTurn::State::kQueued) {
     if (call.kernel.options.data->current_turn() != turn) return std::nullopt;
-    const Outcome result =
-        dispatch_call(Call(call.kernel, call.thread, call.thread.tracee.registers().call()));
+    const Outcome result = call.dispatch();
     if (turn->state == DiskTurn::State::kQueued) turn->state = DiskTurn::State::kOver;
     return result;
   }

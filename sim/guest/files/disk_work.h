@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 #include "sim/guest/data/storage.h"
 
 namespace seedbed::guest {

@@ -16,7 +16,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 

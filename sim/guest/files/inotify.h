@@ -9,7 +9,7 @@
 #include <string>
 
 #include "sim/guest/description.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 
 namespace seedbed::guest {
 

@@ -1,4 +1,5 @@
-// The files that a node has created or changed outside of its disk. Every change is durable at once.
+// The files that a node has created or changed outside of its disk. Every change is durable at
+// once.
 #include "sim/guest/files/host_handle.h"
 
 namespace seedbed::guest {

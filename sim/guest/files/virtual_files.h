@@ -3,11 +3,12 @@
 
 #include <string>
 
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest {
 
-// What the caller of `call` finds at the canonical `path`; nothing unless the supervisor makes it up.
+// What the caller of `call` finds at the canonical `path`; nothing unless the supervisor makes it
+// up.
 std::optional<Location> virtual_file(const Call& call, const std::string& path);
 
 }  // namespace seedbed::guest

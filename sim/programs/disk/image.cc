@@ -13,7 +13,7 @@
 #include "sim/core/join.h"
 #include "sim/guest/command.h"
 #include "sim/guest/data/host_copy.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/programs/records/values.h"
 

@@ -8,7 +8,7 @@
 #include "sim/child/child.h"
 #include "sim/core/guard.h"
 #include "sim/guest/data/data_directory.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
 

@@ -9,7 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
 #include "sim/guest/data/data_directory.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/files/record_file.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/placeholders.h"

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/role_files.h"
 #include "sim/programs/records/values.h"

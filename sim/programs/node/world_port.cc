@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/hash.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
 
 namespace seedbed::programs {

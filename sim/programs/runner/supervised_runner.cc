@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sim/guest/cache.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/run_state.h"
 #include "sim/programs/node/supervision.h"
 

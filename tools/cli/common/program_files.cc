@@ -17,7 +17,7 @@
 #include "sim/explore/child.h"
 #include "sim/explore/last_words.h"
 #include "sim/guest/environment.h"
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"

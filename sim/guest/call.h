@@ -29,13 +29,19 @@ class Call {
   uint64_t operator[](size_t argument) const { return raw.arguments[argument]; }
   // An argument that C declares as an int.
   int integer(size_t argument) const { return static_cast<int>(raw.arguments[argument]); }
-  // An argument of flags. Any that is not `known` is reported, and makes the call fail with `error`.
+  // An argument of flags. Any that is not `known` is reported, and makes the call fail with
+  // `error`.
   int flags(size_t argument, uint32_t known, int error = EINVAL) const;
   // The same call with other arguments, for a handler that is a special case of another.
   template <class... Values>
   Call with(Values... values) const {
-    return {kernel, thread, {raw.number, {static_cast<uint64_t>(values)...}}};
+    Call changed = *this;
+    changed.raw.arguments = {static_cast<uint64_t>(values)...};
+    return changed;
   }
+
+  // Runs the handler from its start, with the arguments that the thread has passed.
+  Outcome dispatch() const;
 
   // Another system call with the arguments of this one.
   SystemCall as(int64_t number) const { return {number, raw.arguments}; }
@@ -118,6 +124,7 @@ class Call {
   Thread& thread;
   Process& process;
   SystemCall raw;
+  Outcome (*handler)(const Call& call) = nullptr;  // null: the supervisor lacks the call
 };
 
 timespec to_timespec(Duration duration);

@@ -1,4 +1,4 @@
-#include "sim/guest/files/file_tree.h"
+#include "sim/guest/file_tree.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>

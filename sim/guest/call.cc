@@ -1,4 +1,4 @@
-#include "sim/guest/calls/call.h"
+#include "sim/guest/call.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -61,6 +61,17 @@ std::optional<Deadline> Call::read_timeout(Address address) const {
 std::optional<Deadline> Call::timeout_in_ms(size_t argument) const {
   if (integer(argument) < 0) return std::nullopt;
   return kernel.after(std::chrono::milliseconds(integer(argument)));
+}
+
+Outcome Call::dispatch() const {
+  if (handler == nullptr) return unsupported();
+  Call made = *this;
+  made.raw = thread.tracee.registers().call();
+  try {
+    return handler(made);
+  } catch (const CallError& error) {
+    return -error.number;
+  }
 }
 
 int Call::flags(size_t argument, uint32_t known, int error) const {

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "sim/guest/data/outside_data.h"
-#include "sim/guest/files/attributes.h"
+#include "sim/guest/file_attributes.h"
 #include "sim/guest/files/lock_table.h"
 
 namespace seedbed::guest {
@@ -95,8 +95,8 @@ struct PathWalker {
 
 class FileTree {
  public:
-  // Changes at or below the `shared` paths, which are absolute, go to the host's files. The nodes of
-  // a run have the same `shared_locks`.
+  // Changes at or below the `shared` paths, which are absolute, go to the host's files. The nodes
+  // of a run have the same `shared_locks`.
   explicit FileTree(std::vector<std::string> shared = {},
                     std::shared_ptr<LockTable> shared_locks = std::make_shared<LockTable>());
   ~FileTree();
