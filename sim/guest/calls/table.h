@@ -1,6 +1,6 @@
 // The table of system calls. Each family has a file in this folder, and lists its handlers by the
 // kernel's names, so that none depends on the processor. Calls that never reach the supervisor are
-// in trace/filter.cc. A test writes docs/reference/syscalls.md from both tables.
+// in trace/filter.cc. catalogue/catalogue.cc declares the calls of both tables.
 #pragma once
 
 #include <string_view>

@@ -12,7 +12,8 @@ constexpr CallSupport kUnsupported = CallSupport::kUnsupported;
 constexpr std::string_view kFixedNote = "gives fixed values";
 constexpr std::string_view kIgnoredNote = "returns 0 and has no effect";
 constexpr std::string_view kItimerNote = "only ITIMER_REAL";
-constexpr std::string_view kMessageNote = "no MSG_OOB or control messages";
+constexpr std::string_view kMessageNote =
+    "no MSG_OOB, MSG_ZEROCOPY, error queue, or MSG_MORE with UDP; common control messages";
 constexpr std::string_view kMknodNote = "no devices; no FIFOs in shared paths";
 constexpr std::string_view kNowaitNote = "no RWF_NOWAIT";
 constexpr std::string_view kOpenNote = "few devices, and only part of /proc and /sys";
@@ -68,7 +69,8 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {38, "setitimer", "ipp", kPartial, kItimerNote},
     {39, "getpid", "", kSupported},
     {40, "sendfile", "ddpn", kSupported},
-    {41, "socket", "yzi", kPartial, "TCP, UDP, Unix and routing netlink; no IPv6"},
+    {41, "socket", "yzi", kPartial,
+     "TCP, UDP, Unix, and netlink for routes and sockets; no raw sockets or multicast"},
     {42, "connect", "dai", kSupported},
     {43, "accept", "dAp", kSupported},
     {44, "sendto", "dbngai", kPartial, kMessageNote},

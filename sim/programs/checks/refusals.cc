@@ -13,8 +13,7 @@ namespace {
 constexpr std::string_view kRoutineRefusals[] = {
     "pidfd_open",  // Go and Python, for child processes
     "pidfd_send_signal",
-    "socket(AF_INET6",                        // Go and Java, to learn whether the machine has IPv6
-    "socket(AF_INET, type 1, protocol 262)",  // Go, for multipath TCP
+    "socket(AF_INET6)",  // Go and Java, to learn whether the machine has IPv6
 };
 // How programs print the errors of those calls.
 constexpr std::string_view kWordsOfRefusal[] = {"not implemented", "not supported", "ENOSYS",
