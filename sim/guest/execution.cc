@@ -36,7 +36,12 @@ class Stretch {
     const size_t known_period = std::exchange(thread_.spin_period, 0);
     if (known_period > 0 && !search_for_spin(4 * known_period)) return;
     do {
-      tracee_.resume(std::exchange(signal_, 0));
+      // The filter lets the calls pass that can unblock a signal.
+      if (pending_signals(thread_) != 0) {
+        tracee_.resume_until_boundary(std::exchange(signal_, 0));
+      } else {
+        tracee_.resume(std::exchange(signal_, 0));
+      }
     } while (handle(next_stop()));
   }
 
@@ -79,11 +84,19 @@ class Stretch {
   bool handle(const Stop& stop) {
     switch (stop.kind) {
       case Stop::kCall: thread_.state = Thread::State::kAtCall; return false;
+      case Stop::kCallBoundary: return deliver_unblocked_signal();
       case Stop::kEnded: return end_process(stop.value);
       case Stop::kSignal: return handle_signal(stop.value);
       case Stop::kInterrupted: return !std::exchange(is_interrupted_, false) || look_at_loop();
       default: return true;
     }
+  }
+
+  bool deliver_unblocked_signal() {
+    if (tracee_.registers().result() == -ENOSYS) return true;  // at the entry of a call
+    deliver_signal(kernel_, thread_);
+    thread_.blocked.reset();
+    return thread_.state != Thread::State::kFinished;
   }
 
   bool end_process(int status) {

@@ -43,16 +43,17 @@ void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread) {
   const Address start = find_auxiliary_vector(thread.tracee);
   std::string& vector = thread.process.auxiliary_vector;
   vector.clear();
+  const Credentials& who = thread.process.credentials;
   Elf64_auxv_t entry{};
   do {
     thread.tracee.read(start + vector.size(), &entry, sizeof(entry));
     switch (entry.a_type) {
       case AT_RANDOM: thread.tracee.write(entry.a_un.a_val, kernel.random_bytes(16)); break;
       case AT_SYSINFO_EHDR: entry.a_un.a_val = kVdsoAddress; break;
-      case AT_UID:
-      case AT_EUID:
-      case AT_GID:
-      case AT_EGID: entry.a_un.a_val = kUserId; break;
+      case AT_UID: entry.a_un.a_val = who.user.real; break;
+      case AT_EUID: entry.a_un.a_val = who.user.effective; break;
+      case AT_GID: entry.a_un.a_val = who.group.real; break;
+      case AT_EGID: entry.a_un.a_val = who.group.effective; break;
       default: break;
     }
     vector.append(reinterpret_cast<const char*>(&entry), sizeof(entry));
@@ -91,7 +92,12 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Location& file) {
   process.timers.clear();
   process.segments.clear();
   process.address_space = thread.id = process.id;
-  thread.clear_on_exit = 0;
+  thread.clear_on_exit = thread.robust_list = 0;
+  Credentials& who = process.credentials;
+  who.user.saved = who.user.effective;
+  who.group.saved = who.group.effective;
+  process.capabilities = {who.is_root() || who.user.real == 0 ? Capabilities::kAll : 0,
+                          who.is_root() ? Capabilities::kAll : 0};
   thread.name = std::filesystem::path(file.path).filename().string().substr(0, 15);
   // For a script, the executable is its interpreter.
   std::error_code ignored;

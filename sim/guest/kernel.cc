@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/core/hash.h"
+#include "sim/guest/calls/futex.h"
 #include "sim/guest/net/stack.h"
 #include "sim/guest/signals.h"
 
@@ -35,9 +36,9 @@ void notify_parent(Kernel& kernel, Process& child) {
 ResourceLimits default_resource_limits() {
   ResourceLimits limits;
   limits.fill({RLIM_INFINITY, RLIM_INFINITY});
-  limits[RLIMIT_STACK] = {8 << 20, 8 << 20};
-  limits[RLIMIT_NOFILE] = {1 << 14, 1 << 14};
-  limits[RLIMIT_CORE] = {0, 0};
+  limits[RLIMIT_STACK].rlim_cur = 8 << 20;
+  limits[RLIMIT_NOFILE] = {1 << 14, 1 << 16};
+  limits[RLIMIT_CORE].rlim_cur = 0;
   return limits;
 }
 
@@ -132,8 +133,9 @@ void Kernel::end_process(Process& process, int status) {
   if (process.status) return;
   const std::vector<Thread*> own_threads = threads_of(process);
   time_of_ended += processor_time_of(process.host_id);
-  kill_on_host(process, own_threads);
   for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
+  for (const Thread* thread : own_threads) release_robust_futexes(*this, *thread);
+  kill_on_host(process, own_threads);
   process.status = status;
   process.descriptors.close_all();
   process.segments.clear();
@@ -148,6 +150,14 @@ void Kernel::end_process(Process& process, int status) {
     if (child->parent == process.id) child->parent = 1;
   }
   notify_parent(*this, process);
+  for (const Thread* thread : own_threads) notify_children(*thread);
+}
+
+void Kernel::notify_children(const Thread& thread) {
+  for (const auto& child : processes) {
+    if (child->parent_thread == thread.id && child->parent_death_signal != 0)
+      send_signal(*this, *child, signal_from(thread.process, child->parent_death_signal, SI_USER));
+  }
 }
 
 void Kernel::sweep() {

@@ -112,6 +112,22 @@ struct SignalDrivenIo {
 using ResourceLimits = std::array<rlimit, RLIM_NLIMITS>;
 ResourceLimits default_resource_limits();
 
+// They decide only whether a process may change its ids. Other privileges are those of the user 0.
+struct Capabilities {
+  static constexpr uint64_t kAll = (uint64_t{1} << 41) - 1;
+
+  uint64_t permitted = 0;
+  uint64_t effective = 0;
+  bool outlast_root = false;  // PR_SET_KEEPCAPS
+};
+
+struct SchedulerSettings {
+  int nice = 0;
+  int policy = 0;
+  int priority = 0;
+  uint64_t processors = ~uint64_t{0};
+};
+
 struct Process {
   int id = 0;  // as the program sees it
   pid_t host_id = 0;
@@ -120,7 +136,11 @@ struct Process {
   int session = 0;
   int address_space = 0;      // the id of the process whose memory this one uses
   std::optional<int> status;  // as wait(2) reports it; set when the process has ended
+  Duration started{};
+  int parent_thread = 0;
+  int parent_death_signal = 0;  // sent when that thread ends
   Credentials credentials;
+  Capabilities capabilities;
   ResourceLimits limits = default_resource_limits();
   DescriptorTable descriptors;
   MappedFile mapped_file;
@@ -158,6 +178,9 @@ struct Thread {
   Wait wait;
   std::optional<FutexWait> futex;
   Address clear_on_exit = 0;  // set_tid_address(2)
+  Address robust_list = 0;    // set_robust_list(2)
+  bool has_waited_for_exec = false;
+  SchedulerSettings settings;
 
   std::vector<siginfo_t> signals;           // pending
   std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
@@ -207,6 +230,8 @@ struct Kernel {
   void finish_call(Thread& thread, int64_t result);
   // Adds the current call of `thread` to the log.
   void log_call(Thread& thread, int64_t result);
+  // Sends the signals of PR_SET_PDEATHSIG for a `thread` that has ended.
+  void notify_children(const Thread& thread);
   // Kills the threads of `process`, and tells its parent. `status` is as wait(2) reports it.
   void end_process(Process& process, int status);
   // Frees finished threads, and ended processes that no parent will wait for.

@@ -73,7 +73,7 @@ siginfo_t signal_from(const Process& sender, int number, int code) {
   info.si_signo = number;
   info.si_code = code;
   info.si_pid = sender.id;
-  info.si_uid = kUserId;
+  info.si_uid = sender.credentials.user.real;
   return info;
 }
 

@@ -127,6 +127,34 @@ class Nodes(Case):
             show(os.getxattr, "/data/file", "user.a")
             show(os.removexattr, "/data/file", "user.b")"""), ["[]", "b'b'", "ENODATA"])
 
+    def test_root_gives_up_its_privileges(self):
+        self.assertEqual(self.results_of("""
+            os.chmod("/data", 0o755), os.mkdir("/data/own"), os.chown("/data/own", 7, 8)
+            show(os.system, "setpriv --reuid 7 --regid 8 --clear-groups touch /data/own/a")
+            os.setuid(7)
+            show(lambda: os.stat("/data/own/a")[4:6])
+            show(os.mkdir, "/data/other")
+            show(os.setuid, 0)""", options='user { role: "s" id: 0 }'),
+            ["0", "(7, 8)", "EACCES", "EPERM"])
+
+    def test_a_daemon_gets_ready_while_the_next_program_starts(self):
+        self.assertEqual(self.results_of("""
+            if os.fork() == 0:
+                time.sleep(0.0005), os.mkdir("ready"), os._exit(0)
+            show(os.system, "test -e ready")"""), ["0"])
+
+    def test_proc_shows_other_processes_and_sockets(self):
+        self.assertEqual(self.results_of("""
+            import socket, subprocess
+            child, server = subprocess.Popen(["sleep", "1"]), socket.create_server(("", 80))
+            time.sleep(0.1)
+            show(lambda: open(f"/proc/{child.pid}/stat").read().split()[1:3])
+            show(lambda: str(child.pid) in os.listdir("/proc"))
+            show(lambda: open("/proc/net/tcp").readlines()[1].split()[1])
+            show(open, "/proc/self/sched")"""),
+            ["['(sleep)', 'S']", "True", "00000000:0050", "ENOENT"])
+        self.assertIn("openat(/proc/PID/sched)", self.report)
+
     def test_unknown_flags_and_commands_are_reported(self):
         self.assertEqual(self.results_of("""
             show(os.pipe2, 2)

@@ -1,16 +1,21 @@
-"""single_calls.py FOLDER: calls on files that wait, or that need several processes."""
+"""single_calls.py FOLDER: calls that wait, or that need several processes."""
 
+import ctypes
 import errno
 import fcntl
+import mmap
 import os
+import resource
 import signal
 import socket
 import struct
+import subprocess
 import sys
 import termios
 import time
 
 LARGE = bytes(range(251)) * 8000
+libc = ctypes.CDLL(None)
 
 
 def attempt(function, *arguments):
@@ -135,6 +140,47 @@ def case_sealed_memory():
     os.write(file, b"abc")
     fcntl.fcntl(file, fcntl.F_ADD_SEALS, fcntl.F_SEAL_WRITE)
     return attempt(os.write, file, b"x"), os.fstat(file).st_size
+
+
+def case_a_script_knows_its_name():
+    os.close(file_with(b"#! /bin/sh  -e \necho $0 $# $1", "start.sh"))
+    return [subprocess.check_output(["./start.sh", *["a"] * count]) for count in (0, 2000)]
+
+
+def case_a_robust_mutex_outlives_its_owner():
+    memory, attributes = mmap.mmap(-1, 4096), ctypes.create_string_buffer(8)
+    mutex = ctypes.byref(ctypes.c_char.from_buffer(memory))
+    libc.pthread_mutexattr_setpshared(attributes, 1)
+    libc.pthread_mutexattr_setrobust(attributes, 1)
+    libc.pthread_mutex_init(mutex, attributes)
+    reader, writer = os.pipe()
+    in_child(lambda: (libc.pthread_mutex_lock(mutex), os.write(writer, b"x"), time.sleep(0.01)))
+    os.read(reader, 1)
+    return errno.errorcode[libc.pthread_mutex_lock(mutex)], libc.pthread_mutex_unlock(mutex)
+
+
+def case_a_child_dies_with_its_parent():
+    reader, writer = os.pipe()
+
+    def grandchild():
+        libc.prctl(1, signal.SIGKILL)  # PR_SET_PDEATHSIG
+        os.write(writer, b"x")
+        time.sleep(60)
+        os.write(writer, b"survived")
+
+    os.waitpid(in_child(lambda: (in_child(grandchild), os.read(reader, 1))), 0)
+    os.close(writer)
+    return os.read(reader, 99)
+
+
+def case_limits_are_enforced():
+    file, results = file_with(b""), []
+    for kind, call in ((resource.RLIMIT_NOFILE, lambda: os.dup(file)),
+                       (resource.RLIMIT_FSIZE, lambda: os.write(file, b"abcde"))):
+        old = resource.prlimit(0, kind, (3, resource.getrlimit(kind)[1]))
+        results += attempt(call), attempt(call)
+        resource.setrlimit(kind, old)
+    return results
 
 
 for name, case in list(globals().items()):

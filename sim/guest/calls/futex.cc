@@ -1,4 +1,4 @@
-// futex(2) and sched_yield(2).
+// futex(2), robust futexes and sched_yield(2).
 #include "sim/guest/calls/futex.h"
 
 #include <fmt/format.h>
@@ -96,7 +96,45 @@ Outcome sys_sched_yield(const Call& call) {
   return call.fruitless(0);
 }
 
+Outcome sys_set_robust_list(const Call& call) {
+  if (call[1] != sizeof(robust_list_head)) return -EINVAL;
+  call.thread.robust_list = call[0];
+  return 0;
+}
+
+void release_futex(Kernel& kernel, const Thread& owner, Address address) {
+  uint32_t word = 0;
+  owner.tracee.read(address, &word, sizeof(word));
+  const auto holder = static_cast<int>(word & FUTEX_TID_MASK);
+  if (holder == owner.id) {
+    word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+    owner.tracee.write(address, {reinterpret_cast<const char*>(&word), sizeof(word)});
+  }
+  // The owner may have ended between its unlock and its wake-up call.
+  if (holder == owner.id || holder == 0)
+    wake_futex(kernel, owner.process, {address, FUTEX_BITSET_MATCH_ANY}, 1);
+}
+
 }  // namespace
+
+void release_robust_futexes(Kernel& kernel, const Thread& thread) {
+  if (thread.robust_list == 0) return;
+  struct {
+    Address next, offset, pending;
+  } head{};
+  try {
+    thread.tracee.read(thread.robust_list, &head, sizeof(head));
+    for (int i = 0; i < ROBUST_LIST_LIMIT && head.next != thread.robust_list; ++i) {
+      const Address entry = head.next & ~Address{1};  // the bit marks priority inheritance
+      release_futex(kernel, thread, entry + head.offset);
+      thread.tracee.read(entry, &head.next, sizeof(head.next));
+    }
+    if (head.pending != 0)
+      release_futex(kernel, thread, (head.pending & ~Address{1}) + head.offset);
+  } catch (const CallError&) {
+    // Linux also stops at a bad address.
+  }
+}
 
 int64_t wake_futex(Kernel& kernel, const Process& process, const FutexWait& key, int64_t count) {
   int64_t woken = 0;
@@ -109,6 +147,10 @@ int64_t wake_futex(Kernel& kernel, const Process& process, const FutexWait& key,
   return std::min(woken, count);
 }
 
-Family futex_calls() { return {{"futex", sys_futex}, {"sched_yield", sys_sched_yield}}; }
+Family futex_calls() {
+  return {{"futex", sys_futex},
+          {"set_robust_list", sys_set_robust_list},
+          {"sched_yield", sys_sched_yield}};
+}
 
 }  // namespace seedbed::guest

@@ -11,10 +11,7 @@
 #include <csignal>
 
 #include "sim/guest/calls/futex.h"
-#include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"
-#include "sim/guest/files/permissions.h"
-#include "sim/guest/image.h"
 #include "sim/guest/signals.h"
 
 namespace seedbed::guest {
@@ -34,6 +31,9 @@ Process& add_child_process(const Call& call, int id, uint64_t flags) {
   child.host_id = call.thread.tracee.created();
   child.parent = call.process.id;
   if ((flags & CLONE_VM) == 0) child.address_space = id;
+  child.started = call.kernel.now();
+  child.parent_thread = call.thread.id;
+  child.parent_death_signal = 0;
   child.signals.clear();
   child.alarm.reset();
   child.timers.clear();
@@ -67,6 +67,7 @@ Outcome sys_clone(const Call& call) {
   Process& process = is_thread ? call.process : add_child_process(call, id, flags);
   Thread& child = call.kernel.add_thread(process, id, call.thread.tracee.created());
   child.name = call.thread.name;
+  child.settings = call.thread.settings;
   child.tracee.wait_for_stop();
   child.tracee.change_registers().set_arguments(call.thread.tracee.registers().call().arguments);
   const Address child_id_at = call[arch::clone_child_tid_argument()];
@@ -81,22 +82,6 @@ Outcome sys_vfork(const Call& call) {
   return sys_clone(call.with(CLONE_VM | CLONE_VFORK | SIGCHLD));
 }
 
-Outcome sys_execve(const Call& call) {
-  const std::string path = call.read_string(call[0]);
-  const Location file = locate_existing(call, AT_FDCWD, call[0], Follow::kYes);
-  if (!S_ISREG(file.mode) || file.is_virtual) return -EACCES;
-  require_access(call, file, X_OK);
-  if (file.inode != nullptr)
-    file_system_of(file).open(call, file, O_RDONLY)->path_to_map(call, false);
-  // An interpreter gets the path of its script, so the path is changed only where it has to be.
-  SystemCall real = call.raw;
-  if (!kernel_finds(call, path, file)) real.arguments[0] = call.kernel.vdso.stage(file.host_path());
-  const int64_t result = load_image(call.kernel, call.thread, real, file);
-  if (result < 0) return result;
-  call.kernel.log_call(call.thread, 0);
-  return std::nullopt;
-}
-
 Outcome sys_exit_group(const Call& call) {
   call.kernel.end_process(call.process, W_EXITCODE(call.integer(0) & 0xff, 0));
   return 0;
@@ -104,6 +89,7 @@ Outcome sys_exit_group(const Call& call) {
 
 Outcome sys_exit(const Call& call) {
   if (call.kernel.threads_of(call.process).size() == 1) return sys_exit_group(call);
+  release_robust_futexes(call.kernel, call.thread);
   Tracee& tracee = call.thread.tracee;
   if (const Address id_at = call.thread.clear_on_exit;
       id_at != 0 && !tracee.read_available(id_at, sizeof(int)).empty()) {
@@ -118,6 +104,7 @@ Outcome sys_exit(const Call& call) {
   }
   call.thread.state = Thread::State::kFinished;
   call.kernel.needs_sweep = true;
+  call.kernel.notify_children(call.thread);
   return 0;
 }
 
@@ -180,6 +167,7 @@ Process& named_process(const Call& call) {
 }
 
 Outcome sys_setpgid(const Call& call) {
+  if (call.integer(1) < 0) return -EINVAL;
   Process& process = named_process(call);
   process.group = call.integer(1) == 0 ? process.id : call.integer(1);
   return 0;
@@ -196,7 +184,6 @@ Family process_calls() {
   return {{"clone", sys_clone},
           {"fork", sys_fork},
           {"vfork", sys_vfork},
-          {"execve", sys_execve},
           {"exit", sys_exit},
           {"exit_group", sys_exit_group},
           {"wait4", sys_wait4},

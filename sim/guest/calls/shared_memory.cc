@@ -98,7 +98,8 @@ Outcome sys_shmctl(const Call& call) {
   }
   shmid_ds status{};
   status.shm_perm.__key = segment->key;
-  status.shm_perm.uid = status.shm_perm.cuid = status.shm_perm.gid = status.shm_perm.cgid = kUserId;
+  status.shm_perm.uid = status.shm_perm.cuid = call.process.credentials.user.effective;
+  status.shm_perm.gid = status.shm_perm.cgid = call.process.credentials.group.effective;
   status.shm_perm.mode = segment->file.mode | (segment->is_removed ? SHM_DEST : 0);
   status.shm_segsz = segment->size;
   status.shm_cpid = segment->creator;

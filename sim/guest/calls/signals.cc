@@ -18,10 +18,19 @@ int signal_number(const Call& call, size_t argument) {
   return number;
 }
 
+void discard_signal(const Call& call, int number) {
+  const auto matches = [&](const siginfo_t& info) { return info.si_signo == number; };
+  std::erase_if(call.process.signals, matches);
+  for (Thread* thread : call.kernel.threads_of(call.process))
+    std::erase_if(thread->signals, matches);
+}
+
 Outcome sys_rt_sigaction(const Call& call) {
   const int number = call.integer(0);
-  if (call[1] != 0 && number > 0 && number < NSIG && number != SIGKILL && number != SIGSTOP)
+  if (call[1] != 0 && number > 0 && number < NSIG && number != SIGKILL && number != SIGSTOP) {
     call.process.actions[number] = call.read<SignalAction>(call[1]);
+    if (is_ignored_explicitly(call.process.actions[number])) discard_signal(call, number);
+  }
   return call.pass_to_kernel();
 }
 
@@ -112,7 +121,8 @@ Outcome sys_signalfd4(const Call& call) {
              : std::dynamic_pointer_cast<SignalDescription>(call.description(call.integer(0)));
   if (description == nullptr) return -EINVAL;
   description->set = call.read<uint64_t>(call[1]);
-  return is_new ? call.install(description, call.integer(3)) : call.integer(0);
+  return is_new ? call.install(description, call.flags(3, SFD_CLOEXEC | SFD_NONBLOCK))
+                : call.integer(0);
 }
 
 }  // namespace

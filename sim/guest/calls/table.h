@@ -22,6 +22,7 @@ Family descriptor_calls();
 Family directory_calls();
 Family entropy_calls();
 Family epoll_calls();
+Family exec_calls();
 Family extended_attribute_calls();
 Family file_calls();
 Family futex_calls();
@@ -34,6 +35,7 @@ Family name_calls();
 Family pipe_calls();
 Family poll_calls();
 Family process_calls();
+Family resource_calls();
 Family shared_memory_calls();
 Family signal_calls();
 Family socket_calls();
@@ -42,13 +44,10 @@ Family socket_option_calls();
 Family splice_calls();
 Family sync_calls();
 Family timer_calls();
+Family user_calls();
 Family watch_calls();
 // All of the families above.
 std::vector<Family> common_families();
-
-// Handlers that do nothing. The first succeeds, and the second fails with EOPNOTSUPP.
-Outcome ignore_call(const Call& call);
-Outcome refuse_call(const Call& call);
 
 // Handles the call at which `thread` is stopped. Afterwards it is ready, waiting or finished. A
 // call without a handler fails with ENOSYS, and is reported to the Port.

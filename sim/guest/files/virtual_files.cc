@@ -2,98 +2,76 @@
 
 #include <fmt/format.h>
 
-#include <fstream>
-#include <iterator>
-#include <sstream>
+#include <algorithm>
+#include <cctype>
 #include <utility>
 
+#include "sim/core/hash.h"
+#include "sim/guest/files/process_files.h"
 #include "sim/guest/files/record_file.h"
+#include "sim/guest/files/virtual_entries.h"
 #include "sim/guest/net/names.h"
 
 namespace seedbed::guest {
 namespace {
 
-Location text_file(std::string text) { return {.mode = S_IFREG | 0444, .text = std::move(text)}; }
-Location link_to(std::string target) {
-  return {.mode = S_IFLNK | 0777, .target = std::move(target)};
-}
-Location directory_with(std::vector<std::string> names = {}) {
-  return {.mode = S_IFDIR | 0555, .names = std::move(names)};
-}
+constexpr std::pair<const char*, const char*> kConstantFiles[] = {
+    {"/proc/cmdline", "\n"},
+    {"/proc/filesystems", "nodev\tproc\n\text4\n\txfs\n"},
+    {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
+    {"/proc/sys/fs/file-max", "1048576\n"},
+    {"/proc/sys/fs/nr_open", "1048576\n"},
+    {"/proc/sys/fs/pipe-max-size", "1048576\n"},
+    {"/proc/sys/kernel/cap_last_cap", "40\n"},
+    {"/proc/sys/kernel/ngroups_max", "65536\n"},
+    {"/proc/sys/kernel/osrelease", "6.1.0\n"},
+    {"/proc/sys/kernel/pid_max", "4194304\n"},
+    {"/proc/sys/kernel/random/entropy_avail", "256\n"},
+    {"/proc/sys/kernel/threads-max", "10000\n"},
+    {"/proc/sys/net/core/somaxconn", "4096\n"},
+    {"/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"},
+    {"/proc/sys/vm/max_map_count", "65530\n"},
+    {"/proc/sys/vm/overcommit_memory", "1\n"},
+    {"/proc/sys/vm/swappiness", "60\n"},
+    {"/proc/version", "Linux version 6.1.0 #1 SMP\n"}};
 
-std::string host_text(const Process& process, std::string_view name) {
-  std::ifstream file(fmt::format("/proc/{}/{}", process.host_id, name));
-  return {std::istreambuf_iterator<char>(file), {}};
-}
+// Linux lacks these too, unless it was configured for them, so they are not reported. PID stands
+// for any number.
+constexpr const char* kOptionalFiles[] = {"/proc/cgroups",
+                                          "/proc/PID/attr",
+                                          "/proc/PID/cgroup",
+                                          "/proc/PID/coredump_filter",
+                                          "/proc/PID/cpuset",
+                                          "/proc/PID/ctty",
+                                          "/proc/PID/fd/PID",
+                                          "/proc/PID/io",
+                                          "/proc/PID/loginuid",
+                                          "/proc/PID/net",
+                                          "/proc/PID/ns",
+                                          "/proc/PID/smaps",
+                                          "/proc/PID/smaps_rollup",
+                                          "/proc/PID/task/PID",
+                                          "/proc/PID",
+                                          "/proc/sys/crypto",
+                                          "/proc/tty",
+                                          "/proc/version_signature",
+                                          "/proc/vz",
+                                          "/proc/xen"};
 
-// The real map, with the devices and inodes of files left out.
-std::string memory_map(const Process& process) {
-  std::istringstream lines(host_text(process, "maps"));
-  std::string map;
-  for (std::string line; std::getline(lines, line);) {
-    std::istringstream fields(line);
-    std::string range, permissions, offset, device, inode, name;
-    std::getline(fields >> range >> permissions >> offset >> device >> inode >> std::ws, name);
-    map += fmt::format("{} {} {} 00:00 0 {}\n", range, permissions, offset, name);
+void report_if_unknown(const Call& call, const std::string& absent) {
+  if (is_within(absent, "/sys") || is_within(absent, kRecordFolder)) return;
+  std::string pattern;
+  for (const char letter : absent) {
+    if (std::isdigit(static_cast<unsigned char>(letter)) == 0 ||
+        !(pattern.ends_with('/') || pattern.ends_with("PID"))) {
+      pattern += letter;
+    } else if (pattern.ends_with('/')) {
+      pattern += "PID";
+    }
   }
-  return map;
-}
-
-// All numbers are constant, except the start of the stack, which a JVM reads.
-std::string process_status_line(const Call& call) {
-  constexpr int kStartOfStack = 28;
-  const std::string real = host_text(call.process, "stat");
-  std::istringstream fields(real.substr(real.rfind(')') + 1));
-  std::string stack;
-  for (int field = 3; field <= kStartOfStack; ++field) fields >> stack;
-  const Process& process = call.process;
-  std::string line =
-      fmt::format("{} ({}) R {} {} {} 0 -1 0 0 0 0 0 0 0 0 0 20 0 {} 0 0 67108864 4096 0 0 0 {}",
-                  process.id, call.thread.name, process.parent, process.group, process.session,
-                  call.kernel.threads_of(process).size(), stack);
-  for (int field = kStartOfStack + 1; field <= 52; ++field) line += " 0";
-  return line + "\n";
-}
-
-std::string name_of_description(const Call& call, const Description& description) {
-  if (description.location() != nullptr) {
-    const Location file = call.files().current(*description.location());
-    return file.path + (file.is_unlinked() ? " (deleted)" : "");
-  }
-  const char* const kind = description.type() == S_IFIFO    ? "pipe"
-                           : description.type() == S_IFSOCK ? "socket"
-                                                            : "anon_inode";
-  return fmt::format("{}:[{}]", kind, description.id.number);
-}
-
-Location descriptor_link(const Call& call, std::string_view name) {
-  for (const auto& [number, descriptor] : call.process.descriptors.entries()) {
-    if (std::to_string(number) != name) continue;
-    Location link = link_to(name_of_description(call, *descriptor.description));
-    link.description = descriptor.description;
-    return link;
-  }
-  return {};
-}
-
-// `name` is relative to /proc/self, and begins with a slash unless it is empty.
-Location own_process_file(const Call& call, std::string_view name) {
-  const Process& process = call.process;
-  if (name.empty()) return directory_with();
-  if (name == "/exe") return link_to(process.executable);
-  if (name == "/cwd") return link_to(process.directory);
-  if (name == "/auxv") return text_file(process.auxiliary_vector);
-  if (name == "/maps") return text_file(memory_map(process));
-  if (name == "/stat") return text_file(process_status_line(call));
-  if (name == "/statm") return text_file("16384 4096 0 0 0 0 0\n");
-  if (name == "/cmdline" || name == "/environ")
-    return text_file(host_text(process, name.substr(1)));
-  if (name.starts_with("/fd/")) return descriptor_link(call, name.substr(4));
-  if (name != "/fd") return {};
-  std::vector<std::string> names;
-  for (const auto& entry : process.descriptors.entries())
-    names.push_back(std::to_string(entry.first));
-  return directory_with(std::move(names));
+  if (std::find(std::begin(kOptionalFiles), std::end(kOptionalFiles), pattern) ==
+      std::end(kOptionalFiles))
+    call.unsupported(pattern);
 }
 
 std::string for_each_processor(const Kernel& kernel, std::string_view before,
@@ -104,9 +82,8 @@ std::string for_each_processor(const Kernel& kernel, std::string_view before,
   return text;
 }
 
-std::string random_uuid(Kernel& kernel) {
-  const uint64_t high = kernel.random_bits();
-  const uint64_t low = kernel.random_bits();
+std::string uuid_of(uint64_t high) {
+  const uint64_t low = scramble(high);
   return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:012x}\n", high >> 32, high >> 16 & 0xffff,
                      high & 0xfff, 0x8000 | low >> 50, low & 0xffffffffffff);
 }
@@ -126,27 +103,51 @@ Location seedbed_file(const Kernel& kernel, const std::string& path) {
 }
 
 Location machine_file(Kernel& kernel, const std::string& path) {
-  if (is_within("/proc/sys/kernel/random", path) || is_within("/sys/devices/system/cpu", path))
-    return directory_with();
+  for (const auto& [name, text] : kConstantFiles) {
+    if (is_within(name, path)) return name == path ? text_file(text) : directory_with();
+  }
+  if (is_within("/sys/devices/system/cpu", path)) return directory_with();
+  if (path == "/proc/sys/kernel/random/boot_id") {
+    const uint64_t boot =
+        mix(hash_bytes(kernel.options.name), kernel.options.uptime_offset.count());
+    return text_file(uuid_of(boot));
+  }
   if (path == "/sys/devices/system/cpu/online" || path == "/sys/devices/system/cpu/possible")
     return text_file(fmt::format("0-{}\n", kernel.options.processors - 1));
-  if (path == "/proc/sys/kernel/random/uuid") return text_file(random_uuid(kernel));
+  if (path == "/proc/sys/kernel/random/uuid") return text_file(uuid_of(kernel.random_bits()));
   if (path == "/proc/sys/kernel/hostname") return text_file(kernel.options.name + "\n");
   if (is_within(path, kRecordFolder)) return seedbed_file(kernel, path);
-  if (path == "/proc/loadavg") return text_file("0.00 0.00 0.00 1/1 1\n");
   if (path == "/proc/uptime")
     return text_file(fmt::format("{}.00 0.00\n", to_timespec(kernel.now()).tv_sec));
   if (path == "/proc/cpuinfo")
     return text_file(for_each_processor(kernel, "processor\t: ", "\nmodel name\t: virtual\n\n"));
   if (path == "/proc/stat") {
-    return text_file("cpu  0 0 0 0 0 0 0 0 0 0\n" +
-                     for_each_processor(kernel, "cpu", " 0 0 0 0 0 0 0 0 0 0\n"));
+    return text_file(
+        "cpu  0 0 0 0 0 0 0 0 0 0\n" + for_each_processor(kernel, "cpu", " 0 0 0 0 0 0 0 0 0 0\n") +
+        fmt::format("btime {}\n", to_timespec(kernel.vdso.clock().wall_offset).tv_sec));
   }
   if (path == "/proc/meminfo") {
     return text_file(fmt::format("MemTotal: {0} kB\nMemFree: {1} kB\nMemAvailable: {1} kB\n",
                                  kMachineMemoryBytes >> 10, kMachineMemoryBytes >> 11));
   }
   return {};
+}
+
+Location kernel_file(const Call& call, const std::string& path) {
+  if (path == "/proc/self") return link_to(fmt::format("/proc/{}", call.process.id));
+  if (path == "/proc/thread-self") return link_to(fmt::format("self/task/{}", call.thread.id));
+  if (path == "/proc/net") return link_to("self/net");
+  if (path == "/proc/mounts") return link_to("self/mounts");
+  std::vector<std::string> names{"cpuinfo", "meminfo", "self", "stat", "sys", "uptime"};
+  for (const auto& process : call.kernel.processes) {
+    const std::string folder = "/proc/" + names.emplace_back(std::to_string(process->id));
+    if (!is_within(path, folder)) continue;
+    Location file = process_file(call, *process, path.substr(folder.size()));
+    file.user = process->credentials.user.effective;
+    file.group = process->credentials.group.effective;
+    return file;
+  }
+  return path == "/proc" ? directory_with(std::move(names)) : machine_file(call.kernel, path);
 }
 
 }  // namespace
@@ -157,10 +158,8 @@ std::optional<Location> virtual_file(const Call& call, const std::string& path) 
       return Location{.path = path, .mode = S_IFREG | 0444, .is_virtual = true, .text = *content};
   }
   if (!is_within(path, "/proc") && !is_within(path, "/sys")) return std::nullopt;
-  const std::string own = fmt::format("/proc/{}", call.process.id);
-  Location location = path == "/proc/self"   ? link_to(own)
-                      : is_within(path, own) ? own_process_file(call, path.substr(own.size()))
-                                             : machine_file(call.kernel, path);
+  Location location = kernel_file(call, path);
+  if (!location.exists()) report_if_unknown(call, path);
   location.path = path;
   location.is_virtual = true;
   return location;

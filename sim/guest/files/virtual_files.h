@@ -1,4 +1,4 @@
-// /proc and /sys, as far as language runtimes need them. The host's own would differ between runs.
+// /proc and /sys, as far as servers and their scripts need them. The host's differ between runs.
 #pragma once
 
 #include <string>

@@ -28,7 +28,6 @@ constexpr FilterRule kFilterRules[] = {
     {"sigaltstack", SECCOMP_RET_ALLOW},
     {"arch_prctl", SECCOMP_RET_ALLOW},
     // Hints and settings that mean nothing while one thread runs at a time.
-    {"set_robust_list", kSucceed},
     {"membarrier", kSucceed},
     {"mlock", kSucceed},
     {"mlockall", kSucceed},
@@ -36,13 +35,6 @@ constexpr FilterRule kFilterRules[] = {
     {"munlockall", kSucceed},
     {"fadvise64", kSucceed},
     {"readahead", kSucceed},
-    {"sched_setaffinity", kSucceed},
-    {"sched_setscheduler", kSucceed},
-    {"sched_setparam", kSucceed},
-    {"sched_getscheduler", kSucceed},
-    {"sched_get_priority_min", kSucceed},
-    {"sched_get_priority_max", kSucceed},
-    {"setpriority", kSucceed},
     // The C library and the runtimes try these, and then do without.
     {"clone3", SECCOMP_RET_ERRNO | ENOSYS},
     {"rseq", SECCOMP_RET_ERRNO | ENOSYS},

@@ -50,6 +50,7 @@ void Tracee::proceed(int request, int signal) {
 }
 
 void Tracee::resume(int signal) { proceed(PTRACE_CONT, signal); }
+void Tracee::resume_until_boundary(int signal) { proceed(PTRACE_SYSCALL, signal); }
 void Tracee::step_instruction() { proceed(PTRACE_SINGLESTEP, 0); }
 void Tracee::interrupt() const { ptrace(PTRACE_INTERRUPT, id_, nullptr, nullptr); }
 

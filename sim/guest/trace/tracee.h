@@ -27,7 +27,7 @@ struct Stop {
   enum Kind {
     kStillRunning,  // a tick of the Ticker came first
     kCall,          // at the entry of a call that the seccomp filter traps
-    kCallBoundary,  // at the entry or exit of a call, while the supervisor executes one
+    kCallBoundary,  // at the entry or exit of any call
     kNewThread,
     kNewImage,     // execve has succeeded
     kInterrupted,  // by interrupt(); also the first stop of a new thread
@@ -45,6 +45,8 @@ class Tracee {
 
   // Continues the thread, and delivers `signal` if it is stopped at one.
   void resume(int signal = 0);
+  // The same, but the thread also stops at the entry and exit of every call.
+  void resume_until_boundary(int signal);
   void step_instruction();
   void interrupt() const;
   // Stops tracing the thread, which belongs to `process`. It then stops by SIGSTOP before its next
