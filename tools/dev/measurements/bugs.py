@@ -10,7 +10,7 @@ from .runner import SEEDBED, Options, run
 
 SCRIPTS = ROOT / "tests" / "mutants"
 EXPLORERS = ("uniform", "auto")
-LIMIT = 3  # core-seconds of one range
+LIMIT = 1  # core-seconds of one range
 
 
 def mutants(options: Options) -> None:
@@ -31,7 +31,7 @@ def mutants(options: Options) -> None:
     names = sorted(times["uniform"])
     write_csv("mutants", ["mutant", *(f"{explorer}_core_seconds" for explorer in EXPLORERS)],
               ([name, *(shown(times[explorer][name]) for explorer in EXPLORERS)] for name in names))
-    bounds = (0.2, 1, LIMIT)
+    bounds = (0.1, LIMIT)
     fill("mutants", named=table(
         ["explorer", "median", *(f"bugs caught within {bound}" for bound in bounds), "total time"],
         ([explorer, shown(median(found.values())),

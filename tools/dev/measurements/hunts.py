@@ -12,8 +12,8 @@ from .runner import JUDGED, SEEDBED, Options, Output, hunt, run
 VERDICTS = ["pass", "expected-weakness", "assumption-broken", "inconclusive", "violation",
             "liveness"]
 FIRST_SEED = 80_000_001  # far from the seeds that tests pin
-EVERYTHING_SEEDS = 150
-OTHER_SEEDS = 15
+EVERYTHING_SEEDS = 50
+OTHER_SEEDS = 4
 
 
 def scenarios(pattern: str) -> list[str]:

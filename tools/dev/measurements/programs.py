@@ -22,24 +22,27 @@ RUNTIMES = [
     ("Node", "node --version", "true", "node ticker.js"),
     ("Java", "java --version", "javac --release 11 Ticker.java", "java -cp . Ticker")]
 
-BUSY = "--concurrency 2n --time-limit 20 --rate 1000"
+BUSY = "--concurrency 2n --rate 1000"
 TRANSACTIONS = f"txn-rw-register {BUSY} --availability total --consistency-models"
+PARTITIONS = "--nemesis partition"
+# The challenge's time limit, and its other flags.
 CHALLENGES = {
-    "1": "echo --node-count 1 --time-limit 10",
-    "2": "unique-ids --node-count 3 --time-limit 30 --rate 1000 --availability total "
-         "--nemesis partition",
-    "3a": "broadcast --node-count 1 --time-limit 20 --rate 10",
-    "3b": "broadcast --node-count 5 --time-limit 20 --rate 10",
-    "3c": "broadcast --node-count 5 --time-limit 20 --rate 10 --nemesis partition",
-    "3d": "broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100",
-    "3e": "broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100",
-    "4": "g-counter --node-count 3 --time-limit 20 --rate 100 --nemesis partition",
-    "5a": f"kafka --node-count 1 {BUSY}",
-    "5b": f"kafka --node-count 2 {BUSY}",
-    "5c": f"kafka --node-count 2 {BUSY}",
-    "6a": f"{TRANSACTIONS} read-uncommitted --node-count 1",
-    "6b": f"{TRANSACTIONS} read-uncommitted --node-count 2 --nemesis partition",
-    "6c": f"{TRANSACTIONS} read-committed --node-count 2 --nemesis partition"}
+    "1": (10, "echo --node-count 1"),
+    "2": (30, f"unique-ids --node-count 3 --rate 1000 --availability total {PARTITIONS}"),
+    "3a": (20, "broadcast --node-count 1 --rate 10"),
+    "3b": (20, "broadcast --node-count 5 --rate 10"),
+    "3c": (20, f"broadcast --node-count 5 --rate 10 {PARTITIONS}"),
+    "3d": (20, "broadcast --node-count 25 --rate 100 --latency 100"),
+    "3e": (20, "broadcast --node-count 25 --rate 100 --latency 100"),
+    "4": (20, f"g-counter --node-count 3 --rate 100 {PARTITIONS}"),
+    "5a": (20, f"kafka --node-count 1 {BUSY}"),
+    "5b": (20, f"kafka --node-count 2 {BUSY}"),
+    "5c": (20, f"kafka --node-count 2 {BUSY}"),
+    "6a": (20, f"{TRANSACTIONS} read-uncommitted --node-count 1"),
+    "6b": (20, f"{TRANSACTIONS} read-uncommitted --node-count 2 {PARTITIONS}"),
+    "6c": (20, f"{TRANSACTIONS} read-committed --node-count 2 {PARTITIONS}")}
+NEMESIS_INTERVAL = 10  # Maelstrom's default, in seconds
+SHORTENING = 5  # divides the time limit and that interval
 
 # In lower case, each name is the prefix of its scenarios.
 SERVERS = {
@@ -80,18 +83,20 @@ def runtimes(_: Options) -> None:
 def challenges(options: Options) -> None:
     nodes = {name: options.input(f"glomers/{name}") for name in CHALLENGES}
     rows, speeds = [], []
-    for name, flags in CHALLENGES.items():
+    interval = options.size(NEMESIS_INTERVAL // SHORTENING)
+    for name, (full_limit, flags) in CHALLENGES.items():
+        limit = options.size(full_limit // SHORTENING)
         with tempfile.TemporaryDirectory() as folder:
             test = run(SEEDBED, "maelstrom", "test", "-w", *flags.split(), "--bin", nodes[name],
-                       "--seed", 1, cwd=Path(folder))
-        virtual = float(extract(r"([\d.]+) s of virtual time", test.text))
+                       "--time-limit", limit, "--nemesis-interval", interval, "--seed", 1,
+                       cwd=Path(folder))
         messages = float(extract(r":servers.*?:msgs-per-op ([\d.]+)", test.text))
-        speeds.append(virtual / test.seconds)
-        rows.append([name, virtual, test.seconds, float(f"{speeds[-1]:.2g}"), messages])
+        # Counting the idle wait before the final reads would flatter a short test.
+        speeds.append(limit / test.seconds)
+        rows.append([name, limit, test.seconds, float(f"{speeds[-1]:.2g}"), messages])
     fill("maelstrom", challenges=table(
-        ["challenge", "virtual seconds", "core-seconds", "times real time",
-         "server messages per operation"], rows,
-        f"All are valid. The median speed is {median(speeds):.1f} times real time."))
+        ["challenge", "time limit", "core-seconds", "speed", "server messages per operation"], rows,
+        f"All are valid. The median speed is {median(speeds):.2g}."))
 
 
 def grading(options: Options) -> None:
@@ -113,7 +118,7 @@ def grading(options: Options) -> None:
 
 
 def servers(options: Options) -> None:
-    seeds = options.size(3)
+    seeds = options.size(2)
     versions = ", ".join(f"{name} {version(command)}" for name, command in SERVERS.items())
     rows = []
     for server in SERVERS:
@@ -143,7 +148,7 @@ def redis_speed(_: Options) -> None:
 
 
 def libraft(options: Options) -> None:
-    seeds = options.size(6000)
+    seeds = options.size(3000)
     rows: list[Row] = []
     for name in ("everything", "stalls"):
         with tempfile.TemporaryDirectory() as folder:
