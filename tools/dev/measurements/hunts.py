@@ -35,8 +35,7 @@ def speed(options: Options) -> None:
         ["scenario", "events in a run", "seeds per core-second"],
         ([name, one.json["events"] / seeds, round(seeds / one.seconds)]
          for name, one in hunts.items()),
-        f"Measured with the campaign, at [its revision](README.md). With {seeds} seeds each, the "
-        f"median is {median(rates):.0f} seeds per core-second."))
+        f"With {seeds} seeds each, the median is {median(rates):.0f} seeds per core-second."))
 
 
 def campaign(options: Options) -> None:
