@@ -107,12 +107,6 @@ int64_t Call::install(std::shared_ptr<Description> description, int flags) const
   return number;
 }
 
-Thread& Call::named_thread(int id) const {
-  Thread* const found = id == 0 ? &thread : kernel.find_thread(id);
-  if (found == nullptr) throw CallError{ESRCH};
-  return *found;
-}
-
 void Call::raise(int signal) const {
   send_signal(kernel, process, signal_from(process, signal, SI_USER), &thread);
 }

@@ -94,8 +94,6 @@ class Call {
   // Opens a descriptor for `description`. `flags` may have O_CLOEXEC and O_NONBLOCK.
   int64_t install(std::shared_ptr<Description> description, int flags) const;
 
-  // 0 stands for the caller. Fails with ESRCH.
-  Thread& named_thread(int id) const;
   FileTree& files() const { return *kernel.options.files; }
   // Sends the caller a signal that its call causes, such as SIGPIPE.
   void raise(int signal) const;

@@ -35,17 +35,34 @@ class Stretch {
     // A thread that was parked most likely still spins.
     const size_t known_period = std::exchange(thread_.spin_period, 0);
     if (known_period > 0 && !search_for_spin(4 * known_period)) return;
-    do {
-      // The filter lets the calls pass that can unblock a signal.
-      if (pending_signals(thread_) != 0) {
-        tracee_.resume_until_boundary(std::exchange(signal_, 0));
-      } else {
-        tracee_.resume(std::exchange(signal_, 0));
-      }
-    } while (handle(next_stop()));
+    while (advance()) {
+    }
   }
 
  private:
+  // Runs the thread to its next stop. Returns true if it is to go on.
+  bool advance() {
+    const int signal = std::exchange(signal_, 0);
+    if (pending_signals(thread_) == 0) {
+      tracee_.resume(signal);
+    } else if (signal == 0) {
+      // The filter lets the calls pass that could unblock the pending signal.
+      tracee_.resume_to_boundary();
+    } else {
+      // As in Linux, the next signal interrupts the handler before its first instruction.
+      tracee_.step_instruction(signal);
+      const Stop stop = tracee_.wait_for_stop();
+      return stop.kind == Stop::kSignal && stop.value == SIGTRAP ? deliver_unblocked()
+                                                                 : handle(stop);
+    }
+    return handle(next_stop());
+  }
+
+  // The kernel presets the result at the entry of a call.
+  bool is_entering_call() const {
+    return tracee_.registers().call().number >= 0 && tracee_.registers().result() == -ENOSYS;
+  }
+
   Stop next_stop() {
     for (;;) {
       if (const Stop stop = tracee_.wait(); stop.kind != Stop::kStillRunning) return stop;
@@ -84,7 +101,7 @@ class Stretch {
   bool handle(const Stop& stop) {
     switch (stop.kind) {
       case Stop::kCall: thread_.state = Thread::State::kAtCall; return false;
-      case Stop::kCallBoundary: return deliver_unblocked_signal();
+      case Stop::kCallBoundary: return is_entering_call() || deliver_unblocked();
       case Stop::kEnded: return end_process(stop.value);
       case Stop::kSignal: return handle_signal(stop.value);
       case Stop::kInterrupted: return !std::exchange(is_interrupted_, false) || look_at_loop();
@@ -92,11 +109,10 @@ class Stretch {
     }
   }
 
-  bool deliver_unblocked_signal() {
-    if (tracee_.registers().result() == -ENOSYS) return true;  // at the entry of a call
+  bool deliver_unblocked() {
     deliver_signal(kernel_, thread_);
     thread_.blocked.reset();
-    return thread_.state != Thread::State::kFinished;
+    return !thread_.process.status && !thread_.process.is_stopped;
   }
 
   bool end_process(int status) {
@@ -147,7 +163,7 @@ class Stretch {
   }
 
   bool search_for_spin(size_t max_steps) {
-    const SpinProbe probe = probe_for_spin(tracee_, max_steps);
+    const SpinProbe probe = probe_for_spin(tracee_, max_steps, pending_signals(thread_));
     if (time_at_tick_) time_at_tick_ = processor_time_of(thread_.process.host_id);
     if (probe.stop) return handle(*probe.stop);
     if (probe.period == 0) return true;

@@ -38,18 +38,26 @@ Address find_auxiliary_vector(const Tracee& tracee) {
   return address + sizeof(Address);
 }
 
-// Replaces the kernel's random bytes, its vDSO and the ids of the user.
-void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread) {
+// Overwrites all of the string at `address`, which may be a temporary path of the host.
+void replace_image_name(const Tracee& tracee, Address address, std::string name) {
+  const std::string old = tracee.read_available(address, kPageBytes);
+  name.resize(std::strlen(old.c_str()));
+  tracee.write(address, name);
+}
+
+// Replaces the kernel's random bytes, its vDSO, the ids of the user and the name of the image.
+void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread, const Image& image) {
+  const Credentials& who = thread.process.credentials;
   const Address start = find_auxiliary_vector(thread.tracee);
   std::string& vector = thread.process.auxiliary_vector;
   vector.clear();
-  const Credentials& who = thread.process.credentials;
   Elf64_auxv_t entry{};
   do {
     thread.tracee.read(start + vector.size(), &entry, sizeof(entry));
     switch (entry.a_type) {
       case AT_RANDOM: thread.tracee.write(entry.a_un.a_val, kernel.random_bytes(16)); break;
       case AT_SYSINFO_EHDR: entry.a_un.a_val = kVdsoAddress; break;
+      case AT_EXECFN: replace_image_name(thread.tracee, entry.a_un.a_val, image.name); break;
       case AT_UID: entry.a_un.a_val = who.user.real; break;
       case AT_EUID: entry.a_un.a_val = who.user.effective; break;
       case AT_GID: entry.a_un.a_val = who.group.real; break;
@@ -78,7 +86,8 @@ void arrange_memory(Kernel& kernel, Tracee& tracee) {
   tracee.execute_at_entry_point({SYS_brk, {heap + shift()}});
 }
 
-void reset_after_exec(Kernel& kernel, Thread& thread, const Location& file) {
+void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
+  const Location& file = image.file;
   Process& process = thread.process;
   for (Thread* other : kernel.threads_of(process)) {
     if (other != &thread) other->state = Thread::State::kFinished;
@@ -92,18 +101,19 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Location& file) {
   process.timers.clear();
   process.segments.clear();
   process.address_space = thread.id = process.id;
-  thread.clear_on_exit = thread.robust_list = 0;
-  Credentials& who = process.credentials;
-  who.user.saved = who.user.effective;
-  who.group.saved = who.group.effective;
-  process.capabilities = {who.is_root() || who.user.real == 0 ? Capabilities::kAll : 0,
-                          who.is_root() ? Capabilities::kAll : 0};
-  thread.name = std::filesystem::path(file.path).filename().string().substr(0, 15);
+  thread.clear_on_exit = 0;
+  thread.name =
+      std::filesystem::path(image.name).filename().string().substr(0, kMaxThreadNameBytes);
+  process.has_own_image = process.is_dumpable = true;
+  process.exit_signal = SIGCHLD;
+  process.credentials.user.saved = process.credentials.user.effective;
+  process.credentials.group.saved = process.credentials.group.effective;
+  process.capabilities.follow_execve(process.credentials.user);
   // For a script, the executable is its interpreter.
   std::error_code ignored;
   process.executable =
       std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process.host_id), ignored);
-  if (process.executable == file.host_path()) process.executable = file.path;
+  if (file.inode != nullptr) process.executable = kernel.mapped_names[file.host_path()] = file.path;
   if (kernel.options.log == nullptr) return;
   for (const std::string& path : {file.path, process.executable})
     kernel.options.log->note_input(path);
@@ -120,7 +130,8 @@ Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& comma
                                         .session = id,
                                         .credentials = kernel.options.credentials,
                                         .directory = directory,
-                                        .command = command}));
+                                        .command = command,
+                                        .started = kernel.now()}));
   const auto open_stream = [&](int number, Stream::Channels channels) {
     const auto stream = std::make_shared<Stream>(std::move(channels));
     stream->id.number = ++kernel.anonymous_files_made;
@@ -134,17 +145,17 @@ Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& comma
 
 }  // namespace
 
-int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Location& file) {
+int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Image& image) {
   std::vector<pid_t> siblings;
   for (const Thread* other : kernel.threads_of(thread.process)) {
     if (other != &thread) siblings.push_back(other->tracee.id());
   }
   const int64_t result = thread.tracee.execute_execve(call, thread.process.host_id, siblings);
   if (result < 0) return result;
-  reset_after_exec(kernel, thread, file);
+  reset_after_exec(kernel, thread, image);
   if (!thread.tracee.registers().is_64_bit())
     throw ChildFailure("is a 32-bit program, which needs --level unmodified,");
-  rewrite_auxiliary_vector(kernel, thread);
+  rewrite_auxiliary_vector(kernel, thread, image);
   arrange_memory(kernel, thread.tracee);
   thread.tracee.execute_at_entry_point(arch::call_that_traps_cpuid());
   thread.state = Thread::State::kReady;
@@ -173,7 +184,8 @@ void start_command(Kernel& kernel, const ChildCommand& line,
     thread.tracee = tracee;
     const Location file{
         .path = (std::filesystem::path(how.directory) / how.executable).lexically_normal()};
-    const int64_t result = load_image(kernel, thread, tracee.registers().call(), file);
+    const int64_t result =
+        load_image(kernel, thread, tracee.registers().call(), {file, how.executable});
     if (result < 0) throw std::system_error(static_cast<int>(-result), std::generic_category());
   } catch (const std::system_error& error) {
     const std::string complaint = complaint_about(line);

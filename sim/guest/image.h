@@ -15,8 +15,13 @@ void start_program(Kernel& kernel);
 void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command);
 
-// Makes `thread` execute `call`, an execve of `file`. Returns a negative errno, or 0 if the thread
-// is ready to run the first instruction of the new executable.
-int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Location& file);
+struct Image {
+  Location file;     // that the kernel loads
+  std::string name;  // the path that the program gave
+};
+
+// Makes `thread` execute `call`, an execve of `image` by a path that is no shorter than its name.
+// Returns a negative errno, or 0 if the thread is ready to run the first instruction of the image.
+int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Image& image);
 
 }  // namespace seedbed::guest

@@ -25,10 +25,31 @@ void kill_on_host(const Process& process, const std::vector<Thread*>& threads) {
 
 void notify_parent(Kernel& kernel, Process& child) {
   Process* const parent = kernel.find_process(child.parent);
-  if (parent == nullptr) return;
+  if (parent == nullptr || child.exit_signal == 0) return;
   const SignalAction& action = parent->actions[SIGCHLD];
-  if (is_ignored_explicitly(action) || (action.flags & SA_NOCLDWAIT) != 0) child.parent = 1;
-  send_signal(kernel, *parent, signal_of_end(child));
+  if (is_ignored_explicitly(action) || (action.flags & SA_NOCLDWAIT) != 0)
+    child.parent = kInitProcess;
+  siginfo_t info = signal_of_child(child, *child.status);
+  info.si_signo = child.exit_signal;
+  send_signal(kernel, *parent, info);
+}
+
+// The process that inherits the children of `ended`.
+int reaper_after(const Kernel& kernel, const Process& ended) {
+  const Process* ancestor = kernel.find_process(ended.parent);
+  while (ancestor != nullptr && (ancestor->status || !ancestor->is_subreaper))
+    ancestor = kernel.find_process(ancestor->parent);
+  return ancestor == nullptr ? kInitProcess : ancestor->id;
+}
+
+void hand_over_children(Kernel& kernel, const Process& ended) {
+  for (const auto& child : kernel.processes) {
+    if (child->parent != ended.id) continue;
+    child->parent = child->parent_thread = reaper_after(kernel, ended);
+    child->exit_signal = SIGCHLD;
+    if (child->status) notify_parent(kernel, *child);
+    send_signal(kernel, *child, signal_from(ended, child->parent_death_signal, SI_USER));
+  }
 }
 
 }  // namespace
@@ -36,9 +57,9 @@ void notify_parent(Kernel& kernel, Process& child) {
 ResourceLimits default_resource_limits() {
   ResourceLimits limits;
   limits.fill({RLIM_INFINITY, RLIM_INFINITY});
-  limits[RLIMIT_STACK].rlim_cur = 8 << 20;
-  limits[RLIMIT_NOFILE] = {1 << 14, 1 << 16};
-  limits[RLIMIT_CORE].rlim_cur = 0;
+  limits[RLIMIT_STACK] = {8 << 20, 8 << 20};
+  limits[RLIMIT_NOFILE] = {1 << 14, 1 << 14};
+  limits[RLIMIT_CORE] = {0, 0};
   return limits;
 }
 
@@ -133,9 +154,12 @@ void Kernel::end_process(Process& process, int status) {
   if (process.status) return;
   const std::vector<Thread*> own_threads = threads_of(process);
   time_of_ended += processor_time_of(process.host_id);
-  for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
-  for (const Thread* thread : own_threads) release_robust_futexes(*this, *thread);
+  for (const Thread* thread : own_threads) {
+    release_robust_futexes(*this, *thread);
+    if (thread->id == process.id) process.name = thread->name;
+  }
   kill_on_host(process, own_threads);
+  for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
   process.status = status;
   process.descriptors.close_all();
   process.segments.clear();
@@ -146,25 +170,16 @@ void Kernel::end_process(Process& process, int status) {
   if (process.id == process.command->first_process) process.command->status = status;
   process.command->last_status = status;
   --process.command->processes;
-  for (const auto& child : processes) {
-    if (child->parent == process.id) child->parent = 1;
-  }
+  hand_over_children(*this, process);
   notify_parent(*this, process);
-  for (const Thread* thread : own_threads) notify_children(*thread);
-}
-
-void Kernel::notify_children(const Thread& thread) {
-  for (const auto& child : processes) {
-    if (child->parent_thread == thread.id && child->parent_death_signal != 0)
-      send_signal(*this, *child, signal_from(thread.process, child->parent_death_signal, SI_USER));
-  }
 }
 
 void Kernel::sweep() {
   if (!std::exchange(needs_sweep, false)) return;
   if (current != nullptr && current->state == Thread::State::kFinished) current = nullptr;
   std::erase_if(threads, [](const auto& one) { return one->state == Thread::State::kFinished; });
-  std::erase_if(processes, [](const auto& one) { return one->status && one->parent == 1; });
+  std::erase_if(processes,
+                [](const auto& one) { return one->status && one->parent == kInitProcess; });
 }
 
 }  // namespace seedbed::guest

@@ -21,6 +21,7 @@
 #include "sim/child/usage_clock.h"
 #include "sim/core/time.h"
 #include "sim/guest/call_log.h"
+#include "sim/guest/capabilities.h"
 #include "sim/guest/command.h"
 #include "sim/guest/credentials.h"
 #include "sim/guest/descriptor_table.h"
@@ -36,6 +37,11 @@ namespace seedbed::guest {
 
 // Below the size from which a JVM takes a collector with many threads.
 inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
+inline constexpr rlim_t kMaxOpenFiles = 1 << 20;  // fs.nr_open
+inline constexpr size_t kMaxThreads = 10'000;
+inline constexpr size_t kMaxThreadNameBytes = 15;
+// The parent of commands and orphans. It runs no program, and has no Process.
+inline constexpr int kInitProcess = 1;
 
 // The result of a system call, which is a negative errno on failure. Nothing if the call has none
 // yet.
@@ -91,6 +97,8 @@ struct SharedSegment {
   key_t key = 0;
   uint64_t size = 0;
   int creator = 0;
+  uint32_t user = 0;
+  uint32_t group = 0;
   bool is_removed = false;
   Inode file;  // has no name
 };
@@ -112,35 +120,15 @@ struct SignalDrivenIo {
 using ResourceLimits = std::array<rlimit, RLIM_NLIMITS>;
 ResourceLimits default_resource_limits();
 
-// They decide only whether a process may change its ids. Other privileges are those of the user 0.
-struct Capabilities {
-  static constexpr uint64_t kAll = (uint64_t{1} << 41) - 1;
-
-  uint64_t permitted = 0;
-  uint64_t effective = 0;
-  bool outlast_root = false;  // PR_SET_KEEPCAPS
-};
-
-struct SchedulerSettings {
-  int nice = 0;
-  int policy = 0;
-  int priority = 0;
-  uint64_t processors = ~uint64_t{0};
-};
-
 struct Process {
   int id = 0;  // as the program sees it
   pid_t host_id = 0;
-  int parent = 1;
+  int parent = kInitProcess;
   int group = 0;
   int session = 0;
   int address_space = 0;      // the id of the process whose memory this one uses
   std::optional<int> status;  // as wait(2) reports it; set when the process has ended
-  Duration started{};
-  int parent_thread = 0;
-  int parent_death_signal = 0;  // sent when that thread ends
   Credentials credentials;
-  Capabilities capabilities;
   ResourceLimits limits = default_resource_limits();
   DescriptorTable descriptors;
   MappedFile mapped_file;
@@ -154,6 +142,35 @@ struct Process {
   std::shared_ptr<Timer> alarm;
   std::map<int, std::shared_ptr<Timer>> timers;  // of timer_create(2)
   std::shared_ptr<Command> command;              // that has started it or an ancestor
+
+  std::string name;  // of its first thread, once that has ended
+  Duration started{};
+  bool has_own_image = false;  // it has called execve(2) since its fork
+  int parent_thread = 0;
+  int parent_death_signal = 0;  // sent when `parent_thread` ends
+  int exit_signal = SIGCHLD;
+  bool is_subreaper = false;
+  bool is_stopped = false;
+  std::optional<int> job_status;  // a stop or continuation that wait(2) has yet to report
+  Capabilities capabilities;
+
+  // These are only stored.
+  bool is_dumpable = true;
+  bool has_no_new_privileges = false;
+  bool has_no_huge_pages = false;
+  int oom_score_adjustment = 0;
+};
+
+// The settings of sched(7). They are only stored: the seed decides which thread runs.
+struct SchedulingSettings {
+  static constexpr uint64_t kDefaultTimerSlackNs = 50'000;
+
+  int nice = 0;
+  int policy = 0;
+  int priority = 0;
+  bool resets_on_fork = false;
+  uint64_t affinity = ~uint64_t{0};
+  uint64_t timer_slack_ns = kDefaultTimerSlackNs;
 };
 
 struct Thread {
@@ -178,9 +195,8 @@ struct Thread {
   Wait wait;
   std::optional<FutexWait> futex;
   Address clear_on_exit = 0;  // set_tid_address(2)
-  Address robust_list = 0;    // set_robust_list(2)
-  bool has_waited_for_exec = false;
-  SchedulerSettings settings;
+  SchedulingSettings scheduling;
+  std::optional<Duration> loading_since;  // its execve(2) is still taking time
 
   std::vector<siginfo_t> signals;           // pending
   std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
@@ -230,8 +246,10 @@ struct Kernel {
   void finish_call(Thread& thread, int64_t result);
   // Adds the current call of `thread` to the log.
   void log_call(Thread& thread, int64_t result);
-  // Sends the signals of PR_SET_PDEATHSIG for a `thread` that has ended.
-  void notify_children(const Thread& thread);
+  // The processors that `thread` may use, as a mask.
+  uint64_t affinity_of(const Thread& thread) const {
+    return thread.scheduling.affinity & (~uint64_t{0} >> (64 - options.processors));
+  }
   // Kills the threads of `process`, and tells its parent. `status` is as wait(2) reports it.
   void end_process(Process& process, int status);
   // Frees finished threads, and ended processes that no parent will wait for.
@@ -265,6 +283,8 @@ struct Kernel {
   uint64_t anonymous_files_made = 0;
   uint64_t renames = 0;
   std::vector<SignalDrivenIo> signal_driven;
+  // The paths that programs know for the private files that they have mapped, by the host's path.
+  std::map<std::string, std::string> mapped_names;
 
   Thread* current = nullptr;   // the thread that ran last
   bool stops_at_line = false;  // Guest::Until::kLine

@@ -38,6 +38,31 @@ constexpr Duration kTimerSlack = std::chrono::microseconds(50);
 constexpr Duration kMaxRunAhead = std::chrono::microseconds(160);
 // A jump of the time of day is not announced, so a wait for it is reconsidered this often.
 constexpr Duration kWallClockRecheck = std::chrono::milliseconds(50);
+// A program's execve(2) takes this long. On Linux, a daemon that has just forked gets ready while
+// the next program is loading, even if it first closes every possible descriptor. So the loading
+// goes on, up to the maximum, while a forked process is busy with its first steps.
+constexpr Duration kMinLoadingTime = std::chrono::milliseconds(1);
+constexpr Duration kMaxLoadingTime = std::chrono::milliseconds(50);
+constexpr uint64_t kFirstStepsOfFork = 20'000;
+
+bool is_runnable(const Thread& thread) {
+  return (thread.state == State::kAtCall || thread.state == State::kReady) &&
+         !thread.process.is_stopped && !thread.loading_since;
+}
+
+// A stop suspends the waits that a signal could interrupt.
+bool has_active_wait(const Thread& thread) {
+  return thread.state == State::kWaiting &&
+         (!thread.process.is_stopped || thread.wait.on_signal == Wait::OnSignal::kGoOn);
+}
+
+bool has_loaded(const Kernel& kernel, const Thread& thread) {
+  const auto is_busy_fork = [](const auto& other) {
+    return is_runnable(*other) && !other->process.has_own_image && other->steps < kFirstStepsOfFork;
+  };
+  const bool gives_way = std::any_of(kernel.threads.begin(), kernel.threads.end(), is_busy_fork);
+  return kernel.now() - *thread.loading_since >= (gives_way ? kMaxLoadingTime : kMinLoadingTime);
+}
 
 bool is_due(const Kernel& kernel, const std::optional<Deadline>& deadline) {
   return deadline && kernel.time_until(*deadline) <= Duration::zero();
@@ -70,7 +95,7 @@ Outcome attempt_to_finish(Thread& thread) {
 void wake_threads(Kernel& kernel) {
   send_io_signals(kernel);
   for (const auto& thread : kernel.threads) {
-    if (thread->state == State::kWaiting) {
+    if (has_active_wait(*thread)) {
       if (const Outcome result = attempt_to_finish(*thread)) {
         kernel.finish_call(*thread, *result);
       } else if (is_due(kernel, thread->wait.deadline)) {
@@ -95,8 +120,8 @@ std::vector<Thread*> runnable_threads(Kernel& kernel) {
   kernel.sweep();
   std::vector<Thread*> runnable;
   for (const auto& thread : kernel.threads) {
-    if (thread->state == State::kAtCall || thread->state == State::kReady)
-      runnable.push_back(thread.get());
+    if (thread->loading_since && has_loaded(kernel, *thread)) thread->loading_since.reset();
+    if (is_runnable(*thread)) runnable.push_back(thread.get());
   }
   return runnable;
 }
@@ -130,7 +155,8 @@ void take_step(Kernel& kernel, Thread& thread) {
   ++thread.steps;
   const bool was_parked = thread.spin_period > 0;
   if (thread.state == State::kAtCall) handle_call(kernel, thread);
-  if (thread.state == State::kReady && !must_stop(kernel)) run_until_call(kernel, thread);
+  if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel))
+    run_until_call(kernel, thread);
   if (thread.state != State::kParked) {
     ++kernel.progress;
     return;
@@ -149,7 +175,8 @@ std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
     nearest = std::min(nearest.value_or(Duration::max()), left + kTimerSlack);
   };
   for (const auto& thread : kernel.threads) {
-    if (thread->state == State::kWaiting) consider(thread->wait.deadline);
+    if (has_active_wait(*thread)) consider(thread->wait.deadline);
+    if (thread->loading_since) consider(Deadline{*thread->loading_since + kMinLoadingTime});
   }
   for (const auto& weak : kernel.timers) {
     if (const auto timer = weak.lock()) consider(timer->next);

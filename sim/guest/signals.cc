@@ -12,13 +12,46 @@ namespace {
 
 constexpr int kFirstRealTimeSignal = 32;
 constexpr size_t kMaxPendingSignals = 1024;
-// No process can be stopped, so the signals of job control are among these.
 constexpr uint64_t kIgnoredByDefault =
-    signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) | signal_bit(SIGCONT) |
+    signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) | signal_bit(SIGCONT);
+constexpr uint64_t kStopSignals =
     signal_bit(SIGSTOP) | signal_bit(SIGTSTP) | signal_bit(SIGTTIN) | signal_bit(SIGTTOU);
 
+// True if the signal `number` is in `set`, and has its default action.
+bool has_default_in(uint64_t set, const Process& process, int number) {
+  return process.actions[number].handler == 0 && (set & signal_bit(number)) != 0;
+}
+
 bool is_fatal(const Process& process, int number) {
-  return process.actions[number].handler == 0 && (kIgnoredByDefault & signal_bit(number)) == 0;
+  return has_default_in(~(kIgnoredByDefault | kStopSignals), process, number);
+}
+
+void discard_signals(const Kernel& kernel, Process& process, uint64_t set) {
+  const auto is_in_set = [&](const siginfo_t& info) {
+    return (set & signal_bit(info.si_signo)) != 0;
+  };
+  std::erase_if(process.signals, is_in_set);
+  for (Thread* thread : kernel.threads_of(process)) std::erase_if(thread->signals, is_in_set);
+}
+
+// No shell could continue an orphaned group, so only SIGSTOP stops its members.
+bool is_orphaned_group(const Kernel& kernel, int group) {
+  return std::none_of(kernel.processes.begin(), kernel.processes.end(), [&](const auto& member) {
+    const Process* const parent = kernel.find_process(member->parent);
+    return member->group == group && !member->status && parent != nullptr &&
+           parent->group != group && parent->session == member->session;
+  });
+}
+
+// Stops or continues `process`, and tells its parent. `status` is as wait(2) reports it.
+void change_job_status(Kernel& kernel, Process& process, int status) {
+  const bool stops = status != kContinuedStatus;
+  if (process.is_stopped == stops) return;
+  process.is_stopped = stops;
+  process.job_status = status;
+  Process* const parent = kernel.find_process(process.parent);
+  if (parent != nullptr && (parent->actions[SIGCHLD].flags & SA_NOCLDSTOP) == 0)
+    send_signal(kernel, *parent, signal_of_child(process, status));
 }
 
 uint64_t signals_blocked_now(const Thread& thread) {
@@ -77,17 +110,35 @@ siginfo_t signal_from(const Process& sender, int number, int code) {
   return info;
 }
 
-siginfo_t signal_of_end(const Process& child) {
-  const int status = *child.status;
-  siginfo_t info = signal_from(child, SIGCHLD, WIFEXITED(status) ? CLD_EXITED : CLD_KILLED);
-  info.si_status = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
-  return info;
+siginfo_t signal_of_child(const Process& child, int status) {
+  const auto with = [&](int code, int value) {
+    siginfo_t info = signal_from(child, SIGCHLD, code);
+    info.si_status = value;
+    return info;
+  };
+  if (status == kContinuedStatus) return with(CLD_CONTINUED, SIGCONT);
+  if (WIFSTOPPED(status)) return with(CLD_STOPPED, WSTOPSIG(status));
+  if (WIFEXITED(status)) return with(CLD_EXITED, WEXITSTATUS(status));
+  return with(CLD_KILLED, WTERMSIG(status));
+}
+
+void set_signal_action(Kernel& kernel, Process& process, int number, const SignalAction& action) {
+  process.actions[number] = action;
+  if (is_ignored_explicitly(action) || has_default_in(kIgnoredByDefault, process, number))
+    discard_signals(kernel, process, signal_bit(number));
 }
 
 void send_signal(Kernel& kernel, Process& process, const siginfo_t& info, Thread* thread) {
   const int number = info.si_signo;
-  if (process.status) return;
-  if (is_fatal(process, number)) {
+  if (process.status || number == 0) return;
+  if ((kStopSignals & signal_bit(number)) != 0)
+    discard_signals(kernel, process, signal_bit(SIGCONT));
+  if (number == SIGSTOP) return change_job_status(kernel, process, W_STOPCODE(SIGSTOP));
+  if (number == SIGCONT) {
+    discard_signals(kernel, process, kStopSignals);
+    change_job_status(kernel, process, kContinuedStatus);
+  }
+  if (is_fatal(process, number) && (!process.is_stopped || number == SIGKILL)) {
     for (const Thread* taker :
          thread == nullptr ? kernel.threads_of(process) : std::vector{thread}) {
       if ((blocked_signals(*taker) & signal_bit(number)) == 0)
@@ -110,9 +161,12 @@ uint64_t pending_signals(const Thread& thread) {
 
 std::optional<siginfo_t> accept_signal(Thread& thread, uint64_t set) {
   for (std::vector<siginfo_t>* pending : {&thread.signals, &thread.process.signals}) {
-    const auto found = std::find_if(pending->begin(), pending->end(), [&](const siginfo_t& info) {
-      return (set & signal_bit(info.si_signo)) != 0;
-    });
+    // The lowest number comes first, and of equal ones the oldest.
+    auto found = pending->end();
+    for (auto one = pending->begin(); one != pending->end(); ++one) {
+      if ((set & signal_bit(one->si_signo)) == 0) continue;
+      if (found == pending->end() || one->si_signo < found->si_signo) found = one;
+    }
     if (found == pending->end()) continue;
     const siginfo_t info = *found;
     pending->erase(found);
@@ -123,7 +177,8 @@ std::optional<siginfo_t> accept_signal(Thread& thread, uint64_t set) {
 
 void deliver_signal(Kernel& kernel, Thread& thread) {
   if (thread.signals.empty() && thread.process.signals.empty()) return;
-  if (thread.raised || thread.state == Thread::State::kFinished) return;
+  if (thread.raised || thread.process.is_stopped || thread.state == Thread::State::kFinished)
+    return;
   if (thread.state == Thread::State::kWaiting && thread.wait.on_signal == Wait::OnSignal::kGoOn)
     return;
   while (const auto info = accept_signal(thread, ~signals_blocked_now(thread))) {
@@ -131,6 +186,9 @@ void deliver_signal(Kernel& kernel, Thread& thread) {
       return kernel.end_process(thread.process, info->si_signo);
     if (has_handler(thread.process.actions[info->si_signo]))
       return run_handler(kernel, thread, *info);
+    if (has_default_in(kStopSignals, thread.process, info->si_signo) &&
+        !is_orphaned_group(kernel, thread.process.group))
+      return change_job_status(kernel, thread.process, W_STOPCODE(info->si_signo));
   }
 }
 

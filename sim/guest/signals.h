@@ -17,10 +17,14 @@ bool is_ignored_explicitly(const SignalAction& action);
 uint64_t blocked_signals(const Thread& thread);
 
 siginfo_t signal_from(const Process& sender, int number, int code);
-// The SIGCHLD for a process that has ended.
-siginfo_t signal_of_end(const Process& child);
+// The status with which wait(2) reports that a process has continued.
+inline constexpr int kContinuedStatus = 0xffff;
+// The SIGCHLD for a process that has ended, stopped or continued with `status`.
+siginfo_t signal_of_child(const Process& child, int status);
+// Also discards the pending signals that `action` ignores.
+void set_signal_action(Kernel& kernel, Process& process, int number, const SignalAction& action);
 // Makes a signal pending for any thread of `process`, or for one `thread`. A fatal signal ends the
-// process at once, unless it is blocked.
+// process at once, unless it is blocked. Signal 0 does nothing.
 void send_signal(Kernel& kernel, Process& process, const siginfo_t& info, Thread* thread = nullptr);
 
 // The signals that are pending for `thread` or its process, as a mask.
@@ -29,7 +33,7 @@ uint64_t pending_signals(const Thread& thread);
 std::optional<siginfo_t> accept_signal(Thread& thread, uint64_t set);
 
 // Delivers a pending signal to `thread`, if it can take one. The thread is then ready to run the
-// handler, or its process has ended.
+// handler, or its process has ended or stopped.
 void deliver_signal(Kernel& kernel, Thread& thread);
 
 }  // namespace seedbed::guest

@@ -93,7 +93,7 @@ print(signal.sigwaitinfo([signal.SIGCHLD]).si_pid, os.wait())
 t = threading.Thread(target=time.sleep, args=(1,))
 t.start()
 signal.pthread_kill(t.ident, signal.SIGURG))"),
-            "100 1 /proc/100\n101\n102\n102 (102, 0)\n");
+            "100 1 100\n101\n102\n102 (102, 0)\n");
 }
 
 TEST_F(Cures, TheMachineAndTheUserAreTheSameEverywhere) {
@@ -101,7 +101,7 @@ TEST_F(Cures, TheMachineAndTheUserAreTheSameEverywhere) {
                    "libc.sched_getcpu(), os.sysconf('SC_PHYS_PAGES'), os.stat('.').st_uid)"),
             "65534 ('localhost', '6.1.0') 4 {0, 1, 2, 3} 0 393216 65534\n");
   expect_cured("print(open('/proc/self/stat').read(), open('/proc/self/maps').read())");
-  EXPECT_EQ(python("print(fails(open, '/proc/interrupts'), fails(open, '/proc/1/stat'))"),
+  EXPECT_EQ(python("print(fails(open, '/proc/interrupts'), fails(open, '/proc/2/stat'))"),
             "ENOENT ENOENT\n");
 }
 

@@ -214,18 +214,19 @@ TEST_F(Nodes, AReplyWithoutANewlineIsNamedAtEachLevel) {
 }
 
 TEST_F(Nodes, NoProcessOutlivesASeedbedThatIsKilled) {
-  node("echo", R"(import fcntl
+  node("echo", R"(import mmap
 if os.fork() == 0:
   os.setsid()
-  held = open("shared/lock", "w")
-  fcntl.flock(held, fcntl.LOCK_EX)
+  held = mmap.mmap(os.open("shared/mark", os.O_RDWR), 0)
   open("shared/spins", "w")
   for _ in range(10**12): pass  # a loop that only waits would be parked, and the run would end
 os.wait())");
-  shell.run("mkdir shared");
+  shell.run("mkdir shared && echo >shared/mark");
+  const std::string lives = "grep -qsF \"$(pwd -P)/shared/mark\" /proc/[0-9]*/maps";
   EXPECT_EQ(seedbed("run s.textproto --set options.supervision.shared_path=shared & "
-                    "timeout 20 sh -c 'until [ -e shared/spins ]; do sleep 0.05; done' && "
-                    "! flock -n shared/lock true && kill -9 $! && flock -w 20 shared/lock true")
+                    "timeout 20 sh -c 'until [ -e shared/spins ]; do sleep 0.05; done' && " +
+                    lives + " && kill -9 $! && timeout 20 sh -c 'while " + lives +
+                    "; do sleep 0.05; done'")
                 .code,
             0);
 }

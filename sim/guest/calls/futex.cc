@@ -1,4 +1,4 @@
-// futex(2), robust futexes and sched_yield(2).
+// futex(2) and sched_yield(2).
 #include "sim/guest/calls/futex.h"
 
 #include <fmt/format.h>
@@ -62,6 +62,60 @@ int64_t requeue_futex(const Call& call, const FutexWait& key) {
   return affected;
 }
 
+uint32_t apply_futex_operation(const Call& call, uint32_t operation, uint32_t word,
+                               uint32_t operand) {
+  if ((operation & FUTEX_OP_OPARG_SHIFT) != 0) operand = 1U << (operand % 32);
+  switch (operation & ~FUTEX_OP_OPARG_SHIFT) {
+    case FUTEX_OP_SET: return operand;
+    case FUTEX_OP_ADD: return word + operand;
+    case FUTEX_OP_OR: return word | operand;
+    case FUTEX_OP_ANDN: return word & ~operand;
+    case FUTEX_OP_XOR: return word ^ operand;
+    default: call.refuse("an unknown FUTEX_OP", ENOSYS);
+  }
+}
+
+bool compare_futex(const Call& call, uint32_t comparison, int32_t word, int32_t operand) {
+  switch (comparison) {
+    case FUTEX_OP_CMP_EQ: return word == operand;
+    case FUTEX_OP_CMP_NE: return word != operand;
+    case FUTEX_OP_CMP_LT: return word < operand;
+    case FUTEX_OP_CMP_LE: return word <= operand;
+    case FUTEX_OP_CMP_GT: return word > operand;
+    case FUTEX_OP_CMP_GE: return word >= operand;
+    default: call.refuse("an unknown FUTEX_OP_CMP", ENOSYS);
+  }
+}
+
+// The last argument has an operation and a comparison of 4 bits, and their signed operands of 12.
+int64_t change_and_wake_futex(const Call& call, FutexWait key) {
+  const auto code = static_cast<uint32_t>(call[5]);
+  const auto word = call.read<int32_t>(call[4]);
+  call.write(call[4],
+             apply_futex_operation(call, code >> 28, word, static_cast<int32_t>(code << 8) >> 20));
+  const bool wakes_both =
+      compare_futex(call, code >> 24 & 15, word, static_cast<int32_t>(code << 20) >> 20);
+  const int64_t woken = wake_futex(call.kernel, call.process, key, std::max(call.integer(2), 1));
+  if (!wakes_both) return woken;
+  key.address = call[4];
+  return woken + wake_futex(call.kernel, call.process, key, std::max(call.integer(3), 1));
+}
+
+// Returns true if `thread` held the mutex whose word is at `address`.
+bool abandon_futex(Kernel& kernel, const Thread& thread, Address address) {
+  uint32_t word = 0;
+  thread.tracee.read(address, &word, sizeof(word));
+  const bool is_owner = static_cast<int>(word & FUTEX_TID_MASK) == thread.id;
+  if (is_owner) {
+    word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+    thread.tracee.write(address, {reinterpret_cast<const char*>(&word), sizeof(word)});
+  }
+  // The thread may also have ended between unlocking and waking.
+  if (is_owner || word == 0)
+    wake_futex(kernel, thread.process, {address, FUTEX_BITSET_MATCH_ANY, false}, 1);
+  return is_owner;
+}
+
 Outcome sys_futex(const Call& call) {
   const int operation = call.integer(1) & FUTEX_CMD_MASK;
   const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
@@ -84,6 +138,7 @@ Outcome sys_futex(const Call& call) {
     case FUTEX_CMP_REQUEUE:
       if (call.read<uint32_t>(key.address) != static_cast<uint32_t>(call[5])) return -EAGAIN;
       return requeue_futex(call, key);
+    case FUTEX_WAKE_OP: return change_and_wake_futex(call, key);
     case FUTEX_REQUEUE: return requeue_futex(call, key);
     default: return call.unsupported(fmt::format("operation {}", operation));
   }
@@ -96,45 +151,7 @@ Outcome sys_sched_yield(const Call& call) {
   return call.fruitless(0);
 }
 
-Outcome sys_set_robust_list(const Call& call) {
-  if (call[1] != sizeof(robust_list_head)) return -EINVAL;
-  call.thread.robust_list = call[0];
-  return 0;
-}
-
-void release_futex(Kernel& kernel, const Thread& owner, Address address) {
-  uint32_t word = 0;
-  owner.tracee.read(address, &word, sizeof(word));
-  const auto holder = static_cast<int>(word & FUTEX_TID_MASK);
-  if (holder == owner.id) {
-    word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
-    owner.tracee.write(address, {reinterpret_cast<const char*>(&word), sizeof(word)});
-  }
-  // The owner may have ended between its unlock and its wake-up call.
-  if (holder == owner.id || holder == 0)
-    wake_futex(kernel, owner.process, {address, FUTEX_BITSET_MATCH_ANY}, 1);
-}
-
 }  // namespace
-
-void release_robust_futexes(Kernel& kernel, const Thread& thread) {
-  if (thread.robust_list == 0) return;
-  struct {
-    Address next, offset, pending;
-  } head{};
-  try {
-    thread.tracee.read(thread.robust_list, &head, sizeof(head));
-    for (int i = 0; i < ROBUST_LIST_LIMIT && head.next != thread.robust_list; ++i) {
-      const Address entry = head.next & ~Address{1};  // the bit marks priority inheritance
-      release_futex(kernel, thread, entry + head.offset);
-      thread.tracee.read(entry, &head.next, sizeof(head.next));
-    }
-    if (head.pending != 0)
-      release_futex(kernel, thread, (head.pending & ~Address{1}) + head.offset);
-  } catch (const CallError&) {
-    // Linux also stops at a bad address.
-  }
-}
 
 int64_t wake_futex(Kernel& kernel, const Process& process, const FutexWait& key, int64_t count) {
   int64_t woken = 0;
@@ -147,10 +164,31 @@ int64_t wake_futex(Kernel& kernel, const Process& process, const FutexWait& key,
   return std::min(woken, count);
 }
 
-Family futex_calls() {
-  return {{"futex", sys_futex},
-          {"set_robust_list", sys_set_robust_list},
-          {"sched_yield", sys_sched_yield}};
+bool release_robust_futexes(Kernel& kernel, const Thread& thread) {
+  constexpr Address kPointerBits = ~Address{1};  // the lowest bit marks priority inheritance
+  const Address list = thread.tracee.robust_list();
+  if (list == 0) return false;
+  bool held_any = false;
+  try {
+    robust_list_head head{};
+    thread.tracee.read(list, &head, sizeof(head));
+    auto entry = reinterpret_cast<Address>(head.list.next);
+    for (int i = 0; i < ROBUST_LIST_LIMIT && (entry &= kPointerBits) != list; ++i) {
+      held_any |= abandon_futex(kernel, thread, entry + head.futex_offset);
+      thread.tracee.read(entry, &entry, sizeof(entry));
+    }
+    if (const Address pending = reinterpret_cast<Address>(head.list_op_pending) & kPointerBits) {
+      held_any |= abandon_futex(kernel, thread, pending + head.futex_offset);
+      // The kernel walks the list too, and could take another owner's id for this thread's.
+      thread.tracee.write(list + offsetof(robust_list_head, list_op_pending),
+                          std::string(sizeof(Address), '\0'));
+    }
+  } catch (const CallError&) {
+    // As in Linux, a broken list ends the walk.
+  }
+  return held_any;
 }
+
+Family futex_calls() { return {{"futex", sys_futex}, {"sched_yield", sys_sched_yield}}; }
 
 }  // namespace seedbed::guest

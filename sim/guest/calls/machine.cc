@@ -1,17 +1,12 @@
-// What a program learns about its machine. The answers are the same on every host.
-#include <fmt/format.h>
-#include <sys/prctl.h>
+// What a program learns about its machine and its limits. The answers are the same on every host.
+#include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 
-#include <array>
-
-#include "sim/guest/calls/table.h"
+#include "sim/guest/calls/processes.h"
 
 namespace seedbed::guest {
 namespace {
-
-constexpr size_t kThreadNameBytes = 16;
 
 Outcome sys_uname(const Call& call) {
   utsname host{};
@@ -28,58 +23,63 @@ Outcome sys_sysinfo(const Call& call) {
   info.uptime = to_timespec(call.kernel.now()).tv_sec;
   info.totalram = kMachineMemoryBytes;
   info.freeram = kMachineMemoryBytes / 2;
-  info.procs = 1;
+  info.procs = static_cast<uint16_t>(call.kernel.threads.size());
   info.mem_unit = 1;
   call.write(call[0], info);
   return 0;
 }
 
-Outcome sys_getcpu(const Call& call) {
-  call.write(call[0], 0);
-  call.write(call[1], 0);
+// A scenario cannot configure limits as an administrator would. So any user may raise a hard limit,
+// unless a program has lowered it below its default.
+void require_valid_limit(const Call& call, const Process& process, int resource, rlimit wanted) {
+  if (wanted.rlim_cur > wanted.rlim_max) throw CallError{EINVAL};
+  if (resource == RLIMIT_NOFILE && wanted.rlim_max > kMaxOpenFiles) throw CallError{EPERM};
+  const rlim_t hard = process.limits[resource].rlim_max;
+  if (wanted.rlim_max > hard && hard < default_resource_limits()[resource].rlim_max &&
+      !call.process.capabilities.has(CAP_SYS_RESOURCE))
+    throw CallError{EPERM};
+}
+
+Outcome sys_prlimit64(const Call& call) {
+  Process& process = named_process(call, call.integer(0));
+  const Credentials::Ids& owner = process.credentials.user;
+  const uint32_t user = call.process.credentials.user.real;
+  const bool owns = user == owner.real && user == owner.effective && user == owner.saved;
+  if (&process != &call.process && !owns && !call.process.capabilities.has(CAP_SYS_RESOURCE))
+    return -EPERM;
+  const int resource = call.integer(1);
+  if (resource < 0 || resource >= RLIM_NLIMITS) return -EINVAL;
+  const rlimit old = process.limits[resource];
+  if (call[2] != 0) {
+    const auto wanted = call.read<rlimit>(call[2]);
+    require_valid_limit(call, process, resource, wanted);
+    process.limits[resource] = wanted;
+  }
+  call.write(call[3], old);
   return 0;
 }
 
-Outcome sys_prctl(const Call& call) {
-  switch (call.integer(0)) {
-    case PR_SET_NAME:
-      call.thread.name = call.read_string(call[1]).substr(0, kThreadNameBytes - 1);
-      return 0;
-    case PR_GET_NAME: {
-      std::array<char, kThreadNameBytes> name{};
-      call.thread.name.copy(name.data(), name.size() - 1);
-      call.write(call[1], name);
-      return 0;
-    }
-    case PR_SET_PDEATHSIG:
-      if (call[1] >= NSIG) return -EINVAL;
-      call.process.parent_death_signal = call.integer(1);
-      return 0;
-    case PR_GET_PDEATHSIG: call.write(call[1], call.process.parent_death_signal); return 0;
-    case PR_SET_KEEPCAPS: call.process.capabilities.outlast_root = call[1] != 0; return 0;
-    case PR_GET_KEEPCAPS: return call.process.capabilities.outlast_root ? 1 : 0;
-    case PR_GET_DUMPABLE: return 1;
-    case PR_GET_NO_NEW_PRIVS:
-    case PR_GET_SECUREBITS: return 0;
-    case PR_SET_DUMPABLE:
-    case PR_SET_NO_NEW_PRIVS:
-    case PR_SET_THP_DISABLE:
-    case PR_SET_TIMERSLACK: return 0;
-    // Programs use these where the kernel has them: naming memory, and reading the auxiliary
-    // vector.
-    case 0x53564d41:
-    case 0x41555856:
-    case PR_CAP_AMBIENT:
-    case PR_CAPBSET_READ: return -EINVAL;
-    default: return call.unsupported(fmt::format("option {}", call.integer(0)), EINVAL);
-  }
+// No program may reconfigure the machine. The refusal is reported if Linux would not refuse.
+template <int kCapability>
+Outcome deny_privileged_call(const Call& call) {
+  return call.process.capabilities.has(kCapability) ? call.unsupported("", EPERM) : -EPERM;
 }
 
 }  // namespace
 
 Family machine_calls() {
-  return {
-      {"uname", sys_uname}, {"sysinfo", sys_sysinfo}, {"getcpu", sys_getcpu}, {"prctl", sys_prctl}};
+  return {{"uname", sys_uname},
+          {"sysinfo", sys_sysinfo},
+          {"prlimit64", sys_prlimit64},
+          {"getrlimit", [](const Call& c) { return sys_prlimit64(c.with(0, c[0], 0, c[1])); }},
+          {"setrlimit", [](const Call& c) { return sys_prlimit64(c.with(0, c[0], c[1])); }},
+          {"clock_settime", deny_privileged_call<CAP_SYS_TIME>},
+          {"settimeofday", deny_privileged_call<CAP_SYS_TIME>},
+          {"sethostname", deny_privileged_call<CAP_SYS_ADMIN>},
+          {"setdomainname", deny_privileged_call<CAP_SYS_ADMIN>},
+          {"mount", deny_privileged_call<CAP_SYS_ADMIN>},
+          {"umount2", deny_privileged_call<CAP_SYS_ADMIN>},
+          {"chroot", deny_privileged_call<CAP_SYS_CHROOT>}};
 }
 
 }  // namespace seedbed::guest

@@ -10,7 +10,7 @@
 namespace seedbed::guest {
 namespace {
 
-constexpr size_t kMaxPolled = 1 << 16;
+constexpr size_t kMaxPolled = 1 << 20;
 
 // Sets `revents` of each entry, and returns how many have any.
 int64_t scan_descriptors(const Call& call, std::vector<pollfd>& entries) {

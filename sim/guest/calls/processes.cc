@@ -1,9 +1,9 @@
 // The lives of threads and processes. On the host every process is a child of the supervisor, and
 // the kernel never learns where a thread keeps its id. So no real id or SIGCHLD reaches a program.
-#include <fcntl.h>
+#include "sim/guest/calls/processes.h"
+
 #include <linux/futex.h>
 #include <sched.h>
-#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -11,15 +11,15 @@
 #include <csignal>
 
 #include "sim/guest/calls/futex.h"
-#include "sim/guest/calls/table.h"
 #include "sim/guest/signals.h"
 
 namespace seedbed::guest {
 namespace {
 
-constexpr size_t kMaxThreads = 10'000;
-constexpr uint64_t kEmulatedCloneFlags =
-    CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CLONE_VFORK | CLONE_UNTRACED;
+constexpr uint64_t kClonePidfd = 0x1000;
+constexpr uint64_t kEmulatedCloneFlags = CLONE_PARENT_SETTID | CLONE_CHILD_SETTID |
+                                         CLONE_CHILD_CLEARTID | CLONE_VFORK | CLONE_UNTRACED |
+                                         kClonePidfd;
 constexpr uint64_t kSharedByThreads = CLONE_FILES | CLONE_FS | CLONE_SIGHAND;
 constexpr uint64_t kSupportedCloneFlags = kEmulatedCloneFlags | kSharedByThreads | CLONE_VM |
                                           CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS |
@@ -31,14 +31,26 @@ Process& add_child_process(const Call& call, int id, uint64_t flags) {
   child.host_id = call.thread.tracee.created();
   child.parent = call.process.id;
   if ((flags & CLONE_VM) == 0) child.address_space = id;
-  child.started = call.kernel.now();
-  child.parent_thread = call.thread.id;
-  child.parent_death_signal = 0;
   child.signals.clear();
   child.alarm.reset();
   child.timers.clear();
+  child.started = call.kernel.now();
+  child.parent_thread = call.thread.id;
+  child.parent_death_signal = 0;
+  child.exit_signal = static_cast<int>(flags & CSIGNAL);
+  child.has_own_image = child.is_subreaper = false;
+  child.job_status.reset();
   ++child.command->processes;
   return child;
+}
+
+SchedulingSettings inherited_scheduling(SchedulingSettings settings) {
+  if (!settings.resets_on_fork) return settings;
+  if (settings.priority > 0) settings.policy = SCHED_OTHER;
+  settings.priority = 0;
+  settings.nice = std::max(settings.nice, 0);
+  settings.resets_on_fork = false;
+  return settings;
 }
 
 // The parent of vfork(2) waits until the child has left its memory.
@@ -55,10 +67,14 @@ Outcome wait_for_vfork(const Call& call, int id) {
 Outcome sys_clone(const Call& call) {
   const uint64_t flags = call[0] & 0xffffffff;
   const bool is_thread = (flags & CLONE_THREAD) != 0;
-  if ((flags & ~kSupportedCloneFlags) != 0 ||
+  if ((flags & ~kSupportedCloneFlags) != 0 || (flags & CSIGNAL) >= NSIG ||
       (flags & kSharedByThreads) != (is_thread ? kSharedByThreads : 0))
     return call.unsupported("unusual flags", EINVAL);
   if (call.kernel.threads.size() >= kMaxThreads) return -EAGAIN;
+  if ((flags & kClonePidfd) != 0) {
+    if (is_thread || (flags & CLONE_PARENT_SETTID) != 0) return -EINVAL;
+    call.free_descriptor();
+  }
   SystemCall real{SYS_clone, call.raw.arguments};
   real.arguments[0] = (flags & ~kEmulatedCloneFlags) | (is_thread ? 0 : CLONE_PARENT);
   if (const int64_t result = call.thread.tracee.execute(real); result < 0) return result;
@@ -67,11 +83,12 @@ Outcome sys_clone(const Call& call) {
   Process& process = is_thread ? call.process : add_child_process(call, id, flags);
   Thread& child = call.kernel.add_thread(process, id, call.thread.tracee.created());
   child.name = call.thread.name;
-  child.settings = call.thread.settings;
+  child.scheduling = inherited_scheduling(call.thread.scheduling);
   child.tracee.wait_for_stop();
   child.tracee.change_registers().set_arguments(call.thread.tracee.registers().call().arguments);
   const Address child_id_at = call[arch::clone_child_tid_argument()];
   if ((flags & CLONE_PARENT_SETTID) != 0) call.write(call[2], id);
+  if ((flags & kClonePidfd) != 0) call.write(call[2], static_cast<int>(install_pidfd(call, id, 0)));
   if ((flags & CLONE_CHILD_SETTID) != 0) Call(call.kernel, child, real).write(child_id_at, id);
   if ((flags & CLONE_CHILD_CLEARTID) != 0) child.clear_on_exit = child_id_at;
   return (flags & CLONE_VFORK) != 0 ? wait_for_vfork(call, id) : id;
@@ -89,8 +106,9 @@ Outcome sys_exit_group(const Call& call) {
 
 Outcome sys_exit(const Call& call) {
   if (call.kernel.threads_of(call.process).size() == 1) return sys_exit_group(call);
-  release_robust_futexes(call.kernel, call.thread);
   Tracee& tracee = call.thread.tracee;
+  release_robust_futexes(call.kernel, call.thread);
+  if (call.thread.id == call.process.id) call.process.name = call.thread.name;
   if (const Address id_at = call.thread.clear_on_exit;
       id_at != 0 && !tracee.read_available(id_at, sizeof(int)).empty()) {
     call.write(id_at, 0);
@@ -104,53 +122,14 @@ Outcome sys_exit(const Call& call) {
   }
   call.thread.state = Thread::State::kFinished;
   call.kernel.needs_sweep = true;
-  call.kernel.notify_children(call.thread);
+  const int heir = call.kernel.threads_of(call.process).front()->id;
+  for (const auto& child : call.kernel.processes) {
+    if (child->parent_thread != call.thread.id) continue;
+    child->parent_thread = heir;
+    send_signal(call.kernel, *child,
+                signal_from(call.process, child->parent_death_signal, SI_USER));
+  }
   return 0;
-}
-
-// Waits for a child that `selector` matches, as in wait4(2). `report` gives the result for one that
-// has ended.
-Outcome wait_for_child(const Call& call, int selector, int options,
-                       const std::function<int64_t(const Process& child)>& report) {
-  const auto attempt = [=]() -> Outcome {
-    const int group = selector == 0 ? call.process.group : -selector;
-    bool has_child = false;
-    for (const auto& child : call.kernel.processes) {
-      const bool matches = selector == -1 || child->id == selector || child->group == group;
-      if (child->parent != call.process.id || !matches) continue;
-      has_child = true;
-      if (!child->status) continue;
-      const int64_t result = report(*child);
-      if ((options & WNOWAIT) == 0) child->parent = 1;
-      call.kernel.needs_sweep = true;
-      return result;
-    }
-    return has_child ? std::nullopt : Outcome(-ECHILD);
-  };
-  const bool waits = (options & WNOHANG) == 0;
-  return call.wait({.attempt = attempt,
-                    .deadline = waits ? std::nullopt : std::optional(call.kernel.after({})),
-                    .on_signal = Wait::OnSignal::kRestart});
-}
-
-Outcome sys_wait4(const Call& call) {
-  return wait_for_child(call, call.integer(0), call.integer(2), [call](const Process& child) {
-    call.write(call[1], *child.status);
-    call.write(call[3], rusage{});
-    return child.id;
-  });
-}
-
-Outcome sys_waitid(const Call& call) {
-  const int kind = call.integer(0);
-  if (kind != P_ALL && kind != P_PID && kind != P_PGID) return -EINVAL;
-  const int selector = kind == P_ALL ? -1 : kind == P_PID ? call.integer(1) : -call.integer(1);
-  call.write(call[2], siginfo_t{});
-  return wait_for_child(call, selector, call.integer(3), [call](const Process& child) {
-    call.write(call[2], signal_of_end(child));
-    call.write(call[4], rusage{});
-    return 0;
-  });
 }
 
 Outcome sys_set_tid_address(const Call& call) {
@@ -158,18 +137,21 @@ Outcome sys_set_tid_address(const Call& call) {
   return call.thread.id;
 }
 
-// The process whose id is the first argument; 0 stands for the caller.
-Process& named_process(const Call& call) {
-  Process* const process =
-      call.integer(0) == 0 ? &call.process : call.kernel.find_process(call.integer(0));
-  if (process == nullptr) throw CallError{ESRCH};
-  return *process;
-}
-
 Outcome sys_setpgid(const Call& call) {
   if (call.integer(1) < 0) return -EINVAL;
-  Process& process = named_process(call);
-  process.group = call.integer(1) == 0 ? process.id : call.integer(1);
+  Process& process = named_process(call, call.integer(0));
+  if (&process != &call.process && process.parent != call.process.id) return -ESRCH;
+  if (process.session != call.process.session) return -EPERM;
+  if (&process != &call.process && process.has_own_image) return -EACCES;
+  const int group = call.integer(1) == 0 ? process.id : call.integer(1);
+  const auto is_member = [&](const auto& other) {
+    return other->group == group && other->session == process.session;
+  };
+  const auto& all = call.kernel.processes;
+  if (group != process.id && std::none_of(all.begin(), all.end(), is_member)) return -EPERM;
+  // A command leads its session here, but would not if a shell had started it.
+  if (process.session == process.id && process.id != process.command->first_process) return -EPERM;
+  process.group = group;
   return 0;
 }
 
@@ -180,14 +162,19 @@ Outcome sys_setsid(const Call& call) {
 
 }  // namespace
 
+Process& named_process(const Call& call, int id) {
+  if (id == 0) return call.process;
+  if (Process* const process = call.kernel.find_process(id)) return *process;
+  if (Thread* const thread = call.kernel.find_thread(id)) return thread->process;
+  throw CallError{ESRCH};
+}
+
 Family process_calls() {
   return {{"clone", sys_clone},
           {"fork", sys_fork},
           {"vfork", sys_vfork},
           {"exit", sys_exit},
           {"exit_group", sys_exit_group},
-          {"wait4", sys_wait4},
-          {"waitid", sys_waitid},
           {"set_tid_address", sys_set_tid_address},
           {"setpgid", sys_setpgid},
           {"setsid", sys_setsid},
@@ -195,8 +182,11 @@ Family process_calls() {
           {"getpid", [](const Call& call) -> Outcome { return call.process.id; }},
           {"getppid", [](const Call& call) -> Outcome { return call.process.parent; }},
           {"getpgrp", [](const Call& call) -> Outcome { return call.process.group; }},
-          {"getpgid", [](const Call& call) -> Outcome { return named_process(call).group; }},
-          {"getsid", [](const Call& call) -> Outcome { return named_process(call).session; }}};
+          {"getpgid",
+           [](const Call& call) -> Outcome { return named_process(call, call.integer(0)).group; }},
+          {"getsid", [](const Call& call) -> Outcome {
+             return named_process(call, call.integer(0)).session;
+           }}};
 }
 
 }  // namespace seedbed::guest

@@ -55,6 +55,8 @@ Outcome sys_shmget(const Call& call) {
   segment->key = key;
   segment->size = size;
   segment->creator = call.process.id;
+  segment->user = call.process.credentials.user.effective;
+  segment->group = call.process.credentials.group.effective;
   segment->file.mode = flags & 0777;
   call.kernel.options.files->provide_content(segment->file);
   HostCopy(segment->file.content).resize(size);
@@ -98,8 +100,8 @@ Outcome sys_shmctl(const Call& call) {
   }
   shmid_ds status{};
   status.shm_perm.__key = segment->key;
-  status.shm_perm.uid = status.shm_perm.cuid = call.process.credentials.user.effective;
-  status.shm_perm.gid = status.shm_perm.cgid = call.process.credentials.group.effective;
+  status.shm_perm.uid = status.shm_perm.cuid = segment->user;
+  status.shm_perm.gid = status.shm_perm.cgid = segment->group;
   status.shm_perm.mode = segment->file.mode | (segment->is_removed ? SHM_DEST : 0);
   status.shm_segsz = segment->size;
   status.shm_cpid = segment->creator;

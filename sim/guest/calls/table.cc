@@ -35,14 +35,14 @@ Handle handler_of(const Call& call) {
 }  // namespace
 
 std::vector<Family> common_families() {
-  return {attribute_calls(),     clock_calls(),   descriptor_calls(), directory_calls(),
-          entropy_calls(),       epoll_calls(),   exec_calls(),       extended_attribute_calls(),
-          file_calls(),          futex_calls(),   io_calls(),         lock_calls(),
-          machine_calls(),       mapping_calls(), metadata_calls(),   name_calls(),
-          pipe_calls(),          poll_calls(),    process_calls(),    resource_calls(),
-          shared_memory_calls(), signal_calls(),  socket_calls(),     socket_io_calls(),
-          socket_option_calls(), splice_calls(),  sync_calls(),       timer_calls(),
-          user_calls(),          watch_calls()};
+  return {attribute_calls(),  clock_calls(),         descriptor_calls(), directory_calls(),
+          entropy_calls(),    epoll_calls(),         exec_calls(),       extended_attribute_calls(),
+          file_calls(),       futex_calls(),         io_calls(),         lock_calls(),
+          machine_calls(),    mapping_calls(),       metadata_calls(),   name_calls(),
+          pipe_calls(),       poll_calls(),          prctl_calls(),      process_calls(),
+          scheduling_calls(), shared_memory_calls(), signal_calls(),     socket_calls(),
+          socket_io_calls(),  socket_option_calls(), splice_calls(),     sync_calls(),
+          timer_calls(),      user_calls(),          wait_calls(),       watch_calls()};
 }
 
 void Kernel::log_call(Thread& thread, int64_t result) {

@@ -34,8 +34,9 @@ Family metadata_calls();
 Family name_calls();
 Family pipe_calls();
 Family poll_calls();
+Family prctl_calls();
 Family process_calls();
-Family resource_calls();
+Family scheduling_calls();
 Family shared_memory_calls();
 Family signal_calls();
 Family socket_calls();
@@ -45,6 +46,7 @@ Family splice_calls();
 Family sync_calls();
 Family timer_calls();
 Family user_calls();
+Family wait_calls();
 Family watch_calls();
 // All of the families above.
 std::vector<Family> common_families();

@@ -1,4 +1,4 @@
-// /proc and /sys, as far as servers and their scripts need them. The host's differ between runs.
+// /proc and /sys, which the folder proc/ makes up. The host's own would differ between runs.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 namespace seedbed::guest {
 
 // What the caller of `call` finds at the canonical `path`; nothing unless the supervisor makes it
-// up.
+// up. A file that Linux has and the supervisor lacks is absent, and is reported.
 std::optional<Location> virtual_file(const Call& call, const std::string& path);
 
 }  // namespace seedbed::guest

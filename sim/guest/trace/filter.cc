@@ -27,6 +27,10 @@ constexpr FilterRule kFilterRules[] = {
     {"rt_sigreturn", SECCOMP_RET_ALLOW},
     {"sigaltstack", SECCOMP_RET_ALLOW},
     {"arch_prctl", SECCOMP_RET_ALLOW},
+    {"set_robust_list", SECCOMP_RET_ALLOW},
+    // These return constants.
+    {"sched_get_priority_min", SECCOMP_RET_ALLOW},
+    {"sched_get_priority_max", SECCOMP_RET_ALLOW},
     // Hints and settings that mean nothing while one thread runs at a time.
     {"membarrier", kSucceed},
     {"mlock", kSucceed},

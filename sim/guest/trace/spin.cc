@@ -69,11 +69,13 @@ uint64_t state_of(const Tracee& tracee) {
 
 }  // namespace
 
-SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps) {
+SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps, uint64_t pending_signals) {
   StateSequence states;
   do {
     if (states.size() > std::max(max_steps, kMinSteps)) return {};
     if (const auto stop = step_once(tracee)) return {.stop = stop};
+    if (pending_signals != 0 && (pending_signals & ~tracee.signal_mask()) != 0)
+      return {.stop = Stop{Stop::kCallBoundary}};
     states.add(state_of(tracee));
   } while (!states.repeats());
   const size_t period = states.period();

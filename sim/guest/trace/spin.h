@@ -19,7 +19,8 @@ struct SpinProbe {
 };
 
 // Steps a stopped thread through about `max_steps` instructions, in search of a cycle.
-SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps);
+// A call that unblocks one of the `pending_signals` ends the probe with Stop::kCallBoundary.
+SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps, uint64_t pending_signals);
 
 // Steps a stopped thread, which is in an endless loop, to the lowest address that the loop reaches
 // in its outermost function. That place does not depend on where the thread was stopped, unless a

@@ -50,8 +50,8 @@ void Tracee::proceed(int request, int signal) {
 }
 
 void Tracee::resume(int signal) { proceed(PTRACE_CONT, signal); }
-void Tracee::resume_until_boundary(int signal) { proceed(PTRACE_SYSCALL, signal); }
-void Tracee::step_instruction() { proceed(PTRACE_SINGLESTEP, 0); }
+void Tracee::resume_to_boundary() { proceed(PTRACE_SYSCALL, 0); }
+void Tracee::step_instruction(int signal) { proceed(PTRACE_SINGLESTEP, signal); }
 void Tracee::interrupt() const { ptrace(PTRACE_INTERRUPT, id_, nullptr, nullptr); }
 
 void Tracee::detach_stopped(pid_t process) {
@@ -182,6 +182,13 @@ void Tracee::interrupt_call_with_mask(Address mask) {
   const Arguments arguments = registers_.call().arguments;
   run_to_exit(begin_call({SYS_rt_sigsuspend, {mask, sizeof(uint64_t)}}));
   change_registers().set_arguments(arguments);
+}
+
+Address Tracee::robust_list() const {
+  Address head = 0;
+  size_t size = 0;
+  syscall(SYS_get_robust_list, id_, &head, &size);
+  return head;
 }
 
 uint64_t Tracee::signal_mask() const {

@@ -27,7 +27,7 @@ struct Stop {
   enum Kind {
     kStillRunning,  // a tick of the Ticker came first
     kCall,          // at the entry of a call that the seccomp filter traps
-    kCallBoundary,  // at the entry or exit of any call
+    kCallBoundary,  // at the entry or exit of a call: see execute(), resume_to_boundary()
     kNewThread,
     kNewImage,     // execve has succeeded
     kInterrupted,  // by interrupt(); also the first stop of a new thread
@@ -45,9 +45,10 @@ class Tracee {
 
   // Continues the thread, and delivers `signal` if it is stopped at one.
   void resume(int signal = 0);
-  // The same, but the thread also stops at the entry and exit of every call.
-  void resume_until_boundary(int signal);
-  void step_instruction();
+  // Like resume(), but the thread also stops at the entry and exit of every system call.
+  void resume_to_boundary();
+  // With a `signal`, the thread stops before the first instruction of its handler.
+  void step_instruction(int signal = 0);
   void interrupt() const;
   // Stops tracing the thread, which belongs to `process`. It then stops by SIGSTOP before its next
   // instruction, and the kernel does not execute a call at whose entry it waits.
@@ -81,6 +82,8 @@ class Tracee {
   // signal mask at `mask`. One such signal must be pending in the kernel.
   void interrupt_call_with_mask(Address mask);
 
+  // The argument of set_robust_list(2); 0 if there is none.
+  Address robust_list() const;
   uint64_t signal_mask() const;
   siginfo_t signal_info() const;
   void set_signal_info(const siginfo_t& info) const;

@@ -1,0 +1,160 @@
+// execve(2) and execveat(2). The kernel sees only the host's files, so the supervisor finds the
+// executable, and the interpreter of a script.
+#include <elf.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "sim/guest/calls/futex.h"
+#include "sim/guest/calls/paths.h"
+#include "sim/guest/calls/table.h"
+#include "sim/guest/files/permissions.h"
+#include "sim/guest/image.h"
+
+namespace seedbed::guest {
+namespace {
+
+constexpr size_t kExecutableHeadBytes = 256;
+constexpr int kMaxInterpreters = 5;
+constexpr size_t kMaxExecArguments = 1 << 18;
+// The path lies on the new stack, so its length must not depend on the host's temporary folder.
+constexpr size_t kPaddedPathBytes = 512;
+
+struct ExecPlan {
+  Image image;
+  std::vector<std::string> prefix;  // of a script: the words that replace its first argument
+  bool kernel_finds_all = false;    // the kernel would load the same files by itself
+  bool is_elf = false;
+};
+
+std::string head_of_executable(const Call& call, const Location& file) {
+  if (!file.exists()) throw CallError{file.description == nullptr ? ENOENT : EACCES};
+  if (S_ISLNK(file.mode)) throw CallError{ELOOP};
+  if (!S_ISREG(file.mode) || file.is_virtual) throw CallError{EACCES};
+  require_access(call, file, X_OK);
+  if (file.inode != nullptr)
+    file_system_of(file).open(call, file, O_RDONLY)->path_to_map(call, false);
+  std::string head(kExecutableHeadBytes, '\0');
+  std::ifstream(file.host_path()).read(head.data(), std::ssize(head) - 1);
+  return head;
+}
+
+// The interpreter that follows "#!", and its one argument if there is any.
+std::vector<std::string> interpreter_words(const std::string& head) {
+  constexpr const char* kBlanks = " \t";
+  std::string line = head.substr(2, std::min(head.find('\n'), head.find('\0')) - 2);
+  line.erase(line.find_last_not_of(kBlanks) + 1);
+  line.erase(0, line.find_first_not_of(kBlanks));
+  if (line.empty()) throw CallError{ENOEXEC};
+  const size_t blank = line.find_first_of(kBlanks);
+  if (blank == std::string::npos) return {line};
+  return {line.substr(0, blank), line.substr(line.find_first_not_of(kBlanks, blank))};
+}
+
+ExecPlan plan_exec(const Call& call, const Image& named) {
+  ExecPlan plan{.image = named, .kernel_finds_all = true};
+  Location& file = plan.image.file;
+  std::string path = named.name;
+  for (int interpreters = 0; interpreters <= kMaxInterpreters; ++interpreters) {
+    const std::string head = head_of_executable(call, file);
+    plan.kernel_finds_all &= !path.starts_with("/dev/") && kernel_finds(call, path, file);
+    plan.is_elf = head.starts_with(ELFMAG);
+    if (!head.starts_with("#!")) return plan;
+    if (call.kernel.options.log != nullptr) call.kernel.options.log->note_input(file.path);
+    if (plan.prefix.empty()) plan.prefix = {path};
+    const std::vector<std::string> words = interpreter_words(head);
+    plan.prefix.insert(plan.prefix.begin(), words.begin(), words.end());
+    path = words.front();
+    file = locate_text(call, AT_FDCWD, path, Follow::kYes);
+  }
+  throw CallError{ELOOP};
+}
+
+// The pointers of the array at `array`, without the first one, and with the final null.
+std::vector<Address> later_arguments(const Call& call, Address array) {
+  if (array == 0 || call.read<Address>(array) == 0) return {0};
+  std::vector<Address> pointers;
+  do {
+    if (pointers.size() == kMaxExecArguments) throw CallError{E2BIG};
+    pointers.push_back(call.read<Address>(array += sizeof(Address)));
+  } while (pointers.back() != 0);
+  return pointers;
+}
+
+Address room_for_arguments(const Call& call, size_t bytes) {
+  if (bytes <= kPageBytes) return call.kernel.vdso.stage("");
+  const int64_t address = call.thread.tracee.execute(
+      call.with(0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1).as(SYS_mmap));
+  if (address < 0) throw CallError{ENOMEM};
+  return address;
+}
+
+// The execve that the kernel gets for `call`, which has the arguments of execveat.
+SystemCall exec_on_host(const Call& call, const ExecPlan& plan) {
+  if (plan.kernel_finds_all) return {SYS_execve, {call[1], call[2], call[3]}};
+  std::string strings = fmt::format("{:/>{}}", plan.image.file.host_path(),
+                                    std::max(kPaddedPathBytes, plan.image.name.size()));
+  if (plan.prefix.empty()) return {SYS_execve, {call.kernel.vdso.stage(strings), call[2], call[3]}};
+  strings += '\0';
+  std::vector<Address> pointers;
+  for (const std::string& word : plan.prefix) {
+    pointers.push_back(strings.size());
+    strings += word + '\0';
+  }
+  const std::vector<Address> later = later_arguments(call, call[2]);
+  const size_t array_bytes = (pointers.size() + later.size()) * sizeof(Address);
+  const Address array = room_for_arguments(call, array_bytes + strings.size());
+  for (Address& pointer : pointers) pointer += array + array_bytes;
+  pointers.insert(pointers.end(), later.begin(), later.end());
+  call.write_array(array, pointers);
+  call.write_bytes(array + array_bytes, strings);
+  return {SYS_execve, {array + array_bytes, array, call[3]}};
+}
+
+Outcome carry_out_exec(const Call& call, const ExecPlan& plan) {
+  Kernel& kernel = call.kernel;
+  const SystemCall real = exec_on_host(call, plan);
+  // After the call, the memory with the mutexes is out of reach.
+  bool held_mutexes = false;
+  for (const Thread* thread : kernel.threads_of(call.process))
+    held_mutexes |= plan.is_elf && release_robust_futexes(kernel, *thread);
+  if (const int64_t result = load_image(kernel, call.thread, real, plan.image); result < 0) {
+    if (held_mutexes) call.unsupported("a failure while robust mutexes are held");
+    const Inode* const inode = plan.image.file.inode.get();
+    if (result == -ETXTBSY && inode != nullptr && inode->memory >= 0) call.unsupported("a memfd");
+    return result;
+  }
+  kernel.log_call(call.thread, 0);
+  // The wrappers of a node on stdin take no time, because a node that is reused skips them.
+  if (kernel.first_process == 0 || kernel.output->bytes_written() > 0)
+    call.thread.loading_since = kernel.now();
+  return std::nullopt;
+}
+
+Outcome sys_execveat(const Call& call) {
+  const int flags = call.flags(4, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW);
+  const int directory = call.integer(0);
+  std::string name = call.read_string(call[1]);
+  const bool uses_descriptor = directory != AT_FDCWD && !name.starts_with('/');
+  if (uses_descriptor)
+    name = fmt::format("/dev/fd/{}{}{}", directory, name.empty() ? "" : "/", name);
+  const ExecPlan plan = plan_exec(call, {locate_with_flags(call, flags), name});
+  // The interpreter could not open its script.
+  if (uses_descriptor && !plan.prefix.empty() && call.descriptor(directory).closes_on_exec)
+    return -ENOENT;
+  return carry_out_exec(call, plan);
+}
+
+}  // namespace
+
+Family exec_calls() {
+  return {{"execveat", sys_execveat}, {"execve", [](const Call& c) {
+                                         return sys_execveat(c.with(AT_FDCWD, c[0], c[1], c[2]));
+                                       }}};
+}
+
+}  // namespace seedbed::guest
