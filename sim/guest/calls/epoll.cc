@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <list>
+#include <map>
 
 #include "sim/guest/calls/table.h"
 
@@ -17,22 +18,19 @@ class Epoll final : public Description {
 
   int64_t control(int operation, int descriptor, const std::shared_ptr<Description>& target,
                   const epoll_event& event) {
-    watches_.remove_if([](const Watch& watch) { return watch.target.expired(); });
-    const auto found = std::find_if(watches_.begin(), watches_.end(), [&](const Watch& watch) {
-      return watch.descriptor == descriptor && watch.target.lock() == target;
-    });
+    const auto found = find(descriptor, target);
     const Watch watch{descriptor, target, event.events | EPOLLERR | EPOLLHUP, event.data.u64};
     if (operation == EPOLL_CTL_ADD) {
-      if (found != watches_.end()) return -EEXIST;
+      if (found != by_descriptor_.end()) return -EEXIST;
       const auto* nested = dynamic_cast<const Epoll*>(target.get());
       if (nested != nullptr && nested->reaches(*this)) return nested == this ? -EINVAL : -ELOOP;
-      watches_.push_back(watch);
+      by_descriptor_.emplace(descriptor, watches_.insert(watches_.end(), watch));
       return 0;
     }
     if (operation != EPOLL_CTL_MOD && operation != EPOLL_CTL_DEL) return -EINVAL;
-    if (found == watches_.end()) return -ENOENT;
-    *found = watch;
-    if (operation == EPOLL_CTL_DEL) watches_.erase(found);
+    if (found == by_descriptor_.end()) return -ENOENT;
+    *found->second = watch;
+    if (operation == EPOLL_CTL_DEL) erase(found);
     return 0;
   }
 
@@ -82,6 +80,22 @@ class Epoll final : public Description {
     }
   };
 
+  using Index = std::multimap<int, std::list<Watch>::iterator>;
+
+  Index::iterator erase(Index::iterator entry) {
+    watches_.erase(entry->second);
+    return by_descriptor_.erase(entry);
+  }
+
+  // Also removes the watches of closed files that had this number.
+  Index::iterator find(int descriptor, const std::shared_ptr<Description>& target) {
+    for (auto [entry, end] = by_descriptor_.equal_range(descriptor); entry != end;) {
+      if (entry->second->target.lock() == target) return entry;
+      entry = entry->second->target.expired() ? erase(entry) : std::next(entry);
+    }
+    return by_descriptor_.end();
+  }
+
   bool reaches(const Epoll& other) const {
     return this == &other || std::any_of(watches_.begin(), watches_.end(), [&](const Watch& watch) {
              const auto nested = std::dynamic_pointer_cast<Epoll>(watch.target.lock());
@@ -90,6 +104,7 @@ class Epoll final : public Description {
   }
 
   std::list<Watch> watches_;
+  Index by_descriptor_;
 };
 
 std::shared_ptr<Epoll> epoll_of(const Call& call) {

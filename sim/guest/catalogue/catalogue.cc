@@ -305,7 +305,7 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {270, "pselect6", "ippptp", kSupported},
     {271, "ppoll", "pitpn", kSupported},
     {272, "unshare", "x", kUnsupported},
-    {273, "set_robust_list", "pn", kPartial, "execve releases no mutex"},
+    {273, "set_robust_list", "pn", kSupported},
     {274, "get_robust_list", "ipp", kUnsupported},
     {275, "splice", "dpdpnx", kSupported},
     {276, "tee", "ddnx", kSupported},
