@@ -151,9 +151,9 @@ class Nodes(Case):
             show(lambda: open(f"/proc/{child.pid}/stat").read().split()[1:3])
             show(lambda: str(child.pid) in os.listdir("/proc"))
             show(lambda: open("/proc/net/tcp").readlines()[1].split()[1])
-            show(open, "/proc/self/sched")"""),
+            show(open, "/proc/vmallocinfo")"""),
             ["['(sleep)', 'S']", "True", "00000000:0050", "ENOENT"])
-        self.assertIn("openat(/proc/PID/sched)", self.report)
+        self.assertIn("openat(/proc/vmallocinfo)", self.report)
 
     def test_unknown_flags_and_commands_are_reported(self):
         self.assertEqual(self.results_of("""

@@ -165,7 +165,7 @@ print(fails(free.bind, ('n1', 82)), free.setsockopt(IPPROTO_IP, 15, 1), free.bin
 TEST_F(Sockets, TheNameServerAnswersBesideAProgramOnPort53) {
   EXPECT_EQ(run_script(R"(own = socket(AF_INET, SOCK_DGRAM)
 own.bind(('', 53))
-print([entry[4][0] for entry in getaddrinfo('n1.', 80, type=SOCK_STREAM)])
+print([e[4][0] for name in ('n1.', 'ip6-n1') for e in getaddrinfo(name, 80, type=SOCK_STREAM)])
 print(getaddrinfo('localhost', 80, AF_INET6)[0][4][0], gethostbyaddr('fd00::a00:12c')[0])
 print(fails(own.recv, 9, MSG_DONTWAIT)))"),
             "['10.0.0.1', 'fd00::a00:1']\n::1 c300\nEAGAIN\n");

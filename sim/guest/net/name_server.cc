@@ -65,9 +65,13 @@ std::vector<DnsRecord> find_dns_records(std::vector<Host> hosts, std::string_vie
     const Endpoint ipv4{host.address};
     const Endpoint ipv6 =
         ipv4.is_loopback() ? kIpv6Loopback : Endpoint{host.address, 0, kNodePrefix};
+    const DnsRecord ipv6_record{DnsType::kAaaa, ipv6.address_bytes(AF_INET6)};
+    if (is_dns_name(labels, "ip6-" + host.name)) return {ipv6_record};
+    // Scripts find a node with `getent hosts`, which would prefer an IPv6 address.
     if (is_dns_name(labels, host.name)) {
-      return {{DnsType::kA, ipv4.address_bytes(AF_INET)},
-              {DnsType::kAaaa, ipv6.address_bytes(AF_INET6)}};
+      std::vector<DnsRecord> records{{DnsType::kA, ipv4.address_bytes(AF_INET)}};
+      if (ipv4.is_loopback()) records.push_back(ipv6_record);
+      return records;
     }
     if (is_dns_name(labels, reverse_dns_name(ipv4)) || is_dns_name(labels, reverse_dns_name(ipv6)))
       return {{DnsType::kPtr, dns_labels(host.name)}};
