@@ -72,7 +72,7 @@ def natively(command, directory, scratch):
          "--ipc", "--pid", "--mount-proc", "--kill-child", "sh", "-c", 'ip link set lo up && "$@"',
          "sh", "setpriv", *user, "--inh-caps=-all", "timeout", "600", *command],
         cwd=directory, env={**ENVIRONMENT, "TMPDIR": temporary, "HOME": temporary}, check=False,
-        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, errors="replace",
+        stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
     ).stdout.splitlines()
 
 
