@@ -245,7 +245,9 @@ std::optional<Duration> run_slice(Kernel& kernel) {
     if (!run_threads(kernel, first)) return Duration::zero();
   }
   kernel.busy_slices = 0;
-  begin_burst(kernel);
+  // Loading a program is work, so a loop that only starts programs still reaches the step limit.
+  const auto is_loading = [](const auto& thread) { return thread->loading_since.has_value(); };
+  if (std::none_of(kernel.threads.begin(), kernel.threads.end(), is_loading)) begin_burst(kernel);
   return time_to_next_deadline(kernel);
 }
 
