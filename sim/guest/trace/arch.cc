@@ -114,7 +114,9 @@ enum Word : size_t {
   kOriginalRax = 15,
   kRip = 16,
   kCs = 17,
+  kFlags = 18,
   kRsp = 19,
+  kFsBase = 21,
 };
 static_assert(offsetof(user_regs_struct, rsp) == kRsp * sizeof(uint64_t));
 constexpr std::array<Word, 6> kArgumentWords{kRdi, kRsi, kRdx, kR10, kR8, kR9};
@@ -251,6 +253,15 @@ bool Registers::store(pid_t thread) const {
 Address Registers::instruction_pointer() const { return words_[kRip]; }
 void Registers::set_instruction_pointer(Address address) { words_[kRip] = address; }
 Address Registers::stack_pointer() const { return words_[kRsp]; }
+Address Registers::thread_pointer() const { return words_[kFsBase]; }
+
+uint64_t Registers::by_dwarf_number(size_t number) const {
+  // rbp is word 4, r11 is word 6, and r12 to r15 are the words 3 to 0.
+  constexpr size_t kWords[] = {kRax, kRdx, kRcx, kRbx, kRsi, kRdi, 4, kRsp, kR8,
+                               kR9,  kR10, 6,    3,    2,    1,    0, kRip};
+  return number < std::size(kWords) ? words_[kWords[number]] : 0;
+}
+
 bool Registers::is_64_bit() const { return words_[kCs] == 0x33; }
 int64_t Registers::result() const { return static_cast<int64_t>(words_[kRax]); }
 
@@ -382,6 +393,8 @@ bool Registers::store(pid_t) const { return not_ported<bool>(); }
 Address Registers::instruction_pointer() const { return not_ported<Address>(); }
 void Registers::set_instruction_pointer(Address) { not_ported(); }
 Address Registers::stack_pointer() const { return not_ported<Address>(); }
+Address Registers::thread_pointer() const { return not_ported<Address>(); }
+uint64_t Registers::by_dwarf_number(size_t) const { return not_ported<uint64_t>(); }
 bool Registers::is_64_bit() const { return not_ported<bool>(); }
 SystemCall Registers::call() const { return not_ported<SystemCall>(); }
 int64_t Registers::result() const { return not_ported<int64_t>(); }

@@ -32,6 +32,10 @@ class Registers {
   void set_instruction_pointer(Address address);
   Address stack_pointer() const;
   bool is_64_bit() const;
+  // The general register with that number in DWARF, or the return address column; else 0.
+  uint64_t by_dwarf_number(size_t number) const;
+  // The base of thread-local storage.
+  Address thread_pointer() const;
 
   // These apply to a thread that is stopped in a system call.
   SystemCall call() const;

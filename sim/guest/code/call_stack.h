@@ -1,0 +1,25 @@
+// The call stack of a stopped thread, by .eh_frame, Go's tables or frame pointers.
+//
+//   for (const Frame& frame : call_stack_of(tracee, 16)) print(source_place_of(frame).text());
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/guest/code/symbols.h"
+#include "sim/guest/trace/tracee.h"
+
+namespace seedbed::guest {
+
+struct Frame {
+  std::string path;     // of the host's file; empty for generated code
+  uint64_t offset = 0;  // in that file; for a caller, within its call instruction
+};
+
+// The innermost frame comes first. The stack ends early where it cannot be unwound.
+std::vector<Frame> call_stack_of(const Tracee& tracee, size_t max_frames);
+SourcePlace source_place_of(const Frame& frame);
+
+}  // namespace seedbed::guest

@@ -1,0 +1,42 @@
+// CodeTable: the instructions of an ELF file at which a breakpoint is safe and useful.
+//
+//   for (const CodeSite& site : code_table_of("/usr/bin/redis-server")->sites) ...
+//
+// A table depends only on the file's content. Bytes that may be data are never a site.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace seedbed::guest {
+
+struct CodeSite {
+  enum Kind : uint8_t {
+    kSync = 1,      // at or after an atomic instruction, or a call of a lock, channel or thread
+    kMemory = 2,    // accesses memory that another thread may see
+    kBlock = 4,     // begins a basic block
+    kFunction = 8,  // begins a function
+  };
+
+  uint32_t offset = 0;  // in the file
+  uint8_t first_byte = 0;
+  uint8_t kinds = 0;
+};
+
+struct CodeTable {
+  std::string hash;  // of the file's content, in hexadecimal
+  bool is_go = false;
+  // By offset. The C library, the loader, sanitizers and the runtimes of Go, Java and JavaScript
+  // have no sites of the kinds kSync and kMemory.
+  std::vector<CodeSite> sites;
+  // Why the file's code has no sites although it is no such runtime; otherwise empty.
+  std::string obstacle;
+};
+
+// The table of the host's file at `path`; never null. Tables are cached in this process, and on
+// disk by the file's hash.
+std::shared_ptr<const CodeTable> code_table_of(const std::string& path);
+
+}  // namespace seedbed::guest
