@@ -6,6 +6,8 @@
 #include "protocols/servers/checks/lost_writes.h"
 #include "protocols/servers/composer/composer.h"
 #include "protocols/servers/composer/words.h"
+#include "protocols/servers/exec/checks.h"
+#include "protocols/servers/exec/host.h"
 #include "protocols/servers/servers.pb.h"
 #include "protocols/servers/spec_rules.h"
 #include "sim/check/payload.h"
@@ -45,6 +47,7 @@ std::vector<OptionSpec> option_specs() {
       {"restart_on_exit", "a server that fails is started again, and that is no finding"},
       {"lost_writes", "a documented loss of acknowledged writes: see docs/reference/servers.md"},
       {"data", "the file system under /data: see docs/reference/data_directory.md"},
+      {"exec", "set by `seedbed exec`: see docs/reference/exec.md"},
       {"step_limit_ms", "processor time for which a node may compute without waiting", 1, kLarge},
       {"memory_limit_mib", "resident memory of all processes of a node", 1, kLarge},
       {"supervision", "how programs run in virtual time: see docs/reference/programs.md"},
@@ -52,7 +55,11 @@ std::vector<OptionSpec> option_specs() {
 }
 
 ChildLimits limits_of(const Setup& setup) {
-  return programs::limits_of(setup.options_as<wire::Options>(), *setup.scenario);
+  const auto& options = setup.options_as<wire::Options>();
+  ChildLimits limits = programs::limits_of(options, *setup.scenario);
+  if (options.has_exec())
+    limits.output_bytes = static_cast<size_t>(options.exec().output_limit_mib()) << 20;
+  return limits;
 }
 
 programs::DataOptions data_options(const wire::DataDirectory& wanted) {
@@ -88,6 +95,7 @@ std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
 
 auto server_of(Version version) {
   return [version](Env& env, const Setup& setup) {
+    if (is_exec(setup)) return make_exec_host(env, setup, shared_run(env, setup));
     return make_server_host(env, setup, shared_run(env, setup), version);
   };
 }
@@ -113,6 +121,7 @@ std::vector<CheckSpec> checks() {
   specs.push_back(programs::check_of_work());
   specs.push_back(programs::check_of_gaps(programs::HasDataDirectory::kYes));
   add_template_checks(specs);
+  add_exec_checks(specs, kDialect);
   return specs;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "protocols/servers/composer/composer.h"
+#include "protocols/servers/exec/host.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/fault/catalogue.h"
 #include "sim/guest/data/file_system_type.h"
@@ -100,6 +101,7 @@ std::optional<Objection> objection_to(const Setup& setup) {
   }
   if (auto objection = programs::objection_to_supervision(options.supervision())) return objection;
   if (auto objection = programs::objection_to_history(data)) return objection;
+  if (auto objection = objection_to_exec(setup)) return objection;
   if (auto objection = objection_to_composer(data)) return objection;
   for (const wire::LostWrites& loss : options.lost_writes()) {
     if (auto objection = objection_to_loss(loss, data)) return objection;

@@ -11,6 +11,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/guest/command.h"
+#include "sim/guest/deadlock.h"
 #include "sim/guest/image.h"
 #include "sim/guest/kernel.h"
 #include "sim/guest/scheduler.h"
@@ -58,6 +59,15 @@ std::string find_obstacle() {
   } catch (const std::system_error& error) {
     return error.what();
   }
+}
+
+bool prints_stacks_on_quit(const Kernel& kernel, const Process& process) {
+  const SignalAction& quit = process.actions[SIGQUIT];
+  if (process.status || quit.handler == 0 || is_ignored_explicitly(quit)) return false;
+  // Go has one handler for all signals.
+  const bool is_go =
+      quit.handler == process.actions[SIGURG].handler && (quit.flags & SA_ONSTACK) != 0;
+  return is_go || std::ranges::count(kernel.threads_of(process), "VM Thread", &Thread::name) > 0;
 }
 
 }  // namespace
@@ -128,6 +138,7 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
   std::optional<Duration> wait;
   try {
     wait = run_slice(*kernel_);
+    if (kernel_->options.finds_lock_cycles) check_lock_cycles(*kernel_);
   } catch (const CallError&) {
     throw ChildFailure("was killed from outside");
   } catch (const std::system_error& error) {
@@ -135,6 +146,7 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
   }
   if (wait != Duration::zero() && kernel_->output->writer_closed)
     throw ChildFailure(describe_end(kernel_->exit_status));
+  is_idle_ = !wait;
   if (!wait) return std::nullopt;
   return now() + *wait;
 }
@@ -142,6 +154,28 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
 Duration Guest::now() const { return kernel_->now() - kernel_->options.uptime_offset; }
 void Guest::skip_to(Duration time) { kernel_->advance_clock(std::max(time, now()) - now()); }
 uint64_t Guest::calls() const { return kernel_->calls; }
+
+void Guest::watch_for_lock_cycles() { kernel_->options.finds_lock_cycles = true; }
+bool Guest::is_stuck() const { return is_idle_ && !may_be_woken(*kernel_); }
+
+std::string Guest::describe_threads() const {
+  const ChildDoor door;
+  return guest::describe_threads(*kernel_);
+}
+
+bool Guest::ask_runtimes_for_stacks() {
+  const ChildDoor door;
+  siginfo_t info{};
+  info.si_signo = SIGQUIT;
+  info.si_code = SI_USER;
+  bool has_asked = false;
+  for (const auto& process : kernel_->processes) {
+    if (!prints_stacks_on_quit(*kernel_, *process)) continue;
+    guest::send_signal(*kernel_, *process, info);
+    has_asked = true;
+  }
+  return has_asked;
+}
 
 std::optional<std::string_view> Guest::peek_line() const { return kernel_->output->first_line(); }
 

@@ -54,6 +54,7 @@ struct GuestOptions {
   std::shared_ptr<DataDirectory> data = nullptr;  // in `files`; null: /data is nothing special
   Credentials credentials = {};                   // with which commands start
   Duration uptime_offset = kUptimeAtStart;        // the machine's monotonic clock, minus the Port's
+  bool finds_lock_cycles = false;                 // run() throws Deadlock (deadlock.h)
 };
 
 // The constructor and run() throw ChildFailure if the program dies or exceeds a limit.
@@ -88,6 +89,16 @@ class Guest {
   void skip_to(Duration time);
   uint64_t calls() const;
 
+  // Sets GuestOptions::finds_lock_cycles.
+  void watch_for_lock_cycles();
+  // True if the last run() left all threads waiting for something other than a timer or the disk.
+  bool is_stuck() const;
+  // What each thread waits for, with its stack.
+  std::string describe_threads() const;
+  // Sends SIGQUIT to the processes of Go and Java, which then print their own stacks. Returns false
+  // if there are none.
+  bool ask_runtimes_for_stacks();
+
   // The next line of stdout that is not blank. take_line() also removes it.
   std::optional<std::string_view> peek_line() const;
   std::optional<std::string> take_line();
@@ -112,6 +123,7 @@ class Guest {
 
  private:
   std::unique_ptr<Kernel> kernel_;
+  bool is_idle_ = false;  // the last run() returned nothing
 };
 
 // Undoes what running a program does to the calling thread for speed: the thread is pinned to one

@@ -35,6 +35,7 @@ std::string Channel::take(size_t max_bytes) {
 
 void Channel::append(std::string_view bytes) {
   if (bytes.empty()) return;
+  if (on_append) on_append(bytes);
   bytes_ += bytes;
   if (keeps_boundaries_) message_sizes_.push_back(bytes.size());
   bytes_written_ += bytes.size();

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -53,6 +54,7 @@ class Channel {
   End readers;
   End writers;
   bool is_fifo = false;
+  std::function<void(std::string_view bytes)> on_append;  // may be empty
 
  private:
   size_t capacity_;

@@ -24,6 +24,7 @@
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/completion.h"
+#include "tools/cli/exec/verb.h"
 #include "tools/cli/help.h"
 #include "tools/cli/init/init.h"
 #include "tools/cli/run/explain.h"
@@ -74,12 +75,13 @@ std::string version_line(const Program& program) {
                      library_version());
 }
 
-bool has_maelstrom_command(const Context& context) {
-  const auto is_maelstrom = [](const auto& protocol) { return protocol.name == "maelstrom"; };
+// True if the program is Seedbed itself, and has or can build that protocol.
+bool is_seedbed_with(std::string_view name, const Context& context) {
+  const auto is_named = [&](const auto& protocol) { return protocol.name == name; };
   const std::vector<ProtocolSummary>& others = context.program.other_protocols;
   return context.program.name == Program().name &&
-         (std::any_of(context.protocols.begin(), context.protocols.end(), is_maelstrom) ||
-          std::any_of(others.begin(), others.end(), is_maelstrom));
+         (std::any_of(context.protocols.begin(), context.protocols.end(), is_named) ||
+          std::any_of(others.begin(), others.end(), is_named));
 }
 
 class CommandLine {
@@ -100,8 +102,9 @@ class CommandLine {
           add_init,   add_learn,  add_completion}) {
       add(app_, context_, &chosen_);
     }
+    if (is_seedbed_with("servers", context)) add_exec(app_, context_, &chosen_, exec_command_);
     // Only listed here. Seedbed's own main() runs it, because it needs a protocol's code.
-    if (has_maelstrom_command(context))
+    if (is_seedbed_with("maelstrom", context))
       app_.add_subcommand("maelstrom", "Test a program with Maelstrom's own command line");
     app_.add_subcommand("help", "Explain a command: its arguments, options and examples")
         ->add_option("COMMAND", "One of those above");
@@ -120,6 +123,8 @@ class CommandLine {
       if (arguments_.empty() || !arguments_.back().starts_with('-')) arguments_.push_back("--help");
     }
     require_known_verb();
+    const bool is_exec = arguments_.front() == "exec";
+    if (is_exec) exec_command_ = take_exec_command(arguments_, app_);
     try {
       std::vector<std::string> reversed(arguments_.rbegin(), arguments_.rend());
       app_.parse(std::move(reversed));
@@ -132,7 +137,7 @@ class CommandLine {
       throw ConfigError(explain(error));
     }
     if (!chosen_) return kExitUsage;
-    relaunch.keep_input();
+    if (!is_exec) relaunch.keep_input();  // exec asks for its protocol before it reads
     try {
       return chosen_();
     } catch (const UnknownProtocol& error) {
@@ -169,6 +174,7 @@ class CommandLine {
   }
 
   std::vector<std::string> arguments_;
+  std::vector<std::string> exec_command_;
   const Context& context_;
   CLI::App app_;
   Command chosen_;

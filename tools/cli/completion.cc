@@ -143,6 +143,7 @@ Words candidates(const Words& words, const CLI::App& app, const Context& context
   const CLI::App* verb = verbs.front();
   const std::string& before = words[words.size() - 2];
   const Words typed(words.begin() + 1, words.end() - 1);
+  if (std::ranges::count(typed, "--") > 0 && words.front() == "exec") return {};
   if (words.size() > 2 && takes_a_value(*verb, before)) return values_of(before, typed, context);
   if (words.back().starts_with('-')) return option_names(*verb);
   size_t position = 0;

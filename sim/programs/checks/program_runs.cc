@@ -2,9 +2,12 @@
 // supervisor has refused it a call, so such a failure is no finding until a fault has fired.
 #include <fmt/format.h>
 
+#include <sstream>
+
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/refusals.h"
+#include "sim/run/plan/exec_names.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
@@ -28,6 +31,20 @@ std::string list_refusals(const std::vector<Fact>& refusals) {
   return text;
 }
 
+// A fact for each thread of `dump`, with its stack.
+std::vector<Fact> facts_of_threads(const TraceEvent& event, const std::string& dump) {
+  std::vector<Fact> facts;
+  std::istringstream lines(dump);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("  ") && !facts.empty()) {
+      facts.back().text += "; in " + line.substr(2);
+    } else {
+      facts.push_back(fact(event, line));
+    }
+  }
+  return facts;
+}
+
 class ProgramRuns final : public RecordsCheck {
  public:
   ProgramRuns(const Setup& setup, const Dialect& dialect, BadOutputIs bad_output)
@@ -38,13 +55,16 @@ class ProgramRuns final : public RecordsCheck {
 
   EventKinds interests() const override {
     return EventKinds(EventKind::kStart, EventKind::kProbe, EventKind::kReached,
-                      EventKind::kFaultBegin, EventKind::kFault, EventKind::kDrop);
+                      EventKind::kFaultBegin, EventKind::kFault, EventKind::kDrop,
+                      EventKind::kChoice);
   }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kStart && runs_program(event.node)) evaluated();
     fault_has_fired_ |= shows_fired_fault(event);
     refusals_.on_event(event);
+    if (event.kind == EventKind::kChoice && event.name == exec_names::kThreads)
+      threads_ = event.bytes;
     if (const std::optional<Breakdown> breakdown = dialect_.read(event)) report(event, *breakdown);
   }
 
@@ -56,7 +76,9 @@ class ProgramRuns final : public RecordsCheck {
 
   void report(const TraceEvent& event, const Breakdown& breakdown) {
     using enum Breakdown::Kind;
-    const std::vector<Fact> refused = refusals_.suspects(event.node, breakdown);
+    // No refusal explains a cycle of locks.
+    const std::vector<Fact> refused =
+        !threads_.empty() ? std::vector<Fact>() : refusals_.suspects(event.node, breakdown);
     if (breakdown.kind == kBadOutput && bad_output_ == BadOutputIs::kLeftOut && refused.empty())
       return;
     bool is_finding = breakdown.kind == kFailed || breakdown.kind == kBadOutput;
@@ -68,7 +90,8 @@ class ProgramRuns final : public RecordsCheck {
             ? ": it polls or has timers of its own, so run it with --real-time"
             : "";
     const Fact end = fact(event, "cannot continue");
-    std::vector<Fact> facts{end};
+    std::vector<Fact> facts = facts_of_threads(event, threads_);
+    facts.push_back(end);
     std::string message = fmt::format("{}{} {}{}", node, breakdown.what.starts_with('`') ? ":" : "",
                                       breakdown.what, advice);
     if (!refused.empty()) {
@@ -84,6 +107,7 @@ class ProgramRuns final : public RecordsCheck {
   Dialect dialect_;
   BadOutputIs bad_output_;
   Refusals refusals_;
+  std::string threads_;  // of a deadlock
   bool fault_has_fired_ = false;
 };
 

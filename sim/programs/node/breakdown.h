@@ -23,8 +23,9 @@ struct Breakdown {
   };
 
   Kind kind = Kind::kFailed;
-  std::string what;      // a verb phrase about the node: "exited with status 1"
-  std::string due = {};  // the expected behaviour
+  std::string what;          // a verb phrase about the node: "exited with status 1"
+  std::string due = {};      // the expected behaviour
+  std::string threads = {};  // their waits and stacks; an event of its own precedes the probe
 };
 
 // The names under which a protocol's traces hold the events of this layer.

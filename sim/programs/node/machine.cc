@@ -305,6 +305,7 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
 
 // Returns true if a job has changed its status.
 bool Machine::update_jobs() {
+  if (after_slice) after_slice();
   bool has_changed = false;
   for (const std::shared_ptr<Job>& job : jobs_) {
     const guest::Command& command = *job->command;

@@ -101,9 +101,13 @@ class Machine {
   const Setup& setup() const { return setup_; }
   const run::Role& role() const { return role_; }
   SharedRun& shared() const { return *run_; }
+  guest::Guest& guest() const { return *guest_; }
   guest::FileTree& files() const { return *guest_->options().files; }
   // `text` with this node's placeholders filled in.
   std::string filled(std::string_view text) const;
+
+  // Called whenever the programs have run, before the jobs change. May be empty.
+  std::function<void()> after_slice;
 
  private:
   [[noreturn]] void pump();

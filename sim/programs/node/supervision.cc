@@ -64,6 +64,7 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
   options.log = run.log();
+  options.finds_lock_cycles = settings.stall_percent() > 0;
   if (guest::Strace* const strace = guest::Strace::active())
     strace->use_clock([&scheduler = env.scheduler()] { return scheduler.now() - kStart; });
   return options;

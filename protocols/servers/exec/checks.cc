@@ -1,0 +1,82 @@
+#include "protocols/servers/exec/checks.h"
+
+#include "protocols/servers/exec/host.h"
+#include "sim/guest/deadlock.h"
+#include "sim/programs/checks/refusals.h"
+#include "sim/run/plan/exec_names.h"
+
+namespace seedbed::servers {
+namespace {
+
+class ExecCheck final : public Checker {
+ public:
+  ExecCheck(std::string_view name, const Setup& setup, const programs::Dialect& dialect)
+      : Checker(std::string(name)), dialect_(dialect), refusals_(setup, dialect.name) {}
+
+  EventKinds interests() const override {
+    using enum EventKind;
+    return EventKinds(kStart, kProbe, kReached, kChoice);
+  }
+
+  void on_event(const TraceEvent& event) override {
+    refusals_.on_event(event);
+    if (event.kind == EventKind::kChoice && event.name == exec_names::kOutput) {
+      constexpr size_t kKeptBytes = 4096;
+      last_output_ += event.bytes;
+      if (last_output_.size() > kKeptBytes) last_output_.erase(0, last_output_.size() - kKeptBytes);
+    }
+    has_exited_ |= event.kind == EventKind::kChoice && event.name == exec_names::kExit;
+    std::optional<programs::Breakdown> breakdown = dialect_.read(event);
+    if (!breakdown) return;
+    has_broken_down_ = true;
+    if (check_of(*breakdown) != name()) return;
+    const bool is_tested = breakdown->kind != programs::Breakdown::Kind::kNotTested;
+    const std::string message =
+        "the command " + breakdown->what + (breakdown->due.empty() ? "" : ": " + breakdown->due);
+    breakdown->what += last_output_;  // which may mention a refusal
+    conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,
+             refusals_.suspects(event.node, *breakdown), event.index);
+  }
+
+  void finish() override {
+    evaluated();
+    if (!has_exited_ && !has_broken_down_)
+      conclude(CheckStatus::kInconclusive, "the run ended before the command");
+  }
+
+ private:
+  std::string_view check_of(const programs::Breakdown& breakdown) const {
+    if (has_exited_) return exec_names::kSucceeds;
+    return breakdown.what.starts_with(guest::kIsDeadlocked) ? exec_names::kNoDeadlock
+                                                            : exec_names::kWithinLimits;
+  }
+
+  programs::Dialect dialect_;
+  programs::Refusals refusals_;
+  std::string last_output_;
+  bool has_exited_ = false;
+  bool has_broken_down_ = false;
+};
+
+}  // namespace
+
+void add_exec_checks(std::vector<CheckSpec>& specs, const programs::Dialect& dialect) {
+  for (CheckSpec& spec : specs) {
+    if (spec.name == "Assertions") continue;
+    spec.make = [make = spec.make](const Setup& setup) {
+      return is_exec(setup) ? nullptr : make(setup);
+    };
+  }
+  const auto add = [&](std::string_view name, const std::string& promise) {
+    specs.push_back({std::string(name), "the command of `seedbed exec` " + promise,
+                     Evidence::kWorld, [=](const Setup& setup) {
+                       return is_exec(setup) ? std::make_unique<ExecCheck>(name, setup, dialect)
+                                             : nullptr;
+                     }});
+  };
+  add(exec_names::kSucceeds, "exits with 0");
+  add(exec_names::kNoDeadlock, "does not deadlock");
+  add(exec_names::kWithinLimits, "keeps its limits of time, memory and output");
+}
+
+}  // namespace seedbed::servers

@@ -1,0 +1,130 @@
+#include "protocols/servers/exec/host.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "protocols/servers/servers.pb.h"
+#include "sim/guest/deadlock.h"
+#include "sim/programs/node/machine.h"
+#include "sim/programs/node/node_setup.h"
+#include "sim/run/plan/exec_names.h"
+#include "sim/run/plan/program_roles.h"
+
+namespace seedbed::servers {
+namespace {
+
+constexpr Duration kDeadlockCheckPeriod = 500ms;
+constexpr Duration kTimeToPrintStacks = 2s;
+
+class ExecHost final : public Process {
+ public:
+  ExecHost(Env& env, const Setup& setup, std::shared_ptr<programs::SharedRun> run)
+      : env_(env),
+        options_(setup.options_as<wire::Options>().exec()),
+        machine_(env, setup, std::move(run)) {}
+
+  void start() override {
+    machine_.boot();
+    machine_.guest().watch_for_lock_cycles();
+    start_command();
+    await_exit();
+    emit(exec_names::kExit, *job_->status, "");
+    if (!job_->succeeded()) machine_.break_down({.what = guest::describe_status(*job_->status)});
+    env_.scheduler().stop(RunEnd::kCompleted);
+  }
+
+ private:
+  void start_command() {
+    programs::JobOptions job =
+        job_of_role(machine_, command_of(*machine_.setup().scenario, &machine_.role()).line);
+    job.input = options_.input();
+    job_ = machine_.start(std::move(job));
+    job_->command->output->on_append = [this](auto bytes) { collect(STDOUT_FILENO, bytes); };
+    job_->command->errors->on_append = [this](auto bytes) { collect(STDERR_FILENO, bytes); };
+    machine_.after_slice = [this] {
+      ++slices_;
+      emit_output();
+    };
+  }
+
+  // Blocks until the command has a status, or ends the run.
+  void await_exit() {
+    const auto has_exited = [this] { return job_->status.has_value(); };
+    guest::Guest& guest = machine_.guest();
+    const NodeTime limit = env_.now() + std::chrono::milliseconds(options_.time_limit_ms());
+    while (env_.now() < limit) {
+      // Without a slice in a whole period, no wake-up is on its way.
+      const bool was_stuck = guest.is_stuck();
+      const uint64_t slices = slices_;
+      if (machine_.wait_until(has_exited, std::min(kDeadlockCheckPeriod, limit - env_.now())))
+        return;
+      if (!was_stuck || slices != slices_ || job_->command->status) continue;
+      machine_.break_down(programs::breakdown_of(
+          guest::Deadlock("no thread can run again", guest.describe_threads())));
+    }
+    const std::string threads = guest.describe_threads();
+    if (guest.ask_runtimes_for_stacks()) {
+      machine_.close_input(*job_);  // wakes the programs
+      machine_.wait_until(has_exited, kTimeToPrintStacks);
+    }
+    machine_.break_down(
+        {.what = fmt::format("did not end within {:g} s of virtual time (--time-limit)",
+                             options_.time_limit_ms() / 1000.0),
+         .threads = threads});
+  }
+
+  // No event may be emitted while a program runs.
+  void collect(int descriptor, std::string_view bytes) {
+    if (output_.empty() || output_.back().first != descriptor) output_.emplace_back(descriptor, "");
+    output_.back().second += bytes;
+    printed_bytes_ += bytes.size();
+  }
+
+  void emit_output() {
+    for (const auto& [descriptor, bytes] : output_) emit(exec_names::kOutput, descriptor, bytes);
+    output_.clear();
+    if (printed_bytes_ <= machine_.shared().options.limits.output_bytes) return;
+    machine_.break_down({.what = fmt::format("printed more than {} MiB (--output-limit)",
+                                             options_.output_limit_mib())});
+  }
+
+  void emit(std::string_view name, int value, std::string_view bytes) {
+    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
+                                    .node = env_.self(),
+                                    .value = static_cast<uint64_t>(value),
+                                    .name = name,
+                                    .bytes = bytes});
+  }
+
+  Env& env_;
+  const wire::Exec& options_;
+  std::vector<std::pair<int, std::string>> output_;  // of this slice, with the descriptors
+  uint64_t printed_bytes_ = 0;
+  uint64_t slices_ = 0;
+  programs::Machine machine_;
+  std::shared_ptr<programs::Job> job_;
+};
+
+}  // namespace
+
+bool is_exec(const Setup& setup) { return setup.options_as<wire::Options>().has_exec(); }
+
+std::optional<Objection> objection_to_exec(const Setup& setup) {
+  if (!is_exec(setup)) return std::nullopt;
+  const wire::Exec& exec = setup.options_as<wire::Options>().exec();
+  if (setup.servers.size() != 1 || !setup.clients.empty() || has_setup_phase(*setup.scenario))
+    return Objection{"options.exec", "options.exec is for a single node without a set-up"};
+  if (exec.time_limit_ms() < 1 || exec.output_limit_mib() < 1)
+    return Objection{"options.exec", "options.exec needs time_limit_ms and output_limit_mib"};
+  return std::nullopt;
+}
+
+std::unique_ptr<Process> make_exec_host(Env& env, const Setup& setup,
+                                        std::shared_ptr<programs::SharedRun> run) {
+  return std::make_unique<ExecHost>(env, setup, std::move(run));
+}
+
+}  // namespace seedbed::servers

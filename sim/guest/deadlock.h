@@ -1,0 +1,36 @@
+// Deadlocks among the threads of a node, and what each thread waits for.
+//
+//   check_lock_cycles(kernel);                                   // throws Deadlock
+//   if (!may_be_woken(kernel)) print(describe_threads(kernel));  // if no thread has a timer
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "sim/child/child.h"
+
+namespace seedbed::guest {
+
+struct Kernel;
+
+// The message of every deadlock begins with this.
+inline constexpr const char* kIsDeadlocked = "is deadlocked: ";
+
+struct Deadlock : ChildFailure {
+  Deadlock(const std::string& cause, std::string dump)
+      : ChildFailure(kIsDeadlocked + cause), threads(std::move(dump)) {}
+
+  std::string threads;  // as from describe_threads()
+};
+
+// Throws Deadlock if two or more threads of a process wait for each other without a timeout, in
+// glibc's pthread_mutex_lock() or pthread_join().
+void check_lock_cycles(const Kernel& kernel);
+
+// True if the disk or a timer of TCP may still end a wait.
+bool may_be_woken(const Kernel& kernel);
+
+// For each thread a line that says what it waits for, and an indented line for each frame.
+std::string describe_threads(const Kernel& kernel);
+
+}  // namespace seedbed::guest

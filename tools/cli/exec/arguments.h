@@ -1,0 +1,38 @@
+// The arguments of `seedbed exec`, as typed.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/cli/hunt/arguments.h"
+
+namespace seedbed {
+
+struct ExecArguments {
+  std::vector<std::string> command;
+  std::optional<std::string> seed;
+  std::optional<std::string> replay;
+
+  HuntArguments hunt{.twice = "0", .run_timeout = "1h"};
+  bool keep_going = false;
+  bool no_shrink = false;
+  std::string shrink_time = "30s";
+  std::optional<std::string> record;
+
+  // These change the scenario.
+  std::optional<std::string> time_limit;
+  std::optional<std::string> step_limit;
+  std::optional<std::string> memory_limit;
+  std::optional<std::string> output_limit;
+  std::optional<std::string> input;
+  std::vector<std::string> shared_paths;
+  std::vector<std::string> settings;
+
+  std::vector<std::string> write_back;
+  bool strace = false;
+  bool quiet = false;
+  bool json = false;
+};
+
+}  // namespace seedbed

@@ -1,0 +1,105 @@
+#include "tools/cli/exec/report.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "sim/core/join.h"
+#include "sim/run/qualification.h"
+#include "sim/run/text/text_blocks.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/common/output_file.h"
+
+namespace seedbed {
+namespace {
+
+const char* name_of_exec_outcome(ExitCode outcome) {
+  switch (outcome) {
+    case kExitExpected: return "pass";
+    case kExitFinding: return "fail";
+    case kExitInconclusive: return "inconclusive";
+    case kExitNondeterminism: return "nondeterminism";
+    case kExitInterrupted: return "interrupted";
+    default: return "error";
+  }
+}
+
+Json observed_run_json(const ObservedRun& run) {
+  std::string output;
+  std::string errors;
+  for (const auto& [descriptor, bytes] : run.output)
+    (descriptor == STDOUT_FILENO ? output : errors) += bytes;
+  return {{"check", run.result.reason_check},
+          {"reason", run.result.reason},
+          {"exit_code", run.exit_code ? Json(*run.exit_code) : Json()},
+          {"trace_hash", hash_text(run.result.trace_hash)},
+          {"virtual_ms", (run.result.end - kStart) / std::chrono::milliseconds(1)},
+          {"refused_calls", run.refused_calls()},
+          {"stalls", run.stalls},
+          {"threads", run.threads},
+          {"stdout", output},
+          {"stderr", errors}};
+}
+
+Json exec_report_json(const ExecReport& report) {
+  return {{"outcome", name_of_exec_outcome(report.outcome)},
+          {"message", report.headline},
+          {"seed", report.seed ? Json(*report.seed) : Json()},
+          {"runs", report.runs},
+          {"failing_seeds", report.failing_seeds},
+          {"shrunk", report.is_shrunk},
+          {"notes", report.notes},
+          {"reproducer", report.reproducer},
+          {"repeat_seed", report.repeat_seed},
+          {"repeat_shrunk", report.repeat_shrunk},
+          {"run", report.run ? observed_run_json(*report.run) : Json()}};
+}
+
+std::string stalls_text(const std::vector<std::string>& stalls) {
+  constexpr size_t kMaxShown = 10;
+  const size_t hidden = stalls.size() - std::min(stalls.size(), kMaxShown);
+  std::string text = hidden == 0 ? "" : fmt::format("  ({} earlier ones: see --json)\n", hidden);
+  for (size_t i = hidden; i < stalls.size(); ++i) text += fmt::format("  {}\n", stalls[i]);
+  return text;
+}
+
+std::string text_after_output(const ExecReport& report) {
+  std::string text;
+  if (!report.headline.empty()) text += fmt::format("seedbed: {}\n", report.headline);
+  if (report.run && !report.run->threads.empty()) text += indented(report.run->threads);
+  if (!report.stalls_heading.empty())
+    text += fmt::format("seedbed: {}\n{}", report.stalls_heading, stalls_text(report.run->stalls));
+  for (const std::string& note : report.notes) text += fmt::format("seedbed: {}\n", note);
+  if (!report.repeat_seed.empty())
+    text += fmt::format("seedbed: To repeat the seed:\n  {}\n", report.repeat_seed);
+  if (!report.repeat_shrunk.empty())
+    text += fmt::format("seedbed: To repeat the run above:\n  {}\n", report.repeat_shrunk);
+  return text;
+}
+
+}  // namespace
+
+void note_limitations(ExecReport& report, const Scenario& scenario, const Tally& probes) {
+  for (const ProbeSpec& probe : scenario.protocol->probes) {
+    if (const auto sentence = qualification(probe, probes)) report.notes.push_back(*sentence);
+  }
+}
+
+void print_exec_report(const ExecReport& report, const ExecArguments& arguments) {
+  if (arguments.json) return fmt::print("{}", dump(exec_report_json(report)));
+  bool is_within_line = false;
+  if (report.run) {
+    if (const auto refused = report.run->refused_calls(); !refused.empty() && !arguments.quiet) {
+      fmt::print(stderr, "seedbed: Seedbed does not support {}, which the command tried.\n",
+                 join_with(refused, ", "));
+    }
+    for (const auto& [descriptor, bytes] : report.run->output) {
+      if (!pass_output_on(descriptor, bytes))
+        throw OutputError("the command's output could not be written");
+      is_within_line = !bytes.ends_with('\n');
+    }
+  }
+  if (!arguments.quiet)
+    fmt::print(stderr, "{}{}", is_within_line ? "\n" : "", text_after_output(report));
+}
+
+}  // namespace seedbed

@@ -1,0 +1,33 @@
+// What `seedbed exec` has found, as text and as JSON.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/cli/exec/observed_run.h"
+
+namespace seedbed {
+
+struct ExecReport {
+  ExitCode outcome = kExitExpected;
+  std::string headline;            // may be empty
+  std::optional<ObservedRun> run;  // that is shown
+  std::optional<uint64_t> seed;    // of that run, before it was shrunk
+  uint64_t runs = 1;
+  std::vector<uint64_t> failing_seeds;
+  std::string stalls_heading;  // empty: the text leaves the stalls out
+  bool is_shrunk = false;      // no stall of `run` can be left out
+  std::vector<std::string> notes;
+  std::string reproducer;   // a path
+  std::string repeat_seed;  // commands
+  std::string repeat_shrunk;
+};
+
+// Adds a note for each limitation of the supervisor that is among `probes`.
+void note_limitations(ExecReport& report, const Scenario& scenario, const Tally& probes);
+
+// With --json, prints one object. Otherwise stdout gets only what the command has printed there.
+void print_exec_report(const ExecReport& report, const ExecArguments& arguments);
+
+}  // namespace seedbed

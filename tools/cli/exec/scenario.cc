@@ -1,0 +1,186 @@
+#include "tools/cli/exec/scenario.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstring>
+#include <filesystem>
+
+#include "sim/child/command.h"
+#include "sim/core/check.h"
+#include "tools/cli/common/arguments.h"
+#include "tools/cli/common/reproducers.h"
+
+namespace seedbed {
+namespace {
+
+// The time limit is above that of `go test`, whose own report is better. The node ends the run
+// long before it has settled.
+constexpr std::string_view kExecScenario = R"(
+  description: "a command under seedbed exec"
+  protocol: "servers"
+  command: "true"
+  role { name: "command" }
+  faults { begin_ms: 0 end_ms: 900000 }
+  limits { settle_ms: 86400000 events: 1000000000 }
+  options {
+    exec { time_limit_ms: 900000 output_limit_mib: 256 }
+    step_limit_ms: 120000
+    memory_limit_mib: 16384
+    supervision { stall_percent: 90 }
+  })";
+constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
+
+std::string without_placeholders(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) escaped.append(c == '{' || c == '}' ? 2 : 1, c);
+  return escaped;
+}
+
+// The inverse of words_of(), which knows no backslash.
+std::string line_of_words(const std::vector<std::string>& words) {
+  std::string line;
+  for (const std::string& word : words) {
+    const char* const quote = shell_word(word) == word ? "" : "'";
+    line.append(line.empty() ? "" : " ").append(quote);
+    for (const char c : word) line += c == '\'' ? R"('"'"')" : std::string(1, c);
+    line += quote;
+  }
+  return line;
+}
+
+void set_exec_command(run::Scenario& data, const std::vector<std::string>& words) {
+  const ChildCommand command{.line = line_of_words(words),
+                             .directory = std::filesystem::current_path()};
+  if (const std::string complaint = complaint_about(command); !complaint.empty())
+    throw ConfigError(complaint);
+  data.set_command(without_placeholders(command.line));
+  data.set_directory(command.directory);
+}
+
+std::string read_exec_input(int descriptor, std::string_view name) {
+  std::string input;
+  std::array<char, 65536> buffer{};
+  while (const ssize_t size = descriptor < 0 ? -1 : ::read(descriptor, &buffer, buffer.size())) {
+    if (size < 0 && errno == EINTR) continue;
+    if (size < 0) throw ConfigError(fmt::format("{}: {}", name, std::strerror(errno)));
+    input.append(buffer.data(), static_cast<size_t>(size));
+    if (input.size() > kMaxExecInputBytes)
+      throw ConfigError(fmt::format("{} exceeds 64 MiB: let the command open a file", name));
+  }
+  return input;
+}
+
+// Every run must get the same input, so it is read first. A pipe or a terminal may never end, and
+// is read only on request.
+std::optional<std::string> exec_input(const ExecArguments& arguments) {
+  if (arguments.input == "-") return read_exec_input(STDIN_FILENO, "stdin");
+  if (arguments.input) {
+    const std::string name = "--stdin " + *arguments.input;
+    const int file = ::open(arguments.input->c_str(), O_RDONLY | O_CLOEXEC);
+    std::string input = read_exec_input(file, name);
+    ::close(file);
+    return input;
+  }
+  struct stat status {};
+  if (arguments.replay || fstat(STDIN_FILENO, &status) != 0 || !S_ISREG(status.st_mode))
+    return std::nullopt;
+  const off_t offset = lseek(STDIN_FILENO, 0, SEEK_CUR);
+  std::string input = read_exec_input(STDIN_FILENO, "stdin");
+  lseek(STDIN_FILENO, offset, SEEK_SET);  // the caller may be reading a list of tests from it
+  return input;
+}
+
+// Sets options.GROUP.NAME to any bytes, or appends them if the field is repeated.
+void put_option_bytes(Scenario& scenario, std::pair<const char*, const char*> path,
+                      const std::string& bytes) {
+  google::protobuf::Message& options = *scenario.options;
+  google::protobuf::Message& group = *options.GetReflection()->MutableMessage(
+      &options, options.GetDescriptor()->FindFieldByName(path.first));
+  const auto* field = group.GetDescriptor()->FindFieldByName(path.second);
+  if (field->is_repeated()) {
+    group.GetReflection()->AddString(&group, field, bytes);
+  } else {
+    group.GetReflection()->SetString(&group, field, bytes);
+  }
+}
+
+std::vector<std::string> exec_settings(const ExecArguments& arguments) {
+  std::vector<std::string> settings;
+  const auto set_time = [&](const char* field, const char* option, const auto& text) {
+    if (!text) return;
+    const std::chrono::milliseconds time = parse_duration(option, *text);
+    if (time > std::chrono::hours(23))
+      throw ConfigError(fmt::format("{} {}: expected at most 23h", option, *text));
+    settings.push_back(fmt::format("{}={}", field, time.count()));
+  };
+  const auto set_size = [&](const char* field, const char* option, const auto& text) {
+    if (text) settings.push_back(fmt::format("{}={}", field, parse_memory(option, *text) >> 20));
+  };
+  set_time("options.exec.time_limit_ms", "--time-limit", arguments.time_limit);
+  set_time("faults.end_ms", "--time-limit", arguments.time_limit);
+  set_time("options.step_limit_ms", "--step-limit", arguments.step_limit);
+  set_size("options.memory_limit_mib", "--memory-limit", arguments.memory_limit);
+  set_size("options.exec.output_limit_mib", "--output-limit", arguments.output_limit);
+  settings.insert(settings.end(), arguments.settings.begin(), arguments.settings.end());
+  return settings;
+}
+
+void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
+  if (!arguments.command.empty()) set_exec_command(scenario.data, arguments.command);
+  for (const std::string& path : arguments.shared_paths) {
+    if (path.empty()) throw ConfigError("--shared-path is empty: name a file or a folder");
+    put_option_bytes(scenario, {"supervision", "shared_path"}, path);
+  }
+  set_fields(scenario, exec_settings(arguments));
+  if (const auto input = exec_input(arguments))
+    put_option_bytes(scenario, {"exec", "input"}, *input);
+}
+
+}  // namespace
+
+Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
+  Scenario scenario = parse_scenario(kExecScenario, "exec", "exec", context.protocols);
+  // The supervisor drops these variables, but here they are meant for the command.
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    if (std::string_view(*variable).starts_with("GTEST_"))
+      scenario.data.mutable_role(0)->add_env(without_placeholders(*variable));
+  }
+  apply_exec_arguments(scenario, arguments);
+  return scenario;
+}
+
+Reproducer exec_reproducer(const ExecArguments& arguments, const Context& context) {
+  // Not read_reproducer(): the recorded program may be gone, as after `go test`.
+  const std::string& path = *arguments.replay;
+  Reproducer reproducer = parse_reproducer(read_file(path), path, context.protocols);
+  const google::protobuf::Message& options = *reproducer.scenario.options;
+  const auto* exec = options.GetDescriptor()->FindFieldByName("exec");
+  if (exec == nullptr || !options.GetReflection()->HasField(options, exec))
+    throw ConfigError(fmt::format("{} was not written by exec: use `seedbed replay`", path));
+  apply_exec_arguments(reproducer.scenario, arguments);
+  return reproducer;
+}
+
+std::string scenario_options_text(const ExecArguments& arguments) {
+  std::string text;
+  const auto add = [&](const char* option, const std::optional<std::string>& value) {
+    if (value) text += fmt::format(" {} {}", option, shell_word(*value));
+  };
+  add("--time-limit", arguments.time_limit);
+  add("--step-limit", arguments.step_limit);
+  add("--memory-limit", arguments.memory_limit);
+  add("--output-limit", arguments.output_limit);
+  std::error_code error;
+  const auto redirected = std::filesystem::read_symlink("/proc/self/fd/0", error);
+  add("--stdin", !arguments.input && is_regular_file(redirected, error) ? redirected.string()
+                                                                        : arguments.input);
+  for (const std::string& path : arguments.shared_paths) add("--shared-path", path);
+  for (const std::string& setting : arguments.settings) add("--set", setting);
+  return text;
+}
+
+}  // namespace seedbed

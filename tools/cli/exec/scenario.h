@@ -1,0 +1,19 @@
+// The scenario of `seedbed exec`: one node of the protocol `servers`, which runs the command.
+#pragma once
+
+#include <string>
+
+#include "sim/explore/reproducer/reproducer.h"
+#include "tools/cli/exec/arguments.h"
+
+namespace seedbed {
+
+// Both block while they read the input that --stdin names, and throw ConfigError.
+Scenario exec_scenario(const ExecArguments& arguments, const Context& context);
+// The reproducer of --replay. The arguments that are given replace the recorded ones.
+Reproducer exec_reproducer(const ExecArguments& arguments, const Context& context);
+
+// The options that have changed the scenario, for a shell. Each begins with a blank.
+std::string scenario_options_text(const ExecArguments& arguments);
+
+}  // namespace seedbed

@@ -1,0 +1,267 @@
+#include "tools/cli/exec/search.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "sim/core/check.h"
+#include "sim/explore/reproducer/shrink.h"
+#include "sim/explore/twice.h"
+#include "sim/report/text.h"
+#include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/output_file.h"
+#include "tools/cli/common/progress.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/exec/scenario.h"
+#include "tools/cli/exec/write_back.h"
+#include "tools/cli/hunt/plan.h"
+#include "tools/cli/hunt/record.h"
+#include "tools/cli/hunt/report.h"
+
+namespace seedbed {
+namespace {
+
+uint64_t choices_at(const Reproducer& reproducer, std::string_view site) {
+  const auto& choices = reproducer.script.choice();
+  return std::count_if(choices.begin(), choices.end(),
+                       [&](const auto& choice) { return choice.site() == site; });
+}
+
+class FailureSearch {
+ public:
+  FailureSearch(const Scenario& scenario, const ExecArguments& arguments, const Context& context)
+      : scenario_(scenario),
+        arguments_(arguments),
+        context_(context),
+        shrink_time_(parse_duration("--shrink-time", arguments.shrink_time)),
+        hunt_{.options = campaign_options(arguments.hunt)} {
+    choose_seeds(arguments.hunt, hunt_);
+    if (hunt_.options.seeds == 0)
+      throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.hunt.seeds));
+    if (arguments.record) const OutputFile is_writable(*arguments.record);
+    hunt_.selections.push_back({.scenario = scenario});
+    hunt_.options.scenarios = {scenario};
+    hunt_.options.judge_coverage = false;
+    hunt_.options.until_bug = !arguments.keep_going;
+    hunt_.options.interrupted = interrupted;
+  }
+
+  ExecReport search() {
+    run_seeds();
+    const std::vector<CampaignFinding>& findings = hunt_.result.findings;
+    const auto first = std::ranges::find_if(findings, tells_of_a_bug);
+    if (first == findings.end()) {
+      report_no_failure();
+    } else {
+      report_failure(*first);
+    }
+    note_limitations(report_, scenario_,
+                     first != findings.end() && report_.run ? report_.run->result.probes
+                                                            : hunt_.result.totals().probes);
+    if (interrupted()) report_.outcome = kExitInterrupted;
+    return std::move(report_);
+  }
+
+ private:
+  void run_seeds() {
+    Progress progress(context_.terminal);
+    CampaignOptions options = hunt_.options;
+    if (!arguments_.quiet)
+      options.progress = [&](const CampaignResult& so_far) { progress.show(so_far, options.time); };
+    hunt_.result = run_campaign(options);
+    report_.runs = hunt_.result.runs;
+    for (const CampaignFinding& finding : hunt_.result.findings) {
+      if (tells_of_a_bug(finding) && (arguments_.keep_going || report_.failing_seeds.empty()))
+        report_.failing_seeds.push_back(finding.seed);
+    }
+  }
+
+  void report_no_failure() {
+    const CampaignResult& result = hunt_.result;
+    report_.headline = count_text(result.endings[Verdict::kPass], "seed") + " passed";
+    if (interrupted()) {
+      report_.headline += " before the interrupt";
+    } else if (has_failed(result)) {
+      report_.outcome = kExitInternal;
+      report_.headline = "the hunt failed: " + why_it_failed(hunt_);
+    } else if (!result.findings.empty()) {
+      const CampaignFinding& first = result.findings.front();
+      report_.outcome = kExitInconclusive;
+      report_.seed = first.seed;
+      report_.headline +=
+          fmt::format(", but seed {} is inconclusive: {}", first.seed, first.message);
+    } else if (result.runs == 0) {
+      report_.outcome = kExitInconclusive;
+      report_.headline = "the time was up before any seed had run";
+    } else {
+      report_.seed = hunt_.options.first_seed;
+      report_.run = observe_run(scenario_, {.seed = *report_.seed}, arguments_);
+      if (report_.run->result.verdict != Verdict::kPass)
+        report_difference("passed at first, but then " + report_.run->result.reason);
+    }
+  }
+
+  void report_difference(const std::string& what) {
+    report_.outcome = kExitNondeterminism;
+    report_.headline = fmt::format("seed {} does not repeat: it {}", *report_.seed, what);
+    const std::string cause = difference_when_run_again(runner_, scenario_, report_.run->result);
+    if (!cause.empty()) report_.notes.push_back(cause);
+  }
+
+  void report_failure(const CampaignFinding& finding) {
+    report_.outcome = kExitFinding;
+    report_.seed = finding.seed;
+    report_.headline = fmt::format("seed {} fails: {}", finding.seed, finding.message);
+    report_.repeat_seed =
+        command_with(fmt::format("--seed {}{}", finding.seed, scenario_options_text(arguments_)));
+    if (arguments_.keep_going) {
+      report_.notes.push_back(fmt::format("{} of {} failed.", report_.failing_seeds.size(),
+                                          count_text(report_.runs, "seed")));
+    }
+    if (!can_be_recorded(finding) || interrupted()) return;
+    const std::optional<Reproducer> reproducer = reproducer_of(finding);
+    report_.run = observe_run(
+        reproducer ? reproducer->scenario : scenario_,
+        {.seed = finding.seed, .script = reproducer ? &reproducer->script : nullptr}, arguments_);
+    if (report_.run->result.verdict == Verdict::kPass)
+      return report_difference("passes now, but at first " + finding.message);
+    report_.headline = fmt::format("seed {} fails: {}", finding.seed, report_.run->result.reason);
+    if (const size_t stalls = report_.run->stalls.size(); stalls > 0) {
+      report_.stalls_heading =
+          fmt::format("The {} {}:", report_.is_shrunk ? "failure needs" : "run has",
+                      count_text(stalls, "stall"));
+    }
+    if (!reproducer) return;
+    keep(*reproducer);
+    if (choices_at(*reproducer, "thread.stall") == 0 && !arguments_.no_shrink && !interrupted())
+      explain_without_stalls(*reproducer);
+  }
+
+  // Nothing if none is wanted, or if the failure does not repeat.
+  std::optional<Reproducer> reproducer_of(const CampaignFinding& finding) {
+    // Each run of a program that hangs takes the whole step limit.
+    const bool shrinks =
+        !arguments_.no_shrink && finding.message.find("hung for ") == std::string::npos;
+    if (!shrinks && !arguments_.record) return std::nullopt;
+    if (shrinks && context_.terminal.moving_progress && !arguments_.quiet)
+      fmt::print(stderr, "seedbed: shrinking the run of seed {}\n", finding.seed);
+    const std::string& revision = context_.program.revision;
+    Reproducer whole = record(runner_, scenario_, finding.seed, revision);
+    if (whole.verdict != finding.verdict) return std::nullopt;
+    report_.is_shrunk = size_of(whole).faults == 0;
+    if (!shrinks || report_.is_shrunk) return whole;
+    const Shrunk shrunk = shrink(
+        runner_, whole, {.budget = shrink_time_, .revision = revision, .interrupted = interrupted});
+    report_.is_shrunk = shrunk.complete;
+    if (!shrunk.failure.empty()) {
+      report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));
+      return std::nullopt;
+    }
+    if (!shrunk.complete) {
+      report_.notes.push_back(fmt::format("Shrinking ended early, after {} (--shrink-time).",
+                                          count_text(shrunk.runs, "run")));
+    }
+    return shrunk.best;
+  }
+
+  // By default the file is not in the command's directory, where it could change the next run.
+  void keep(Reproducer reproducer) {
+    reproducer.about = report_.headline;
+    try {
+      const std::string path =
+          arguments_.record
+              ? std::filesystem::absolute(*arguments_.record)
+              : make_exec_folder() / fmt::format("{}{}", reproducer.seed, kReproducerSuffix);
+      write_reproducer(path, reproducer);
+      report_.reproducer = path;
+      report_.repeat_shrunk = command_with("--replay " + shell_word(path));
+    } catch (const std::runtime_error& error) {  // the failure must be reported in any case
+      report_.notes.push_back(fmt::format("The reproducer was not kept: {}", error.what()));
+    }
+  }
+
+  void explain_without_stalls(const Reproducer& reproducer) {
+    if (!fails_without_breakpoints(reproducer)) {
+      report_.outcome = kExitInconclusive;
+      report_.notes.emplace_back(
+          "Inconclusive: the failure needs no stall, but goes away without breakpoints. The "
+          "program may read its own code. Try --set options.supervision.stall_at=calls.");
+      return;
+    }
+    const uint64_t switches = choices_at(reproducer, "thread.switch");
+    report_.notes.push_back(fmt::format(
+        "The command fails without any stall{}.",
+        switches == 0 ? ""
+                      : ", but with " + count_text(switches, "preemption") + " at system calls"));
+    const uint64_t tried = seeds_if_all_fail();
+    if (tried < 2) return;
+    report_.notes.push_back(fmt::format(
+        "It fails in every seed that was tried ({}): check that it passes without Seedbed.",
+        tried));
+    if (report_.run->refused_calls().empty()) return;
+    report_.outcome = kExitInconclusive;
+    report_.notes.emplace_back("Inconclusive: a refused system call may be the cause.");
+  }
+
+  // Go gets four processors in the runs that draw stalls, and one in the others.
+  bool fails_without_breakpoints(Reproducer control) {
+    control.scenario.options.reset(scenario_.options->New());
+    control.scenario.options->CopyFrom(*scenario_.options);
+    set_field(control.scenario, "options.supervision.stall_percent=0");
+    if (shows(replay(runner_, control), control)) return true;
+    if (std::getenv("GOMAXPROCS") != nullptr) return false;
+    control.scenario.data.mutable_role(0)->add_env("GOMAXPROCS=4");
+    return shows(replay(runner_, control), control);
+  }
+
+  // The number of seeds that were tried; 0 if one of them passes.
+  uint64_t seeds_if_all_fail() const {
+    constexpr uint64_t kSample = 10;
+    if (hunt_.result.endings[Verdict::kPass] > 0) return 0;
+    if (arguments_.keep_going) return hunt_.result.runs;
+    CampaignOptions options = hunt_.options;
+    options.seeds = std::min(options.seeds, kSample);
+    options.time = shrink_time_;
+    options.until_bug = false;
+    const CampaignResult sample = run_campaign(options);
+    return sample.endings[Verdict::kPass] > 0 ? 0 : sample.runs;
+  }
+
+  // The command line that runs the user's command with these `options` of exec.
+  std::string command_with(const std::string& options) const {
+    const std::string exec = fmt::format("{} exec {} --", shell_word(context_.command()), options);
+    const std::string& program = arguments_.command.front();
+    // `go test` removes its binary, and adds the flags that name its own folder.
+    const auto is_temporary = [](const std::string& word) {
+      return word.find("/go-build") != std::string::npos;
+    };
+    const bool is_go_test = is_temporary(program) && program.ends_with(".test");
+    std::string line = is_go_test ? "go test -exec " + shell_word(exec) : exec;
+    for (const std::string& word : arguments_.command) {
+      if (!is_go_test || (!is_temporary(word) && word != "-test.paniconexit0"))
+        line += " " + shell_word(word);
+    }
+    // Test runners change the directory.
+    return fmt::format("cd {} && {}", shell_word(scenario_.data.directory()), line);
+  }
+
+  const Scenario& scenario_;
+  const ExecArguments& arguments_;
+  const Context& context_;
+  std::chrono::milliseconds shrink_time_;
+  Hunt hunt_;
+  Runner runner_;
+  ExecReport report_;
+};
+
+}  // namespace
+
+ExecReport search_for_failure(const Scenario& scenario, const ExecArguments& arguments,
+                              const Context& context) {
+  const InterruptGuard guard;
+  return FailureSearch(scenario, arguments, context).search();
+}
+
+}  // namespace seedbed

@@ -1,0 +1,73 @@
+#include "tools/cli/exec/write_back.h"
+
+#include <cstdlib>
+#include <system_error>
+
+#include "tools/cli/common/output_file.h"
+
+namespace seedbed {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<fs::path> results_of_go_test(const std::vector<std::string>& command) {
+  fs::path folder;
+  std::vector<fs::path> paths;
+  for (const std::string& word : command) {
+    const size_t equals = word.find('=');
+    if (!word.starts_with("-test.") || equals >= word.size() - 1) continue;
+    const std::string flag = word.substr(0, equals);
+    if (flag == "-test.outputdir") folder = word.substr(equals + 1);
+    if (flag.ends_with("profile") || flag == "-test.testlogfile" || flag == "-test.gocoverdir" ||
+        flag == "-test.trace")
+      paths.emplace_back(word.substr(equals + 1));
+  }
+  for (fs::path& path : paths) path = folder / path;
+  return paths;
+}
+
+}  // namespace
+
+fs::path make_exec_folder() {
+  std::string path = fs::temp_directory_path() / "seedbed-exec-XXXXXX";
+  if (mkdtemp(path.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), "cannot create " + path);
+  return path;
+}
+
+WriteBack::WriteBack(const ExecArguments& arguments, const fs::path& directory)
+    : directory_(fs::weakly_canonical(fs::current_path() / directory)),
+      paths_(results_of_go_test(arguments.command)) {
+  paths_.insert(paths_.end(), arguments.write_back.begin(), arguments.write_back.end());
+  if (paths_.empty()) return;
+  copies_ = make_exec_folder();
+  keep_.emplace(copies_.string());
+}
+
+WriteBack::~WriteBack() {
+  std::error_code ignored;
+  if (keep_) fs::remove_all(copies_, ignored);
+}
+
+void WriteBack::finish() {
+  if (!keep_) return;
+  if (!keep_->error().empty()) throw OutputError("--write-back: " + keep_->error());
+  // KeepFiles puts the files of the command's directory apart from the others: join them.
+  const fs::path node = copies_ / "n1";
+  const fs::path root = copies_ / "root";
+  if (!fs::exists(node)) return;
+  if (fs::exists(node / "_root")) fs::rename(node / "_root", root);
+  const fs::path start = directory_ == "/" ? root : root / directory_.relative_path();
+  fs::create_directories(start);
+  fs::rename(node, start);
+  for (const fs::path& wanted : paths_) {
+    const fs::path path = fs::weakly_canonical(directory_ / wanted);
+    const fs::path copy = root / path.relative_path();
+    if (!fs::exists(copy)) continue;
+    fs::create_directories(path.parent_path());
+    using enum fs::copy_options;
+    fs::copy(copy, path, recursive | overwrite_existing | skip_symlinks);
+  }
+}
+
+}  // namespace seedbed

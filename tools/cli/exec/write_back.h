@@ -1,0 +1,39 @@
+// WriteBack: copies chosen files of one run to the host. All other writes end with their run.
+//
+//   WriteBack files(arguments, directory);
+//   runner.run(scenario, seed);
+//   files.finish();
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <vector>
+
+#include "sim/guest/run_state.h"
+#include "tools/cli/exec/arguments.h"
+
+namespace seedbed {
+
+// Creates a folder under TMPDIR that only this user can read. Throws std::system_error.
+std::filesystem::path make_exec_folder();
+
+class WriteBack {
+ public:
+  // Takes the paths of --write-back, and those in which `go test` expects results. `directory` is
+  // the command's.
+  WriteBack(const ExecArguments& arguments, const std::filesystem::path& directory);
+  ~WriteBack();
+  WriteBack(const WriteBack&) = delete;
+  WriteBack& operator=(const WriteBack&) = delete;
+
+  // Creates and overwrites files, but removes none. Throws OutputError or std::system_error.
+  void finish();
+
+ private:
+  std::filesystem::path directory_;
+  std::vector<std::filesystem::path> paths_;
+  std::filesystem::path copies_;  // of all private files; empty if `paths_` is
+  std::optional<guest::KeepFiles> keep_;
+};
+
+}  // namespace seedbed
