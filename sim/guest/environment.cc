@@ -35,12 +35,13 @@ std::string start_directory(const ChildCommand& command) {
 }
 
 std::vector<std::string> program_environment(const std::string& directory, uint64_t random_bits,
-                                             const std::vector<std::string>& changes) {
-  // With one processor, Go's scheduler makes a fraction of the system calls. The idle workers of
-  // OpenBLAS, which NumPy loads, would spin on rdtsc, and each read of that counter is a trap.
+                                             const std::vector<std::string>& changes,
+                                             int go_processors) {
+  // The idle workers of OpenBLAS, which NumPy loads, would spin on rdtsc, and each read of that
+  // counter is a trap.
   std::map<std::string, std::string> variables{{"PYTHONHASHSEED", "0"},
                                                {"PYTHONDONTWRITEBYTECODE", "1"},
-                                               {"GOMAXPROCS", "1"},
+                                               {"GOMAXPROCS", std::to_string(go_processors)},
                                                {"OPENBLAS_NUM_THREADS", "1"},
                                                {"TZ", "UTC"}};
   for (char** variable = environ; *variable != nullptr; ++variable) {

@@ -16,6 +16,7 @@ std::string start_directory(const ChildCommand& command);
 // session. A variable pads it to a length that `random_bits` chooses, so that the address of the
 // stack depends on the seed, and not on the other variables.
 std::vector<std::string> program_environment(const std::string& directory, uint64_t random_bits,
-                                             const std::vector<std::string>& changes = {});
+                                             const std::vector<std::string>& changes = {},
+                                             int go_processors = 1);
 
 }  // namespace seedbed::guest

@@ -1,5 +1,6 @@
 #include "sim/guest/execution.h"
 
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -9,7 +10,9 @@
 
 #include "sim/guest/resource_limits.h"
 #include "sim/guest/signals.h"
-#include "sim/guest/trace/spin.h"
+#include "sim/guest/spin/probe.h"
+#include "sim/guest/stalls/instruments.h"
+#include "sim/guest/trace/filter.h"
 
 namespace seedbed::guest {
 namespace {
@@ -22,40 +25,81 @@ constexpr int64_t kClockReadsPerStep = 1000;
 constexpr microseconds kFirstSearch{50'000};
 constexpr microseconds kTimePerSearchStep{50};
 constexpr size_t kMaxReportedSpinners = 3;
+constexpr microseconds kFirstSurvey{300'000};
+// After this long, any loop is tried as one that waits.
+constexpr std::chrono::seconds kPatienceWithLoop{20};
+// A thread that yields in a spin loop sleeps for longer each time.
+constexpr microseconds kSleepPerSpinYield{20};
+constexpr microseconds kLongestSpinSleep{5000};
+constexpr size_t kAtomicsTriedAtYield = 5;
+constexpr size_t kMaxStepsAtYield = 500;
+constexpr int kTrapOfDebugRegister = 4;  // TRAP_HWBKPT
 
 // One stretch of a thread's execution, from a resumption to the next system call.
 class Stretch {
  public:
   Stretch(Kernel& kernel, Thread& thread)
-      : kernel_(kernel), thread_(thread), tracee_(thread.tracee), period_(tick_period(kernel)) {}
+      : kernel_(kernel),
+        thread_(thread),
+        tracee_(thread.tracee),
+        instruments_(kernel.instruments.get()),
+        spin_sites_(kernel.port->spin_sites()),
+        period_(tick_period(kernel)) {}
 
   void run() {
     kernel_.vdso.clock().reads_left = kClockReadsPerStep;
     thread_.blocked.reset();
-    // A thread that was parked most likely still spins.
+    if (spin_sites_ != nullptr) spin_sites_->prepare(kernel_, thread_);
     const size_t known_period = std::exchange(thread_.spin_period, 0);
-    if (known_period > 0 && !search_for_spin(4 * known_period)) return;
+    may_hold_lock_ = (known_period > 0 && thread_.spin_atomics > 0) ||
+                     std::exchange(thread_.spin_watch.has_yielded, false);
+    if (instruments_ != nullptr &&
+        !handle_any(with_traps([&] { return instruments_->before_stretch(thread_); })))
+      return;
+    // A thread that was parked most likely still spins.
+    if (known_period > 0 && !park_or_go_on(probe_within(4 * known_period))) return;
     while (advance()) {
     }
   }
 
  private:
+  // Returns `execute()`, during which SIGTRAP is not blocked. Otherwise a trap would make the
+  // kernel unblock it for good, and reset its handler. The thread stops before it can see the mask.
+  template <class Function>
+  std::invoke_result_t<Function> with_traps(const Function& execute) {
+    const uint64_t mask = instruments_ == nullptr || thread_.raised ? 0 : tracee_.signal_mask();
+    if ((mask & signal_bit(SIGTRAP)) == 0) return execute();
+    tracee_.set_signal_mask(mask & ~signal_bit(SIGTRAP));
+    const auto result = execute();
+    tracee_.set_signal_mask(mask);
+    return result;
+  }
+
   // Runs the thread to its next stop. Returns true if it is to go on.
   bool advance() {
     const int signal = std::exchange(signal_, 0);
-    if (pending_signals(thread_) == 0) {
-      tracee_.resume(signal);
-    } else if (signal == 0) {
-      // The filter lets the calls pass that could unblock the pending signal.
-      tracee_.resume_to_boundary();
-    } else {
+    const bool has_pending = pending_signals(thread_) != 0;
+    if (signal != 0 && (has_pending || instruments_ != nullptr)) {
       // As in Linux, the next signal interrupts the handler before its first instruction.
       tracee_.step_instruction(signal);
-      const Stop stop = tracee_.wait_for_stop();
+      Stop stop = tracee_.wait_for_stop();
+      for (; stop.kind == Stop::kInterrupted; stop = tracee_.wait_for_stop())
+        tracee_.step_instruction();
       return stop.kind == Stop::kSignal && stop.value == SIGTRAP ? deliver_unblocked()
                                                                  : handle(stop);
     }
-    return handle(next_stop());
+    if (instruments_ != nullptr && tracee_.is_at_call_entry()) {
+      Instruments::follow_memory_call(thread_);
+      if (changes_signal_mask(tracee_.registers().call())) {
+        tracee_.resume_to_boundary();
+        return handle(next_stop());
+      }
+    }
+    return handle(with_traps([&] {
+      // The filter lets the calls pass that could unblock a pending signal.
+      has_pending ? tracee_.resume_to_boundary() : tracee_.resume(signal);
+      return next_stop();
+    }));
   }
 
   // The kernel presets the result at the entry of a call.
@@ -100,13 +144,27 @@ class Stretch {
 
   bool handle(const Stop& stop) {
     switch (stop.kind) {
-      case Stop::kCall: thread_.state = Thread::State::kAtCall; return false;
+      case Stop::kCall: return arrive_at_call();
       case Stop::kCallBoundary: return is_entering_call() || deliver_unblocked();
       case Stop::kEnded: return end_process(stop.value);
       case Stop::kSignal: return handle_signal(stop.value);
       case Stop::kInterrupted: return !std::exchange(is_interrupted_, false) || look_at_loop();
       default: return true;
     }
+  }
+
+  bool handle_any(const std::optional<Stop>& stop) {
+    return stop ? handle(*stop) : !thread_.held_until;
+  }
+
+  bool arrive_at_call() {
+    const SystemCall call = tracee_.registers().call();
+    if (instruments_ != nullptr) instruments_->at_call(thread_);
+    if (changes_only_memory(call) || changes_signal_mask(call)) return !thread_.held_until;
+    thread_.state = Thread::State::kAtCall;
+    thread_.has_left_spin = may_hold_lock_ && call.number == SYS_futex;
+    if (call.number != SYS_futex) thread_.spin_watch.yields = 0;
+    return false;
   }
 
   bool deliver_unblocked() {
@@ -128,6 +186,12 @@ class Stretch {
       return true;
     }
     if (info.si_code <= 0) return true;  // from outside of the simulation
+    if (number == SIGTRAP && info.si_code == kTrapOfDebugRegister && spin_sites_ != nullptr)
+      return !spin_sites_->visit(kernel_, thread_) || yield_in_loop();
+    if (number == SIGTRAP && info.si_code == SI_KERNEL && instruments_ != nullptr) {
+      if (const auto hit = instruments_->recognise_breakpoint(thread_))
+        return handle_any(with_traps([&] { return instruments_->at_breakpoint(thread_, *hit); }));
+    }
     if (number == SIGSEGV && info.si_code == SI_KERNEL && emulate_instruction())
       return kernel_.vdso.clock().reads_left > 0;
     // A fault. If it cannot be handled, the kernel has reset the action.
@@ -151,40 +215,81 @@ class Stretch {
   }
 
   bool look_at_loop() {
-    if (elapsed_ >= step_limit(kernel_)) {
-      step_to_head_of_loop(tracee_);
-      fail_as_hung(kernel_, thread_, "a loop without system calls");
-    }
     next_look_ = 2 * elapsed_;
     // Only another thread or a signal can end a spin.
-    if (kernel_.threads.size() == 1 && kernel_.timers.empty()) return true;
-    return search_for_spin(
-        std::max<size_t>(elapsed_ / kTimePerSearchStep, 4 * kernel_.longest_spin_period));
+    const bool may_wait = kernel_.threads.size() > 1 || !kernel_.timers.empty();
+    const bool is_overdue = elapsed_ >= step_limit(kernel_);
+    if (may_wait && !is_overdue) {
+      const SpinProbe probe = probe_within(
+          std::max<size_t>(elapsed_ / kTimePerSearchStep, 4 * kernel_.longest_spin_period));
+      if (probe.stop || probe.period > 0) return park_or_go_on(probe);
+    }
+    const bool may_repeat = may_wait && spin_sites_ != nullptr;
+    if (!is_overdue && (!may_repeat || elapsed_ < kFirstSurvey)) return true;
+    const LoopSurvey loop =
+        with_traps([&] { return survey_loop(tracee_, pending_signals(thread_)); });
+    if (may_repeat && !loop.stop &&
+        (loop.waits || is_overdue || elapsed_ >= kPatienceWithLoop || SpinSites::has_seen(loop)))
+      spin_sites_->add(kernel_, thread_, loop);
+    if (is_overdue) fail_as_hung(kernel_, thread_, "a loop without system calls");
+    time_at_tick_ = processor_time_of(thread_.process.host_id);
+    return handle_any(loop.stop);
   }
 
-  bool search_for_spin(size_t max_steps) {
-    const SpinProbe probe = probe_for_spin(tracee_, max_steps, pending_signals(thread_));
+  SpinProbe probe_within(size_t max_steps) {
+    const SpinProbe probe =
+        with_traps([&] { return probe_for_spin(tracee_, max_steps, pending_signals(thread_)); });
     if (time_at_tick_) time_at_tick_ = processor_time_of(thread_.process.host_id);
-    if (probe.stop) return handle(*probe.stop);
-    if (probe.period == 0) return true;
+    return probe;
+  }
+
+  bool park_or_go_on(const SpinProbe& probe) {
+    if (probe.period == 0) return handle_any(probe.stop);
+    report_spinner();
+    thread_.parked_state = tracee_.registers().hash();
+    const size_t atomic = probe.atomics == 0 ? 0 : 1 + thread_.spin_turns % probe.atomics;
+    if (const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, probe.period); }))
+      return handle(*stop);
     thread_.state = Thread::State::kParked;
     thread_.spin_period = probe.period;
+    thread_.spin_atomics = probe.atomics;
     kernel_.longest_spin_period = std::max(kernel_.longest_spin_period, probe.period);
+    return false;
+  }
+
+  // The loop may hold a lock at its site, so the thread also yields before its atomic instructions.
+  bool yield_in_loop() {
+    report_spinner();
+    SpinWatch& watch = thread_.spin_watch;
+    const size_t atomic = watch.yields++ % kAtomicsTriedAtYield;
+    const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, kMaxStepsAtYield); });
+    const bool is_back_at_site = stop && stop->kind == Stop::kSignal && stop->value == SIGTRAP &&
+                                 tracee_.signal_info().si_code == kTrapOfDebugRegister;
+    if (stop && !is_back_at_site) return handle(*stop);
+    watch.has_yielded = true;
+    thread_.held_until =
+        kernel_.now() + std::min(watch.yields * kSleepPerSpinYield, kLongestSpinSleep);
+    return false;
+  }
+
+  void report_spinner() {
     std::set<int>& reported = kernel_.reported_spinners;
     if (reported.size() < kMaxReportedSpinners && reported.insert(thread_.id).second)
       kernel_.port->report(Limitation::kParkedLoop, describe_thread(thread_));
-    return false;
   }
 
   Kernel& kernel_;
   Thread& thread_;
   Tracee& tracee_;
+  Instruments* instruments_;  // may be null
+  SpinSites* spin_sites_;     // may be null
   microseconds period_;
   Duration elapsed_{};  // the thread's processor time, without that of the searches for a spin
   std::optional<Duration> time_at_tick_;  // of its process
   Duration next_look_ = kernel_.longest_spin_period > 0 ? period_ * 3 / 2 : kFirstSearch;
   bool is_interrupted_ = false;
-  int signal_ = 0;  // to deliver at the next resumption
+  bool may_hold_lock_ = false;  // it has resumed in a spin loop
+  int signal_ = 0;              // to deliver at the next resumption
 };
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "sim/child/variables.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/affinity.h"
 #include "sim/guest/trace/launch.h"
 
@@ -95,6 +96,8 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
   kernel.needs_sweep = true;
   process.descriptors.close_on_exec();
   process.mapped_file = {};
+  process.breakpoints = std::make_shared<Breakpoints>();
+  thread.spin_watch = {};
   for (SignalAction& action : process.actions) {
     if (!is_ignored_explicitly(action)) action = {};
   }
@@ -171,17 +174,25 @@ void start_program(Kernel& kernel) {
 
 void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command) {
-  Launch how{.arguments = words_of(line), .vdso = kernel.vdso.descriptor()};
+  if (++kernel.commands_started == 1) kernel.instruments = Instruments::make(kernel);
+  // With one processor, Go's scheduler makes a fraction of the system calls. But then no goroutine
+  // runs while another is stalled.
+  const int go_processors = kernel.port->stall_plan().kinds == 0 ? 1 : kernel.options.processors;
+  Launch how{.arguments = words_of(line),
+             .vdso = kernel.vdso.descriptor(),
+             .has_instruments = kernel.instruments != nullptr};
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
     how.directory = start_directory(line);
     how.executable = find_on_path(how.arguments.front(), how.directory, line.environment);
-    how.environment = program_environment(how.directory, kernel.random_bits(), line.environment);
+    how.environment =
+        program_environment(how.directory, kernel.random_bits(), line.environment, go_processors);
     pin_supervisor();
     const Tracee tracee = launch(how);
     Process& process = add_first_process(kernel, command, tracee.id(), how.directory);
     Thread& thread = kernel.add_thread(process, process.id, tracee.id());
     thread.tracee = tracee;
+    thread.lineage = std::to_string(kernel.commands_started);
     const Location file{
         .path = (std::filesystem::path(how.directory) / how.executable).lexically_normal()};
     const int64_t result =

@@ -29,11 +29,15 @@
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/port.h"
+#include "sim/guest/spin/spin_sites.h"
 #include "sim/guest/stream.h"
 #include "sim/guest/trace/tracee.h"
 #include "sim/guest/trace/vdso.h"
 
 namespace seedbed::guest {
+
+class Breakpoints;
+class Instruments;
 
 // Below the size from which a JVM takes a collector with many threads.
 inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
@@ -132,6 +136,7 @@ struct Process {
   ResourceLimits limits = default_resource_limits();
   DescriptorTable descriptors;
   MappedFile mapped_file;
+  std::shared_ptr<Breakpoints> breakpoints;                    // of its address space
   std::map<Address, std::shared_ptr<SharedSegment>> segments;  // attached with shmat(2)
   std::string directory;
   std::string executable;
@@ -197,6 +202,15 @@ struct Thread {
   Address clear_on_exit = 0;  // set_tid_address(2)
   SchedulingSettings scheduling;
   std::optional<Duration> loading_since;  // its execve(2) is still taking time
+  // It is stalled, or has yielded in a spin loop. Until then it neither runs nor gets a signal.
+  std::optional<Duration> held_until;
+  // "1.3.2" is the second thread or process that the third one of the node's first command has
+  // started. Unlike the id, it does not depend on the schedule.
+  std::string lineage;
+  uint32_t children = 0;
+  std::string_view last_call;  // until the thread resumes after it
+  Address stalled_at = 0;      // a breakpoint that it has yet to pass
+  uint32_t walks = 0;          // into generated code
 
   std::vector<siginfo_t> signals;           // pending
   std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
@@ -206,6 +220,12 @@ struct Thread {
   size_t spin_period = 0;        // in instructions; not 0 if it has not run since it was parked
   uint64_t parked_state = 0;     // a hash of its registers
   uint64_t parked_progress = 0;  // Kernel::progress at that time
+  size_t spin_atomics = 0;       // the atomic instructions of that period
+  size_t spin_turns = 0;         // selects the one before which it is parked
+  size_t spin_turns_left = 0;    // before it waits for progress again
+  uint64_t parked_turns = 0;     // Kernel::spin_turns when it was parked
+  bool has_left_spin = false;    // for its current call, from a loop that may hold a lock
+  SpinWatch spin_watch;
   std::optional<CallLog::Entry> logged;  // the current call
   std::string shown_call;                // its beginning, for --strace
 };
@@ -285,6 +305,12 @@ struct Kernel {
   std::vector<SignalDrivenIo> signal_driven;
   // The paths that programs know for the private files that they have mapped, by the host's path.
   std::map<std::string, std::string> mapped_names;
+  const std::string& known_path(const std::string& host_path) const {
+    const auto known = mapped_names.find(host_path);
+    return known == mapped_names.end() ? host_path : known->second;
+  }
+  std::shared_ptr<Instruments> instruments;  // may be null
+  int commands_started = 0;
 
   Thread* current = nullptr;   // the thread that ran last
   bool stops_at_line = false;  // Guest::Until::kLine
@@ -292,6 +318,7 @@ struct Kernel {
   uint64_t calls = 0;
   int64_t busy_slices = 0;  // in a row, also across input
   uint64_t progress = 0;    // counts the steps that may have changed memory
+  uint64_t spin_turns = 0;  // of all threads
   size_t longest_spin_period = 0;
   std::set<int> reported_spinners;  // threads
 

@@ -6,14 +6,19 @@
 #include <cstdint>
 #include <string_view>
 
+#include "sim/core/random.h"
 #include "sim/core/time.h"
+#include "sim/guest/stalls/stall_plan.h"
 
 namespace seedbed::guest {
+
+class SpinSites;
 
 // A limit of the supervisor that a program has run into.
 enum class Limitation {
   kUnsupportedCall,  // the detail names the system call
   kParkedLoop,       // the detail names the place of the loop
+  kBreakpoints,      // the detail is a sentence
 };
 
 class Port {
@@ -32,6 +37,18 @@ class Port {
   // Among equal ones, the one that ran last is first, then the one that has been runnable longest.
   virtual size_t choose_thread(size_t runnable) = 0;
   virtual void report(Limitation limitation, std::string_view detail) = 0;
+
+  // The plan must not change. Threads stall only while may_stall() is true.
+  virtual StallPlan stall_plan() { return {}; }
+  virtual bool may_stall() { return false; }
+  // The length of the stall at that visit of a point, or zero.
+  virtual Duration choose_stall(std::string_view /*point*/, uint64_t /*visit*/, Ratio /*odds*/,
+                                Duration /*longest*/) {
+    return {};
+  }
+  virtual void report_stall(Duration /*length*/, std::string_view /*sentence*/) {}
+  // Null if the run cannot be repeated.
+  virtual SpinSites* spin_sites() { return nullptr; }
 };
 
 }  // namespace seedbed::guest

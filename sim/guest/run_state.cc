@@ -29,6 +29,7 @@ Observers& observers() {
 }  // namespace
 
 RunState::~RunState() {
+  if (is_abandoned_) return;
   const ChildDoor door;
   Strace::stop();
   observers().last_log = std::exchange(*log_, {});

@@ -29,6 +29,8 @@ class RunState {
                                      const std::vector<std::string>& shared);
   // The node's next program starts without private files.
   void discard_files(const std::string& node);
+  // The run will be repeated, so the destructor hands nothing over.
+  void abandon() { is_abandoned_ = true; }
   const std::shared_ptr<CallLog>& log() const { return log_; }
 
  private:
@@ -36,6 +38,7 @@ class RunState {
   std::shared_ptr<LockTable> shared_locks_ = std::make_shared<LockTable>();
   std::string written_file_;  // of those that were discarded
   std::string directory_;     // in which the programs start
+  bool is_abandoned_ = false;
   std::shared_ptr<CallLog> log_ = std::make_shared<CallLog>();
 };
 

@@ -14,6 +14,7 @@
 #include "sim/guest/execution.h"
 #include "sim/guest/resource_limits.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/affinity.h"
 #include "sim/guest/trace/matched_traps.h"
 #include "sim/guest/trace/ticker.h"
@@ -47,7 +48,7 @@ constexpr uint64_t kFirstStepsOfFork = 20'000;
 
 bool is_runnable(const Thread& thread) {
   return (thread.state == State::kAtCall || thread.state == State::kReady) &&
-         !thread.process.is_stopped && !thread.loading_since;
+         !thread.process.is_stopped && !thread.loading_since && !thread.held_until;
 }
 
 // A stop suspends the waits that a signal could interrupt.
@@ -95,6 +96,10 @@ Outcome attempt_to_finish(Thread& thread) {
 void wake_threads(Kernel& kernel) {
   send_io_signals(kernel);
   for (const auto& thread : kernel.threads) {
+    if (thread->held_until && *thread->held_until <= kernel.now()) {
+      thread->held_until.reset();
+      thread->ticket = ++kernel.next_ticket;
+    }
     if (has_active_wait(*thread)) {
       if (const Outcome result = attempt_to_finish(*thread)) {
         kernel.finish_call(*thread, *result);
@@ -106,10 +111,21 @@ void wake_threads(Kernel& kernel) {
   }
 }
 
-// Lets parked threads look at memory again, if another thread has run since they did.
+// Lets parked threads look at memory again, if another thread has run since they did. A loop may
+// hold a lock that another one spins for, so it is parked before each atomic instruction in turn.
 void unpark_threads(Kernel& kernel) {
   for (const auto& thread : kernel.threads) {
-    if (thread->state != State::kParked || thread->parked_progress == kernel.progress) continue;
+    if (thread->state != State::kParked) continue;
+    if (thread->parked_progress != kernel.progress)
+      thread->spin_turns_left = thread->spin_atomics == 0 ? 0 : thread->spin_atomics + 1;
+    if (thread->spin_turns_left > 0) {
+      --thread->spin_turns_left;
+      ++thread->spin_turns;
+      ++kernel.spin_turns;
+    } else if (thread->parked_progress == kernel.progress &&
+               thread->parked_turns == kernel.spin_turns) {
+      continue;
+    }
     thread->state = State::kReady;
     thread->ticket = ++kernel.next_ticket;
   }
@@ -118,6 +134,7 @@ void unpark_threads(Kernel& kernel) {
 std::vector<Thread*> runnable_threads(Kernel& kernel) {
   wake_threads(kernel);
   kernel.sweep();
+  if (kernel.instruments != nullptr) kernel.instruments->stalls().report_ended();
   std::vector<Thread*> runnable;
   for (const auto& thread : kernel.threads) {
     if (thread->loading_since && has_loaded(kernel, *thread)) thread->loading_since.reset();
@@ -148,22 +165,37 @@ Thread* choose_thread(Kernel& kernel) {
 
 bool must_stop(const Kernel& kernel) { return kernel.stops_at_line && kernel.output->first_line(); }
 
+// Puts the thread that ran last behind the others.
+void give_way(Kernel& kernel) {
+  Thread* const last = std::exchange(kernel.current, nullptr);
+  if (last == nullptr || last->state == State::kFinished) return;
+  ++last->yields;
+  if (!last->futex) last->ticket = ++kernel.next_ticket;
+}
+
 void take_step(Kernel& kernel, Thread& thread) {
   if (kernel.current != nullptr && kernel.current != &thread && !kernel.current->futex)
     kernel.current->ticket = ++kernel.next_ticket;
   kernel.current = &thread;
   ++thread.steps;
   const bool was_parked = thread.spin_period > 0;
-  if (thread.state == State::kAtCall) handle_call(kernel, thread);
-  if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel))
-    run_until_call(kernel, thread);
-  if (thread.state != State::kParked) {
-    ++kernel.progress;
-    return;
+  const uint64_t parked_state = thread.parked_state;
+  if (kernel.instruments != nullptr) {
+    kernel.instruments->stalls().note_step(thread);
+    if (thread.state == State::kAtCall) Instruments::follow_memory_call(thread);
   }
-  const uint64_t state = thread.tracee.registers().hash();
-  if (std::exchange(thread.parked_state, state) != state || !was_parked) ++kernel.progress;
+  if (thread.state == State::kAtCall) handle_call(kernel, thread);
+  // A loop that has left its lock only to wake a waiter would take the lock again at once.
+  const bool gives_way = std::exchange(thread.has_left_spin, false);
+  if (gives_way) give_way(kernel);
+  if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel) && !gives_way)
+    run_until_call(kernel, thread);
+  if (thread.state != State::kParked || !was_parked || thread.parked_state != parked_state) {
+    ++kernel.progress;
+    thread.spin_turns_left = thread.spin_atomics;
+  }
   thread.parked_progress = kernel.progress;
+  thread.parked_turns = kernel.spin_turns;
 }
 
 std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
@@ -176,6 +208,7 @@ std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
   };
   for (const auto& thread : kernel.threads) {
     if (has_active_wait(*thread)) consider(thread->wait.deadline);
+    if (thread->held_until) consider(Deadline{*thread->held_until});
     if (thread->loading_since) consider(Deadline{*thread->loading_since + kMinLoadingTime});
   }
   for (const auto& weak : kernel.timers) {
@@ -190,10 +223,7 @@ void end_busy_slice(Kernel& kernel) {
     kernel.advance_clock(
         kSliceCost * std::clamp<int64_t>(++kernel.busy_slices - kCheapSlices, 1, kMaxSliceFactor));
   unpark_threads(kernel);
-  Thread* const last = std::exchange(kernel.current, nullptr);
-  if (last == nullptr || last->state == State::kFinished) return;
-  ++last->yields;
-  if (!last->futex) last->ticket = ++kernel.next_ticket;
+  give_way(kernel);
 }
 
 // Chooses a thread, after sleeps that end by `horizon` if all threads wait.
@@ -217,6 +247,7 @@ bool run_threads(Kernel& kernel, Thread* thread) {
     if (kernel.options.data != nullptr && kernel.options.data->has_operation()) return false;
     if (period != tick_period(kernel)) ticker.emplace(period = tick_period(kernel));
     take_step(kernel, *thread);
+    if (kernel.instruments != nullptr) kernel.instruments->stalls().report_ended();
     check_output(kernel);
     sample_usage(kernel);
     check_burst(kernel, *thread);

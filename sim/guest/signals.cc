@@ -177,7 +177,8 @@ std::optional<siginfo_t> accept_signal(Thread& thread, uint64_t set) {
 
 void deliver_signal(Kernel& kernel, Thread& thread) {
   if (thread.signals.empty() && thread.process.signals.empty()) return;
-  if (thread.raised || thread.process.is_stopped || thread.state == Thread::State::kFinished)
+  if (thread.raised || thread.held_until || thread.process.is_stopped ||
+      thread.state == Thread::State::kFinished)
     return;
   if (thread.state == Thread::State::kWaiting && thread.wait.on_signal == Wait::OnSignal::kGoOn)
     return;

@@ -10,6 +10,7 @@
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
 #include "sim/history/history.pb.h"
+#include "sim/run/attempts.h"
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
 #include "sim/world/connection.pb.h"
@@ -100,12 +101,16 @@ RunResult Runner::run_inside(const Scenario& resolved, uint64_t seed, const RunO
   RunResult result;
   script_.Clear();
   if (!has_arena(resolved)) {
-    Simulation simulation(resolved, seed, stacks_, options.watchers, options.script,
-                          options.log_choices, options.more_faults);
-    if (options.enough) simulation.end_with(options.enough->check, options.enough->time);
-    simulation.execute();
-    simulation.report(result);
-    if (options.log_choices) script_ = simulation.script();
+    for (Attempts attempts(options.watchers); attempts.next();) {
+      Simulation simulation(resolved, seed, stacks_, attempts.watchers(), options.script,
+                            options.log_choices, options.more_faults);
+      attempts.attach(simulation);
+      if (options.enough) simulation.end_with(options.enough->check, options.enough->time);
+      simulation.execute();
+      result = {};
+      simulation.report(result);
+      if (options.log_choices) script_ = simulation.script();
+    }
     return result;
   }
   const int64_t limit_mib = VALUE_OR_DEFAULT(resolved.data.limits(), memory_mib);

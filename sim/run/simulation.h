@@ -58,6 +58,7 @@ class Simulation {
   void watch_steps(StepWatcher& watcher);
   // Ends the run, which counts as stopped unless run_until() has returned false.
   void finish();
+  const Setup& setup() const { return setup_; }
   uint64_t events() const { return scheduler_.stream().count(); }
 
   // What was seen; complete after execute(). All of it is copied.

@@ -12,10 +12,12 @@
 
 #include "sim/guest/calls/futex.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/stalls/breakpoints.h"
 
 namespace seedbed::guest {
 namespace {
 
+constexpr size_t kMaxLineageBytes = 60;
 constexpr uint64_t kClonePidfd = 0x1000;
 constexpr uint64_t kEmulatedCloneFlags = CLONE_PARENT_SETTID | CLONE_CHILD_SETTID |
                                          CLONE_CHILD_CLEARTID | CLONE_VFORK | CLONE_UNTRACED |
@@ -30,7 +32,10 @@ Process& add_child_process(const Call& call, int id, uint64_t flags) {
   child.id = id;
   child.host_id = call.thread.tracee.created();
   child.parent = call.process.id;
-  if ((flags & CLONE_VM) == 0) child.address_space = id;
+  if ((flags & CLONE_VM) == 0) {
+    child.address_space = id;
+    child.breakpoints = std::make_shared<Breakpoints>(*child.breakpoints);
+  }
   child.signals.clear();
   child.alarm.reset();
   child.timers.clear();
@@ -83,6 +88,10 @@ Outcome sys_clone(const Call& call) {
   Process& process = is_thread ? call.process : add_child_process(call, id, flags);
   Thread& child = call.kernel.add_thread(process, id, call.thread.tracee.created());
   child.name = call.thread.name;
+  child.lineage = call.thread.lineage + "." + std::to_string(++call.thread.children);
+  if (child.lineage.size() > kMaxLineageBytes) child.lineage = std::to_string(id);
+  child.last_call = "its start";
+  process.breakpoints->is_shared |= is_thread;
   child.scheduling = inherited_scheduling(call.thread.scheduling);
   child.tracee.wait_for_stop();
   child.tracee.change_registers().set_arguments(call.thread.tracee.registers().call().arguments);

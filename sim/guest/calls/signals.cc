@@ -19,9 +19,15 @@ int signal_number(const Call& call, size_t argument) {
 
 Outcome sys_rt_sigaction(const Call& call) {
   const int number = call.integer(0);
+  // A trap of the supervisor's makes the kernel forget that SIGTRAP is ignored.
+  const bool ignored_traps =
+      number == SIGTRAP && is_ignored_explicitly(call.process.actions[number]);
   if (call[1] != 0 && number > 0 && number < NSIG && number != SIGKILL && number != SIGSTOP)
     set_signal_action(call.kernel, call.process, number, call.read<SignalAction>(call[1]));
-  return call.pass_to_kernel();
+  if (!ignored_traps || call[2] == 0) return call.pass_to_kernel();
+  const int64_t result = call.thread.tracee.execute(call.raw);
+  if (result == 0) call.write(call[2], SIG_IGN);
+  return result;
 }
 
 // Sends a signal if kill(2) permits it, and returns the result of the call.

@@ -122,6 +122,7 @@ static_assert(offsetof(user_regs_struct, rsp) == kRsp * sizeof(uint64_t));
 constexpr std::array<Word, 6> kArgumentWords{kRdi, kRsi, kRdx, kR10, kR8, kR9};
 constexpr uint64_t kArchGetCpuid = 0x1011;
 constexpr uint64_t kArchSetCpuid = 0x1012;
+constexpr uint64_t kTrapFlagBit = 0x100;
 constexpr uint64_t kNoCall = ~uint64_t{0};
 
 struct NumberedCall {
@@ -254,6 +255,8 @@ Address Registers::instruction_pointer() const { return words_[kRip]; }
 void Registers::set_instruction_pointer(Address address) { words_[kRip] = address; }
 Address Registers::stack_pointer() const { return words_[kRsp]; }
 Address Registers::thread_pointer() const { return words_[kFsBase]; }
+bool Registers::has_trap_flag() const { return (words_[kFlags] & kTrapFlagBit) != 0; }
+void Registers::clear_trap_flag() { words_[kFlags] &= ~kTrapFlagBit; }
 
 uint64_t Registers::by_dwarf_number(size_t number) const {
   // rbp is word 4, r11 is word 6, and r12 to r15 are the words 3 to 0.
@@ -314,7 +317,6 @@ Registers::Emulated Registers::emulate_instruction(std::string_view code, uint64
 
 uint64_t Registers::hash() const {
   // The kernel's own word and the resume flag depend on how the thread was stopped.
-  constexpr size_t kFlags = 18;
   auto words = words_;
   words[kOriginalRax] = 0;
   words[kFlags] &= 0xcd5;
@@ -343,6 +345,20 @@ uint64_t hash_vector_registers(pid_t thread) {
   ptrace(PTRACE_GETFPREGS, thread, nullptr, &registers);
   return quick_hash(
       {reinterpret_cast<const char*>(&registers), offsetof(user_fpregs_struct, padding)});
+}
+
+bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses) {
+  constexpr size_t kControl = 7;
+  const auto set = [&](size_t number, uint64_t value) {
+    return ptrace(PTRACE_POKEUSER, thread, offsetof(user, u_debugreg) + number * sizeof(value),
+                  value) == 0;
+  };
+  uint64_t enabled = 0;
+  for (size_t i = 0; i < addresses.size(); ++i) {
+    if (!set(i, addresses[i])) return false;
+    enabled |= uint64_t{1} << 2 * i;
+  }
+  return set(kControl, enabled);
 }
 
 void trap_time_stamp_counter(bool traps) {
@@ -394,6 +410,8 @@ Address Registers::instruction_pointer() const { return not_ported<Address>(); }
 void Registers::set_instruction_pointer(Address) { not_ported(); }
 Address Registers::stack_pointer() const { return not_ported<Address>(); }
 Address Registers::thread_pointer() const { return not_ported<Address>(); }
+bool Registers::has_trap_flag() const { return not_ported<bool>(); }
+void Registers::clear_trap_flag() { not_ported(); }
 uint64_t Registers::by_dwarf_number(size_t) const { return not_ported<uint64_t>(); }
 bool Registers::is_64_bit() const { return not_ported<bool>(); }
 SystemCall Registers::call() const { return not_ported<SystemCall>(); }
@@ -416,6 +434,7 @@ int64_t call_number(std::string_view) { return not_ported<int64_t>(); }
 std::string_view call_instruction() { return not_ported<std::string_view>(); }
 size_t clone_child_tid_argument() { return not_ported<size_t>(); }
 uint64_t hash_vector_registers(pid_t) { return not_ported<uint64_t>(); }
+bool set_debug_registers(pid_t, const std::vector<Address>&) { return not_ported<bool>(); }
 void trap_time_stamp_counter(bool) { not_ported(); }
 void trap_cpuid(bool) { not_ported(); }
 SystemCall call_that_traps_cpuid() { return not_ported<SystemCall>(); }

@@ -36,6 +36,8 @@ class Registers {
   uint64_t by_dwarf_number(size_t number) const;
   // The base of thread-local storage.
   Address thread_pointer() const;
+  bool has_trap_flag() const;
+  void clear_trap_flag();
 
   // These apply to a thread that is stopped in a system call.
   SystemCall call() const;
@@ -76,6 +78,10 @@ size_t clone_child_tid_argument();
 
 // A hash of the floating-point and vector registers of a stopped thread.
 uint64_t hash_vector_registers(pid_t thread);
+
+inline constexpr size_t kDebugRegisters = 4;
+// Makes a stopped thread raise SIGTRAP before it executes any of `addresses`, and no others.
+bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses);
 
 // Makes reads of the time stamp counter raise SIGSEGV, in this thread and across execve.
 void trap_time_stamp_counter(bool traps);

@@ -81,10 +81,26 @@ std::vector<FilterRule> filter_rules() {
   return {std::begin(kFilterRules), std::end(kFilterRules)};
 }
 
-std::vector<sock_filter> make_filter() {
+bool changes_only_memory(const SystemCall& call) {
+  switch (call.number) {
+    case SYS_mmap: return (call.arguments[3] & MAP_ANONYMOUS) != 0;
+    case SYS_munmap:
+    case SYS_mprotect:
+    case SYS_mremap:
+    case SYS_madvise:
+    case SYS_brk: return true;
+    default: return false;
+  }
+}
+
+bool changes_signal_mask(const SystemCall& call) {
+  return call.number == SYS_rt_sigprocmask || call.number == SYS_rt_sigreturn;
+}
+
+std::vector<sock_filter> make_filter(bool for_instruments) {
   using enum WordTest;
-  const Bpf allow = decide(SECCOMP_RET_ALLOW);
   const Bpf trace = decide(SECCOMP_RET_TRACE);
+  const Bpf allow = for_instruments ? trace : decide(SECCOMP_RET_ALLOW);
   Bpf filter = in_sequence(
       {load_word(offsetof(seccomp_data, arch)),
        only_if(kDiffersFrom, arch::audit_architecture(), {decide(SECCOMP_RET_ERRNO | ENOSYS)}),
@@ -93,7 +109,11 @@ std::vector<sock_filter> make_filter() {
     filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
   };
   on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow}), trace});
-  for (const FilterRule& rule : kFilterRules) on_call(rule.call, {decide(rule.action)});
+  for (const FilterRule& rule : kFilterRules) {
+    const SystemCall call{.number = arch::call_number(rule.call)};
+    on_call(rule.call,
+            {changes_only_memory(call) || changes_signal_mask(call) ? allow : decide(rule.action)});
+  }
   // After MADV_FREE a page keeps or loses its content, depending on the host's memory pressure.
   on_call("madvise", {load_argument(2),
                       only_if(kEquals, MADV_FREE, {decide(SECCOMP_RET_ERRNO | EINVAL)}), allow});

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/guest/trace/arch.h"
+
 namespace seedbed::guest {
 
 struct FilterRule {
@@ -18,7 +20,11 @@ struct FilterRule {
 // The calls that the filter decides by their number.
 std::vector<FilterRule> filter_rules();
 
-std::vector<sock_filter> make_filter();
+// The kernel executes these two kinds of call. A filter `for_instruments` first stops the thread.
+bool changes_only_memory(const SystemCall& call);
+bool changes_signal_mask(const SystemCall& call);
+
+std::vector<sock_filter> make_filter(bool for_instruments);
 
 // Applies `filter` to the calling thread and all that it starts. Returns false, and sets errno, on
 // failure. Allocates nothing.

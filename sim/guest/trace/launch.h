@@ -13,7 +13,8 @@ struct Launch {
   std::vector<std::string> arguments;
   std::vector<std::string> environment;
   std::string directory;
-  int vdso = -1;  // becomes kVdsoDescriptor
+  int vdso = -1;                 // becomes kVdsoDescriptor
+  bool has_instruments = false;  // see make_filter()
 };
 
 // Returns a traced process that is stopped at the entry of its execve. The kernel kills the process

@@ -197,6 +197,10 @@ uint64_t Tracee::signal_mask() const {
   return mask;
 }
 
+void Tracee::set_signal_mask(uint64_t mask) const {
+  ptrace(PTRACE_SETSIGMASK, id_, sizeof(mask), &mask);
+}
+
 siginfo_t Tracee::signal_info() const {
   siginfo_t info{};
   ptrace(PTRACE_GETSIGINFO, id_, nullptr, &info);
@@ -228,6 +232,13 @@ std::string Tracee::read_available(Address address, size_t size) const {
   const ssize_t copied = process_vm_readv(id_, &local, 1, &remote, 1, 0);
   bytes.resize(copied < 0 ? 0 : static_cast<size_t>(copied));
   return bytes;
+}
+
+void Tracee::write_code(Address address, char byte) const {
+  const Address aligned = address - address % sizeof(long);
+  long word = ptrace(PTRACE_PEEKTEXT, id_, aligned, nullptr);
+  reinterpret_cast<char*>(&word)[address - aligned] = byte;
+  ptrace(PTRACE_POKETEXT, id_, aligned, word);
 }
 
 }  // namespace seedbed::guest

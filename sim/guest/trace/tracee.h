@@ -62,6 +62,8 @@ class Tracee {
   // Like reap(), but does not wait. Returns true if the thread is gone.
   static bool try_reap(pid_t id);
 
+  // True if the kernel has yet to execute or skip the call at which the filter has stopped it.
+  bool is_at_call_entry() const { return at_call_entry_; }
   const Registers& registers() const { return registers_; }
   // The changes take effect when the thread resumes.
   Registers& change_registers();
@@ -85,6 +87,7 @@ class Tracee {
   // The argument of set_robust_list(2); 0 if there is none.
   Address robust_list() const;
   uint64_t signal_mask() const;
+  void set_signal_mask(uint64_t mask) const;
   siginfo_t signal_info() const;
   void set_signal_info(const siginfo_t& info) const;
 
@@ -93,6 +96,8 @@ class Tracee {
   void write(Address address, std::string_view bytes) const;
   // Returns as many of `size` bytes as are accessible.
   std::string read_available(Address address, size_t size) const;
+  // Changes a byte even if the thread itself may not.
+  void write_code(Address address, char byte) const;
 
  private:
   void proceed(int request, int signal);

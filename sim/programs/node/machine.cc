@@ -11,11 +11,14 @@
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/files/record_file.h"
+#include "sim/guest/spin/spin_sites.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/python_library.h"
+#include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/attempts.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -67,6 +70,11 @@ guest::Location locate_data_directory(const guest::FileTree& files) {
   return files.resolve(kDataDirectory, guest::Follow::kNo, {});
 }
 
+guest::SpinSites& spin_sites_of(Attempt& attempt) {
+  if (!attempt.knowledge.has_value()) attempt.knowledge = guest::SpinSites();
+  return std::any_cast<guest::SpinSites&>(attempt.knowledge);
+}
+
 }  // namespace
 
 std::string Job::describe_end() const {
@@ -92,6 +100,9 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
       pacer_(env, port_, Pacer::Waits::kOnItsClock),
       changed_(env.scheduler()) {
   if (!run_->options.data) return;
+  port_.use_spin_sites(&spin_sites_of(*setup.views->get<Attempt>()));
+  port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), run_->options.supervision),
+                      time_for_stalls(env.scheduler(), setup));
   network_.emplace(env, setup, [this] { pacer_.wake(); });
   disk_.emplace(env, disk_of_node(*run_->options.data, setup, env.self()),
                 [this] { pacer_.wake(); });
@@ -246,6 +257,11 @@ void Machine::pump() {
     for (;;) run_slice();
   } catch (const BadRecord& bad) {
     breakdown = {Breakdown::Kind::kBadOutput, bad.what(), bad.due()};
+  } catch (const guest::SpinDiscovered& spin) {
+    breakdown = {Breakdown::Kind::kNotTested, spin.what()};
+    setup_.views->get<Attempt>()->abandoned_after = env_.scheduler().stream().count();
+    run_->programs->abandon();
+    port_.spin_sites()->rewind();
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
   }

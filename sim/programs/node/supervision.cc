@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/guest/strace/strace.h"
+#include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
 
 namespace seedbed::programs {
@@ -38,7 +39,7 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings) {
   for (const std::string& path : settings.shared_path()) {
     if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
   }
-  return std::nullopt;
+  return objection_to_stalls(settings);
 }
 
 std::vector<ProbeSpec> supervision_probes(const std::string& protocol) {
@@ -51,7 +52,9 @@ std::vector<ProbeSpec> supervision_probes(const std::string& protocol) {
       {protocol + kUnsupportedCallProbe,
        "These system calls are not supported, and returned an error:", true},
       {protocol + kParkedLoopProbe,
-       "These loops wait without a system call, and were parked:", true}};
+       "These loops wait without a system call, and were parked:", true},
+      {protocol + kBreakpointsProbe, "The breakpoints for stalls or coverage met a limit:", true},
+      {protocol + kStallProbe, "a thread was stalled"}};
 }
 
 guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::RunState& run,

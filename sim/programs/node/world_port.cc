@@ -5,12 +5,15 @@
 #include "sim/core/hash.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
+#include "sim/trace/stall_event.h"
 
 namespace seedbed::programs {
 namespace {
 
 constexpr Site kProgramEntropy("program.entropy", ChoiceClass::kAmbient);
 constexpr Site kThreadSwitch("thread.switch", ChoiceClass::kFault);
+constexpr Site kThreadStall(kStallEvent, ChoiceClass::kFault);  // its values are microseconds
+constexpr uint64_t kMaxListedStallUs = 3'600'000'000;
 
 }  // namespace
 
@@ -54,7 +57,29 @@ void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
   const bool is_call = limitation == guest::Limitation::kUnsupportedCall;
   if (guest::Strace* const strace = guest::Strace::active(); strace != nullptr && is_call)
     strace->mark_refusal(detail);
-  limitations_.emplace_back(is_call ? kUnsupportedCallProbe : kParkedLoopProbe, detail);
+  const bool is_loop = limitation == guest::Limitation::kParkedLoop;
+  limitations_.emplace_back(is_call   ? kUnsupportedCallProbe
+                            : is_loop ? kParkedLoopProbe
+                                      : kBreakpointsProbe,
+                            detail);
+}
+
+Duration WorldPort::choose_stall(std::string_view point, uint64_t visit, Ratio odds,
+                                 Duration longest) {
+  Choices& choices = env_.scheduler().choices();
+  const Scope scope = choices.scope(fmt::format("{} {}", scope_text_, point));
+  const uint64_t value = choices.fault(kThreadStall, scope, visit, odds, longest / 1us);
+  return std::chrono::microseconds(std::min(value, kMaxListedStallUs));
+}
+
+void WorldPort::report_stall(Duration length, std::string_view sentence) {
+  stalls_.emplace_back(length, sentence);
+}
+
+void WorldPort::enable_stalls(const guest::StallPlan& plan,
+                              std::function<bool()> is_time_for_stalls) {
+  stall_plan_ = plan;
+  is_time_for_stalls_ = std::move(is_time_for_stalls);
 }
 
 void WorldPort::watch(std::shared_ptr<guest::FileTree> files) {
@@ -77,6 +102,14 @@ void WorldPort::emit_events() {
                                     .name = kThreadSwitch.name(),
                                     .bytes = scope_text_});
   }
+  for (const auto& [length, sentence] : stalls_) {
+    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
+                                    .node = env_.self(),
+                                    .value = static_cast<uint64_t>(length.count()),
+                                    .name = kStallEvent,
+                                    .bytes = sentence});
+    reach(env_, protocol_ + kStallProbe);
+  }
   for (const auto& [probe, detail] : limitations_)
     reach_with_detail(env_, protocol_ + probe, detail);
   for (const auto& read : files_->outside_data().take_old_reads()) {
@@ -91,6 +124,7 @@ void WorldPort::emit_events() {
 
 void WorldPort::drop_events() {
   switches_.clear();
+  stalls_.clear();
   limitations_.clear();
 }
 

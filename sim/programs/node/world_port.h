@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,6 +24,9 @@ namespace seedbed::programs {
 // is "PROTOCOL.PROBE: DETAIL".
 inline constexpr const char* kUnsupportedCallProbe = ".unsupported_call";
 inline constexpr const char* kParkedLoopProbe = ".parked_loop";
+inline constexpr const char* kBreakpointsProbe = ".breakpoints";
+// Counts the stalls.
+inline constexpr const char* kStallProbe = ".thread_stall";
 
 // A `choice` event: the node reads the file `bytes`, which is not on its simulated disk, and which
 // its incarnation `value` wrote.
@@ -44,6 +48,16 @@ class WorldPort final : public guest::Port {
   uint64_t priority(int thread, uint64_t yields, uint64_t steps) override;
   size_t choose_thread(size_t runnable) override;
   void report(guest::Limitation limitation, std::string_view detail) override;
+  guest::StallPlan stall_plan() override { return stall_plan_; }
+  bool may_stall() override { return is_time_for_stalls_(); }
+  Duration choose_stall(std::string_view point, uint64_t visit, Ratio odds,
+                        Duration longest) override;
+  void report_stall(Duration length, std::string_view sentence) override;
+  guest::SpinSites* spin_sites() override { return spin_sites_; }
+
+  // Call these before a program starts.
+  void enable_stalls(const guest::StallPlan& plan, std::function<bool()> is_time_for_stalls);
+  void use_spin_sites(guest::SpinSites* sites) { spin_sites_ = sites; }
 
   // Reports the reads of old data in the node's `files` from now on. Call it before
   // emit_events().
@@ -74,6 +88,10 @@ class WorldPort final : public guest::Port {
   Label label_;
   std::map<NodeId, uint64_t> messages_;  // counted by sender
   std::vector<Switch> switches_;
+  guest::StallPlan stall_plan_;
+  std::function<bool()> is_time_for_stalls_ = [] { return false; };
+  std::vector<std::pair<Duration, std::string>> stalls_;  // length and sentence
+  guest::SpinSites* spin_sites_ = nullptr;
   std::vector<std::pair<const char*, std::string>> limitations_;  // probe and detail
 };
 

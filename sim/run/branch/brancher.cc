@@ -4,6 +4,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
+#include "sim/run/attempts.h"
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
 
@@ -47,14 +48,18 @@ Brancher::Brancher(Runner& runner, size_t max_bytes) : runner_(runner), max_byte
 RunResult Brancher::run(const std::shared_ptr<const Trunk>& trunk,
                         const std::vector<run::Branch>& branches, const BranchOptions& options) {
   if (has_arena(trunk->scenario)) return run_in_arena(trunk, branches, options);
-  Simulation simulation(trunk->scenario, trunk->seed, runner_.stacks_, {}, &trunk->script, false);
-  simulation.start();
-  for (const run::Branch& branch : branches) {
-    if (simulation.run_until(time_of(branch))) simulation.follow(branch);
-  }
-  run_to_the_end(simulation, options);
   RunResult result;
-  simulation.report(result);
+  for (Attempts attempts; attempts.next();) {
+    Simulation simulation(trunk->scenario, trunk->seed, runner_.stacks_, {}, &trunk->script, false);
+    attempts.attach(simulation);
+    simulation.start();
+    for (const run::Branch& branch : branches) {
+      if (simulation.run_until(time_of(branch))) simulation.follow(branch);
+    }
+    run_to_the_end(simulation, options);
+    result = {};
+    simulation.report(result);
+  }
   result.stale.clear();
   return result;
 }

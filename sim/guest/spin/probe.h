@@ -1,0 +1,43 @@
+// Finds out, by single steps, whether a thread waits in a loop without system calls.
+//
+// If the thread's state repeats, it makes no progress until another thread changes memory. It is
+// then left at a point of the cycle that depends only on the cycle, not on when the stepping began.
+// A loop with a counter has no such point: see spin_sites.h.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "sim/guest/trace/tracee.h"
+
+namespace seedbed::guest {
+
+struct SpinProbe {
+  size_t period = 0;         // in instructions; 0: the thread does not spin
+  size_t atomics = 0;        // in one period
+  std::optional<Stop> stop;  // set if the thread ran into a call, a signal or its end
+};
+
+// Steps a stopped thread through about `max_steps` instructions, in search of a cycle.
+// A call that unblocks one of the `pending_signals` ends the probe with Stop::kCallBoundary.
+SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps, uint64_t pending_signals);
+
+// Steps a thread until it is before its `count`th atomic instruction, for at most `max_steps`. A
+// loop holds no lock before one of them. Returns the stop if anything else comes first.
+std::optional<Stop> step_to_atomic(Tracee& tracee, size_t count, size_t max_steps);
+
+// It does not depend on where the thread was stopped, unless a round of the loop has thousands of
+// instructions, or the rounds take different paths.
+struct LoopSurvey {
+  Address head = 0;    // the lowest address that the loop reaches in its outermost function
+  uint64_t shape = 0;  // a hash of its instructions' places, which is the same in every process
+  // The loop cannot end by itself: it polls memory, and no branch or address depends on a value
+  // that changes. A `pause` instruction is taken as a sign of that too.
+  bool waits = false;
+  std::optional<Stop> stop;
+};
+
+// Steps a stopped thread through some thousand instructions, and leaves it at the loop's head.
+LoopSurvey survey_loop(Tracee& tracee, uint64_t pending_signals);
+
+}  // namespace seedbed::guest

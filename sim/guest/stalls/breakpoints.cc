@@ -1,0 +1,190 @@
+#include "sim/guest/stalls/breakpoints.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "sim/guest/trace/vdso.h"
+
+namespace seedbed::guest {
+namespace {
+
+constexpr char kBreakpoint = '\xcc';
+constexpr Duration kFirstRest = std::chrono::milliseconds(4);
+constexpr uint8_t kMaxRestDoublings = 8;
+
+// Changes the code of a mapping, one page at a time and in the order of the offsets.
+class PageEditor {
+ public:
+  PageEditor(const Tracee& tracee, const CodeMapping& mapping)
+      : tracee_(tracee),
+        mapping_(mapping),
+        file_(mapping.path, std::ios::binary),
+        memory_(fmt::format("/proc/{}/mem", tracee.id()), std::ios::in | std::ios::out) {}
+
+  void set_breakpoint(const CodeSite& site) {
+    if (load(site) && equals_file_) write(site, kBreakpoint);
+  }
+
+  void clear_breakpoint(const CodeSite& site) {
+    if (load(site) && bytes_[site.offset % kPageBytes] == kBreakpoint)
+      write(site, static_cast<char>(site.first_byte));
+  }
+
+  // Returns false if any write has failed.
+  bool flush() {
+    if (std::exchange(has_changed_, false)) {
+      memory_.seekp(static_cast<std::streamoff>(page_));
+      has_failed_ |= !memory_.write(bytes_.data(), std::ssize(bytes_)).flush();
+    }
+    return !has_failed_;
+  }
+
+ private:
+  bool load(const CodeSite& site) {
+    const uint64_t offset = site.offset - site.offset % kPageBytes;
+    const Address page = mapping_.begin + offset - mapping_.offset;
+    if (!mapping_.contains(page)) return false;
+    if (page != page_) {
+      flush();
+      page_ = page;
+      bytes_ = tracee_.read_available(page, kPageBytes);
+      std::string original(kPageBytes, '\0');
+      file_.seekg(static_cast<std::streamoff>(offset)).read(original.data(), kPageBytes);
+      equals_file_ = original == bytes_;
+    }
+    return !bytes_.empty();
+  }
+
+  void write(const CodeSite& site, char byte) {
+    bytes_[site.offset % kPageBytes] = byte;
+    has_changed_ = true;
+  }
+
+  const Tracee& tracee_;
+  const CodeMapping& mapping_;
+  std::ifstream file_;
+  std::fstream memory_;
+  Address page_ = 0;
+  std::string bytes_;
+  bool equals_file_ = false;
+  bool has_changed_ = false;
+  bool has_failed_ = false;
+};
+
+bool set_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) {
+  PageEditor editor(tracee, module.mapping);
+  const std::vector<CodeSite>& sites = module.table->sites;
+  auto stall_site = module.stall_sites.begin();
+  for (size_t i = 0; i < sites.size(); ++i) {
+    const bool stalls = stall_site != module.stall_sites.end() && stall_site->index == i;
+    if (stalls) ++stall_site;
+    const bool is_new_block = module.reached != nullptr && !(*module.reached)[i] &&
+                              (sites[i].kinds & CodeSite::kBlock) != 0;
+    if (stalls || is_new_block) editor.set_breakpoint(sites[i]);
+  }
+  return editor.flush();
+}
+
+bool mapping_overlaps(const CodeMapping& mapping, Address begin, uint64_t size) {
+  return begin < mapping.end && (begin >= mapping.begin || mapping.begin - begin < size);
+}
+
+}  // namespace
+
+bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>& select) {
+  needs_scan = false;
+  bool succeeds = true;
+  for (const CodeMapping& mapping : code_mappings_of(tracee.id())) {
+    const bool is_known = std::any_of(modules_.begin(), modules_.end(), [&](const Module& module) {
+      return mapping_overlaps(module.mapping, mapping.begin, mapping.end - mapping.begin);
+    });
+    if (is_known || mapping.path.empty() || mapping.may_change) continue;
+    Module& module = modules_.emplace_back(Module{.mapping = mapping});
+    select(module);
+    if (module.stall_sites.empty() && module.reached == nullptr) module.table = nullptr;
+    if (module.table != nullptr) succeeds &= set_breakpoints(tracee, module);
+  }
+  return succeeds;
+}
+
+void Breakpoints::remove(const Tracee& tracee, Address begin, uint64_t size, Reason reason) {
+  const auto is_affected = [&](const Module& module) {
+    return mapping_overlaps(module.mapping, begin, size);
+  };
+  for (Module& module : modules_) {
+    if (!is_affected(module) || module.table == nullptr) continue;
+    if (std::exchange(module.mapping.may_change, true)) continue;
+    PageEditor editor(tracee, module.mapping);
+    for (const CodeSite& site : module.table->sites) editor.clear_breakpoint(site);
+    editor.flush();
+    module.stall_sites.clear();
+  }
+  if (reason == Reason::kReplaced) needs_scan |= std::erase_if(modules_, is_affected) > 0;
+}
+
+std::optional<Breakpoints::Hit> Breakpoints::find(Address address) {
+  for (Module& module : modules_) {
+    if (!module.mapping.contains(address) || module.table == nullptr) continue;
+    const uint64_t offset = address - module.mapping.begin + module.mapping.offset;
+    const std::vector<CodeSite>& sites = module.table->sites;
+    const auto code = std::partition_point(
+        sites.begin(), sites.end(), [&](const CodeSite& site) { return site.offset < offset; });
+    if (code == sites.end() || code->offset != offset ||
+        static_cast<char>(code->first_byte) == kBreakpoint)
+      break;
+    const auto index = static_cast<uint32_t>(code - sites.begin());
+    const auto site = std::partition_point(module.stall_sites.begin(), module.stall_sites.end(),
+                                           [&](const StallSite& one) { return one.index < index; });
+    const bool stalls = site != module.stall_sites.end() && site->index == index;
+    return Hit{address, &module, &*code, stalls ? &*site : nullptr};
+  }
+  return std::nullopt;
+}
+
+std::optional<Breakpoints::Hit> Breakpoints::hit_at(Address address) {
+  std::optional<Hit> hit = find(address);
+  if (!hit) return hit;
+  const Module& module = *hit->module;
+  if (module.reached != nullptr) (*module.reached)[hit->code - module.table->sites.data()] = true;
+  if (hit->site != nullptr && !hit->site->is_armed) hit->site = nullptr;
+  return hit;
+}
+
+void Breakpoints::lift(const Tracee& tracee, const Hit& hit) {
+  tracee.write_code(hit.address, static_cast<char>(hit.code->first_byte));
+}
+
+void Breakpoints::restore(const Tracee& tracee, const Hit& hit) {
+  tracee.write_code(hit.address, kBreakpoint);
+}
+
+// A rest ends at a round time, which small changes to the run leave as it is.
+void Breakpoints::rest(const Hit& hit, Duration now) {
+  StallSite& site = *hit.site;
+  const Duration grid = kFirstRest * (1 << site.rests);
+  site = {.index = site.index,
+          .rests = std::min<uint8_t>(site.rests + 1, kMaxRestDoublings),
+          .is_armed = false,
+          .since = (now / grid + 1) * grid};
+  resting_.emplace(site.since, hit.address);
+}
+
+int64_t Breakpoints::wake(const Tracee& tracee, Duration now, int64_t count) {
+  int64_t woken = 0;
+  while (woken < count && !resting_.empty() && resting_.begin()->first <= now) {
+    const std::optional<Hit> hit = find(resting_.extract(resting_.begin()).mapped());
+    if (!hit || hit->site == nullptr || std::exchange(hit->site->is_armed, true)) continue;
+    restore(tracee, *hit);
+    ++woken;
+  }
+  return woken;
+}
+
+bool Breakpoints::is_empty() const {
+  return std::all_of(modules_.begin(), modules_.end(),
+                     [](const Module& module) { return module.table == nullptr; });
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,82 @@
+// Breakpoints: the int3 instructions in one address space, for stalls and for coverage. A fork
+// copies them, so it copies this object.
+//
+// Only private, read-only mappings of files get breakpoints, and only in pages that still equal the
+// file. A site that is hit too often rests, so that hot code costs little.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/core/time.h"
+#include "sim/guest/code/code_table.h"
+#include "sim/guest/trace/code_mappings.h"
+#include "sim/guest/trace/tracee.h"
+
+namespace seedbed::guest {
+
+class Breakpoints {
+ public:
+  struct StallSite {
+    uint32_t index = 0;   // in the table
+    uint16_t visits = 0;  // since it was armed
+    uint8_t rests = 0;
+    bool is_armed = true;
+    Duration since{};  // the end of its last rest
+  };
+
+  struct Module {
+    CodeMapping mapping;
+    std::string name;                            // of the file, without its folder
+    std::shared_ptr<const CodeTable> table;      // null: it has no breakpoints
+    std::vector<StallSite> stall_sites;          // by index
+    std::shared_ptr<std::vector<bool>> reached;  // see BlockWatcher; may be null
+  };
+
+  struct Hit {
+    Address address = 0;
+    const Module* module = nullptr;
+    const CodeSite* code = nullptr;
+    StallSite* site = nullptr;  // null unless it is an armed stall site
+  };
+
+  // Sets the breakpoints of mappings that are new. `select` completes a Module that has a mapping.
+  // Returns false if the host refuses writes to code.
+  bool scan(const Tracee& tracee, const std::function<void(Module&)>& select);
+  // Removes the breakpoints of the modules that overlap a range. scan() sees them as new unless
+  // the program has the right to change them.
+  enum class Reason { kReplaced, kMayChange };
+  void remove(const Tracee& tracee, Address begin, uint64_t size, Reason reason);
+
+  // The site at `address`, whose block has now run. The table decides, so that a breakpoint is also
+  // recognised if the program has saved it and written it back.
+  std::optional<Hit> hit_at(Address address);
+  // These write the site's own byte, and the breakpoint.
+  static void lift(const Tracee& tracee, const Hit& hit);
+  static void restore(const Tracee& tracee, const Hit& hit);
+
+  // Leaves a lifted site without a breakpoint, for longer each time.
+  void rest(const Hit& hit, Duration now);
+  // Arms up to `count` sites whose rest is over. Returns their number.
+  int64_t wake(const Tracee& tracee, Duration now, int64_t count);
+
+  bool is_empty() const;
+
+  bool needs_scan = true;
+  bool has_stall_sites = false;  // as of the last scan
+  bool is_shared = false;        // with another thread or, in part, another process
+  bool generates_code = false;
+
+ private:
+  std::optional<Hit> find(Address address);
+
+  std::vector<Module> modules_;
+  std::multimap<Duration, Address> resting_;  // by the end of the rest
+};
+
+}  // namespace seedbed::guest

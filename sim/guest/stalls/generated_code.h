@@ -1,0 +1,17 @@
+// Stalls in code that a program generates, such as Java's. Such code may change or move at any
+// time, so it gets no breakpoints. A thread is stepped into it after a system call instead.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "sim/guest/kernel.h"
+#include "sim/guest/stalls/stalls.h"
+
+namespace seedbed::guest {
+
+// May step `thread`, which is at `place`, and stall it. Returns the stop if one comes first.
+std::optional<Stop> stall_in_generated_code(Stalls& stalls, Thread& thread, std::string_view place,
+                                            const std::function<std::optional<Stop>()>& take_step);
+
+}  // namespace seedbed::guest

@@ -1,0 +1,192 @@
+#include "sim/guest/stalls/instruments.h"
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/core/hash.h"
+#include "sim/guest/coverage/block_watcher.h"
+#include "sim/guest/stalls/generated_code.h"
+#include "sim/guest/trace/filter.h"
+#include "sim/guest/trace/instruction.h"
+
+namespace seedbed::guest {
+namespace {
+
+constexpr unsigned kStallsInCode = StallPlan::kSync | StallPlan::kMemory;
+// A hit costs about as much as a system call.
+constexpr int64_t kMaxCredit = 4000;
+constexpr uint64_t kCallsPerCredit = 3;
+constexpr uint16_t kVisitsBeforeFirstRest = 256;
+constexpr uint16_t kVisitsBetweenRests = 8;
+constexpr uint64_t kMaxStallSitesOfFile = 1 << 15;
+
+}  // namespace
+
+std::shared_ptr<Instruments> Instruments::make(Kernel& kernel) {
+  const StallPlan plan = kernel.port->stall_plan();
+  if (plan.kinds == 0 && BlockWatcher::active == nullptr) return nullptr;
+  return std::make_shared<Instruments>(kernel, plan);
+}
+
+Instruments::Instruments(Kernel& kernel, const StallPlan& plan)
+    : kernel_(kernel), stalls_(kernel, plan), watcher_(BlockWatcher::active), credit_(kMaxCredit) {}
+
+void Instruments::report_once(const std::string& detail) {
+  if (reported_.insert(detail).second) kernel_.port->report(Limitation::kBreakpoints, detail);
+}
+
+void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
+  const std::string path = kernel_.known_path(module.mapping.path);
+  module.name = std::filesystem::path(path).filename();
+  if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
+  if (for_stalls || module.reached != nullptr) module.table = code_table_of(module.mapping.path);
+  if (!for_stalls) return;
+  if (!module.table->obstacle.empty())
+    report_once(fmt::format("no thread stalls in {}: {}", module.name, module.table->obstacle));
+  const StallPlan& plan = stalls_.plan();
+  const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
+                    ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
+  const auto has_kind = [&](const CodeSite& site) { return (site.kinds & kinds) != 0; };
+  const std::vector<CodeSite>& sites = module.table->sites;
+  const uint64_t candidates = std::count_if(sites.begin(), sites.end(), has_kind);
+  const uint64_t thinning = 1 + candidates / plan.one_place_in / kMaxStallSitesOfFile;
+  for (uint32_t i = 0; i < sites.size(); ++i) {
+    if (has_kind(sites[i]) && stalls_.selects(sites[i].offset, thinning))
+      module.stall_sites.push_back({.index = i});
+  }
+}
+
+void Instruments::update_breakpoints(const Thread& thread) {
+  Breakpoints& breakpoints = *thread.process.breakpoints;
+  const bool stalls = breakpoints.is_shared && stalls_.applies(kStallsInCode);
+  if (stalls && !std::exchange(breakpoints.has_stall_sites, true)) {
+    breakpoints.remove(thread.tracee, 0, UINT64_MAX, Breakpoints::Reason::kReplaced);
+    breakpoints.needs_scan = true;
+  }
+  const auto select = [&](Breakpoints::Module& module) {
+    select_sites(module, breakpoints.has_stall_sites);
+  };
+  if (breakpoints.needs_scan && (breakpoints.has_stall_sites || watcher_ != nullptr) &&
+      !breakpoints.scan(thread.tracee, select))
+    report_once("this machine refuses writes to code through /proc/PID/mem");
+  // Half of the credit is kept for the sites that have never rested, whose counts are exact.
+  if (stalls) {
+    credit_ -= breakpoints.wake(thread.tracee, kernel_.now() - kernel_.started,
+                                (credit_ - kMaxCredit / 2) / kVisitsBetweenRests) *
+               kVisitsBetweenRests;
+  }
+}
+
+std::optional<Stop> Instruments::before_stretch(Thread& thread) {
+  update_breakpoints(thread);
+  const std::string_view call = std::exchange(thread.last_call, {});
+  if (call.empty() || thread.raised || !stalls_.applies(~0U)) return std::nullopt;
+  const std::string place = fmt::format("after {}", call);
+  if (stalls_.applies(StallPlan::kCalls) && stalls_.stall_at_call(thread, place))
+    return std::nullopt;
+  if (!thread.process.breakpoints->generates_code || !stalls_.applies(kStallsInCode))
+    return std::nullopt;
+  return stall_in_generated_code(stalls_, thread, place, [&] { return step_for_walk(thread); });
+}
+
+// A breakpoint for coverage must not end a walk, because that would change the run.
+std::optional<Stop> Instruments::step_for_walk(Thread& thread) {
+  const Address next = thread.tracee.registers().instruction_pointer();
+  const std::optional<Breakpoints::Hit> hit = thread.process.breakpoints->hit_at(next);
+  if (hit && hit->site == nullptr && thread.tracee.read_available(next, 1) == "\xcc")
+    Breakpoints::lift(thread.tracee, *hit);
+  return step_once(thread.tracee);
+}
+
+void Instruments::at_call(Thread& thread) {
+  const SystemCall call = thread.tracee.registers().call();
+  if (changes_signal_mask(call)) return;
+  const std::string_view name = arch::call_name(call.number);
+  if (!changes_only_memory(call)) {
+    thread.last_call = name;
+    if (kernel_.calls % kCallsPerCredit == 0) credit_ = std::min(credit_ + 1, kMaxCredit);
+  }
+  if (stalls_.applies(StallPlan::kCalls))
+    stalls_.stall_at_call(thread, fmt::format("before {}", name));
+}
+
+void Instruments::follow_memory_call(const Thread& thread) {
+  using enum Breakpoints::Reason;
+  Breakpoints& breakpoints = *thread.process.breakpoints;
+  const SystemCall call = thread.tracee.registers().call();
+  const auto [address, size, protection, flags, descriptor, offset] = call.arguments;
+  const bool executes = (protection & PROT_EXEC) != 0;
+  switch (call.number) {
+    case SYS_mmap:
+      if ((flags & MAP_FIXED) != 0) breakpoints.remove(thread.tracee, address, size, kReplaced);
+      breakpoints.is_shared |= (flags & MAP_SHARED) != 0 && (protection & PROT_WRITE) != 0;
+      ((flags & (MAP_ANONYMOUS | MAP_SHARED)) != 0 ? breakpoints.generates_code
+                                                   : breakpoints.needs_scan) |= executes;
+      break;
+    case SYS_mprotect:
+      breakpoints.remove(thread.tracee, address, size, kMayChange);
+      breakpoints.generates_code |= executes;
+      break;
+    case SYS_munmap:
+    case SYS_mremap: breakpoints.remove(thread.tracee, address, size, kReplaced); break;
+    case SYS_shmat: breakpoints.is_shared = true; break;
+    default: break;
+  }
+}
+
+std::optional<Breakpoints::Hit> Instruments::recognise_breakpoint(Thread& thread) {
+  const Address address = thread.tracee.registers().instruction_pointer() - 1;
+  Breakpoints& breakpoints = *thread.process.breakpoints;
+  const std::optional<Breakpoints::Hit> hit = breakpoints.hit_at(address);
+  if (hit) {
+    thread.tracee.change_registers().set_instruction_pointer(address);
+  } else if (breakpoints.generates_code && !breakpoints.is_empty()) {
+    report_once("the program got a SIGTRAP, perhaps because it has copied code with a breakpoint");
+  }
+  return hit;
+}
+
+std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints::Hit& hit) {
+  if (hit.site == nullptr) {
+    Breakpoints::lift(thread.tracee, hit);
+    return std::nullopt;
+  }
+  Breakpoints::StallSite& site = *hit.site;
+  const bool applies = stalls_.applies(kStallsInCode);
+  const bool has_stalled_here = std::exchange(thread.stalled_at, 0) == hit.address;
+  if (applies && !has_stalled_here) {
+    std::string place = fmt::format("at {}+{:#x}", hit.module->name, hit.code->offset);
+    if (site.rests > 0)
+      place += fmt::format(" from {} ms", site.since / std::chrono::milliseconds(1));
+    // A goroutine moves between threads, so the visits of all threads count together.
+    const Duration length =
+        stalls_.choose({hit.module->table->is_go ? std::string_view("any") : thread.lineage, place})
+            .length;
+    if (length > Duration::zero()) {
+      thread.stalled_at = hit.address;
+      stalls_.begin(thread, length, "");
+      return std::nullopt;
+    }
+  }
+  Breakpoints::lift(thread.tracee, hit);
+  if (site.rests == 0) credit_ = std::max<int64_t>(credit_ - 1, 0);
+  // As the credit runs out, the hottest sites rest first.
+  const int64_t max_visits =
+      site.rests > 0 ? kVisitsBetweenRests
+                     : std::min<int64_t>(kVisitsBeforeFirstRest, credit_ * credit_ * 2 *
+                                                                     kVisitsBeforeFirstRest /
+                                                                     (kMaxCredit * kMaxCredit));
+  if (!kernel_.port->may_stall() || ++site.visits >= max_visits) {
+    thread.process.breakpoints->rest(hit, kernel_.now() - kernel_.started);
+    return std::nullopt;
+  }
+  const std::optional<Stop> stop = step_once(thread.tracee);
+  Breakpoints::restore(thread.tracee, hit);
+  return stop;
+}
+
+}  // namespace seedbed::guest

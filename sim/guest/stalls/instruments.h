@@ -1,0 +1,55 @@
+// Instruments: the stalls and breakpoints of one node. A node has them only in a run with stalls or
+// coverage. Its filter then also stops the calls that change memory or the signal mask.
+//
+// A stop at a breakpoint or at such a call is no step, and takes no virtual time. So a run in which
+// no stall is chosen equals the run without instruments.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "sim/guest/kernel.h"
+#include "sim/guest/stalls/breakpoints.h"
+#include "sim/guest/stalls/stalls.h"
+
+namespace seedbed::guest {
+
+class BlockWatcher;
+
+class Instruments {
+ public:
+  // Null if the node needs none.
+  static std::shared_ptr<Instruments> make(Kernel& kernel);
+  Instruments(Kernel& kernel, const StallPlan& plan);
+
+  Stalls& stalls() { return stalls_; }
+
+  // Each of these may stall the thread, which then has Thread::held_until. Those that step it
+  // return the stop, if one has come first.
+
+  // Before a thread resumes.
+  std::optional<Stop> before_stretch(Thread& thread);
+  // A thread has stopped at a call, which need not be one that the supervisor handles.
+  void at_call(Thread& thread);
+  // Nothing if the thread's int3 is the program's own. Otherwise it is moved back to the site.
+  std::optional<Breakpoints::Hit> recognise_breakpoint(Thread& thread);
+  std::optional<Stop> at_breakpoint(Thread& thread, const Breakpoints::Hit& hit);
+
+  // Call it right before a call takes effect.
+  static void follow_memory_call(const Thread& thread);
+
+ private:
+  void update_breakpoints(const Thread& thread);
+  void select_sites(Breakpoints::Module& module, bool for_stalls);
+  std::optional<Stop> step_for_walk(Thread& thread);
+  void report_once(const std::string& detail);
+
+  Kernel& kernel_;
+  Stalls stalls_;
+  BlockWatcher* watcher_;
+  int64_t credit_;  // the hits that the node can afford; it earns more with its calls
+  std::set<std::string> reported_;
+};
+
+}  // namespace seedbed::guest

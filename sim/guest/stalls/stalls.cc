@@ -1,0 +1,118 @@
+#include "sim/guest/stalls/stalls.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/core/hash.h"
+#include "sim/core/join.h"
+#include "sim/guest/code/call_stack.h"
+#include "sim/guest/kernel.h"
+
+namespace seedbed::guest {
+namespace {
+
+// In the long run, some thread of a node is stalled for at most one part in this many of the time.
+constexpr int64_t kTimePerStalledTime = 4;
+// This bounds the number of short stalls.
+constexpr Duration kMinDebtOfStall = std::chrono::milliseconds(2);
+// The odds halve with each half of StallPlan::limit in the debt, and are nil after this many.
+constexpr int64_t kMaxHalvings = 12;
+// The odds at a place fall with its visits, so that rare places get their share of the stalls.
+constexpr uint64_t kVisitsAtFullOdds = 32;
+constexpr size_t kFramesOfStall = 3;
+constexpr size_t kFramesSearchedForStall = 8;
+constexpr size_t kMaxThreadsMeanwhile = 6;
+
+std::string lineage_and_name(const Thread& thread) {
+  return fmt::format("{} ({})", thread.lineage, thread.name);
+}
+
+// The innermost frames outside of the C library.
+std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
+  std::vector<std::string> places;
+  for (const Frame& frame : call_stack_of(thread.tracee, kFramesSearchedForStall)) {
+    const std::string file = std::filesystem::path(kernel.known_path(frame.path)).filename();
+    if (file.starts_with("libc.so") || file.starts_with("libpthread")) continue;
+    SourcePlace place = source_place_of(frame);
+    place.binary = file;
+    places.push_back(place.text());
+    if (places.size() == kFramesOfStall || file.empty()) break;
+  }
+  return places.empty() ? "the C library" : join_with(places, ", called from ");
+}
+
+std::string who_ran(const std::map<int, std::string>& threads) {
+  if (threads.empty()) return "no other thread";
+  std::vector<std::string> names;
+  for (const auto& [id, name] : threads) {
+    if (names.size() < kMaxThreadsMeanwhile) names.push_back(name);
+  }
+  const size_t more = threads.size() - names.size();
+  return fmt::format("thread{} {}{}", threads.size() > 1 ? "s" : "", join_with(names, ", "),
+                     more > 0 ? fmt::format(" and {} more", more) : "");
+}
+
+}  // namespace
+
+bool Stalls::applies(unsigned kinds) const {
+  return (plan_.kinds & kinds) != 0 && kernel_.threads.size() > 1 && kernel_.port->may_stall();
+}
+
+bool Stalls::selects(uint64_t place, uint64_t thinning) const {
+  return below(scramble(plan_.seed ^ place), plan_.one_place_in * thinning) == 0;
+}
+
+Stalls::Choice Stalls::choose(const Point& point) {
+  const std::string name = fmt::format("thread {} {}", point.thread, point.place);
+  const uint64_t key = hash_bytes(name);
+  const uint64_t visit = ++visits_[key];
+  const Duration debt = std::max(paid_off_at_ - kernel_.now(), {}) / kTimePerStalledTime;
+  const int64_t halvings = std::min(2 * debt / plan_.limit, kMaxHalvings);
+  const uint64_t one_in = (plan_.one_visit_in + visit / kVisitsAtFullOdds) * point.rarity
+                          << halvings;
+  const Ratio odds(halvings < kMaxHalvings ? 1 : 0, std::min<uint64_t>(one_in, 1 << 30));
+  return {kernel_.port->choose_stall(name, visit, odds, plan_.longest),
+          scramble(mix(mix(plan_.seed, key), visit))};
+}
+
+void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
+  const Duration now = kernel_.now();
+  thread.held_until = now + length;
+  const Duration added = now + length - std::max(last_end_, now);
+  last_end_ = std::max(last_end_, now + length);
+  paid_off_at_ =
+      std::max(paid_off_at_, now) + kTimePerStalledTime * std::max(added, kMinDebtOfStall);
+  const int64_t microseconds = length / std::chrono::microseconds(1);
+  current_.push_back(
+      {thread.id, length,
+       fmt::format("thread {} stalls for {}.{:03} ms {}{}in {}", lineage_and_name(thread),
+                   microseconds / 1000, microseconds % 1000, occasion, occasion.empty() ? "" : " ",
+                   place_of_stall(kernel_, thread))});
+}
+
+bool Stalls::stall_at_call(Thread& thread, std::string_view place) {
+  if (!selects(hash_bytes(place))) return false;
+  const Duration length = choose({thread.lineage, place}).length;
+  if (length > Duration::zero()) begin(thread, length, place);
+  return length > Duration::zero();
+}
+
+void Stalls::note_step(const Thread& thread) {
+  for (Stall& stall : current_) {
+    if (!stall.others.contains(thread.id)) stall.others[thread.id] = lineage_and_name(thread);
+  }
+}
+
+void Stalls::report_ended() {
+  std::erase_if(current_, [&](const Stall& stall) {
+    const Thread* const thread = kernel_.find_thread(stall.thread);
+    if (thread != nullptr && thread->held_until) return false;
+    kernel_.port->report_stall(
+        stall.length, fmt::format("{}; meanwhile {} ran", stall.sentence, who_ran(stall.others)));
+    return true;
+  });
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,69 @@
+// Stalls: decides where the threads of one node stall, and reports each stall when it ends.
+//
+//   if (stalls.applies(StallPlan::kCalls)) stalls.stall_at_call(thread, "before munmap");
+//
+// A stall is named by its thread, its place, and the number of the thread's visit there. None of
+// these changes when another stall is left out, as long as the thread takes the same path.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/guest/stalls/stall_plan.h"
+
+namespace seedbed::guest {
+
+struct Kernel;
+struct Thread;
+
+class Stalls {
+ public:
+  struct Point {
+    std::string_view thread;  // its lineage
+    std::string_view place;
+    uint64_t rarity = 1;  // divides the odds
+  };
+
+  Stalls(Kernel& kernel, const StallPlan& plan) : kernel_(kernel), plan_(plan) {}
+
+  const StallPlan& plan() const { return plan_; }
+  // True if threads may now stall at any of these kinds of place.
+  bool applies(unsigned kinds) const;
+  // True for the share of all places that this run uses, divided by `thinning`.
+  bool selects(uint64_t place, uint64_t thinning = 1) const;
+
+  struct Choice {
+    Duration length{};  // zero: no stall
+    uint64_t bits = 0;  // random, and the same whenever this visit stalls
+  };
+  // Counts a visit, and lets the Port decide about it.
+  Choice choose(const Point& point);
+  // Holds `thread` where it is. The report has `occasion` before the thread's stack.
+  void begin(Thread& thread, Duration length, std::string_view occasion);
+  // Does both for a place that is a system call. Returns true if the thread stalls.
+  bool stall_at_call(Thread& thread, std::string_view place);
+
+  void note_step(const Thread& thread);
+  // Reports the stalls that are over, or whose threads are gone.
+  void report_ended();
+
+ private:
+  struct Stall {
+    int thread = 0;
+    Duration length{};
+    std::string sentence;
+    std::map<int, std::string> others = {};  // the threads that have run meanwhile
+  };
+
+  Kernel& kernel_;
+  StallPlan plan_;
+  std::map<uint64_t, uint64_t> visits_;  // by the hash of the point
+  std::vector<Stall> current_;
+  Duration last_end_{};
+  Duration paid_off_at_{};  // stalls are a debt, which passing time pays off
+};
+
+}  // namespace seedbed::guest

@@ -1,0 +1,80 @@
+#include "sim/programs/node/stall_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "sim/run/plan/phases.h"
+#include "sim/run/plan/setup_phase.h"
+
+namespace seedbed::programs {
+namespace {
+
+using guest::StallPlan;
+
+constexpr Site kStallPlan("program.stall_plan", ChoiceClass::kAmbient);
+constexpr int kDefaultMaxStallMs = 100;
+constexpr int kLargestMaxStallMs = 60'000;
+
+// 0 if there is no such kind.
+uint8_t stall_kind_named(std::string_view name) {
+  if (name == "calls") return StallPlan::kCalls;
+  if (name == "sync") return StallPlan::kSync;
+  return name == "memory" ? StallPlan::kMemory : 0;
+}
+
+}  // namespace
+
+std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision& settings) {
+  const auto objection = [](const std::string& name, const std::string& what) {
+    const std::string path = "options.supervision." + name;
+    return Objection{path, path + what};
+  };
+  if (const int percent = settings.stall_percent(); percent < 0 || percent > 100)
+    return objection("stall_percent", fmt::format(" = {} is outside 0..100", percent));
+  if (const int length = settings.max_stall_ms();
+      settings.has_max_stall_ms() && (length < 1 || length > kLargestMaxStallMs))
+    return objection("max_stall_ms",
+                     fmt::format(" = {} is outside 1..{}", length, kLargestMaxStallMs));
+  for (const std::string& name : settings.stall_at()) {
+    if (stall_kind_named(name) == 0)
+      return objection("stall_at", fmt::format(" = \"{}\" is none of calls, sync, memory", name));
+  }
+  return std::nullopt;
+}
+
+// Swarm testing: no one density or length finds every race, so each run has its own.
+StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& settings) {
+  using enum StallPlan::Kind;
+  if (settings.stall_percent() == 0) return {};
+  const Scope scope = choices.scope("run");
+  uint64_t draws = 0;
+  const auto bits = [&] { return choices.ambient_again(kStallPlan, scope, ++draws); };
+  const auto one_of = [&](std::initializer_list<int> values) {
+    return values.begin()[below(bits(), values.size())];
+  };
+  if (below(bits(), 100) >= static_cast<uint64_t>(settings.stall_percent())) return {};
+  StallPlan plan;
+  plan.kinds =
+      one_of({kCalls, kCalls, kSync, kSync, kSync, kMemory, kMemory, kCalls | kSync | kMemory});
+  if (!settings.stall_at().empty()) plan.kinds = 0;
+  for (const std::string& name : settings.stall_at()) plan.kinds |= stall_kind_named(name);
+  plan.seed = bits();
+  plan.one_place_in = one_of({1, 1, 2, 4, 8, 16});
+  plan.one_visit_in = std::max(one_of({2, 4, 8, 16, 64, 256}) / plan.one_place_in, 1U);
+  plan.limit = std::chrono::milliseconds(settings.has_max_stall_ms() ? settings.max_stall_ms()
+                                                                     : kDefaultMaxStallMs);
+  plan.longest = plan.limit / one_of({1, 1, 5, 20});
+  return plan;
+}
+
+std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup) {
+  return
+      [&scheduler, phase = setup.views->get<SetupPhase>(&scheduler),
+       has_setup = has_setup_phase(*setup.scenario), end = kStart + faults_end(*setup.scenario)] {
+        return (!has_setup || phase->is_over()) && scheduler.now() < end + phase->origin();
+      };
+}
+
+}  // namespace seedbed::programs
