@@ -1,4 +1,6 @@
 seedbed_library(guest DEPENDS seedbed::core seedbed::child COLD)
+# These are linked by name, so that a project that uses none of them configures without them.
+target_link_libraries(seedbed_guest PRIVATE Zydis dw elf)
 
 # The system calls in the kernel's header, as rows `{0, "read"},` for trace/arch.cc.
 separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_COMPILER_ARG1} ${CMAKE_CXX_FLAGS}")

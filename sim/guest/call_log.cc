@@ -6,9 +6,9 @@
 #include <filesystem>
 
 #include "sim/core/join.h"
+#include "sim/guest/code/places.h"
 #include "sim/guest/trace/arch.h"
 #include "sim/guest/trace/launch.h"
-#include "sim/guest/trace/places.h"
 
 namespace seedbed::guest {
 namespace {

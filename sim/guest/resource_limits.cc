@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "sim/guest/trace/places.h"
+#include "sim/guest/code/places.h"
 
 namespace seedbed::guest {
 namespace {

@@ -16,7 +16,7 @@ struct CodeSite {
   enum Kind : uint8_t {
     kSync = 1,      // at or after an atomic instruction, or a call of a lock, channel or thread
     kMemory = 2,    // accesses memory that another thread may see
-    kBlock = 4,     // begins a basic block
+    kBlock = 4,     // begins a basic block; a call ends one
     kFunction = 8,  // begins a function
   };
 

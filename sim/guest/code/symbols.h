@@ -14,6 +14,7 @@ struct SourcePlace {
   std::string function;  // demangled; empty if unknown
   std::string file;      // empty if unknown
   int line = 0;
+  std::string outer_function;  // into which `function` is inlined; otherwise the same
 
   // Leaves out what is unknown, and the folder of `file`.
   std::string text() const;

@@ -20,8 +20,8 @@
 
 #include "sim/child/node_programs.h"
 #include "sim/core/arena/arena.h"
+#include "sim/guest/code/debug_information.h"
 #include "sim/guest/guest.h"
-#include "sim/guest/trace/debug_information.h"
 #include "sim/report/event_words.h"
 #include "sim/report/text.h"
 #include "sim/run/recheck.h"

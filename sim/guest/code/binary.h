@@ -1,0 +1,41 @@
+// Binary: what this process has read from one ELF file. It outlives runs, and depends only on the
+// file's content.
+//
+//   with_binary(path, [&](Binary& binary) { is_go = !binary.go().functions().empty(); });
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "sim/guest/code/code_table.h"
+#include "sim/guest/code/dwarf_index.h"
+#include "sim/guest/code/elf_file.h"
+#include "sim/guest/code/go_table.h"
+#include "sim/guest/code/unwinder.h"
+
+namespace seedbed::guest::code {
+
+class Binary {
+ public:
+  explicit Binary(const std::string& path) : file(path) {}
+
+  const GoTable& go() { return go_ ? *go_ : go_.emplace(file); }
+  DwarfIndex& dwarf() { return dwarf_ ? *dwarf_ : dwarf_.emplace(file); }
+  const Unwinder& unwinder() { return unwinder_ ? *unwinder_ : unwinder_.emplace(file, go()); }
+
+  const ElfFile file;
+  std::shared_ptr<const CodeTable> table;  // null until code_table_of() needs it
+
+ private:
+  std::optional<GoTable> go_;
+  std::optional<DwarfIndex> dwarf_;
+  std::optional<Unwinder> unwinder_;
+};
+
+// Calls `use` with the present content of the host's file at `path`: outside of the run's arena
+// and guard, and on a large stack. `use` must not keep the reference, block, or call with_binary().
+void with_binary(const std::string& path, const std::function<void(Binary&)>& use);
+
+}  // namespace seedbed::guest::code

@@ -1,0 +1,93 @@
+#include "sim/guest/code/code_table.h"
+
+#include <fmt/format.h>
+
+#include <cstring>
+#include <utility>
+
+#include "sim/core/hash.h"
+#include "sim/guest/code/binary.h"
+#include "sim/guest/code/site_finder.h"
+#include "sim/guest/code/table_store.h"
+
+namespace seedbed::guest {
+namespace code {
+namespace {
+
+bool has_constant(const ElfFile& file, std::string_view text) {
+  for (const Elf64_Phdr& segment : file.loaded_segments()) {
+    const std::string_view bytes = file.bytes_of(segment);
+    if (!bytes.empty() && ::memmem(bytes.data(), bytes.size(), text.data(), text.size()) != nullptr)
+      return true;
+  }
+  return false;
+}
+
+// Why breakpoints are not safe anywhere in the file; empty if they are.
+std::string obstacle_in(const ElfFile& file) {
+  if (file.dynamic_entry(DT_TEXTREL) ||
+      (file.dynamic_entry(DT_FLAGS).value_or(0) & DF_TEXTREL) != 0)
+    return "the loader changes its code (text relocations)";
+  // The messages of BoringSSL and AWS-LC, and of wolfCrypt.
+  if (has_constant(file, "FIPS integrity test") || has_constant(file, "wolfCrypt_FIPS_first"))
+    return "it checks a hash of its own code (FIPS)";
+  return "";
+}
+
+// A library of data has only the few start-up functions that the compiler adds.
+bool has_own_code(const ElfFile& file) {
+  constexpr uint64_t kMaxStartUpBytes = 512;
+  return file.header().e_type == ET_EXEC || file.segment_of_type(PT_INTERP).size() > 0 ||
+         file.header().e_shnum == 0 || file.section(".text").size() > kMaxStartUpBytes;
+}
+
+void fill_table(Binary& binary, CodeTable& table) {
+  const ElfFile& file = binary.file;
+  table.is_go = !binary.go().functions().empty();
+  // V8 copies its built-in functions, and would copy their breakpoints.
+  if (has_constant(file, {"V8.GCScavenger", sizeof("V8.GCScavenger")})) return;
+  table.obstacle = obstacle_in(file);
+  if (!table.obstacle.empty()) return;
+  const std::vector<Function> functions = functions_of(file, binary.go());
+  // The C library's start-up code brings its own unwind table.
+  constexpr uint64_t kStartBytes = 64;
+  const bool has_only_start = std::all_of(functions.begin(), functions.end(), [&](const auto& f) {
+    return f.end - file.header().e_entry <= kStartBytes;
+  });
+  constexpr uint64_t kMaxGapBytes = 64 << 20;
+  if (has_only_start) {
+    if (has_own_code(file) && !is_runtime_library(file.soname()))
+      table.obstacle =
+          "it has neither unwind tables (.eh_frame) nor the tables of Go 1.16 or later";
+  } else if (functions.back().end - functions.front().begin > file.bytes().size() + kMaxGapBytes) {
+    table.obstacle = "its code segments are too far apart";
+  } else {
+    table.sites = find_sites(file, functions, Callees(file, binary.go()));
+  }
+}
+
+CodeTable load_or_make_table(Binary& binary) {
+  CodeTable table{.hash = fmt::format("{:016x}", hash_bytes(binary.file.bytes()))};
+  if (binary.file.header().e_machine != EM_X86_64) {
+    table.obstacle = "it is not a readable ELF file for x86-64";
+    return table;
+  }
+  if (std::optional<CodeTable> stored = load_table(table.hash)) return std::move(*stored);
+  fill_table(binary, table);
+  store_table(table);
+  return table;
+}
+
+}  // namespace
+}  // namespace code
+
+std::shared_ptr<const CodeTable> code_table_of(const std::string& path) {
+  std::shared_ptr<const CodeTable> table;
+  code::with_binary(path, [&](code::Binary& binary) {
+    if (!binary.table) binary.table = std::make_shared<CodeTable>(code::load_or_make_table(binary));
+    table = binary.table;
+  });
+  return table;
+}
+
+}  // namespace seedbed::guest

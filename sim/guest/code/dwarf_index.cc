@@ -1,0 +1,89 @@
+// dwarf_addrdie() needs .debug_aranges, which Clang omits, and dwarf_getscopes() misses functions
+// within namespaces. So this file keeps its own index.
+#include "sim/guest/code/dwarf_index.h"
+
+#include <dwarf.h>
+
+#include <filesystem>
+
+namespace seedbed::guest::code {
+namespace {
+
+std::string_view text_attribute(Dwarf_Die die, unsigned name) {
+  Dwarf_Attribute attribute;
+  const char* text = dwarf_formstring(dwarf_attr_integrate(&die, name, &attribute));
+  return text == nullptr ? "" : text;
+}
+
+Dwarf_Die innermost_function(Dwarf_Die function, uint64_t address) {
+  Dwarf_Die die;
+  for (int status = dwarf_child(&function, &die); status == 0;) {
+    const bool has_address = dwarf_haspc(&die, address) > 0;
+    if (has_address && dwarf_tag(&die) == DW_TAG_inlined_subroutine) function = die;
+    status = has_address ? dwarf_child(&die, &die) : dwarf_siblingof(&die, &die);
+  }
+  return function;
+}
+
+}  // namespace
+
+DwarfIndex::DwarfIndex(const ElfFile& file) {
+  // libdw would search the host for the file that these sections name.
+  if (file.section(".gnu_debugaltlink").size() > 0 || file.section(".debug_sup").size() > 0) return;
+  if (file.handle() != nullptr) dwarf_.reset(dwarf_begin_elf(file.handle(), DWARF_C_READ, nullptr));
+  Dwarf_CU* unit = nullptr;
+  Dwarf_Die die;
+  while (dwarf_get_units(dwarf_.get(), unit, &unit, nullptr, nullptr, &die, nullptr) == 0) {
+    if (die.addr != nullptr) add_ranges(die, units_);
+  }
+  // Of a function that several units define, the linker keeps the first.
+  std::reverse(units_.begin(), units_.end());
+  sort_by_begin(units_);
+}
+
+void DwarfIndex::add_ranges(Dwarf_Die die, std::vector<Scope>& scopes) {
+  Dwarf_Addr base = 0;
+  AddressRange range;
+  for (ptrdiff_t at = 0; (at = dwarf_ranges(&die, at, &base, &range.begin, &range.end)) > 0;) {
+    // Linkers move the code that they discard to the address 0 or 1.
+    if (range.begin > 1 && range.begin < range.end) scopes.push_back({range, die});
+  }
+}
+
+void DwarfIndex::add_functions(Dwarf_Die parent, int depth, std::vector<Scope>& functions) {
+  constexpr int kMaxDepth = 64;
+  Dwarf_Die die;
+  for (int status = dwarf_child(&parent, &die); status == 0; status = dwarf_siblingof(&die, &die)) {
+    const int tag = dwarf_tag(&die);
+    if (tag == DW_TAG_subprogram) add_ranges(die, functions);
+    if (tag != DW_TAG_inlined_subroutine && depth < kMaxDepth)
+      add_functions(die, depth + 1, functions);
+  }
+}
+
+DwarfPlace DwarfIndex::place_at(uint64_t address) {
+  const Scope* scope = find_range(units_, address);
+  if (scope == nullptr) return {};
+  Dwarf_Die unit = scope->die;
+  DwarfPlace place;
+  Dwarf_Line* line = dwarf_getsrc_die(&unit, address);
+  if (const char* source = dwarf_linesrc(line, nullptr, nullptr)) {
+    const std::filesystem::path folder = text_attribute(unit, DW_AT_comp_dir);
+    place.file = (folder.is_absolute() ? folder / source : source).lexically_normal();
+    dwarf_lineno(line, &place.line);
+  }
+  const auto [functions, is_new] = functions_.try_emplace(dwarf_dieoffset(&unit));
+  if (is_new) {
+    add_functions(unit, 0, functions->second);
+    sort_by_begin(functions->second);
+  }
+  if (const Scope* outer = find_range(functions->second, address)) {
+    const Dwarf_Die function = innermost_function(outer->die, address);
+    place.is_inlined = function.addr != outer->die.addr;
+    place.function = text_attribute(function, DW_AT_linkage_name);
+    if (place.function.empty()) place.function = text_attribute(function, DW_AT_name);
+  }
+  return place;
+}
+
+}  // namespace seedbed::guest::code

@@ -1,0 +1,129 @@
+#include "sim/guest/code/go_table.h"
+
+#include "sim/guest/code/byte_reader.h"
+
+namespace seedbed::guest::code {
+namespace {
+
+// The 32-bit words of GoFunction::record.
+enum GoField { kNameOff, kArgs, kDeferReturn, kPcSp, kPcFile, kPcLine, kPcDataCount, kCuOffset };
+
+uint64_t field_of(const GoFunction& function, size_t field) {
+  return value_at<uint32_t>(function.record, 4 * field);
+}
+
+int format_of(std::string_view header) {
+  switch (value_at<uint64_t>(header)) {
+    case 0x0801'0000'ffff'fffa: return 16;
+    case 0x0801'0000'ffff'fff0: return 18;
+    case 0x0801'0000'ffff'fff1: return 20;
+    default: return 0;
+  }
+}
+
+}  // namespace
+
+// Not every linker gives the table a section, and a program may embed another one. So the search
+// is for `moduledata`, which begins with the table's address and a slice of full capacity.
+GoTable::GoTable(const ElfFile& file) : file_(file) {
+  for (const Elf64_Phdr& segment : file.loaded_segments()) {
+    if ((segment.p_flags & PF_W) == 0) continue;
+    const std::string_view data = file.bytes_of(segment);
+    for (uint64_t at = -segment.p_vaddr % 8; at < data.size(); at += 8) {
+      const auto length = value_at<uint64_t>(data, at + 16);
+      if (length == 0 || length != value_at<uint64_t>(data, at + 24)) continue;
+      if (read_module(segment.p_vaddr + at)) return;
+    }
+  }
+}
+
+bool GoTable::read_module(uint64_t module) {
+  const auto word = [&](uint64_t index) { return file_.pointer_at(module + 8 * index); };
+  const std::string_view header = file_.bytes_at(word(0));
+  format_ = format_of(header);
+  if (format_ == 0 || word(1) != word(0) + value_at<uint64_t>(header, format_ == 16 ? 24 : 32))
+    return false;
+  names_ = file_.bytes_at(word(1)).substr(0, word(2));
+  units_ = file_.bytes_at(word(4));
+  files_ = file_.bytes_at(word(7)).substr(0, word(8));
+  values_ = file_.bytes_at(word(10)).substr(0, word(11));
+  function_data_ = word(format_ == 20 ? 40 : 38);
+
+  // The index has pairs of an entry address and a record's offset, and then the last end.
+  const uint64_t index = word(13);
+  const uint64_t text = word(22);
+  const std::string_view records = file_.bytes_at(index);
+  const uint64_t width = format_ == 16 ? 8 : 4;
+  const auto entry = [&](uint64_t i) {
+    return format_ == 16 ? file_.pointer_at(index + 16 * i)
+                         : text + value_at<uint32_t>(records, 8 * i);
+  };
+  if (entry(0) != word(20)) return false;  // `minpc`
+  const uint64_t count = std::min(value_at<uint64_t>(header, 8), records.size() / (2 * width));
+  for (uint64_t i = 0; i < count && entry(i) <= entry(i + 1); ++i) {
+    const uint64_t record = value_at<uint32_t>(records, (2 * i + 1) * width);
+    functions_.push_back({{entry(i), entry(i + 1)}, bytes_from(records, record + width)});
+  }
+  return true;
+}
+
+int32_t GoTable::look_up(size_t field, const GoFunction& function, uint64_t address) const {
+  const uint64_t table = field_of(function, field);
+  if (table == 0) return -1;
+  ByteReader steps(bytes_from(values_, table));
+  uint64_t value = UINT64_MAX;
+  for (uint64_t end = function.begin; !steps.rest.empty();) {
+    const uint64_t zigzag = steps.uleb128();
+    if (zigzag == 0 && end != function.begin) break;
+    value += -(zigzag & 1) ^ (zigzag >> 1);
+    end += steps.uleb128();
+    if (address < end) return static_cast<int32_t>(value);
+  }
+  return -1;
+}
+
+std::string_view GoTable::name_of(const GoFunction& function) const {
+  return string_at(names_, field_of(function, kNameOff));
+}
+
+uint64_t GoTable::recovery_address(const GoFunction& function) {
+  return function.begin + field_of(function, kDeferReturn);
+}
+
+std::string_view GoTable::name_at(const GoFunction& function, uint64_t address) const {
+  constexpr uint64_t kInlineIndex = 2;  // PCDATA_InlTreeIndex
+  constexpr uint64_t kInlineTree = 3;   // FUNCDATA_InlTree
+  const size_t first_table = format_ == 20 ? 10 : 9;
+  const uint64_t tables = field_of(function, kPcDataCount);
+  const int64_t call =
+      tables > kInlineIndex ? look_up(first_table + kInlineIndex, function, address) : -1;
+  if (call < 0) return name_of(function);
+
+  const size_t first_data = first_table + tables;
+  uint64_t tree = function_data_ + field_of(function, first_data + kInlineTree);
+  if (format_ == 16) {
+    const uint64_t record = file_.address_of(function.record.data() - file_.bytes().data());
+    tree = file_.pointer_at((record + 4 * first_data + 7) / 8 * 8 + 8 * kInlineTree);
+  }
+  const auto name =
+      value_at<uint32_t>(file_.bytes_at(tree), format_ == 20 ? 16 * call + 4 : 20 * call + 12);
+  const bool begins_name = name > 0 && name < names_.size() && names_[name - 1] == '\0';
+  return begins_name ? string_at(names_, name) : name_of(function);
+}
+
+std::string_view GoTable::file_at(const GoFunction& function, uint64_t address) const {
+  const int32_t number = look_up(kPcFile, function, address);
+  if (number < 0) return {};
+  return string_at(files_,
+                   value_at<uint32_t>(units_, 4 * (field_of(function, kCuOffset) + number)));
+}
+
+int GoTable::line_at(const GoFunction& function, uint64_t address) const {
+  return std::max(0, look_up(kPcLine, function, address));
+}
+
+int GoTable::frame_size_at(const GoFunction& function, uint64_t address) const {
+  return look_up(kPcSp, function, address);
+}
+
+}  // namespace seedbed::guest::code

@@ -1,0 +1,27 @@
+// What the names of functions and libraries say about them.
+//
+//   role_of_symbol("pthread_mutex_lock")   // Role::kSync
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace seedbed::guest::code {
+
+// What a call of a function does.
+enum class Role : uint8_t {
+  kOther,
+  kSync,    // uses a lock, a channel or a thread
+  kMemory,  // accesses or frees the caller's memory
+  kNoReturn,
+};
+
+Role role_of_symbol(std::string_view mangled);
+Role role_of_go_function(std::string_view name);
+
+// True for the code of runtimes, in which no thread is stalled.
+bool is_runtime_library(std::string_view soname);
+bool is_runtime_symbol(std::string_view mangled);
+bool is_go_runtime_function(std::string_view name);
+
+}  // namespace seedbed::guest::code

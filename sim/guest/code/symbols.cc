@@ -1,0 +1,67 @@
+#include "sim/guest/code/symbols.h"
+
+#include <fmt/format.h>
+
+#include "sim/guest/code/binary.h"
+#include "sim/guest/code/demangle.h"
+
+namespace seedbed::guest {
+namespace code {
+namespace {
+
+std::string without_folder(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
+void add_source(Binary& binary, SourcePlace& place) {
+  const GoTable& go = binary.go();
+  if (const GoFunction* function = find_range(go.functions(), place.address)) {
+    place.outer_function = go.name_of(*function);
+    place.function = go.name_at(*function, place.address);
+    place.file = go.file_at(*function, place.address);
+    place.line = go.line_at(*function, place.address);
+    return;
+  }
+  const DwarfPlace found = binary.dwarf().place_at(place.address);
+  place.file = found.file;
+  place.line = found.line;
+  // A symbol has the namespaces that DWARF omits for a local function. Its suffix, such as ".cold"
+  // or ".part.0", is not in the source.
+  if (const Symbol* symbol = find_range(binary.file.function_symbols(), place.address)) {
+    const bool may_be_rust = symbol->name.find("17h") != std::string_view::npos;
+    place.outer_function =
+        demangle(may_be_rust ? symbol->name : symbol->name.substr(0, symbol->name.find('.', 1)));
+  } else if (!found.is_inlined) {
+    place.outer_function = demangle(found.function);
+  }
+  place.function =
+      found.is_inlined && !found.function.empty() ? demangle(found.function) : place.outer_function;
+}
+
+}  // namespace
+}  // namespace code
+
+std::string SourcePlace::text() const {
+  constexpr size_t kMaxNameBytes = 120;
+  if (binary.empty()) return "generated code";
+  size_t length = std::min(function.size(), kMaxNameBytes);
+  while ((function[length] & 0xc0) == 0x80) ++length;  // the rest of a character in UTF-8
+  std::string source = function.substr(0, length);
+  if (!file.empty()) {
+    if (!source.empty()) source += " at ";
+    source += code::without_folder(file);
+    if (line > 0) source += fmt::format(":{}", line);
+  }
+  const std::string place = fmt::format("{}+{:#x}", binary, address);
+  return source.empty() ? place : fmt::format("{} ({})", source, place);
+}
+
+SourcePlace source_place_of(const std::string& path, uint64_t offset) {
+  if (path.empty()) return {};
+  SourcePlace place{.binary = code::without_folder(path)};
+  code::with_binary(path, [&](code::Binary& binary) {
+    place.address = binary.file.address_of(offset);
+    code::add_source(binary, place);
+  });
+  return place;
+}
+
+}  // namespace seedbed::guest
