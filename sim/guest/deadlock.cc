@@ -84,7 +84,7 @@ const Thread* blocking_thread(const Kernel& kernel, const Thread& waiter) {
 }
 
 std::string title_in_dump(const Thread& thread) {
-  return fmt::format("thread {} ({})", thread.id, thread.name);
+  return fmt::format("thread {} ({})", thread.lineage, thread.name);
 }
 
 std::string awaited_futex(const Kernel& kernel, const Thread& waiter) {
@@ -120,6 +120,7 @@ bool is_call_of(const Thread& thread, std::initializer_list<std::string_view> pr
 // A verb phrase.
 std::string activity_of(const Kernel& kernel, const Thread& thread) {
   if (thread.process.is_stopped) return "is stopped by a signal";
+  if (thread.held_until) return "is stalled, or yields in a spin loop";
   if (thread.state == Thread::State::kParked) return "spins until another thread changes memory";
   if (thread.state != Thread::State::kWaiting) return "is running";
   const char* const verb = thread.wait.deadline ? "waits with a timeout" : "waits";
@@ -140,6 +141,14 @@ std::string activity_of(const Kernel& kernel, const Thread& thread) {
   return fmt::format("{} in {}(){}", verb, arch::call_name(call.number), object);
 }
 
+std::string text_of_frame(const Kernel& kernel, const Frame& frame) {
+  SourcePlace place = source_place_of(frame);
+  // The host's name for a private file differs from run to run.
+  const std::string& path = kernel.known_path(frame.path);
+  place.binary = path.substr(path.rfind('/') + 1);
+  return place.text();
+}
+
 // Describes `threads` first, and then all others.
 std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*> threads) {
   for (const auto& thread : kernel.threads) {
@@ -150,7 +159,8 @@ std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*>
   for (size_t i = 0; i < threads.size(); ++i) {
     if (i == kMaxDumpedThreads) return fmt::format("{}and {} more\n", text, threads.size() - i);
     text += fmt::format("{} {}\n", title_in_dump(*threads[i]), activity_of(kernel, *threads[i]));
-    //STACK
+    for (const Frame& frame : call_stack_of(threads[i]->tracee, kMaxDumpedFrames))
+      text += fmt::format("  {}\n", text_of_frame(kernel, frame));
   }
   return text;
 }

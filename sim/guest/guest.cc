@@ -16,6 +16,7 @@
 #include "sim/guest/kernel.h"
 #include "sim/guest/scheduler.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/affinity.h"
 #include "sim/guest/trace/launch.h"
 #include "sim/guest/trace/matched_traps.h"
@@ -139,6 +140,11 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
   try {
     wait = run_slice(*kernel_);
     if (kernel_->options.finds_lock_cycles) check_lock_cycles(*kernel_);
+  } catch (const Deadlock&) {
+    // A stall that still lasts may be the cause, and is reported when it ends.
+    for (const auto& thread : kernel_->threads) thread->held_until.reset();
+    if (kernel_->instruments != nullptr) kernel_->instruments->stalls().report_ended();
+    throw;
   } catch (const CallError&) {
     throw ChildFailure("was killed from outside");
   } catch (const std::system_error& error) {

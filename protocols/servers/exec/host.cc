@@ -1,9 +1,9 @@
 #include "protocols/servers/exec/host.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include "protocols/servers/servers.pb.h"
@@ -16,6 +16,9 @@
 namespace seedbed::servers {
 namespace {
 
+constexpr int kStdout = 1;
+constexpr int kStderr = 2;
+constexpr Duration kTimeToKill = 1s;
 constexpr Duration kDeadlockCheckPeriod = 500ms;
 constexpr Duration kTimeToPrintStacks = 2s;
 
@@ -31,6 +34,9 @@ class ExecHost final : public Process {
     machine_.guest().watch_for_lock_cycles();
     start_command();
     await_exit();
+    // The stalls of the remaining processes are reported when those end.
+    machine_.send_signal(*job_, SIGKILL);
+    machine_.wait_until([this] { return job_->has_ended; }, kTimeToKill);
     emit(exec_names::kExit, *job_->status, "");
     if (!job_->succeeded()) machine_.break_down({.what = guest::describe_status(*job_->status)});
     env_.scheduler().stop(RunEnd::kCompleted);
@@ -42,8 +48,8 @@ class ExecHost final : public Process {
         job_of_role(machine_, command_of(*machine_.setup().scenario, &machine_.role()).line);
     job.input = options_.input();
     job_ = machine_.start(std::move(job));
-    job_->command->output->on_append = [this](auto bytes) { collect(STDOUT_FILENO, bytes); };
-    job_->command->errors->on_append = [this](auto bytes) { collect(STDERR_FILENO, bytes); };
+    job_->command->output->on_append = [this](auto bytes) { collect(kStdout, bytes); };
+    job_->command->errors->on_append = [this](auto bytes) { collect(kStderr, bytes); };
     machine_.after_slice = [this] {
       ++slices_;
       emit_output();

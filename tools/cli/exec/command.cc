@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "sim/core/check.h"
 #include "sim/report/text.h"
@@ -70,6 +71,12 @@ bool has_piped_input() {
          ioctl(STDIN_FILENO, FIONREAD, &bytes) == 0 && bytes > 0;
 }
 
+bool uses_data_directory(const ExecArguments& arguments) {
+  const auto is_below = [](const std::string& path) { return (path + "/").starts_with("/data/"); };
+  return is_below(std::filesystem::current_path()) ||
+         std::ranges::any_of(arguments.command, is_below);
+}
+
 }  // namespace
 
 int run_exec(const ExecArguments& arguments, const Context& context) {
@@ -81,6 +88,8 @@ int run_exec(const ExecArguments& arguments, const Context& context) {
             : exec_once(arguments, context);
   if (!arguments.input && has_piped_input())
     report.notes.emplace_back("The command did not get the piped input: give `--stdin -`.");
+  if (uses_data_directory(arguments))
+    report.notes.emplace_back("The command's /data is a simulated disk, without the host's files.");
   print_exec_report(report, arguments);
   if (hunts || report.outcome == kExitExpected) return report.outcome;
   if (report.outcome == kExitInconclusive) return kExitCommandNotTested;

@@ -1,6 +1,6 @@
 #include "tools/cli/exec/observed_run.h"
 
-#include <poll.h>
+#include <sys/poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -8,6 +8,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/run/plan/exec_names.h"
+#include "sim/trace/stall_event.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/exec/write_back.h"
 #include "tools/cli/run/strace_option.h"
@@ -29,7 +30,7 @@ struct ExecWatcher final : EventSink {
       run.exit_code = WIFEXITED(value) ? WEXITSTATUS(value) : 128 + WTERMSIG(value);
     } else if (event.name == exec_names::kThreads) {
       run.threads = event.bytes;
-    } else if (event.name == "thread.stall") {
+    } else if (event.name == kStallEvent) {
       run.stalls.emplace_back(event.bytes);
     }
   }

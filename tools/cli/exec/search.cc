@@ -10,6 +10,7 @@
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
+#include "sim/trace/stall_event.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/progress.h"
@@ -135,7 +136,7 @@ class FailureSearch {
     }
     if (!reproducer) return;
     keep(*reproducer);
-    if (choices_at(*reproducer, "thread.stall") == 0 && !arguments_.no_shrink && !interrupted())
+    if (choices_at(*reproducer, kStallEvent) == 0 && !arguments_.no_shrink && !interrupted())
       explain_without_stalls(*reproducer);
   }
 
