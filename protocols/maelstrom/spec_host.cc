@@ -179,7 +179,8 @@ HostOptions host_options(const Setup& setup, const Directory& directory) {
           .unordered = kind.unordered,
           .bare_envelope = options.bare_envelope(),
           .supervision = options.supervision(),
-          .run_state = setup.views->get<guest::RunState>()};
+          .run_state = setup.views->get<guest::RunState>(),
+          .setup = &setup};
 }
 
 std::unique_ptr<Process> make_client_host(Env& env, const Setup& setup, const Directory& directory,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/core/component_event.h"
+#include "sim/trace/stall_event.h"
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed {
@@ -45,6 +46,16 @@ void EventLog::on_event(const TraceEvent& event) {
   const EventIndex stored_cause = cause < index ? stands_for_[cause] : kNoEvent;
   stands_for_[index] = tells_something(event.kind) ? event.index : stored_cause;
   follow_disk(event);
+  if (is_stall(event)) {
+    events_.push_back({.index = event.index,
+                       .cause = stored_cause,
+                       .time = event.time,
+                       .kind = event.kind,
+                       .node = event.node,
+                       .value = event.value,
+                       .name = kStallEvent,
+                       .content = keep(event.bytes)});
+  }
   if (!tells_something(event.kind)) return;
   std::string text = caption(event);
   const bool is_log =

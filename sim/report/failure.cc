@@ -15,6 +15,7 @@
 #include "sim/report/last_mentions.h"
 #include "sim/report/logs/lost_changes.h"
 #include "sim/report/logs/node_logs.h"
+#include "sim/report/logs/stalled_threads.h"
 #include "sim/report/scene.h"
 #include "sim/report/sections.h"
 #include "sim/report/waits.h"
@@ -542,6 +543,7 @@ void story(Page& page, const ReportInput& input, const CheckResult* decided,
     faults(page, input, end_of_story(list, at), ink);
     necessary_fault(page, input);
   }
+  stalled_threads(page, input, end_of_story(list, at), ink);
   lost_changes(page, input, end_of_story(list, at), ink);
   whereabouts(page, input, decided, ink);
   diagram(page, input, decided, at, style,

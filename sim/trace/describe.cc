@@ -6,6 +6,7 @@
 
 #include "sim/core/limits.h"
 #include "sim/core/result.h"
+#include "sim/trace/stall_event.h"
 
 namespace seedbed {
 namespace {
@@ -133,6 +134,7 @@ std::string Describer::sentence(const TraceEvent& event) const {
                          time_text(Time(Duration(static_cast<int64_t>(event.id)))),
                          static_cast<int64_t>(event.value));
     case EventKind::kChoice:
+      if (is_stall(event)) return fmt::format("{}: {}", who, event.bytes);
       return fmt::format("choice {} of {} #{} = {}", event.name, event.bytes, event.id,
                          event.value);
     case EventKind::kEnd:

@@ -36,7 +36,8 @@ programs::RunnerOptions runner_options(const HostOptions& options, const std::st
           .may_cooperate = !options.bare_envelope,
           .is_set_up = options.is_set_up,
           .supervision = options.supervision,
-          .run_state = options.run_state};
+          .run_state = options.run_state,
+          .setup = options.setup};
 }
 
 }  // namespace

@@ -61,7 +61,7 @@ bool Stalls::applies(unsigned kinds) const {
 }
 
 bool Stalls::selects(uint64_t place, uint64_t thinning) const {
-  return below(scramble(plan_.seed ^ place), plan_.one_place_in * thinning) == 0;
+  return seedbed::below(scramble(plan_.seed ^ place), plan_.one_place_in * thinning) == 0;
 }
 
 Stalls::Choice Stalls::choose(const Point& point) {

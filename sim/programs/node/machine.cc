@@ -100,7 +100,7 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
       pacer_(env, port_, Pacer::Waits::kOnItsClock),
       changed_(env.scheduler()) {
   if (!run_->options.data) return;
-  port_.use_spin_sites(&spin_sites_of(*setup.views->get<Attempt>()));
+  port_.use_spin_sites(&spin_sites_of(*run_->attempt));
   port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), run_->options.supervision),
                       time_for_stalls(env.scheduler(), setup));
   network_.emplace(env, setup, [this] { pacer_.wake(); });
@@ -259,7 +259,7 @@ void Machine::pump() {
     breakdown = {Breakdown::Kind::kBadOutput, bad.what(), bad.due()};
   } catch (const guest::SpinDiscovered& spin) {
     breakdown = {Breakdown::Kind::kNotTested, spin.what()};
-    setup_.views->get<Attempt>()->abandoned_after = env_.scheduler().stream().count();
+    run_->attempt->abandoned_after = env_.scheduler().stream().count();
     run_->programs->abandon();
     port_.spin_sites()->rewind();
   } catch (const ChildFailure& failure) {

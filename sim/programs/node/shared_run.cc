@@ -14,13 +14,14 @@ SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_
     : options(std::move(node_options)),
       programs(setup.views->get<guest::RunState>()),
       phase(setup.views->get<SetupPhase>(scheduler)),
+      attempt(setup.views->get<Attempt>()),
       node_got_ready(*scheduler),
       scheduler_(*scheduler) {
   scheduler->stream().watch(*this);
 }
 
 void SharedRun::show(std::string_view source, std::string_view text) const {
-  if (!options.shows_logs) return;
+  if (!options.shows_logs || !attempt->shows(scheduler_.stream().count() + 1)) return;
   const int64_t milliseconds = (scheduler_.now() - kStart) / 1ms;
   const ChildDoor door;
   fmt::print(stderr, "{:5}.{:03} {:<3} {}\n", milliseconds / 1000, milliseconds % 1000, source,

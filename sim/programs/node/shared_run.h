@@ -11,6 +11,7 @@
 #include "sim/guest/epoch.h"
 #include "sim/guest/run_state.h"
 #include "sim/programs/node/node_options.h"
+#include "sim/run/attempts.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/protocol.h"
 
@@ -41,6 +42,7 @@ class SharedRun final : public EventSink {
   const NodeOptions options;
   std::shared_ptr<guest::RunState> programs;
   std::shared_ptr<SetupPhase> phase;
+  std::shared_ptr<Attempt> attempt;
   std::map<NodeId, NodeState> nodes;
   bool nodes_are_set_up = false;  // and the scenario's set-up commands have run
   Signal node_got_ready;          // also when `nodes_are_set_up` becomes true

@@ -49,7 +49,7 @@ class WorldPort final : public guest::Port {
   size_t choose_thread(size_t runnable) override;
   void report(guest::Limitation limitation, std::string_view detail) override;
   guest::StallPlan stall_plan() override { return stall_plan_; }
-  bool may_stall() override { return is_time_for_stalls_(); }
+  bool may_stall() override { return odds_ && is_time_for_stalls_(); }
   Duration choose_stall(std::string_view point, uint64_t visit, Ratio odds,
                         Duration longest) override;
   void report_stall(Duration length, std::string_view sentence) override;
@@ -62,7 +62,8 @@ class WorldPort final : public guest::Port {
   // Reports the reads of old data in the node's `files` from now on. Call it before
   // emit_events().
   void watch(std::shared_ptr<guest::FileTree> files);
-  // From now on a choice switches threads with these odds. Until then, none is drawn.
+  // From now on a choice switches threads with these odds. Until then, none is drawn, and
+  // no thread stalls.
   void enable_switches(Ratio odds);
   // Labels the following switches by the message that the program gets from `sender`. A reproducer
   // then finds them again after messages from other senders have been removed.

@@ -33,6 +33,10 @@ class RunState;
 }
 }  // namespace seedbed
 
+namespace seedbed {
+struct Setup;
+}
+
 namespace seedbed::programs {
 
 enum class Level { kCooperative, kUnmodified, kRealTime, kSupervised };
@@ -51,6 +55,7 @@ struct RunnerOptions {
   maelstrom::wire::Supervision supervision;
   // Shared by the nodes of one run. Without it, no program is supervised.
   std::shared_ptr<guest::RunState> run_state;
+  const Setup* setup = nullptr;  // without it, no thread stalls
 };
 
 class ProgramRunner {

@@ -8,6 +8,7 @@
 #include "sim/guest/cache.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/run_state.h"
+#include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
 
 namespace seedbed::programs {
@@ -65,9 +66,14 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
       guest_options(env, supervision, *options.run_state,
                     {.command = options.command, .limits = options.limits, .name = options.name});
   port_.watch(wanted.files);
-  // A reused process would have started without the node's files.
-  guest_ = options.is_set_up ? std::make_unique<Guest>(std::move(wanted), port_)
-                             : guest::start_or_reuse(std::move(wanted), port_);
+  if (options.setup != nullptr) {
+    port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), supervision),
+                        time_for_stalls(env.scheduler(), *options.setup));
+  }
+  // A reused process would have started without the node's files, or without breakpoints.
+  guest_ = options.is_set_up || supervision.stall_percent() > 0
+               ? std::make_unique<Guest>(std::move(wanted), port_)
+               : guest::start_or_reuse(std::move(wanted), port_);
 }
 
 SupervisedRunner::~SupervisedRunner() {
@@ -131,7 +137,7 @@ bool SupervisedRunner::read_greeting() {
   const Json first = parse_object(guest_->peek_line().value_or(""));
   const Json& offer = field(field(first, "body"), "sim");
   if (!offer.is_object() || !options_.may_cooperate) return false;
-  can_restart_ = field(offer, "restart") == true;
+  can_restart_ = field(offer, "restart") == true && options_.supervision.stall_percent() == 0;
   if (!offer.contains("first_msg_id")) return true;
   // A program that copies the body of `init` into its reply cooperates only if it also says `done`.
   pacer_.next_timer = emitting_on_failure(port_, [&] { return guest_->run(port_); });
