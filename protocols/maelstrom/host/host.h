@@ -68,10 +68,9 @@ struct HostOptions {
   bool records_operations = false;                  // the scenario has no built-in workload
   std::optional<ClientTask> client = std::nullopt;  // set if the node is a client
   wire::Records records = wire::ALL;                // those of the node's records that count
-  bool is_set_up = false;  // the node has private files that the program needs
-  Duration origin {
-    const Setup* setup = nullptr;  // without it, no thread stalls
-  };                               // the times of turns are relative to this
+  bool is_set_up = false;        // the node has private files that the program needs
+  Duration origin{};             // the times of turns are relative to this
+  const Setup* setup = nullptr;  // without it, no thread stalls
 };
 
 class Host final : public Process {
