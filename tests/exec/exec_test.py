@@ -1,6 +1,5 @@
 """Tests of `seedbed exec`. SEEDBED names the program, and the arguments name the suites."""
 
-import importlib.util
 import json
 import os
 import pathlib
@@ -274,11 +273,11 @@ class CTest(Case):
         self.assertRegex(done.stdout, r"(?s)good \.+ +Passed.*is deadlocked")
 
 
-@unittest.skipUnless(importlib.util.find_spec("pytest"), "needs pytest")
+@unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class Pytest(Case):
     def test_pytest_leaves_only_its_report(self):
         self.write("test_a.py", "import time\ndef test_a(tmp_path): time.sleep(600)\n")
-        done = self.exec("--write-back", "r.xml", sys.executable, "-mpytest", "--junitxml=r.xml")
+        done = self.exec("--write-back", "r.xml", "pytest", "--junitxml=r.xml")
         self.assertIn("1 passed", done.stdout)
         self.assertEqual(sorted(os.listdir(self.folder)), ["r.xml", "test_a.py"])
 
