@@ -35,8 +35,10 @@ std::string unescape_rust(std::string_view part) {
   return text;
 }
 
-// Rust's legacy scheme is a nested name of C++ whose last part is a hash. `rest` follows "_ZN".
-std::optional<std::string> demangle_legacy_rust(std::string_view rest) {
+// Rust's legacy scheme is a nested name of C++ whose last part is a hash.
+std::optional<std::string> demangle_legacy_rust(std::string_view symbol) {
+  if (!symbol.starts_with("_ZN")) return std::nullopt;
+  std::string_view rest = symbol.substr(3);
   std::string name;
   while (const size_t length = take_length(rest)) {
     const std::string_view part = rest.substr(0, length);
@@ -197,12 +199,16 @@ std::string demangle(std::string_view symbol) {
   std::string name(symbol);
   if (symbol.starts_with("_R")) return RustSymbol(symbol.substr(2)).name().value_or(name);
   if (!symbol.starts_with("_Z")) return name;
-  if (symbol.starts_with("_ZN")) {
-    if (const auto rust = demangle_legacy_rust(symbol.substr(3))) return *rust;
-  }
+  if (const auto rust = demangle_legacy_rust(symbol)) return *rust;
   const std::unique_ptr<char, void (*)(void*)> plain(
       abi::__cxa_demangle(name.c_str(), nullptr, nullptr, nullptr), std::free);
   return plain == nullptr ? name : plain.get();
+}
+
+std::string source_name_of(std::string_view symbol) {
+  // Rust's legacy scheme has dots within names.
+  if (const auto rust = demangle_legacy_rust(symbol)) return *rust;
+  return demangle(symbol.substr(0, symbol.find('.', 1)));
 }
 
 }  // namespace seedbed::guest::code

@@ -11,5 +11,7 @@ namespace seedbed::guest::code {
 // Rust's names lose their hashes and the arguments of generics. Any other symbol, and a malformed
 // one, stays as it is.
 std::string demangle(std::string_view symbol);
+// Like demangle(), but without a suffix that the compiler adds, such as ".cold" or ".part.0".
+std::string source_name_of(std::string_view symbol);
 
 }  // namespace seedbed::guest::code

@@ -5,6 +5,7 @@
 #include <dwarf.h>
 
 #include <filesystem>
+#include <set>
 
 namespace seedbed::guest::code {
 namespace {
@@ -13,6 +14,11 @@ std::string_view text_attribute(Dwarf_Die die, unsigned name) {
   Dwarf_Attribute attribute;
   const char* text = dwarf_formstring(dwarf_attr_integrate(&die, name, &attribute));
   return text == nullptr ? "" : text;
+}
+
+std::string full_path(Dwarf_Die unit, const char* source) {
+  const std::filesystem::path folder = text_attribute(unit, DW_AT_comp_dir);
+  return (folder.is_absolute() ? folder / source : source).lexically_normal();
 }
 
 Dwarf_Die innermost_function(Dwarf_Die function, uint64_t address) {
@@ -68,8 +74,7 @@ DwarfPlace DwarfIndex::place_at(uint64_t address) {
   DwarfPlace place;
   Dwarf_Line* line = dwarf_getsrc_die(&unit, address);
   if (const char* source = dwarf_linesrc(line, nullptr, nullptr)) {
-    const std::filesystem::path folder = text_attribute(unit, DW_AT_comp_dir);
-    place.file = (folder.is_absolute() ? folder / source : source).lexically_normal();
+    place.file = full_path(unit, source);
     dwarf_lineno(line, &place.line);
   }
   const auto [functions, is_new] = functions_.try_emplace(dwarf_dieoffset(&unit));
@@ -84,6 +89,35 @@ DwarfPlace DwarfIndex::place_at(uint64_t address) {
     if (place.function.empty()) place.function = text_attribute(function, DW_AT_name);
   }
   return place;
+}
+
+void DwarfIndex::for_each_line(const LineVisitor& visit) const {
+  std::set<Dwarf_Off> visited;
+  for (const Scope& scope : units_) {
+    Dwarf_Die unit = scope.die;
+    Dwarf_Lines* rows = nullptr;
+    size_t count = 0;
+    if (!visited.insert(dwarf_dieoffset(&unit)).second || dwarf_srclang(&unit) == DW_LANG_Go ||
+        dwarf_getsrclines(&unit, &rows, &count) != 0)
+      continue;
+    std::map<std::string_view, std::string> paths;
+    for (size_t i = 0; i + 1 < count; ++i) {
+      Dwarf_Line* row = dwarf_onesrcline(rows, i);
+      AddressRange range;
+      bool is_end = false;
+      int line = 0;
+      dwarf_lineaddr(row, &range.begin);
+      dwarf_lineaddr(dwarf_onesrcline(rows, i + 1), &range.end);
+      dwarf_lineendsequence(row, &is_end);
+      dwarf_lineno(row, &line);
+      const char* source = dwarf_linesrc(row, nullptr, nullptr);
+      const Scope* owner = find_range(units_, range.begin);
+      if (is_end || source == nullptr || owner == nullptr || owner->die.addr != unit.addr) continue;
+      std::string& path = paths[source];
+      if (path.empty()) path = full_path(unit, source);
+      visit(range.begin, std::min(range.end, owner->end), path, line);
+    }
+  }
 }
 
 }  // namespace seedbed::guest::code

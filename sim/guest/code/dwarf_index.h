@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/guest/code/elf_file.h"
+#include "sim/guest/code/listings.h"
 
 namespace seedbed::guest::code {
 
@@ -29,6 +30,8 @@ class DwarfIndex {
   explicit DwarfIndex(const ElfFile& file);
 
   DwarfPlace place_at(uint64_t address);
+  // Visits ranges of addresses, except in units of Go.
+  void for_each_line(const LineVisitor& visit) const;
 
  private:
   struct Scope : AddressRange {

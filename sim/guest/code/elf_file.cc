@@ -83,6 +83,14 @@ uint64_t ElfFile::address_of(uint64_t offset) const {
   return offset;
 }
 
+std::optional<uint64_t> ElfFile::offset_of_code(const AddressRange& range) const {
+  const std::string_view bytes = bytes_at(range.begin);
+  if (range.begin >= range.end || range.size() > bytes.size() ||
+      (segment_at(range.begin)->p_flags & (PF_X | PF_W)) != PF_X)
+    return std::nullopt;
+  return bytes.data() - bytes_.data();
+}
+
 std::optional<uint64_t> ElfFile::dynamic_entry(int64_t tag) const {
   const AddressRange dynamic = segment_of_type(PT_DYNAMIC);
   ByteReader entries(bytes_at(dynamic.begin).substr(0, dynamic.size()));

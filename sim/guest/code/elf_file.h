@@ -48,6 +48,8 @@ class ElfFile {
   std::string_view bytes_at(uint64_t address) const;
   // Returns `offset` itself if no segment holds it.
   uint64_t address_of(uint64_t offset) const;
+  // Empty unless the range has bytes, and all of them are in one read-only code segment.
+  std::optional<uint64_t> offset_of_code(const AddressRange& range) const;
 
   std::optional<uint64_t> dynamic_entry(int64_t tag) const;
   std::string_view soname() const;

@@ -35,12 +35,6 @@ std::vector<Function> go_functions(const GoTable& go) {
   return functions;
 }
 
-bool is_in_read_only_code(const ElfFile& file, const AddressRange& range) {
-  const Elf64_Phdr* segment = file.segment_at(range.begin);
-  return segment != nullptr && (segment->p_flags & (PF_X | PF_W)) == PF_X &&
-         range.begin < range.end && range.size() <= file.bytes_at(range.begin).size();
-}
-
 }  // namespace
 
 std::vector<Function> functions_of(const ElfFile& file, const GoTable& go) {
@@ -58,7 +52,7 @@ std::vector<Function> functions_of(const ElfFile& file, const GoTable& go) {
   std::vector<Function> functions;
   for (Function& function : candidates) {
     const bool overlaps = !functions.empty() && function.begin < functions.back().end;
-    if (!overlaps && is_in_read_only_code(file, function)) functions.push_back(std::move(function));
+    if (!overlaps && file.offset_of_code(function)) functions.push_back(std::move(function));
   }
   for (const Symbol& symbol : file.function_symbols()) {
     const Function* found = find_range(functions, symbol.begin);

@@ -21,6 +21,34 @@ int format_of(std::string_view header) {
   }
 }
 
+// Walks through one of a function's tables, which map ranges of addresses to values.
+class ValueCursor {
+ public:
+  ValueCursor(std::string_view values, const GoFunction& function, size_t field)
+      : steps_(field_of(function, field) == 0 ? "" : bytes_from(values, field_of(function, field))),
+        entry_(function.begin),
+        end_(function.begin) {}
+
+  // The value at `address`, which must not decrease between calls; -1 past the table's end.
+  int32_t advance_to(uint64_t address) {
+    while (end_ <= address) {
+      const uint64_t zigzag = steps_.uleb128();
+      if (steps_.rest.empty() || (zigzag == 0 && end_ != entry_)) return -1;
+      value_ += -(zigzag & 1) ^ (zigzag >> 1);
+      end_ += steps_.uleb128();
+    }
+    return static_cast<int32_t>(value_);
+  }
+  // Where the last value ends.
+  uint64_t end() const { return end_; }
+
+ private:
+  ByteReader steps_;
+  uint64_t entry_;
+  uint64_t end_;
+  uint64_t value_ = UINT64_MAX;
+};
+
 }  // namespace
 
 // Not every linker gives the table a section, and a program may embed another one. So the search
@@ -68,18 +96,7 @@ bool GoTable::read_module(uint64_t module) {
 }
 
 int32_t GoTable::look_up(size_t field, const GoFunction& function, uint64_t address) const {
-  const uint64_t table = field_of(function, field);
-  if (table == 0) return -1;
-  ByteReader steps(bytes_from(values_, table));
-  uint64_t value = UINT64_MAX;
-  for (uint64_t end = function.begin; !steps.rest.empty();) {
-    const uint64_t zigzag = steps.uleb128();
-    if (zigzag == 0 && end != function.begin) break;
-    value += -(zigzag & 1) ^ (zigzag >> 1);
-    end += steps.uleb128();
-    if (address < end) return static_cast<int32_t>(value);
-  }
-  return -1;
+  return ValueCursor(values_, function, field).advance_to(address);
 }
 
 std::string_view GoTable::name_of(const GoFunction& function) const {
@@ -112,7 +129,10 @@ std::string_view GoTable::name_at(const GoFunction& function, uint64_t address) 
 }
 
 std::string_view GoTable::file_at(const GoFunction& function, uint64_t address) const {
-  const int32_t number = look_up(kPcFile, function, address);
+  return file_name(function, look_up(kPcFile, function, address));
+}
+
+std::string_view GoTable::file_name(const GoFunction& function, int32_t number) const {
   if (number < 0) return {};
   return string_at(files_,
                    value_at<uint32_t>(units_, 4 * (field_of(function, kCuOffset) + number)));
@@ -124,6 +144,21 @@ int GoTable::line_at(const GoFunction& function, uint64_t address) const {
 
 int GoTable::frame_size_at(const GoFunction& function, uint64_t address) const {
   return look_up(kPcSp, function, address);
+}
+
+void GoTable::for_each_line(const LineVisitor& visit) const {
+  for (const GoFunction& function : functions_) {
+    ValueCursor files(values_, function, kPcFile);
+    ValueCursor lines(values_, function, kPcLine);
+    for (uint64_t at = function.begin; at < function.end;) {
+      const int32_t file = files.advance_to(at);
+      const int32_t line = lines.advance_to(at);
+      const uint64_t end = std::min(files.end(), lines.end());
+      if (end <= at) break;
+      visit(at, end, file_name(function, file), line);
+      at = end;
+    }
+  }
 }
 
 }  // namespace seedbed::guest::code

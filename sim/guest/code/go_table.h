@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/guest/code/elf_file.h"
+#include "sim/guest/code/listings.h"
 
 namespace seedbed::guest::code {
 
@@ -35,11 +36,15 @@ class GoTable {
   // The bytes between the stack pointer and the return address; negative if unknown.
   int frame_size_at(const GoFunction& function, uint64_t address) const;
 
+  // Visits ranges of addresses.
+  void for_each_line(const LineVisitor& visit) const;
+
  private:
   // Returns false unless the runtime's `moduledata` is at that address.
   bool read_module(uint64_t module);
   // Looks up `address` in the table that the record's word number `field` names; -1 if absent.
   int32_t look_up(size_t field, const GoFunction& function, uint64_t address) const;
+  std::string_view file_name(const GoFunction& function, int32_t number) const;
 
   const ElfFile& file_;
   int format_ = 0;  // the minor version of Go that introduced it: 16, 18 or 20

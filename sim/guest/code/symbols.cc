@@ -23,12 +23,9 @@ void add_source(Binary& binary, SourcePlace& place) {
   const DwarfPlace found = binary.dwarf().place_at(place.address);
   place.file = found.file;
   place.line = found.line;
-  // A symbol has the namespaces that DWARF omits for a local function. Its suffix, such as ".cold"
-  // or ".part.0", is not in the source.
+  // A symbol has the namespaces that DWARF omits for a local function.
   if (const Symbol* symbol = find_range(binary.file.function_symbols(), place.address)) {
-    const bool may_be_rust = symbol->name.find("17h") != std::string_view::npos;
-    place.outer_function =
-        demangle(may_be_rust ? symbol->name : symbol->name.substr(0, symbol->name.find('.', 1)));
+    place.outer_function = source_name_of(symbol->name);
   } else if (!found.is_inlined) {
     place.outer_function = demangle(found.function);
   }
