@@ -28,9 +28,8 @@ std::string obstacle_in(const ElfFile& file) {
   if (file.dynamic_entry(DT_TEXTREL) ||
       (file.dynamic_entry(DT_FLAGS).value_or(0) & DF_TEXTREL) != 0)
     return "the loader changes its code (text relocations)";
-  // The messages of BoringSSL and AWS-LC, and of wolfCrypt.
-  if (has_constant(file, "FIPS integrity test") || has_constant(file, "wolfCrypt_FIPS_first"))
-    return "it checks a hash of its own code (FIPS)";
+  // The message of BoringSSL and AWS-LC.
+  if (has_constant(file, "FIPS integrity test")) return "it checks a hash of its own code (FIPS)";
   return "";
 }
 

@@ -1,11 +1,10 @@
 // Assembly may keep data among its instructions. A byte is a site only if all of this holds:
 // 1. Its function decodes into plausible instructions from its first byte exactly to its last.
 // 2. Every jump into the function lands on one of these instructions, or just after a lock prefix.
-// 3. No instruction reads the function's bytes, or takes an address within it other than a label.
-//    A label is an entry, a landing pad, or the target of a jump or a jump table.
-// 4. No pointer leads to the bytes after a call in the function, unless they are a label. Such a
-//    call may never return.
-// 5. Control flows to the byte from an entry, a landing pad or a jump table.
+// 3. No instruction reads the function's bytes. No instruction or relocation takes an address in
+//    it other than a label: an entry, a landing pad, or the target of a jump or a jump table.
+// 4. Control flows to the byte from an entry, a landing pad or a jump table. It does not flow past
+//    a call that never returns, nor past one to whose next bytes any number in the file may point.
 #include "sim/guest/code/site_finder.h"
 
 #include <array>
@@ -32,6 +31,7 @@ class SiteFinder {
   std::vector<CodeSite> find() {
     for (const Function& function : functions_) decode(function);
     follow_jump_tables();
+    end_flow_before_possible_data();
     follow_control_flow();
     reject_functions_with_data();
     return reached_sites();
@@ -104,17 +104,19 @@ class SiteFinder {
 
   void note_references(const Instruction& instruction, const Function& function) {
     const uint64_t address = instruction.displacement;
-    if (instruction.base == Base::kRip && instruction.accesses_memory) {
-      if (span_.contains(address)) reject_function_at(address);
-    } else if (instruction.base == Base::kRip) {
+    const bool is_relative = instruction.base == Base::kRip;
+    if (instruction.accesses_memory && (is_relative || has_fixed_address_) &&
+        span_.contains(address))
+      reject_function_at(address);
+    if (is_relative && !instruction.accesses_memory) {
       if (span_.contains(address)) taken_addresses_.push_back(address);
       tables_.emplace_back(address, function.begin);
-    } else if (has_fixed_address_) {
+    } else if (!is_relative && has_fixed_address_) {
       note_possible_address(address, function);
     }
     if (has_fixed_address_) note_possible_address(instruction.immediate, function);
     if (instruction.flow == Flow::kNext && instruction.first_register >= 0)
-      loaded_from_[instruction.first_register] = instruction.base == Base::kRip ? address : 0;
+      loaded_from_[instruction.first_register] = is_relative ? address : 0;
   }
 
   void note_possible_address(uint64_t number, const Function& function) {
@@ -211,13 +213,19 @@ class SiteFinder {
     for (const uint64_t address : taken_addresses_) {
       if (!has(address, kLabel)) reject_function_at(address);
     }
+    for (const Relocation& relocation : file_.relocations()) {
+      if (!has(relocation.target, kLabel)) reject_function_at(relocation.target);
+    }
+  }
+
+  void end_flow_before_possible_data() {
     const auto check = [&](uint64_t pointer) {
-      if (has(pointer, kAfterCall) && has(pointer, kReached) && !has(pointer, kLabel) &&
-          !find_range(functions_, pointer)->is_go)
-        reject_function_at(pointer);
+      if (!has(pointer, kAfterCall) || find_range(functions_, pointer)->is_go) return;
+      uint64_t previous = pointer - 1;
+      while (!has(previous, kStart)) --previous;
+      marks_at(previous) &= ~kContinues;
     };
     for (const uint64_t pointer : possible_pointers_) check(pointer);
-    for (const Relocation& relocation : file_.relocations()) check(relocation.target);
     // Without a relocation of its own, a pointer cannot be told from a number.
     constexpr int64_t kPackedRelocations = 36;  // DT_RELR
     if (!has_fixed_address_ && !file_.dynamic_entry(kPackedRelocations)) return;
