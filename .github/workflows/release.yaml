@@ -19,6 +19,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install Zydis, which conda-forge lacks
+        run: sudo apt-get update && sudo apt-get install --yes libzydis-dev
       - name: Check the tag, then build and test the packages
         run: tools/dev/release --tag "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v6

@@ -29,7 +29,8 @@ def license_text(name: str, packages: dict[str, Package], toolchain: Path) -> st
     files += [toolchain / path for path in package["files"] if "share/licenses/" in path]
     if not files:
         sys.exit(f"the package {name} has no licence file")
-    if package["license"].startswith("GPL-3.0"):  # GCC's libraries have only their exception
+    # GCC's exception and the LGPL of elfutils are additions to the GPL.
+    if package["license"].startswith(("GPL-3.0", "LGPL-3.0")):
         files.append(declared_licenses(packages["binutils_impl_linux-64"]) / "COPYING3")
     return "\n\n".join(file.read_text("utf-8", "replace") for file in files)
 
@@ -39,6 +40,12 @@ def package_of(library: Path, packages: dict[str, Package]) -> str:
         if f"lib/{library.name}" in package["files"]:
             return name
     sys.exit(f"{library.name} is not from a package of the toolchain, so its licence is unknown")
+
+
+def license_of_zydis(toolchain: Path) -> str:
+    """The comment that begins its header. tools/dev/release copies Zydis into the toolchain."""
+    comment = (toolchain / "include/Zydis/Zydis.h").read_text("utf-8").split("*/")[0]
+    return f"Copyright (c) Florian Bernd and Joel Höner\n\n{comment}*/\n"
 
 
 def license_in_page(name: str) -> str:
@@ -53,13 +60,17 @@ def license_in_page(name: str) -> str:
 def main(toolchain: Path, prefix: Path) -> None:
     records = [json.loads(path.read_bytes()) for path in toolchain.glob("conda-meta/*.json")]
     packages = {record["name"]: record for record in records}
-    bundled = {package_of(library, packages) for library in (prefix / "lib/seedbed").iterdir()}
+    libraries = (prefix / "lib/seedbed").iterdir()
+    bundled = {package_of(path, packages) for path in libraries if "libZydis." not in path.name}
     folder = prefix / "share/doc/seedbed/licenses"
     folder.mkdir(parents=True)
     index = []
     for name in sorted(bundled | COMPILED_IN):
         (folder / f"{name}.txt").write_text(license_text(name, packages, toolchain), "utf-8")
         index.append("{name} {version} (conda-forge, {build}): {license}".format(**packages[name]))
+    (folder / "zydis.txt").write_text(license_of_zydis(toolchain), "utf-8")
+    zydis_version = (toolchain / "lib/libZydis.so").resolve().name.removeprefix("libZydis.so.")
+    index.append(f"zydis {zydis_version}: MIT")
     for name, version in json.loads((WEB / "package.json").read_bytes())["dependencies"].items():
         (folder / f"{name}.txt").write_text(license_in_page(name), "utf-8")
         index.append(f"{name} {version} (npm)")
