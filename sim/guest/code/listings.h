@@ -1,4 +1,4 @@
-// Lists all functions and lines of an ELF file. Ranges are offsets in the file, like those of sites.
+// Lists all functions and lines of an ELF file. Ranges are offsets in the file, as sites are.
 //
 //   for (const FunctionRange& function : named_functions_of("./shop")) print(function.name);
 #pragma once
