@@ -8,6 +8,7 @@
 #include "sim/core/hash.h"
 #include "sim/guest/code/elf_file.h"
 #include "sim/guest/code/listings.h"
+#include "sim/guest/code/places.h"
 #include "sim/guest/code/symbols.h"
 #include "sim/guest/code/table_store.h"
 #include "tests/guest/code_files.h"
@@ -88,6 +89,11 @@ TEST_F(CodeTables, AFileWithoutSitesSaysWhy) {
   shell.write("empty", "");
   for (const char* name : {"a.c", "empty", "absent", "."})
     expect_obstacle(shell.path(name), "not a readable ELF");
+}
+
+TEST_F(CodeTables, RdrandIsFoundInCode) {
+  EXPECT_TRUE(may_use_random_instruction(from_c("asm(\"rdrand %rax\");")));
+  EXPECT_FALSE(may_use_random_instruction(from_c("")));
 }
 
 TEST_F(CodeTables, AFileThatIsRewrittenInPlaceGetsANewTable) {
