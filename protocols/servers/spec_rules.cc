@@ -47,6 +47,19 @@ std::optional<Objection> objection_to_loss(const wire::LostWrites& loss,
   return std::nullopt;
 }
 
+// Objects unless each of the `entries` of `field` names a different role of the scenario.
+template <class Entries>
+void require_distinct_roles(programs::TextRules& rules, const Setup& setup,
+                            const std::string& field, const Entries& entries) {
+  std::set<std::string> roles;
+  for (const run::Role& role : setup.scenario->role()) roles.insert(role.name());
+  for (const auto& entry : entries) {
+    if (roles.erase(entry.role()) == 1) continue;
+    rules.object(field, fmt::format("'{}' is no role of the scenario, or has two {}s", entry.role(),
+                                    field.substr(field.rfind('.') + 1)));
+  }
+}
+
 std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, const Setup& setup) {
   constexpr uint32_t kMaxCapacityMib = 1 << 20;
   programs::TextRules rules(setup, setup.servers.front());
@@ -57,27 +70,16 @@ std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, co
     rules.object("options.data.file_system",
                  fmt::format("'{}' is none of ext4, xfs and posix", wanted.file_system()));
   }
-  std::set<std::string> roles;
-  for (const run::Role& role : setup.scenario->role()) roles.insert(role.name());
-  for (const wire::DataImage& image : wanted.image()) {
-    if (roles.erase(image.role()) == 0) {
-      rules.object("options.data.image",
-                   fmt::format("'{}' is no role of the scenario, or has two images", image.role()));
-    }
+  require_distinct_roles(rules, setup, "options.data.image", wanted.image());
+  for (const wire::DataImage& image : wanted.image())
     rules.command("options.data.image", image.command());
-  }
   return rules.first;
 }
 
 std::optional<Objection> objection_to_users(const wire::Options& options, const Setup& setup) {
   programs::TextRules rules(setup, setup.servers.front());
-  std::set<std::string> roles;
-  for (const run::Role& role : setup.scenario->role()) roles.insert(role.name());
+  require_distinct_roles(rules, setup, "options.user", options.user());
   for (const wire::User& user : options.user()) {
-    if (roles.erase(user.role()) == 0) {
-      rules.object("options.user",
-                   fmt::format("'{}' is no role of the scenario, or has two users", user.role()));
-    }
     if (!user.has_id() || user.id() == UINT32_MAX || user.group() == UINT32_MAX)
       rules.object("options.user", "give an id below 4294967295, such as id: 0 for root");
   }

@@ -9,20 +9,11 @@
 namespace seedbed::programs {
 namespace {
 
-// Runtimes and common libraries try these, and do without them. Each is the beginning of a name.
-constexpr std::string_view kRoutineRefusals[] = {
-    "pidfd_open",  // Go and Python, for child processes
-    "pidfd_send_signal",
-    "socket(AF_INET6)",  // Go and Java, to learn whether the machine has IPv6
-};
-// How programs print the errors of those calls.
+// Go and Java try this to learn whether the machine has IPv6. A node without a network refuses it.
+constexpr std::string_view kIpv6Refusal = "socket(AF_INET6)";
+// How programs print the errors of refused calls.
 constexpr std::string_view kWordsOfRefusal[] = {"not implemented", "not supported", "ENOSYS",
-                                                "NOSUPPORT", "pidfd"};
-
-bool is_routine_refusal(std::string_view call) {
-  return std::any_of(std::begin(kRoutineRefusals), std::end(kRoutineRefusals),
-                     [&](std::string_view routine) { return call.starts_with(routine); });
-}
+                                                "NOSUPPORT"};
 
 bool starts_node_js(std::string_view command) {
   std::string_view program = command.substr(0, command.find(' '));
@@ -61,7 +52,7 @@ std::vector<Fact> Refusals::suspects(NodeId node, const Breakdown& breakdown) co
   if (found == latest_.end()) return facts;
   for (const auto& [call, refusal] : found->second) {
     // Newer versions of Node.js try io_uring at each start. Other programs may depend on it.
-    const bool is_routine = is_routine_refusal(call) || (is_node_js && call == "io_uring_setup");
+    const bool is_routine = call == kIpv6Refusal || (is_node_js && call == "io_uring_setup");
     if (!is_routine || mentions_refusal(failure)) facts.push_back(refusal);
   }
   std::sort(facts.begin(), facts.end(),
