@@ -64,13 +64,28 @@ Outcome wait_for_vfork(const Call& call, int id) {
                     .on_signal = Wait::OnSignal::kGoOn});
 }
 
+// RLIMIT_NPROC counts the threads of the caller's real user, and that user's zombies.
+bool is_at_process_limit(const Call& call) {
+  const rlim_t limit = call.process.limits[RLIMIT_NPROC].rlim_cur;
+  const uint32_t user = call.process.credentials.user.real;
+  if (limit == RLIM_INFINITY || user == 0 || call.process.capabilities.has(CAP_SYS_RESOURCE))
+    return false;
+  rlim_t count = 0;
+  for (const auto& process : call.kernel.processes) {
+    if (process->credentials.user.real != user) continue;
+    const bool is_zombie = process->status && process->parent != kInitProcess;
+    count += is_zombie ? 1 : call.kernel.threads_of(*process).size();
+  }
+  return count >= limit;
+}
+
 Outcome sys_clone(const Call& call) {
   const uint64_t flags = call[0] & 0xffffffff;
   const bool is_thread = (flags & CLONE_THREAD) != 0;
   if ((flags & ~kSupportedCloneFlags) != 0 || (flags & CSIGNAL) >= NSIG ||
       (flags & kSharedByThreads) != (is_thread ? kSharedByThreads : 0))
     return call.unsupported("unusual flags", EINVAL);
-  if (call.kernel.threads.size() >= kMaxThreads) return -EAGAIN;
+  if (call.kernel.threads.size() >= kMaxThreads || is_at_process_limit(call)) return -EAGAIN;
   if ((flags & kClonePidfd) != 0) {
     if (is_thread || (flags & CLONE_PARENT_SETTID) != 0) return -EINVAL;
     call.free_descriptor();
