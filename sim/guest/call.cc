@@ -75,8 +75,13 @@ Outcome Call::dispatch() const {
 }
 
 int Call::flags(size_t argument, uint32_t known, int error) const {
+  if ((lenient_flags(argument, known) & ~known) != 0) throw CallError{error};
+  return integer(argument);
+}
+
+int Call::lenient_flags(size_t argument, uint32_t known) const {
   if (const uint32_t unknown = static_cast<uint32_t>(raw.arguments[argument]) & ~known)
-    refuse(fmt::format("flags {:#x}", unknown), error);
+    unsupported(fmt::format("flags {:#x}", unknown));
   return integer(argument);
 }
 

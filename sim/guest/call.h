@@ -32,6 +32,8 @@ class Call {
   // An argument of flags. Any that is not `known` is reported, and makes the call fail with
   // `error`.
   int flags(size_t argument, uint32_t known, int error = EINVAL) const;
+  // The same where Linux ignores unknown flags: they are reported, and the call goes on.
+  int lenient_flags(size_t argument, uint32_t known) const;
   // The same call with other arguments, for a handler that is a special case of another.
   template <class... Values>
   Call with(Values... values) const {

@@ -176,10 +176,11 @@ Location FileTree::resolve(const std::string& path, Follow follow, const PathWal
     if (walker.require_search) walker.require_search(walked.back());
     const std::string name = std::move(pending.back());
     pending.pop_back();
+    if (follow == Follow::kToCreate && names_directory && pending.empty()) throw CallError{EISDIR};
     if (name == ".." && walked.size() > 1) walked.pop_back();
     if (name == "." || name == "..") continue;
     Location next = look_up(walked.back(), name, walker);
-    const bool follows = follow == Follow::kYes || names_directory || !pending.empty();
+    const bool follows = follow != Follow::kNo || names_directory || !pending.empty();
     const Location* const opened = next.description ? next.description->location() : nullptr;
     if (!S_ISLNK(next.mode) || !follows || (next.description != nullptr && opened == nullptr)) {
       walked.push_back(std::move(next));

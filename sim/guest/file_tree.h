@@ -28,6 +28,7 @@
 
 namespace seedbed::guest {
 
+class Call;
 class Channel;
 class Description;
 class Inotify;
@@ -65,7 +66,7 @@ struct Location {
   std::shared_ptr<Inode> inode;  // null for a file of the host, or a virtual one
   std::string target;            // of a symbolic link
 
-  // Of what the supervisor makes up (virtual_files.h):
+  // Of what the supervisor makes up (proc/virtual_files.h):
   bool is_virtual = false;
   std::string text;                                      // the content of a regular file
   std::function<void(std::string_view bytes)> on_write;  // empty: it is read-only
@@ -73,6 +74,8 @@ struct Location {
   std::shared_ptr<Description> description;              // to which a link in /proc/PID/fd leads
   std::optional<uint32_t> user;                          // as in Attributes
   std::optional<uint32_t> group;
+  // Makes the file up again, with its present content. Null if that never changes.
+  std::optional<Location> (*refresh)(const Call& call, const std::string& path) = nullptr;
 
   bool exists() const { return mode != 0; }
   bool is_unlinked() const { return inode != nullptr && inode->links == 0; }
@@ -83,7 +86,9 @@ struct Location {
   FileId id() const;
 };
 
-enum class Follow { kNo, kYes };  // a symbolic link in the last component
+// Whether to follow a symbolic link in the last component. kToCreate is kYes for O_CREAT: a final
+// slash, also in the link, then fails with EISDIR.
+enum class Follow { kNo, kYes, kToCreate };
 
 // What depends on the process that resolves a path. Both functions may be empty.
 struct PathWalker {

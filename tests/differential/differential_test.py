@@ -82,6 +82,9 @@ class RandomCalls(Case):
     def test_calls_that_wait(self):
         self.compare("single_calls.py", "{}", ("private", "/data"))
 
+    def test_flags_and_control_messages(self):
+        self.compare("arguments.py", "{}")
+
 
 class Nodes(Case):
     """What has no counterpart on the host, or depends on its file system."""
@@ -161,6 +164,44 @@ class Nodes(Case):
             show(fcntl.ioctl, 1, 0x7777)"""), ["EINVAL", "ENOTTY"])
         self.assertRegex(self.report, r"pipe2\(flags\s+0x2\)")
         self.assertRegex(self.report, r"ioctl\(command\s+0x7777\)")
+
+    def test_what_timers_and_segments_lack_is_reported(self):
+        self.assertEqual(self.results_of("""
+            import ctypes, socket
+            libc, zeros = ctypes.CDLL(None), ctypes.create_string_buffer(128)
+            show(libc.timerfd_create, 0, 4)
+            show(libc.timer_create, time.CLOCK_PROCESS_CPUTIME_ID, None, zeros)
+            show(libc.timerfd_settime, libc.timerfd_create(0, 0), 3, zeros, None)
+            show(libc.clock_nanosleep, 0, 2, zeros, None)
+            show(libc.shmget, 0, 1, 0x10000)
+            one, other = socket.socketpair(type=socket.SOCK_DGRAM)
+            one.send(b"")
+            show(libc.recvmmsg, other.fileno(), zeros, 2, 0, None)"""),
+            ["-1", "-1", "0", "0", "1", "1"])
+        for call in ("timerfd_create(flags 0x4)", "timer_create(processor time)",
+                     "timerfd_settime(TFD_TIMER_CANCEL_ON_SET)", "clock_nanosleep(flags 0x2)",
+                     "shmget(flags 0x10000)", "recvmmsg(waiting for further messages)"):
+            self.assertIn(call, " ".join(self.report.split()))
+
+    def test_a_datagram_takes_its_hop_limit_and_class_to_another_node(self):
+        self.assertCountEqual(self.results_of("""
+            from socket import *
+            udp, is_first = socket(AF_INET6, SOCK_DGRAM), gethostname() == "n1"
+            udp.bind(("", 9)), time.sleep(1)
+            for option in IPV6_RECVHOPLIMIT, IPV6_RECVTCLASS:
+                udp.setsockopt(IPPROTO_IPV6, option, 1)
+            for option in (IPV6_UNICAST_HOPS, IPV6_TCLASS) * is_first:
+                udp.setsockopt(IPPROTO_IPV6, option, 8)
+            udp.sendto(b"", ("ip6-n2" if is_first else "ip6-n1", 9))
+            show(lambda: [data[0] for _, _, data in udp.recvmsg(1, 99)[1]])""", count=2),
+            ["[8, 8]", "[64, 0]"])
+
+    def test_the_limit_of_processes_counts_zombies(self):
+        self.assertEqual(self.results_of("""
+            import resource
+            resource.setrlimit(resource.RLIMIT_NPROC, (2, 2))
+            for then in lambda: time.sleep(1), os.wait, os.wait:
+                show(lambda: os.fork() > 0 or os._exit(0)), then()"""), ["True", "EAGAIN", "True"])
 
 
 if __name__ == "__main__":

@@ -19,7 +19,6 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SKIPPED = 77
-LEFT_OUT = "TestRootMulti"  # of Go's os, whose many subtests take minutes under the supervisor
 ENVIRONMENT = {"PATH": f"/usr/sbin:/usr/bin:{os.environ['PATH']}", "LANG": "C.UTF-8"}
 LIMITS = [line.split()[0] for line in (HERE / "limits.txt").read_text().splitlines()
           if line and not line.startswith("#")]
@@ -112,8 +111,7 @@ def results_of(run, module, tests, scratch):
 def judge(kind, name, scratch):
     """Returns the number of tests that pass, and the names of those that pass only natively."""
     module = kind(name, scratch)
-    tests = [line for line in natively(module.listing, module.directory, scratch)
-             if line and not line.startswith(LEFT_OUT)]
+    tests = [line for line in natively(module.listing, module.directory, scratch) if line]
     assert tests, f"{name} lists no tests; are namespaces permitted?"
     ours = results_of(simulated, module, tests, scratch)
     doubtful = [test for test in tests if ours[test][0] != "PASS"]

@@ -19,6 +19,19 @@ bool measures_processor_time(int id) {
   return id < 0 || id == CLOCK_PROCESS_CPUTIME_ID || id == CLOCK_THREAD_CPUTIME_ID;
 }
 
+ClockKind clock_kind(int id) {
+  switch (id) {
+    case CLOCK_REALTIME:
+    case CLOCK_REALTIME_COARSE:
+    case CLOCK_TAI: return ClockKind::kWall;
+    case CLOCK_MONOTONIC:
+    case CLOCK_MONOTONIC_RAW:
+    case CLOCK_MONOTONIC_COARSE:
+    case CLOCK_BOOTTIME: return ClockKind::kMonotonic;
+    default: throw CallError{EINVAL};
+  }
+}
+
 timeval to_timeval(Duration duration) {
   const timespec time = to_timespec(duration);
   return {.tv_sec = time.tv_sec, .tv_usec = time.tv_nsec / 1000};
@@ -54,9 +67,10 @@ Outcome sys_clock_getres(const Call& call) {
 }
 
 Outcome sys_clock_nanosleep(const Call& call) {
-  const ClockKind clock = clock_kind(call.integer(0));
+  const ClockKind clock = clock_to_wait_on(call);
   const Duration time = call.read_duration(call[2]);
-  if ((call[1] & TIMER_ABSTIME) != 0) return call.wait({.deadline = Deadline{time, clock}});
+  if ((call.lenient_flags(1, TIMER_ABSTIME) & TIMER_ABSTIME) != 0)
+    return call.wait({.deadline = Deadline{time, clock}});
   const Deadline deadline = call.kernel.after(time);
   return call.wait({.deadline = deadline, .interrupted = [call, deadline]() -> Outcome {
                       call.write(call[3], to_timespec(call.kernel.time_until(deadline)));
@@ -74,25 +88,24 @@ Outcome sys_times(const Call& call) {
 }
 
 Outcome sys_getrusage(const Call& call) {
+  const int who = call.integer(0);
+  if (who != RUSAGE_SELF && who != RUSAGE_THREAD && who != RUSAGE_CHILDREN) return -EINVAL;
   rusage usage{};
-  if (call.integer(0) != RUSAGE_CHILDREN) usage.ru_utime = to_timeval(processor_time(call.kernel));
+  if (who != RUSAGE_CHILDREN) usage.ru_utime = to_timeval(processor_time(call.kernel));
   call.write(call[1], usage);
   return 0;
 }
 
 }  // namespace
 
-ClockKind clock_kind(int id) {
-  switch (id) {
-    case CLOCK_REALTIME:
-    case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI: return ClockKind::kWall;
-    case CLOCK_MONOTONIC:
-    case CLOCK_MONOTONIC_RAW:
-    case CLOCK_MONOTONIC_COARSE:
-    case CLOCK_BOOTTIME: return ClockKind::kMonotonic;
-    default: throw CallError{EINVAL};
-  }
+ClockKind clock_to_wait_on(const Call& call) {
+  const int id = call.integer(0);
+  if (measures_processor_time(id)) call.refuse("processor time", EINVAL);
+  if (id == CLOCK_REALTIME_ALARM || id == CLOCK_BOOTTIME_ALARM)
+    call.refuse("an alarm clock", EPERM);
+  if (id == CLOCK_REALTIME_COARSE || id == CLOCK_MONOTONIC_COARSE || id == CLOCK_MONOTONIC_RAW)
+    throw CallError{EOPNOTSUPP};
+  return clock_kind(id);
 }
 
 Duration processor_time(const Kernel& kernel) { return std::chrono::microseconds(kernel.calls); }

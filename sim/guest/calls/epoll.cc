@@ -29,6 +29,10 @@ class Epoll final : public Description {
     }
     if (operation != EPOLL_CTL_MOD && operation != EPOLL_CTL_DEL) return -EINVAL;
     if (found == by_descriptor_.end()) return -ENOENT;
+    // Otherwise the flag changes nothing, because it permits waking all waiters.
+    if (operation == EPOLL_CTL_MOD &&
+        ((watch.events | found->second->events) & EPOLLEXCLUSIVE) != 0)
+      return -EINVAL;
     *found->second = watch;
     if (operation == EPOLL_CTL_DEL) erase(found);
     return 0;
@@ -117,6 +121,10 @@ Outcome sys_epoll_create1(const Call& call) {
   return call.install(std::make_shared<Epoll>(), call.flags(0, EPOLL_CLOEXEC));
 }
 
+Outcome sys_epoll_create(const Call& call) {
+  return call.integer(0) <= 0 ? -EINVAL : sys_epoll_create1(call.with(0));
+}
+
 Outcome sys_epoll_ctl(const Call& call) {
   const std::shared_ptr<Epoll> epoll = epoll_of(call);
   const std::shared_ptr<Description>& target = call.description(call.integer(2));
@@ -153,12 +161,9 @@ Outcome sys_epoll_pwait2(const Call& call) {
 }  // namespace
 
 Family epoll_calls() {
-  return {{"epoll_create", [](const Call& call) { return sys_epoll_create1(call.with(0)); }},
-          {"epoll_create1", sys_epoll_create1},
-          {"epoll_ctl", sys_epoll_ctl},
-          {"epoll_wait", sys_epoll_wait},
-          {"epoll_pwait", sys_epoll_pwait},
-          {"epoll_pwait2", sys_epoll_pwait2}};
+  return {{"epoll_create", sys_epoll_create}, {"epoll_create1", sys_epoll_create1},
+          {"epoll_ctl", sys_epoll_ctl},       {"epoll_wait", sys_epoll_wait},
+          {"epoll_pwait", sys_epoll_pwait},   {"epoll_pwait2", sys_epoll_pwait2}};
 }
 
 }  // namespace seedbed::guest

@@ -112,7 +112,9 @@ Outcome sys_openat(const Call& call) {
   if (may_create && path.ends_with('/') &&
       locate_entry(call, call.integer(0), call[1]).is_ordinary())
     return -EISDIR;
-  const Follow follow = (flags & O_NOFOLLOW) != 0 || must_create ? Follow::kNo : Follow::kYes;
+  const Follow follow = (flags & O_NOFOLLOW) != 0 || must_create ? Follow::kNo
+                        : may_create                             ? Follow::kToCreate
+                                                                 : Follow::kYes;
   const Location file = locate_text(call, call.integer(0), path, follow);
   if (!file.exists()) {
     if (!may_create) return -ENOENT;
@@ -121,7 +123,7 @@ Outcome sys_openat(const Call& call) {
   }
   if (must_create) return -EEXIST;
   if ((flags & O_DIRECTORY) != 0 && !S_ISDIR(file.mode)) return -ENOTDIR;
-  if (file.description != nullptr && follow == Follow::kYes)
+  if (file.description != nullptr && follow != Follow::kNo)
     return reopen_description(call, *file.description, flags);
   if ((flags & O_PATH) != 0)
     return call.install(std::make_shared<NamedFile>(call, file, flags), flags);

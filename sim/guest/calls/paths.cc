@@ -5,7 +5,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/guest/files/permissions.h"
-#include "sim/guest/files/virtual_files.h"
+#include "sim/guest/proc/virtual_files.h"
 
 namespace seedbed::guest {
 namespace {

@@ -1,9 +1,11 @@
 // System V shared memory. A segment is a private file that processes map, so the host's own
 // segments are never touched, and all segments end with the node's programs.
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <sys/mman.h>
 #include <sys/shm.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -14,6 +16,9 @@ namespace seedbed::guest {
 namespace {
 
 constexpr size_t kMaxSegments = 4096;
+constexpr uint32_t kHugePageSizeBits = 0x3fU << 26;
+constexpr uint32_t kSegmentFlags =
+    ACCESSPERMS | IPC_CREAT | IPC_EXCL | SHM_NORESERVE | SHM_HUGETLB | kHugePageSizeBits;
 
 uint64_t attachments_of(const Kernel& kernel, const SharedSegment& segment) {
   uint64_t count = 0;
@@ -37,15 +42,26 @@ std::shared_ptr<SharedSegment> named_segment(const Call& call) {
   return found->second;
 }
 
+// `wanted` has bits of access(2), such as R_OK.
+void require_segment_access(const Call& call, const SharedSegment& segment, int wanted) {
+  const Credentials& who = call.process.credentials;
+  const int shift = who.user.effective == segment.user ? 6 : who.is_in_group(segment.group) ? 3 : 0;
+  if ((wanted & ~(segment.file.mode >> shift)) != 0 &&
+      !call.process.capabilities.has(CAP_IPC_OWNER))
+    throw CallError{EACCES};
+}
+
 Outcome sys_shmget(const Call& call) {
   const key_t key = call.integer(0);
   const uint64_t size = call[1];
-  const int flags = call.integer(2);
+  const int flags = call.lenient_flags(2, kSegmentFlags);
   drop_removed_segments(call.kernel);
   for (const auto& [id, segment] : call.kernel.segments) {
     if (key == IPC_PRIVATE || segment->key != key) continue;
     if ((flags & IPC_CREAT) != 0 && (flags & IPC_EXCL) != 0) return -EEXIST;
-    return size > segment->size ? -EINVAL : id;
+    if (size > segment->size) return -EINVAL;
+    require_segment_access(call, *segment, (flags >> 6 | flags >> 3 | flags) & S_IRWXO);
+    return id;
   }
   if (key != IPC_PRIVATE && (flags & IPC_CREAT) == 0) return -ENOENT;
   if (size == 0) return -EINVAL;
@@ -66,9 +82,13 @@ Outcome sys_shmget(const Call& call) {
 
 Outcome sys_shmat(const Call& call) {
   const std::shared_ptr<SharedSegment> segment = named_segment(call);
-  const uint64_t flags = call[2];
+  const int flags = call.lenient_flags(2, SHM_RDONLY | SHM_RND | SHM_REMAP | SHM_EXEC);
   const Address wanted = (flags & SHM_RND) != 0 ? call[1] / kPageBytes * kPageBytes : call[1];
-  const int access = PROT_READ | ((flags & SHM_RDONLY) != 0 ? 0 : PROT_WRITE);
+  if (wanted == 0 && (flags & SHM_REMAP) != 0) return -EINVAL;
+  const bool writes = (flags & SHM_RDONLY) == 0;
+  const bool executes = (flags & SHM_EXEC) != 0;
+  require_segment_access(call, *segment, R_OK | (writes ? W_OK : 0) | (executes ? X_OK : 0));
+  const int access = PROT_READ | (writes ? PROT_WRITE : 0) | (executes ? PROT_EXEC : 0);
   const int place = wanted == 0 ? 0 : (flags & SHM_REMAP) != 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
   Tracee& tracee = call.thread.tracee;
   const Address path = call.kernel.vdso.stage(segment->file.content);
@@ -94,10 +114,14 @@ Outcome sys_shmctl(const Call& call) {
     return call.unsupported("command " + std::to_string(command), EINVAL);
   const std::shared_ptr<SharedSegment> segment = named_segment(call);
   if (command == IPC_RMID) {
+    if (call.process.credentials.user.effective != segment->user &&
+        !call.process.capabilities.has(CAP_SYS_ADMIN))
+      return -EPERM;
     segment->is_removed = true;
     segment->key = IPC_PRIVATE;
     return 0;
   }
+  require_segment_access(call, *segment, R_OK);
   shmid_ds status{};
   status.shm_perm.__key = segment->key;
   status.shm_perm.uid = status.shm_perm.cuid = segment->user;

@@ -192,6 +192,13 @@ ucred read_claimed_credentials(const Call& call, const Buffer& data) {
   return claimed;
 }
 
+// A field of the IP header, from `min` to 255. Nothing for -1, which selects the socket's option.
+std::optional<int> read_ip_field(const Call& call, const Buffer& data, int min) {
+  const int value = read_control_value<int>(call, data);
+  if (value < min || value > UINT8_MAX) throw CallError{EINVAL};
+  return value == -1 ? std::nullopt : std::optional(value);
+}
+
 void read_control_message(const Call& call, const cmsghdr& entry, const Buffer& data,
                           net::Envelope& envelope) {
   const int level = entry.cmsg_level;
@@ -208,8 +215,16 @@ void read_control_message(const Call& call, const cmsghdr& entry, const Buffer& 
         net::Endpoint{ntohl(read_control_value<in_pktinfo>(call, data).ipi_spec_dst.s_addr)};
   } else if (level == IPPROTO_IPV6 && type == IPV6_PKTINFO) {
     envelope.local = ipv6_endpoint(read_control_value<in6_pktinfo>(call, data).ipi6_addr);
-  } else if (!(level == IPPROTO_IP && (type == IP_TOS || type == IP_TTL)) &&
-             !(level == IPPROTO_IPV6 && (type == IPV6_TCLASS || type == IPV6_HOPLIMIT))) {
+  } else if (level == IPPROTO_IP && type == IP_TTL) {
+    envelope.ipv4.hop_limit = read_ip_field(call, data, 1);
+  } else if (level == IPPROTO_IP && type == IP_TOS) {
+    envelope.ipv4.traffic_class =
+        data.size == 1 ? call.read<uint8_t>(data.address) : read_ip_field(call, data, 0);
+  } else if (level == IPPROTO_IPV6 && type == IPV6_HOPLIMIT) {
+    envelope.ipv6.hop_limit = read_ip_field(call, data, -1);
+  } else if (level == IPPROTO_IPV6 && type == IPV6_TCLASS) {
+    envelope.ipv6.traffic_class = read_ip_field(call, data, -1);
+  } else {
     call.refuse(fmt::format("control message of level {}, type {}", level, type), EINVAL);
   }
 }
@@ -287,6 +302,20 @@ void add_rights(const Call& call, const net::Envelope& envelope, int flags,
   if (!numbers.empty()) control.add({SOL_SOCKET, SCM_RIGHTS}, numbers);
 }
 
+void add_ip_fields(const net::SocketOptions& options, const net::Envelope& envelope,
+                   ControlMessages& control) {
+  const net::IpFields& ipv4 = envelope.ipv4;
+  const net::IpFields& ipv6 = envelope.ipv6;
+  if (options.receives_ttl != 0 && ipv4.hop_limit)
+    control.add({IPPROTO_IP, IP_TTL}, net::raw_bytes(*ipv4.hop_limit));
+  if (options.receives_tos != 0 && ipv4.traffic_class)
+    control.add({IPPROTO_IP, IP_TOS}, net::raw_bytes(static_cast<uint8_t>(*ipv4.traffic_class)));
+  if (options.receives_hop_limit != 0 && ipv6.hop_limit)
+    control.add({IPPROTO_IPV6, IPV6_HOPLIMIT}, net::raw_bytes(*ipv6.hop_limit));
+  if (options.receives_traffic_class != 0 && ipv6.traffic_class)
+    control.add({IPPROTO_IPV6, IPV6_TCLASS}, net::raw_bytes(*ipv6.traffic_class));
+}
+
 void write_control_messages(const Call& call, const Receiving& done, int flags, msghdr& header) {
   ControlMessages control{.capacity = header.msg_control == nullptr ? 0 : header.msg_controllen};
   const net::SocketOptions& options = done.socket().options;
@@ -300,6 +329,7 @@ void write_control_messages(const Call& call, const Receiving& done, int flags, 
     if (options.packet_info != 0 && !local->is_ipv6())
       control.add({IPPROTO_IP, IP_PKTINFO}, interface + ipv4 + ipv4);
   }
+  add_ip_fields(options, done.envelope, control);
   add_rights(call, done.envelope, flags, control);
   if (!control.bytes.empty())
     call.write_bytes(reinterpret_cast<Address>(header.msg_control), control.bytes);
@@ -317,7 +347,7 @@ std::shared_ptr<Transfer> receiving_of(const Call& call, Address message, int fl
                        sender.substr(0, header.msg_namelen));
       header.msg_namelen = sender.size();
     }
-    header.msg_flags = done.is_truncated ? MSG_TRUNC : 0;
+    header.msg_flags = (flags & MSG_CMSG_CLOEXEC) | (done.is_truncated ? MSG_TRUNC : 0);
     write_control_messages(call, done, flags, header);
     call.write(message, header);
   };
@@ -350,6 +380,8 @@ Outcome transfer_many(const Call& call,
       const auto next = transfer_of(call, entry(done), call.integer(3) | MSG_DONTWAIT);
       result = finish_transfer(*next, next->attempt());
     }
+    if (!result && (call[3] & MSG_WAITFORONE) == 0 && may_block(*socket_of(call), call.integer(3)))
+      call.unsupported("waiting for further messages");
     return done;
   };
   return run_transfer(call, transfer_of(call, entry(0), call.integer(3)), go_on);

@@ -30,7 +30,7 @@ struct IntegerOption {
   int SocketOptions::*field = nullptr;  // null: the option changes nothing in a simulation
   int min = 0;
   int max = 1;      // 1: a flag, which any value but 0 sets
-  int initial = 0;  // of an option without a field
+  int initial = 0;  // of an option without a field; also what -1 selects, if that is `min`
 };
 
 constexpr int kMaxKeepAliveSeconds = 32767;
@@ -63,8 +63,10 @@ constexpr IntegerOption kIntegerOptions[] = {
     {IPPROTO_TCP, TCP_DEFER_ACCEPT, nullptr, 0, INT_MAX},
     {IPPROTO_TCP, TCP_FASTOPEN, nullptr, 0, INT_MAX},
     {IPPROTO_TCP, TCP_NOTSENT_LOWAT, nullptr, INT_MIN, INT_MAX},
-    {IPPROTO_IP, IP_TOS, nullptr, 0, 255},
-    {IPPROTO_IP, IP_TTL, nullptr, -1, 255, 64},
+    {IPPROTO_IP, IP_TOS, &SocketOptions::tos, 0, 255},
+    {IPPROTO_IP, IP_TTL, &SocketOptions::ttl, -1, 255, net::kDefaultHopLimit},
+    {IPPROTO_IP, IP_RECVTOS, &SocketOptions::receives_tos},
+    {IPPROTO_IP, IP_RECVTTL, &SocketOptions::receives_ttl},
     {IPPROTO_IP, IP_MTU_DISCOVER, nullptr, 0, 5, IP_PMTUDISC_WANT},
     {IPPROTO_IP, IP_RECVERR},
     {IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT},
@@ -75,8 +77,10 @@ constexpr IntegerOption kIntegerOptions[] = {
     {IPPROTO_IP, IP_PKTINFO, &SocketOptions::packet_info},
     {IPPROTO_IPV6, IPV6_V6ONLY, &SocketOptions::ipv6_only},
     {IPPROTO_IPV6, IPV6_RECVPKTINFO, &SocketOptions::ipv6_packet_info},
-    {IPPROTO_IPV6, IPV6_TCLASS, nullptr, -1, 255},
-    {IPPROTO_IPV6, IPV6_UNICAST_HOPS, nullptr, -1, 255, 64},
+    {IPPROTO_IPV6, IPV6_TCLASS, &SocketOptions::traffic_class, -1, 255},
+    {IPPROTO_IPV6, IPV6_UNICAST_HOPS, &SocketOptions::hop_limit, -1, 255, net::kDefaultHopLimit},
+    {IPPROTO_IPV6, IPV6_RECVTCLASS, &SocketOptions::receives_traffic_class},
+    {IPPROTO_IPV6, IPV6_RECVHOPLIMIT, &SocketOptions::receives_hop_limit},
     {IPPROTO_IPV6, IPV6_MTU_DISCOVER, nullptr, 0, 5, IPV6_PMTUDISC_WANT},
     {IPPROTO_IPV6, IPV6_RECVERR},
     {IPPROTO_IPV6, IPV6_MULTICAST_HOPS, nullptr, -1, 255, 1},
@@ -134,6 +138,8 @@ Duration read_timeout_option(const Call& call) {
 void set_integer_option(const IntegerOption& option, int value, SocketOptions& options) {
   if (option.max == 1) value = value != 0 ? 1 : 0;
   if (value < option.min || value > option.max) throw CallError{EINVAL};
+  if (value == 0 && option.field == &SocketOptions::ttl) throw CallError{EINVAL};
+  if (value == -1 && option.min == -1) value = option.initial;
   // socket(7): the kernel doubles the size of a buffer, within bounds.
   if (option.field == &SocketOptions::send_buffer || option.field == &SocketOptions::receive_buffer)
     value = 2 * static_cast<int>(std::clamp<uint32_t>(value, 2304, 208 << 10));
@@ -148,7 +154,9 @@ Outcome sys_setsockopt(const Call& call) {
     return -EINVAL;
   SocketOptions& options = socket->options;
   if (const IntegerOption* option = find_integer_option(call)) {
-    set_integer_option(*option, read_option<int>(call), options);
+    const bool is_byte = option->level == IPPROTO_IP && call.integer(4) == 1;
+    const int value = is_byte ? read_option<uint8_t>(call) : read_option<int>(call);
+    set_integer_option(*option, value, options);
   } else if (is_option(call, SOL_SOCKET, SO_RCVTIMEO)) {
     options.receive_timeout = read_timeout_option(call);
   } else if (is_option(call, SOL_SOCKET, SO_SNDTIMEO)) {

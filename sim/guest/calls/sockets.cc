@@ -17,6 +17,7 @@ namespace seedbed::guest {
 namespace {
 
 constexpr int kSocketFlags = SOCK_CLOEXEC | SOCK_NONBLOCK;
+constexpr int kSocketTypeBits = 0xf;
 // The default of somaxconn.
 constexpr uint32_t kMaxBacklog = 4096;
 
@@ -28,7 +29,9 @@ std::shared_ptr<net::Socket> owned_by_caller(const Call& call,
 }
 
 std::shared_ptr<net::Socket> new_unix_socket(const Call& call) {
-  const int type = call.integer(1) & ~kSocketFlags;
+  if (call.integer(2) != 0 && call.integer(2) != PF_UNIX) throw CallError{EPROTONOSUPPORT};
+  int type = call.integer(1) & ~kSocketFlags;
+  if (type == SOCK_RAW) type = SOCK_DGRAM;
   if (type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET)
     throw CallError{ESOCKTNOSUPPORT};
   return owned_by_caller(call, net::open_unix_socket(call.kernel.options.network, type));
@@ -63,6 +66,7 @@ Outcome open_netlink(const Call& call) {
 }
 
 Outcome sys_socket(const Call& call) {
+  call.flags(1, kSocketTypeBits | kSocketFlags);
   const int family = call.integer(0);
   if (family == AF_UNIX) return call.install(new_unix_socket(call), call.integer(1));
   if (call.kernel.options.network != nullptr) {
@@ -76,6 +80,7 @@ Outcome sys_socket(const Call& call) {
 }
 
 Outcome sys_socketpair(const Call& call) {
+  call.flags(1, kSocketTypeBits | kSocketFlags);
   if (call.integer(0) != AF_UNIX) return -EOPNOTSUPP;
   const std::shared_ptr<net::Socket> first = new_unix_socket(call);
   const std::shared_ptr<net::Socket> second = new_unix_socket(call);
@@ -120,7 +125,7 @@ Outcome sys_connect(const Call& call) {
 
 Outcome sys_accept4(const Call& call) {
   const std::shared_ptr<net::Socket> listener = socket_of(call);
-  if ((call.integer(3) & ~kSocketFlags) != 0) return -EINVAL;
+  call.flags(3, kSocketFlags);
   call.free_descriptor();
   const auto attempt = [=]() -> Outcome {
     // At the limit of descriptors, the connection stays in the queue.

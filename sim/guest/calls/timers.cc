@@ -60,6 +60,7 @@ Outcome sys_alarm(const Call& call) {
 }
 
 Outcome sys_getitimer(const Call& call) {
+  if (call.integer(0) < ITIMER_REAL || call.integer(0) > ITIMER_PROF) return -EINVAL;
   const itimerspec setting =
       call.integer(0) == ITIMER_REAL ? setting_of(call.kernel, alarm_of(call)) : itimerspec{};
   call.write(call[1], itimerval{{setting.it_interval.tv_sec, setting.it_interval.tv_nsec / 1000},
@@ -79,14 +80,23 @@ Outcome sys_setitimer(const Call& call) {
   return 0;
 }
 
+bool is_valid_notification(const Call& call, const sigevent& event) {
+  if (event.sigev_notify == SIGEV_NONE) return true;
+  if (event.sigev_signo < 1 || event.sigev_signo >= NSIG) return false;
+  if (event.sigev_notify != SIGEV_THREAD_ID)
+    return event.sigev_notify == SIGEV_SIGNAL || event.sigev_notify == SIGEV_THREAD;
+  const Thread* const thread = call.kernel.find_thread(event._sigev_un._tid);
+  return thread != nullptr && &thread->process == &call.process;
+}
+
 Outcome sys_timer_create(const Call& call) {
-  const ClockKind clock = clock_kind(call.integer(0));
+  const ClockKind clock = clock_to_wait_on(call);
   auto& timers = call.process.timers;
   const int id = timers.empty() ? 0 : timers.rbegin()->first + 1;
   sigevent event{.sigev_value = {.sival_int = id}, .sigev_signo = SIGALRM};
   if (call[1] != 0) event = call.read<sigevent>(call[1]);
   const bool is_silent = event.sigev_notify == SIGEV_NONE;
-  if (!is_silent && (event.sigev_signo < 1 || event.sigev_signo >= NSIG)) return -EINVAL;
+  if (!is_valid_notification(call, event)) return -EINVAL;
   call.write(call[2], id);
   timers[id] = call.kernel.add_timer(
       [=, &kernel = call.kernel, &process = call.process](uint64_t expirations) {
@@ -109,7 +119,10 @@ Timer& posix_timer(const Call& call) {
   return *found->second;
 }
 
-Outcome sys_timer_settime(const Call& call) { return set_timer(call, posix_timer(call)); }
+Outcome sys_timer_settime(const Call& call) {
+  call.lenient_flags(1, TIMER_ABSTIME);
+  return set_timer(call, posix_timer(call));
+}
 
 Outcome sys_timer_gettime(const Call& call) {
   call.write(call[1], setting_of(call.kernel, posix_timer(call)));
@@ -157,13 +170,25 @@ TimerDescription& timer_description(const Call& call) {
 }
 
 Outcome sys_timerfd_create(const Call& call) {
-  return call.install(std::make_shared<TimerDescription>(call.kernel, clock_kind(call.integer(0))),
-                      call.integer(1));
+  const int flags = call.flags(1, TFD_CLOEXEC | TFD_NONBLOCK);
+  const int id = call.integer(0);
+  if (id == CLOCK_REALTIME_ALARM || id == CLOCK_BOOTTIME_ALARM)
+    return call.unsupported("an alarm clock", EPERM);
+  if (id != CLOCK_REALTIME && id != CLOCK_MONOTONIC && id != CLOCK_BOOTTIME) return -EINVAL;
+  return call.install(std::make_shared<TimerDescription>(call.kernel, clock_to_wait_on(call)),
+                      flags);
 }
 
 Outcome sys_timerfd_settime(const Call& call) {
-  timer_description(call).forget_expirations();
-  return set_timer(call, timer_description(call).timer());
+  constexpr int kWatchesForJumps = TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET;
+  const int flags = call.flags(1, kWatchesForJumps);
+  TimerDescription& description = timer_description(call);
+  // The timer works, but a jump of the clock does not cancel it.
+  if (flags == kWatchesForJumps && description.timer().clock == ClockKind::kWall)
+    call.unsupported("TFD_TIMER_CANCEL_ON_SET");
+  const Outcome result = set_timer(call, description.timer());
+  description.forget_expirations();
+  return result;
 }
 
 Outcome sys_timerfd_gettime(const Call& call) {

@@ -9,6 +9,7 @@ constexpr CallSupport kSupported = CallSupport::kSupported;
 constexpr CallSupport kPartial = CallSupport::kPartial;
 constexpr CallSupport kUnsupported = CallSupport::kUnsupported;
 
+constexpr std::string_view kClockNote = "no clocks of processor time, or alarm clocks";
 constexpr std::string_view kFixedNote = "gives fixed values";
 constexpr std::string_view kIgnoredNote = "returns 0 and has no effect";
 constexpr std::string_view kItimerNote = "only ITIMER_REAL";
@@ -24,7 +25,7 @@ constexpr std::string_view kRoutineNote =
     "fails without a report, because runtimes try it and do without";
 constexpr std::string_view kStoredNote = "the setting is only stored";
 constexpr std::string_view kThreadsNote = "applies to all threads";
-constexpr std::string_view kLimitNote = "only NOFILE, FSIZE, NICE and RTPRIO are enforced";
+constexpr std::string_view kLimitNote = "only NOFILE, FSIZE, NPROC, NICE and RTPRIO are enforced";
 constexpr std::string_view kPrivilegedNote = "fails with EPERM, also for root";
 constexpr std::string_view kUnsharedNote = "not in shared paths";
 constexpr std::string_view kUsageNote = "the use of resources is not measured";
@@ -254,7 +255,7 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {219, "restart_syscall", "", kUnsupported},
     {220, "semtimedop", "ipnt", kUnsupported},
     {221, "fadvise64", "dnni", kPartial, kIgnoredNote},
-    {222, "timer_create", "ipp", kSupported},
+    {222, "timer_create", "ipp", kPartial, kClockNote},
     {223, "timer_settime", "ixpp", kSupported},
     {224, "timer_gettime", "ip", kSupported},
     {225, "timer_getoverrun", "i", kUnsupported},
@@ -262,7 +263,7 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {227, "clock_settime", "it", kPartial, kPrivilegedNote},
     {228, "clock_gettime", "ip", kSupported},
     {229, "clock_getres", "ip", kSupported},
-    {230, "clock_nanosleep", "ixtp", kSupported},
+    {230, "clock_nanosleep", "ixtp", kPartial, kClockNote},
     {231, "exit_group", "i", kSupported},
     {232, "epoll_wait", "dpii", kSupported},
     {233, "epoll_ctl", "didp", kSupported},
@@ -315,10 +316,10 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {280, "utimensat", "dspf", kSupported},
     {281, "epoll_pwait", "dpiipn", kSupported},
     {282, "signalfd", "dpn", kSupported},
-    {283, "timerfd_create", "ic", kSupported},
+    {283, "timerfd_create", "ic", kPartial, kClockNote},
     {284, "eventfd", "i", kSupported},
     {285, "fallocate", "dxnn", kPartial, "cannot collapse, insert or unshare a range"},
-    {286, "timerfd_settime", "dxpp", kSupported},
+    {286, "timerfd_settime", "dxpp", kPartial, "TFD_TIMER_CANCEL_ON_SET has no effect"},
     {287, "timerfd_gettime", "dp", kSupported},
     {288, "accept4", "dApc", kSupported},
     {289, "signalfd4", "dpnc", kSupported},

@@ -1,12 +1,11 @@
 // The file system of /proc, /sys and the other files that the supervisor makes up. Their contents
-// come from virtual_files.h.
+// come from proc/virtual_files.h.
 #include <linux/magic.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "sim/guest/files/file_system.h"
-#include "sim/guest/files/virtual_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -17,8 +16,8 @@ class TextHandle final : public FileHandle {
 
   std::string read(const Call& call, ByteRange range) override {
     // Monitors keep a file open, and read it from its start for each sample.
-    if (std::exchange(was_read_, true) && range.offset == 0) {
-      file_ = virtual_file(call, file_.path).value_or(file_);
+    if (std::exchange(was_read_, true) && range.offset == 0 && file_.refresh != nullptr) {
+      file_ = file_.refresh(call, file_.path).value_or(file_);
       if (!file_.exists()) throw CallError{ESRCH};
     }
     return file_.text.substr(std::min(range.offset, file_.text.size()), range.size);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/core/time.h"
+#include "sim/guest/net/packet.h"
 
 namespace seedbed::guest::net {
 
@@ -31,6 +32,15 @@ struct SocketOptions {
   int pass_credentials = 0;
   int packet_info = 0;
   int ipv6_packet_info = 0;
+
+  int ttl = kDefaultHopLimit;
+  int tos = 0;
+  int hop_limit = kDefaultHopLimit;
+  int traffic_class = 0;
+  int receives_ttl = 0;
+  int receives_tos = 0;
+  int receives_hop_limit = 0;
+  int receives_traffic_class = 0;
 
   // Options that change nothing in a simulation, by level and name. A program can read them back.
   std::map<std::pair<int, int>, int> inert;

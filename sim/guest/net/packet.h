@@ -45,6 +45,8 @@ struct Endpoint {
 
 inline constexpr Endpoint kIpv6Loopback{.address = 1, .prefix = kZeroPrefix};
 
+inline constexpr int kDefaultHopLimit = 64;
+
 struct Packet {
   enum class Kind {
     kSyn,
@@ -60,6 +62,9 @@ struct Packet {
   Endpoint from;
   Endpoint to;
   std::string bytes;
+  // Only datagrams carry these. IPv4 calls them TTL and TOS. No router changes them on the way.
+  int hop_limit = kDefaultHopLimit;
+  int traffic_class = 0;
 
   // The rest is for TCP. A connection has a number that is never used again, so a late segment
   // cannot enter a later connection between the same ports, and there is no TIME-WAIT.

@@ -30,12 +30,20 @@ struct SocketAddress {
   std::string key;    // AF_UNIX: identifies the socket file, or is the abstract name
 };
 
+// Fields of a datagram's IP header. A sender leaves a field empty to use its socket's option.
+struct IpFields {
+  std::optional<int> hop_limit;
+  std::optional<int> traffic_class;
+};
+
 // What accompanies the bytes of a message.
 struct Envelope {
   std::optional<SocketAddress> address;              // of the receiver, or of the sender
   std::vector<std::shared_ptr<Description>> rights;  // SCM_RIGHTS
   std::optional<ucred> sender;                       // SCM_CREDENTIALS
   std::optional<Endpoint> local;                     // IP_PKTINFO: the address of this end
+  IpFields ipv4;                                     // IP_TTL and IP_TOS
+  IpFields ipv6;                                     // IPV6_HOPLIMIT and IPV6_TCLASS
 };
 
 struct Message {

@@ -66,8 +66,16 @@ class UdpSocket final : public Socket {
       from = envelope.local->with_port(from.port);
       if (const int error = stack_->route({.options = &options, .local = from}, to)) return error;
     }
+    const bool is_ipv6 = to.is_ipv6();
+    const IpFields& fields = is_ipv6 ? envelope.ipv6 : envelope.ipv4;
     stack_->send_datagram(
-        {.kind = Packet::Kind::kDatagram, .from = from, .to = to, .bytes = std::string(bytes)});
+        {.kind = Packet::Kind::kDatagram,
+         .from = from,
+         .to = to,
+         .bytes = std::string(bytes),
+         .hop_limit = fields.hop_limit.value_or(is_ipv6 ? options.hop_limit : options.ttl),
+         .traffic_class =
+             fields.traffic_class.value_or(is_ipv6 ? options.traffic_class : options.tos)});
     return std::ssize(bytes);
   }
 
@@ -114,8 +122,10 @@ class UdpSocket final : public Socket {
       error_ = ECONNREFUSED;
     } else {
       if (inbox_.cost() >= static_cast<size_t>(options.receive_buffer)) return;
-      inbox_.push(
-          {packet.bytes, {.address = SocketAddress{kind.family, packet.from}, .local = packet.to}});
+      Envelope envelope{.address = SocketAddress{kind.family, packet.from}, .local = packet.to};
+      IpFields& fields = packet.to.is_ipv6() ? envelope.ipv6 : envelope.ipv4;
+      fields = {packet.hop_limit, packet.traffic_class};
+      inbox_.push({packet.bytes, std::move(envelope)});
     }
     ++binding_.wakeups;
   }

@@ -1,77 +1,11 @@
 #include "sim/guest/proc/entries.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <charconv>
 
-#include "sim/guest/files/record_file.h"
-#include "sim/guest/net/names.h"
 #include "sim/guest/net/proc_net.h"
 
-namespace seedbed::guest {
-namespace proc {
-namespace {
-
-// The beginnings of paths that some real machines lack too, so that programs do without them.
-constexpr std::string_view kOptionalPaths[] = {
-    // Control groups and namespaces.
-    "/proc/cgroups", "/proc/PID/cgroup", "/proc/PID/cpuset", "/proc/PID/autogroup",
-    "/proc/pressure", "/sys/fs/cgroup", "/proc/PID/ns", "/proc/PID/uid_map", "/proc/PID/gid_map",
-    "/proc/PID/setgroups",
-    // Huge pages and NUMA.
-    "/sys/kernel/mm", "/proc/sys/vm/nr_hugepages", "/sys/devices/system/node",
-    "/proc/PID/numa_maps", "/proc/sys/kernel/numa_balancing", "/proc/sys/vm/zone_reclaim_mode",
-    // Security modules, auditing and FIPS.
-    "/sys/fs/selinux", "/sys/fs/smackfs", "/sys/kernel/security", "/proc/PID/attr",
-    "/proc/PID/loginuid", "/proc/PID/sessionid", "/proc/sys/kernel/yama", "/proc/sys/crypto",
-    // Optional accounting and debugging.
-    "/proc/PID/smaps", "/proc/PID/pagemap", "/proc/PID/io", "/proc/PID/sched", "/proc/PID/wchan",
-    "/proc/PID/coredump_filter", "/proc/config.gz", "/sys/kernel/debug", "/sys/kernel/tracing",
-    // Hardware, hypervisors and other kernels.
-    "/sys/devices/system/cpu/cpu", "/sys/devices/system/clocksource", "/sys/devices/virtual/dmi",
-    "/sys/class/dmi", "/sys/firmware", "/sys/hypervisor", "/sys/module", "/proc/device-tree",
-    "/proc/xen", "/proc/vz", "/proc/version_signature", "/proc/PID/ctty",
-    // Optional protocols.
-    "/proc/net/if_inet6", "/proc/net/ipv6_route", "/proc/sys/net/mptcp"};
-
-// `path` without the ids of processes and threads, which differ between nodes and seeds.
-std::string general_path(const std::string& path, const std::optional<NumberedPath>& process) {
-  if (!process) return path;
-  const auto thread =
-      process->rest.starts_with("task/") ? split_number(process->rest.substr(5)) : std::nullopt;
-  const std::string& name = thread ? thread->rest : process->rest;
-  return (is_within(name, "net") ? "/proc/" : "/proc/PID/") + name;
-}
-
-Location seedbed_file(const Kernel& kernel, const std::string& path) {
-  if (path == kRecordFile) {
-    return {.mode = S_IFREG | 0666, .on_write = [records = kernel.records](std::string_view bytes) {
-              records->append(bytes);
-            }};
-  }
-  std::vector<std::string> names;
-  for (const auto& [name, text] : kernel.options.published) {
-    if (path == fmt::format("{}/{}", kRecordFolder, name)) return text_file(text);
-    names.push_back(name);
-  }
-  return path == kRecordFolder ? directory_with(std::move(names)) : Location{};
-}
-
-Location entry_at(const Call& call, const std::string& path) {
-  if (is_within(path, kRecordFolder)) return seedbed_file(call.kernel, path);
-  const auto process = path.starts_with("/proc/") ? split_number(path.substr(6)) : std::nullopt;
-  if (auto found =
-          process ? process_entry(call, process->number, process->rest) : machine_entry(call, path))
-    return std::move(*found);
-  const std::string general = general_path(path, process);
-  if (std::none_of(std::begin(kOptionalPaths), std::end(kOptionalPaths),
-                   [&](std::string_view optional) { return general.starts_with(optional); }))
-    call.unsupported(general);
-  return {};
-}
-
-}  // namespace
+namespace seedbed::guest::proc {
 
 std::optional<NumberedPath> split_number(const std::string& path) {
   const std::string first = path.substr(0, path.find('/'));
@@ -88,18 +22,4 @@ std::optional<Location> network_entry(const Call& call, const std::string& name)
   return text ? std::optional(text_file(*text)) : std::nullopt;
 }
 
-}  // namespace proc
-
-std::optional<Location> virtual_file(const Call& call, const std::string& path) {
-  if (const auto& network = call.kernel.options.network) {
-    if (std::optional<std::string> content = net::resolver_file(*network, path))
-      return Location{.path = path, .mode = S_IFREG | 0444, .is_virtual = true, .text = *content};
-  }
-  if (!is_within(path, "/proc") && !is_within(path, "/sys")) return std::nullopt;
-  Location location = proc::entry_at(call, path);
-  location.path = path;
-  location.is_virtual = true;
-  return location;
-}
-
-}  // namespace seedbed::guest
+}  // namespace seedbed::guest::proc

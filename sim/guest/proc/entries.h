@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/guest/files/virtual_files.h"
+#include "sim/guest/call.h"
 
 namespace seedbed::guest::proc {
 

@@ -66,6 +66,8 @@ Datagram datagram_of(guest::net::Packet packet) {
   datagram.set_to_port(port_field_of(packet.to));
   datagram.set_port_unreachable(packet.kind == PacketKind::kPortUnreachable);
   datagram.set_payload(std::move(packet.bytes));
+  if (packet.hop_limit != guest::net::kDefaultHopLimit) datagram.set_hop_limit(packet.hop_limit);
+  datagram.set_traffic_class(packet.traffic_class);
   return datagram;
 }
 
@@ -88,7 +90,10 @@ guest::net::Packet packet_of(const Datagram& datagram) {
       .kind = datagram.port_unreachable() ? PacketKind::kPortUnreachable : PacketKind::kDatagram,
       .from = endpoint_in(datagram, datagram.from_port()),
       .to = endpoint_in(datagram, datagram.to_port()),
-      .bytes = datagram.payload()};
+      .bytes = datagram.payload(),
+      .hop_limit = datagram.has_hop_limit() ? static_cast<uint8_t>(datagram.hop_limit())
+                                            : guest::net::kDefaultHopLimit,
+      .traffic_class = static_cast<uint8_t>(datagram.traffic_class())};
 }
 
 }  // namespace seedbed::programs

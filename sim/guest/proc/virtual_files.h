@@ -1,4 +1,5 @@
-// /proc and /sys, which the folder proc/ makes up. The host's own would differ between runs.
+// The files that the supervisor makes up: /proc, /sys and the resolver's settings. The host's own
+// would differ between runs.
 #pragma once
 
 #include <string>
