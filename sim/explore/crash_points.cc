@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "sim/core/arena/arena.h"
 #include "sim/run/plan/setup_phase.h"
@@ -19,6 +20,7 @@ class DiskOperationWatch final : public EventSink {
  public:
   struct Operations {
     std::vector<std::string> paths;
+    std::vector<guest::DiskCaller> callers;  // for each path, if `callers` of the watch is set
     Time last_complete{};
   };
 
@@ -33,6 +35,7 @@ class DiskOperationWatch final : public EventSink {
     const RunArena::Outside outside;
     if (event.kind == EventKind::kDiskSubmit) {
       nodes[event.node].paths.emplace_back(event.name);
+      if (callers) nodes[event.node].callers.push_back(callers->take());
     } else if (event.kind == EventKind::kDiskComplete) {
       nodes[event.node].last_complete = event.time;
     } else {
@@ -41,6 +44,7 @@ class DiskOperationWatch final : public EventSink {
     }
   }
 
+  std::optional<guest::DiskCallers> callers;
   std::map<NodeId, Operations> nodes;
   std::optional<Time> end;
   Duration origin{};
@@ -71,6 +75,18 @@ std::optional<size_t> operations_of_setup(Runner& runner, const Scenario& calm, 
   return watch.nodes[node].paths.size() - 1;
 }
 
+std::vector<CrashPoint> with_distinct_stacks_first(const std::vector<CrashPoint>& points) {
+  std::map<std::pair<uint64_t, guest::FileOperation::Kind>, size_t> occurrences;
+  std::multimap<size_t, const CrashPoint*> by_occurrence;
+  for (const CrashPoint& point : points) {
+    const auto [stack, operation] = point.caller;
+    by_occurrence.emplace(stack == 0 ? 0 : occurrences[{stack, operation}]++, &point);
+  }
+  std::vector<CrashPoint> ordered;
+  for (const auto& [occurrence, point] : by_occurrence) ordered.push_back(*point);
+  return ordered;
+}
+
 }  // namespace
 
 Scenario without_doses(const Scenario& scenario, uint64_t seed) {
@@ -81,19 +97,24 @@ Scenario without_doses(const Scenario& scenario, uint64_t seed) {
 
 CrashPoints find_crash_points(Runner& runner, const Scenario& calm, uint64_t seed) {
   DiskOperationWatch watch;
+  watch.callers.emplace();
   CrashPoints found{.calm = runner.run(calm, seed, {.watchers = {&watch}})};
+  watch.callers.reset();
   const Setup setup = make_setup(calm);
   for (const NodeId node : setup.servers) {
-    const auto& [paths, last_complete] = watch.nodes[node];
+    const auto& [paths, callers, last_complete] = watch.nodes[node];
     if (paths.empty()) continue;
     const std::optional<size_t> skipped = operations_of_setup(runner, calm, seed, node);
     if (!skipped) continue;
-    for (size_t index = *skipped; index < paths.size(); ++index)
-      found.points.push_back({node, at_disk_operation(node, index - *skipped + 1), paths[index]});
+    for (size_t index = *skipped; index < paths.size(); ++index) {
+      found.points.push_back(
+          {node, at_disk_operation(node, index - *skipped + 1), paths[index], callers[index]});
+    }
     const Time afterwards = last_complete + kAfterLastOperation;
     if (watch.end && afterwards < *watch.end)
       found.points.push_back({node, {.at = afterwards - watch.origin}});
   }
+  found.points = with_distinct_stacks_first(found.points);
   return found;
 }
 

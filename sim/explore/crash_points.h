@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/guest/data/disk_callers.h"
 #include "sim/run/run.h"
 
 namespace seedbed {
@@ -21,6 +22,7 @@ struct CrashPoint {
   // last point of a node comes by time instead, shortly after its last operation is complete.
   Trigger trigger;
   std::string path;  // of the operation
+  guest::DiskCaller caller{};
 };
 
 struct CrashPoints {
@@ -32,7 +34,8 @@ struct CrashPoints {
 Scenario without_doses(const Scenario& scenario, uint64_t seed);
 
 // The points between the end of the set-up and the end of the faults. A server that the scenario's
-// bounds do not let crash has none.
+// bounds do not let crash has none. The first operation of each call stack comes first, then the
+// second of each, and so on. Built-in systems have no stacks: their order is by node and time.
 CrashPoints find_crash_points(Runner& runner, const Scenario& calm, uint64_t seed);
 
 // Afterwards runner.script() has the faults of the run.

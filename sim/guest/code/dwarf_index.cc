@@ -87,6 +87,11 @@ DwarfPlace DwarfIndex::place_at(uint64_t address) {
     place.is_inlined = function.addr != outer->die.addr;
     place.function = text_attribute(function, DW_AT_linkage_name);
     if (place.function.empty()) place.function = text_attribute(function, DW_AT_name);
+    Dwarf_Die definition = outer->die;
+    if (const char* source = dwarf_decl_file(&definition)) {
+      place.definition_file = full_path(unit, source);
+      dwarf_decl_line(&definition, &place.definition_line);
+    }
   }
   return place;
 }

@@ -23,6 +23,9 @@ struct DwarfPlace {
   bool is_inlined = false;
   std::string file;
   int line = 0;
+  // Where the outermost function is defined.
+  std::string definition_file;
+  int definition_line = 0;
 };
 
 class DwarfIndex {

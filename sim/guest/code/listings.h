@@ -15,6 +15,8 @@ struct FunctionRange {
   uint64_t begin = 0;
   uint64_t end = 0;
   std::string name;  // demangled; the parts into which a compiler splits a function share it
+  std::string file;  // of its definition; empty if unknown
+  int line = 0;
 };
 
 // From Go's table and the symbols, without aliases; sorted by `begin`.

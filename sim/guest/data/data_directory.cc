@@ -15,6 +15,7 @@
 #include "sim/child/child.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
+#include "sim/guest/data/disk_callers.h"
 #include "sim/guest/data/host_copy.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/trace/tracee.h"
@@ -165,6 +166,7 @@ std::shared_ptr<const FileOperation> DataDirectory::take_operation() {
   DiskTurn& turn = *in_flight_.emplace_back(std::move(ready_.front()));
   ready_.pop_front();
   if (turn.operations.front()->is_sync()) turn.state = DiskTurn::State::kSyncing;
+  DiskCallers::note_submission({.stack = turn.stack, .operation = turn.operations.front()->kind});
   return turn.operations.front();
 }
 

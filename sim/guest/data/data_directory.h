@@ -44,6 +44,7 @@ struct DiskTurn {
   std::deque<std::shared_ptr<const FileOperation>> operations;  // that are not complete
   int error = 0;                                                // of the one that failed
   std::function<int64_t()> finish;                              // gives the call's result
+  uint64_t stack = 0;                                           // as in DiskCaller
 };
 
 // Functions that touch mapped files throw ChildFailure if the host's file system fails.

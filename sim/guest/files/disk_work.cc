@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/guest/data/data_directory.h"
+#include "sim/guest/data/disk_callers.h"
 
 namespace seedbed::guest {
 namespace {
@@ -39,6 +40,7 @@ Outcome use_disk(const Call& call, std::vector<FileOperation> operations,
     for (FileOperation& operation : operations)
       turn->operations.push_back(std::make_shared<const FileOperation>(std::move(operation)));
     turn->finish = std::move(finish);
+    turn->stack = DiskCallers::stack_of(call.thread.tracee);
     data.start_turn();
   }
   if (runs_again) return std::nullopt;

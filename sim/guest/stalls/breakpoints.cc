@@ -80,8 +80,8 @@ bool set_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) {
   for (size_t i = 0; i < sites.size(); ++i) {
     const bool stalls = stall_site != module.stall_sites.end() && stall_site->index == i;
     if (stalls) ++stall_site;
-    const bool is_new_block = module.reached != nullptr && !(*module.reached)[i] &&
-                              (sites[i].kinds & CodeSite::kBlock) != 0;
+    const bool is_new_block =
+        !module.reached.empty() && !module.reached[i] && (sites[i].kinds & CodeSite::kBlock) != 0;
     if (stalls || is_new_block) editor.set_breakpoint(sites[i]);
   }
   return editor.flush();
@@ -103,7 +103,7 @@ bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>&
     if (is_known || mapping.path.empty() || mapping.may_change) continue;
     Module& module = modules_.emplace_back(Module{.mapping = mapping});
     select(module);
-    if (module.stall_sites.empty() && module.reached == nullptr) module.table = nullptr;
+    if (module.stall_sites.empty() && module.reached.empty()) module.table = nullptr;
     if (module.table != nullptr) succeeds &= set_breakpoints(tracee, module);
   }
   return succeeds;
@@ -147,7 +147,7 @@ std::optional<Breakpoints::Hit> Breakpoints::hit_at(Address address) {
   std::optional<Hit> hit = find(address);
   if (!hit) return hit;
   const Module& module = *hit->module;
-  if (module.reached != nullptr) (*module.reached)[hit->code - module.table->sites.data()] = true;
+  if (!module.reached.empty()) module.reached[hit->code - module.table->sites.data()] = true;
   if (hit->site != nullptr && !hit->site->is_armed) hit->site = nullptr;
   return hit;
 }

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -32,10 +33,10 @@ class Breakpoints {
 
   struct Module {
     CodeMapping mapping;
-    std::string name;                            // of the file, without its folder
-    std::shared_ptr<const CodeTable> table;      // null: it has no breakpoints
-    std::vector<StallSite> stall_sites;          // by index
-    std::shared_ptr<std::vector<bool>> reached;  // see BlockWatcher; may be null
+    std::string name;                        // of the file, without its folder
+    std::shared_ptr<const CodeTable> table;  // null: it has no breakpoints
+    std::vector<StallSite> stall_sites;      // by index
+    std::span<bool> reached;                 // see BlockWatcher; may be empty
   };
 
   struct Hit {

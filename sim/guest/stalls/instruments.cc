@@ -43,7 +43,7 @@ void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
-  if (for_stalls || module.reached != nullptr) module.table = code_table_of(module.mapping.path);
+  if (for_stalls || !module.reached.empty()) module.table = code_table_of(module.mapping.path);
   if (!for_stalls) return;
   if (!module.table->obstacle.empty())
     report_once(fmt::format("no thread stalls in {}: {}", module.name, module.table->obstacle));

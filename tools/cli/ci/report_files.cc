@@ -39,9 +39,11 @@ std::vector<std::string> ReportArguments::paths() const {
   return given;
 }
 
-void check_report_files(const ReportArguments& arguments) {
+void check_report_files(const ReportArguments& arguments) { check_report_paths(arguments.paths()); }
+
+void check_report_paths(const std::vector<std::string>& paths) {
   std::set<std::filesystem::path> files;
-  for (const std::string& path : arguments.paths()) {
+  for (const std::string& path : paths) {
     if (path.empty()) throw ConfigError("the name of a report's file is empty");
     std::error_code ignored;
     if (!files.insert(std::filesystem::absolute(path, ignored).lexically_normal()).second) {

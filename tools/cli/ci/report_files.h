@@ -29,6 +29,7 @@ struct ReportArguments {
 
 // Throws ConfigError if a file cannot be written, or if two options name the same file.
 void check_report_files(const ReportArguments& arguments);
+void check_report_paths(const std::vector<std::string>& paths);
 
 // Writes the files that were asked for. Throws ConfigError or OutputError, as OutputFile does.
 void write_report_files(const ReportArguments& arguments, std::string_view junit,

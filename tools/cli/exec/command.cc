@@ -36,7 +36,11 @@ void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
 ExecReport report_of_one_run(const Scenario& scenario, ObservedRunOptions options,
                              const ExecArguments& arguments) {
   options.passes_output_on = !arguments.json;
-  ExecReport report{.run = observe_run(scenario, options, arguments), .seed = options.seed};
+  ExecReport report{.seed = options.seed,
+                    .coverage = CodeCoverage(arguments.hunt.coverage, {scenario})};
+  report.coverage.start();
+  report.run = observe_run(scenario, options, arguments);
+  report.coverage.finish();
   const RunResult& result = report.run->result;
   if (result.verdict != Verdict::kPass) {
     report.outcome = result.verdict == Verdict::kInconclusive ? kExitInconclusive : kExitFinding;
@@ -82,6 +86,7 @@ int run_exec(const ExecArguments& arguments, const Context& context) {
   if (!arguments.input && has_piped_input())
     report.notes.emplace_back("The command did not get the piped input: give `--stdin -`.");
   print_exec_report(report, arguments);
+  report.coverage.write_lcov();
   if (hunts || report.outcome == kExitExpected) return report.outcome;
   if (report.outcome == kExitInconclusive) return kExitCommandNotTested;
   // A recorded assertion may fail although the command exits with 0.

@@ -41,17 +41,19 @@ Json observed_run_json(const ObservedRun& run) {
 }
 
 Json exec_report_json(const ExecReport& report) {
-  return {{"outcome", name_of_exec_outcome(report.outcome)},
-          {"message", report.headline},
-          {"seed", report.seed ? Json(*report.seed) : Json()},
-          {"runs", report.runs},
-          {"failing_seeds", report.failing_seeds},
-          {"shrunk", report.is_shrunk},
-          {"notes", report.notes},
-          {"reproducer", report.reproducer},
-          {"repeat_seed", report.repeat_seed},
-          {"repeat_shrunk", report.repeat_shrunk},
-          {"run", report.run ? observed_run_json(*report.run) : Json()}};
+  Json json{{"outcome", name_of_exec_outcome(report.outcome)},
+            {"message", report.headline},
+            {"seed", report.seed ? Json(*report.seed) : Json()},
+            {"runs", report.runs},
+            {"failing_seeds", report.failing_seeds},
+            {"shrunk", report.is_shrunk},
+            {"notes", report.notes},
+            {"reproducer", report.reproducer},
+            {"repeat_seed", report.repeat_seed},
+            {"repeat_shrunk", report.repeat_shrunk},
+            {"run", report.run ? observed_run_json(*report.run) : Json()}};
+  report.coverage.add_to(json);
+  return json;
 }
 
 std::string stalls_text(const std::vector<std::string>& stalls) {
@@ -73,7 +75,7 @@ std::string text_after_output(const ExecReport& report) {
     text += fmt::format("seedbed: To repeat the seed:\n  {}\n", report.repeat_seed);
   if (!report.repeat_shrunk.empty())
     text += fmt::format("seedbed: To repeat the run above:\n  {}\n", report.repeat_shrunk);
-  return text;
+  return text + report.coverage.text();
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/exec/observed_run.h"
 
 namespace seedbed {
@@ -22,6 +23,7 @@ struct ExecReport {
   std::string reproducer;   // a path
   std::string repeat_seed;  // commands
   std::string repeat_shrunk;
+  CodeCoverage coverage;
 };
 
 // Adds a note for each limitation of the supervisor that is among `probes`.

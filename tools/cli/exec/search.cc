@@ -70,7 +70,10 @@ class FailureSearch {
     CampaignOptions options = hunt_.options;
     if (!arguments_.quiet)
       options.progress = [&](const CampaignResult& so_far) { progress.show(so_far, options.time); };
+    report_.coverage = CodeCoverage(arguments_.hunt.coverage, options.scenarios);
+    report_.coverage.start();
     hunt_.result = run_campaign(options);
+    report_.coverage.finish();
     report_.runs = hunt_.result.runs;
     for (const CampaignFinding& finding : hunt_.result.findings) {
       if (tells_of_a_bug(finding) && (arguments_.keep_going || report_.failing_seeds.empty()))

@@ -37,6 +37,7 @@ void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
       "Let all runs change the real files at or below PATH; may be given several times");
   add("--set", arguments.settings, "FIELD=VALUE",
       "Change the scenario, as in options.supervision.max_stall_ms=10");
+  arguments.hunt.coverage.add_to(verb);
   verb.add_flag("--strace", arguments.strace, "Print the system calls of the shown run");
   verb.add_flag("--quiet", arguments.quiet, "Print only the command's output");
   verb.add_flag("--json", arguments.json, "Print the result and the output as one JSON object");

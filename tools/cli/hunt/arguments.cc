@@ -88,6 +88,7 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
                               context.program.store.empty() ? kNowhere : context.program.store))
       ->type_name("FILE");
   add_output_options(verb, arguments);
+  arguments.coverage.add_to(verb);
   verb.add_option("--detections", arguments.detections,
                   "With --mutant: in that many ranges of fresh seeds, how many\n"
                   "it takes until a check that names the mutant breaks;\n"

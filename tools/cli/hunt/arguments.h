@@ -14,6 +14,7 @@
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/coverage/arguments.h"
 
 namespace seedbed {
 
@@ -45,6 +46,7 @@ struct HuntArguments {
   bool json = false;
   ReportArguments reports;
   SelectionArguments selection;
+  CoverageArguments coverage;
 };
 
 void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& context);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 
 #include "sim/core/check.h"
 #include "sim/explore/expectation.h"
@@ -15,6 +16,7 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/progress.h"
+#include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/record.h"
 
@@ -36,6 +38,8 @@ struct CrashHunt {
   Tally gap_signs;
   bool gaps_are_warnings = false;
   std::map<std::string, uint64_t> points_by_node;
+  std::set<uint64_t> stacks;                                           // of the planned points
+  std::set<uint64_t> struck_stacks;                                    // of those that were tried
   std::map<std::pair<std::string, std::string>, CrashEnding> endings;  // by verdict and check
 };
 
@@ -97,6 +101,9 @@ void try_crash_points(CrashHunt& hunt, const HuntArguments& arguments, const Con
       continue;
     }
     hunt.counts.planned += found.points.size();
+    for (const CrashPoint& point : found.points) {
+      if (point.caller.stack != 0) hunt.stacks.insert(point.caller.stack);
+    }
     for (auto point = found.points.begin(); point != found.points.end() && goes_on(); ++point) {
       const std::string& node = names.at(number(point->node));
       const RunResult result = run_with_crash(runner, calm, seed, *point);
@@ -108,6 +115,7 @@ void try_crash_points(CrashHunt& hunt, const HuntArguments& arguments, const Con
       for (const auto& [sign, count] : result.gap_signs) add_to(hunt.gap_signs, sign, count);
       ++hunt.counts.runs;
       ++hunt.points_by_node[node];
+      if (point->caller.stack != 0) hunt.struck_stacks.insert(point->caller.stack);
       hunt.counts.elapsed = std::chrono::steady_clock::now() - begin;
       progress.show(hunt.counts, std::nullopt);
     }
@@ -155,6 +163,10 @@ std::string crash_hunt_text(const CrashHunt& hunt, bool is_recorded, const Conte
     page.hanging("    first at ", plain(ending.place));
     page.paragraph(4, plain(ending.first.message));
   }
+  if (!hunt.stacks.empty()) {
+    page.line(fmt::format("  struck {} of {}", count_text(hunt.struck_stacks.size()),
+                          count_text(hunt.stacks.size(), "distinct call stack")));
+  }
   for (const std::string& gap : hunt.counts.missing) page.item("missing", gap);
   if (hunt.counts.unexpected > 0 && !is_recorded) {
     page.blank();
@@ -180,6 +192,8 @@ Json crash_hunt_json(const CrashHunt& hunt, const Context& context) {
           {"crash_points", hunt.counts.planned},
           {"tried", hunt.counts.runs},
           {"tried_by_node", hunt.points_by_node},
+          {"call_stacks", hunt.stacks.size()},
+          {"call_stacks_struck", hunt.struck_stacks.size()},
           {"unexpected", hunt.counts.unexpected},
           {"endings", std::move(endings)},
           {"missing", hunt.counts.missing},
@@ -198,15 +212,24 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
     throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.seeds));
   if (hunt.selection.scenario.data.real_time())
     throw ConfigError("--crash-points needs runs that repeat, which those in real time do not");
+  CodeCoverage coverage(arguments.coverage, {hunt.selection.scenario});
   if (arguments.record) make_record_folder(*arguments.record);
+  coverage.start();
   try_crash_points(hunt, arguments, context);
-  fmt::print("{}", arguments.json ? dump(crash_hunt_json(hunt, context))
-                                  : crash_hunt_text(hunt, !!arguments.record, context));
+  coverage.finish();
+  if (arguments.json) {
+    Json json = crash_hunt_json(hunt, context);
+    coverage.add_to(json);
+    fmt::print("{}", dump(json));
+  } else {
+    fmt::print("{}{}", crash_hunt_text(hunt, !!arguments.record, context), coverage.text());
+  }
   Runner runner;
   for (const auto& [key, ending] : hunt.endings) {
     if (arguments.record && ending.is_unexpected && !interrupted())
       keep_reproducer(runner, ending.first, hunt.selection, arguments, context);
   }
+  coverage.write_lcov();
   return exit_code_of_crashes(hunt);
 }
 

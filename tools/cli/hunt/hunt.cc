@@ -76,7 +76,8 @@ explore::HuntPlan join(Hunt& hunt, Store& store, const HuntArguments& arguments,
   return plan;
 }
 
-void run(Hunt& hunt, Store* store, const HuntArguments& arguments, const Context& context) {
+void run(Hunt& hunt, Store* store, CodeCoverage& coverage, const HuntArguments& arguments,
+         const Context& context) {
   explore::HuntPlan plan;
   const auto commands = std::make_shared<StoredCommands>(hunt, arguments, context);
   if (store != nullptr) {
@@ -94,6 +95,7 @@ void run(Hunt& hunt, Store* store, const HuntArguments& arguments, const Context
   hunt.options.progress = [&](const CampaignResult& so_far) {
     progress.show(so_far, hunt.options.time);
   };
+  coverage.start();
   hunt.result = run_campaign(hunt.options);
   commands->name_files(hunt.result.findings);
   if (store == nullptr || !hunt.result.store_failure.empty()) return;
@@ -119,6 +121,11 @@ void refuse_what_has_no_meaning(const HuntArguments& arguments) {
   }
   if (arguments.pages && !arguments.record && !guided) {
     throw ConfigError("--pages requires --record");
+  }
+  const std::string_view coverage = arguments.coverage.first_given();
+  if (!coverage.empty() && (arguments.detections || arguments.sabotage)) {
+    throw ConfigError(fmt::format("{} and {} do not go together", coverage,
+                                  arguments.sabotage ? "--sabotage" : "--detections"));
   }
   for (const auto& [name, given] :
        {std::pair<std::string_view, bool>{"--detections", !!arguments.detections},
@@ -152,9 +159,11 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
   }
   HuntOutcome outcome(arguments);
   outcome.require_writable(hunt);
+  CodeCoverage coverage(arguments.coverage, hunt.options.scenarios);
   const std::unique_ptr<Store> store = open_store(arguments, context);
-  run(hunt, store.get(), arguments, context);
-  return outcome.publish(hunt, context);
+  run(hunt, store.get(), coverage, arguments, context);
+  coverage.finish(hunt.result.runs_before);
+  return outcome.publish(hunt, context, coverage);
 }
 
 }  // namespace

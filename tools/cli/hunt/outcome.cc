@@ -27,7 +27,9 @@ int exit_code_of(const Hunt& hunt) {
 
 HuntOutcome::HuntOutcome(const HuntArguments& arguments)
     : arguments_(arguments), page_(arguments.html, arguments.json) {
-  check_report_files(arguments.reports);
+  std::vector<std::string> paths = arguments.reports.paths();
+  if (arguments.coverage.lcov) paths.push_back(*arguments.coverage.lcov);
+  check_report_paths(paths);
 }
 
 void HuntOutcome::require_writable(const Hunt& hunt) const {
@@ -40,7 +42,7 @@ void HuntOutcome::require_writable(const Hunt& hunt) const {
   }
 }
 
-int HuntOutcome::publish(Hunt& hunt, const Context& context) {
+int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage& coverage) {
   const HuntArguments& arguments = arguments_;
   if (!hunt.result.failure.empty()) {
     fmt::print(stderr, "{}: {}: {}\n", context.program.name, kind_of_failure(hunt.result.failure),
@@ -54,9 +56,11 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context) {
   if (arguments.json) {
     Json json = hunt_json(hunt, hunt.options.revision);
     if (arguments.extremes) json["extremes"] = extremes_json(hunt);
+    coverage.add_to(json);
     fmt::print("{}", dump(json));
   } else {
-    fmt::print("{}{}", hunt_text(hunt, context), arguments.extremes ? extremes_text(hunt) : "");
+    fmt::print("{}{}{}", hunt_text(hunt, context), arguments.extremes ? extremes_text(hunt) : "",
+               coverage.text());
   }
   if (!arguments.reports.first_given().empty()) {
     Alerts alerts = alerts_of(hunt, arguments.pages, context);
@@ -66,6 +70,7 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context) {
   if (arguments.html) page_.write(hunt_page(hunt, context));
   if (arguments.record || is_guided(hunt)) record_findings(hunt, arguments, context);
   if (arguments.pages) write_pages_of_findings(hunt, context);
+  coverage.write_lcov();
   return exit_code_of(hunt);
 }
 

@@ -9,6 +9,7 @@
 
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/page_file.h"
+#include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/report.h"
 
@@ -22,7 +23,7 @@ class HuntOutcome {
   // Throws ConfigError if the hunt's reproducers would have no place.
   void require_writable(const Hunt& hunt) const;
   // Returns the exit code.
-  int publish(Hunt& hunt, const Context& context);
+  int publish(Hunt& hunt, const Context& context, const CodeCoverage& coverage = {});
 
  private:
   const HuntArguments& arguments_;
