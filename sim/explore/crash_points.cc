@@ -80,7 +80,8 @@ std::vector<CrashPoint> with_distinct_stacks_first(const std::vector<CrashPoint>
   std::multimap<size_t, const CrashPoint*> by_occurrence;
   for (const CrashPoint& point : points) {
     const auto [stack, operation] = point.caller;
-    by_occurrence.emplace(stack == 0 ? 0 : occurrences[{stack, operation}]++, &point);
+    // A point without a stack comes after each stack has been struck once.
+    by_occurrence.emplace(stack == 0 ? 1 : occurrences[{stack, operation}]++, &point);
   }
   std::vector<CrashPoint> ordered;
   for (const auto& [occurrence, point] : by_occurrence) ordered.push_back(*point);

@@ -56,11 +56,11 @@ class Case(unittest.TestCase):
             self.skipTest(ran.stderr.strip())
         return ran
 
-    def serve(self, script, more=""):
+    def serve(self, script):
         (self.folder / "s.textproto").write_text(
             f'protocol: "servers" role {{ name: "s" command: "sh -c \'{script} && sleep 99\'" }}\n'
             "limits { progress_ms: 2000 settle_ms: 500 } faults { end_ms: 1000 }\n"
-            "disk { lose_unsynced_percent: 100 }\n" + more)
+            "disk { lose_unsynced_percent: 100 }\n")
 
     def hunt(self, *words, seeds=1, store="none", scenario="s.textproto"):
         ran = self.seedbed("hunt", scenario, "--seeds", str(seeds), "--store", store, "--json",
@@ -164,6 +164,7 @@ class Hunts(Case):
     def test_a_run_with_coverage_replays_without_it(self):
         self.hunt("--crash-points", "--fail-fast", "--coverage", "--record", "found")
         (reproducer,) = (self.folder / "found").iterdir()
+        self.assertIn("after_disk_operation", reproducer.read_text())
         self.assertIn("the same run, event by event", self.seedbed("replay", reproducer).stdout)
 
     def test_a_resumed_hunt_says_that_it_covers_only_new_runs(self):
@@ -203,8 +204,9 @@ class Exec(Case):
 
 class Binaries(Case):
     def test_own_libraries_are_measured_and_the_system_only_on_request(self):
-        self.compile("branches", "-shared", "-fPIC", "-o", "libown.so")
-        self.call("gcc", "-o", "server", "./libown.so")
+        self.compile("branches", "-shared", "-fPIC", "-Dmain=start", "-o", "libown.so")
+        (self.folder / "main.c").write_text("int start(void); int main(void) { return start(); }")
+        self.call("gcc", "-o", "server", "main.c", "./libown.so")
         (self.folder / "link").symlink_to("server")
         self.serve("./link")
         binaries = self.hunt("--coverage")
@@ -261,9 +263,9 @@ class Mistakes(Case):
                 self.assertIn(message, ran.stderr)
 
     def test_a_scenario_without_programs_is_refused(self):
-        ran = self.seedbed("hunt", "raft/partitions", "--lcov", "out.info")
+        ran = self.seedbed("hunt", "maelstrom/echo", "--lcov", "out.info")
         self.assertEqual(ran.returncode, REFUSED)
-        self.assertIn("raft/partitions runs no programs", ran.stderr)
+        self.assertIn("maelstrom/echo runs no programs", ran.stderr)
 
 
 class CallStacks(Case):

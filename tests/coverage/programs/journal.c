@@ -1,6 +1,7 @@
 // Appends ten records to a log, and then writes a checkpoint, which a crash can leave empty. With
 // an argument it hangs instead.
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
 #include <sys/stat.h>
@@ -32,6 +33,10 @@ static void recover(void) {
 
 int main(int count, char** arguments) {
   if (count > 1 && arguments[1][0] != '\0') hang();
+  const char* const records = getenv("SEEDBED_RECORDS");
+  if (records == NULL) return 2;
+  dprintf(open(records, O_WRONLY | O_APPEND),
+          "{\"type\": \"assert\", \"kind\": \"always\", \"name\": \"starts\", \"holds\": true}\n");
   unsigned char coin = 0;
   if (getrandom(&coin, 1, 0) != 1) abort();
   (coin % 2 == 0 ? heads : tails)();
