@@ -23,6 +23,7 @@ using std::chrono::microseconds;
 constexpr int64_t kClockReadsPerStep = 1000;
 // The search for a spin costs about as much as the computing that precedes it.
 constexpr microseconds kFirstSearch{50'000};
+constexpr std::chrono::seconds kLastSearch{5};
 constexpr microseconds kTimePerSearchStep{50};
 constexpr size_t kMaxReportedSpinners = 3;
 constexpr microseconds kFirstSurvey{300'000};
@@ -219,7 +220,7 @@ class Stretch {
     // Only another thread or a signal can end a spin.
     const bool may_wait = kernel_.threads.size() > 1 || !kernel_.timers.empty();
     const bool is_overdue = elapsed_ >= step_limit(kernel_);
-    if (may_wait && !is_overdue) {
+    if (may_wait && !is_overdue && elapsed_ < kLastSearch) {
       const SpinProbe probe = probe_within(
           std::max<size_t>(elapsed_ / kTimePerSearchStep, 4 * kernel_.longest_spin_period));
       if (probe.stop || probe.period > 0) return park_or_go_on(probe);

@@ -16,6 +16,7 @@
 #include "sim/guest/kernel.h"
 #include "sim/guest/scheduler.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/stalls/breakpoints.h"
 #include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/affinity.h"
 #include "sim/guest/trace/launch.h"
@@ -210,8 +211,10 @@ std::vector<pid_t> Guest::freeze() {
   std::vector<pid_t> frozen;
   for (const auto& process : kernel_->processes) {
     if (process->status) continue;
-    for (Thread* thread : kernel_->threads_of(*process))
+    for (Thread* thread : kernel_->threads_of(*process)) {
+      process->breakpoints->remove(thread->tracee, 0, UINT64_MAX, Breakpoints::Reason::kReplaced);
       thread->tracee.detach_stopped(process->host_id);
+    }
     const bool ran_last = kernel_->current != nullptr && &kernel_->current->process == &*process;
     frozen.insert(ran_last ? frozen.begin() : frozen.end(), process->host_id);
   }

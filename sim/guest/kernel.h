@@ -317,6 +317,7 @@ struct Kernel {
   uint64_t next_ticket = 0;
   uint64_t calls = 0;
   int64_t busy_slices = 0;  // in a row, also across input
+  std::set<std::string> opened_host_files;
   uint64_t progress = 0;    // counts the steps that may have changed memory
   uint64_t spin_turns = 0;  // of all threads
   size_t longest_spin_period = 0;

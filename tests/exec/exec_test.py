@@ -65,6 +65,14 @@ class OneRun(Case):
         run = self.report("sh", "-c", "sleep 9999 & sleep 60")["run"]
         self.assertEqual(run["virtual_ms"] // 1000, 60)
 
+    def test_a_long_start_that_loads_new_files_takes_little_virtual_time(self):
+        for number in range(8):
+            self.write(str(number), "")
+        script = "import os\nfor i in range(160000): os.getppid() if i % 20000 else open(str({}))"
+        for file, is_quick in [("i // 20000", True), ("0", False)]:
+            run = self.report(sys.executable, "-Sc", script.format(file))["run"]
+            self.assertEqual(run["virtual_ms"] < 500, is_quick)
+
     def test_a_pipe_is_read_only_on_request(self):
         reader, writer = os.pipe()
         self.addCleanup(os.close, reader)

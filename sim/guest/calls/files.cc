@@ -122,6 +122,10 @@ Outcome sys_openat(const Call& call) {
                        [=](const Location& created) { return install_file(call, created, flags); });
   }
   if (must_create) return -EEXIST;
+  // A program that loads one module after another is in no endless loop, however long it is busy.
+  if (file.inode == nullptr && !file.path.starts_with("/proc/") &&
+      call.kernel.opened_host_files.insert(file.path).second)
+    call.kernel.busy_slices = 0;
   if ((flags & O_DIRECTORY) != 0 && !S_ISDIR(file.mode)) return -ENOTDIR;
   if (file.description != nullptr && follow != Follow::kNo)
     return reopen_description(call, *file.description, flags);

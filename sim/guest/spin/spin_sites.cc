@@ -63,7 +63,8 @@ void SpinSites::set_registers(const Kernel& kernel, Thread& thread) const {
     for (const CodeMapping& mapping : mappings) {
       const Address address = mapping.begin + sites_[i].offset - mapping.offset;
       if (!is_active(sites_[i]) || mapping.path != sites_[i].file || !mapping.contains(address) ||
-          watch.sites.size() == arch::kDebugRegisters)
+          watch.sites.size() == arch::kDebugRegisters ||
+          std::count(watch.addresses.begin(), watch.addresses.end(), address) > 0)
         continue;
       watch.addresses.push_back(address);
       watch.sites.push_back(i);

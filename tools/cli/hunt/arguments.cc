@@ -77,7 +77,8 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
       ->type_name("PERMILLE");
   verb.add_option("--run-timeout", arguments.run_timeout,
                   "A run that computes or sleeps for longer hangs, which is a\n"
-                  "finding; waiting for a processor does not count [60s]")
+                  "finding; waiting for a processor does not count\n"
+                  "[60s; 10m for real servers]")
       ->type_name("D");
   verb.add_option("--run-memory", arguments.run_memory,
                   "A run that holds more is ended, which is a finding [2g]")

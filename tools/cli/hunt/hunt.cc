@@ -151,6 +151,9 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
     hunt.selections.push_back(select(context, arguments.selection, wanted));
     hunt.options.scenarios.push_back(hunt.selections.back().scenario);
     require_explorable(hunt.options.scenarios.back(), hunt.options.explorer);
+    // Starting a few JVMs takes a minute. The step limit finds the hangs of real servers.
+    if (!arguments.run_timeout && hunt.options.scenarios.back().protocol->name == "servers")
+      hunt.options.run_timeout = std::chrono::minutes(10);
   }
   if (hunt.options.seeds == 0) {
     fmt::print(stderr, "{}: error: --seeds {}: an empty range\n", context.program.name,
