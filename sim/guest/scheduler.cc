@@ -114,17 +114,18 @@ void wake_threads(Kernel& kernel) {
 // Lets parked threads look at memory again, if another thread has run since they did. A loop may
 // hold a lock that another one spins for, so it is parked before each atomic instruction in turn.
 void unpark_threads(Kernel& kernel) {
+  const auto is_parked = [](const auto& thread) { return thread->state == State::kParked; };
+  const bool several_spin =
+      std::count_if(kernel.threads.begin(), kernel.threads.end(), is_parked) > 1;
   for (const auto& thread : kernel.threads) {
-    if (thread->state != State::kParked) continue;
-    if (thread->parked_progress != kernel.progress)
-      thread->spin_turns_left = thread->spin_atomics == 0 ? 0 : thread->spin_atomics + 1;
-    if (thread->spin_turns_left > 0) {
-      --thread->spin_turns_left;
+    if (!is_parked(thread)) continue;
+    const bool has_news = thread->parked_progress != kernel.progress;
+    const bool turns = has_news || (several_spin && thread->spin_turns_left > 0);
+    if (!turns && thread->parked_turns == kernel.spin_turns) continue;
+    if (turns && thread->spin_atomics > 0) {
+      thread->spin_turns_left = has_news ? thread->spin_atomics : thread->spin_turns_left - 1;
       ++thread->spin_turns;
       ++kernel.spin_turns;
-    } else if (thread->parked_progress == kernel.progress &&
-               thread->parked_turns == kernel.spin_turns) {
-      continue;
     }
     thread->state = State::kReady;
     thread->ticket = ++kernel.next_ticket;

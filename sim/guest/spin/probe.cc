@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/core/hash.h"
-#include "sim/guest/trace/instruction.h"
+#include "sim/guest/code/next_instruction.h"
 #include "sim/guest/trace/vdso.h"
 
 namespace seedbed::guest {

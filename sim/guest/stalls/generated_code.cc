@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/guest/code/next_instruction.h"
 #include "sim/guest/trace/code_mappings.h"
-#include "sim/guest/trace/instruction.h"
 
 namespace seedbed::guest {
 namespace {

@@ -8,10 +8,10 @@
 #include <filesystem>
 
 #include "sim/core/hash.h"
+#include "sim/guest/code/next_instruction.h"
 #include "sim/guest/coverage/block_watcher.h"
 #include "sim/guest/stalls/generated_code.h"
 #include "sim/guest/trace/filter.h"
-#include "sim/guest/trace/instruction.h"
 
 namespace seedbed::guest {
 namespace {

@@ -13,8 +13,8 @@
 namespace seedbed::guest {
 namespace {
 
-// In the long run, some thread of a node is stalled for at most one part in this many of the time.
-constexpr int64_t kTimePerStalledTime = 4;
+// In the long run, the stalls of each debt take at most one part in this many of the time.
+constexpr int64_t kTimePerStalledTime = 6;
 // This bounds the number of short stalls.
 constexpr Duration kMinDebtOfStall = std::chrono::milliseconds(2);
 // The odds halve with each half of StallPlan::limit in the debt, and are nil after this many.
@@ -64,11 +64,20 @@ bool Stalls::selects(uint64_t place, uint64_t thinning) const {
   return seedbed::below(scramble(plan_.seed ^ place), plan_.one_place_in * thinning) == 0;
 }
 
+Duration& Stalls::end_of_debt() {
+  const auto is_awake = [](const auto& thread) {
+    return thread->state == Thread::State::kReady || thread->state == Thread::State::kAtCall;
+  };
+  return std::count_if(kernel_.threads.begin(), kernel_.threads.end(), is_awake) > 1
+             ? contended_debt_ends_
+             : lone_debt_ends_;
+}
+
 Stalls::Choice Stalls::choose(const Point& point) {
   const std::string name = fmt::format("thread {} {}", point.thread, point.place);
   const uint64_t key = hash_bytes(name);
   const uint64_t visit = ++visits_[key];
-  const Duration debt = std::max(paid_off_at_ - kernel_.now(), {}) / kTimePerStalledTime;
+  const Duration debt = std::max(end_of_debt() - kernel_.now(), {}) / kTimePerStalledTime;
   const int64_t halvings = std::min(2 * debt / plan_.limit, kMaxHalvings);
   const uint64_t one_in = (plan_.one_visit_in + visit / kVisitsAtFullOdds) * point.rarity
                           << halvings;
@@ -79,11 +88,11 @@ Stalls::Choice Stalls::choose(const Point& point) {
 
 void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
   const Duration now = kernel_.now();
+  Duration& debt_ends = end_of_debt();
   thread.held_until = now + length;
   const Duration added = now + length - std::max(last_end_, now);
   last_end_ = std::max(last_end_, now + length);
-  paid_off_at_ =
-      std::max(paid_off_at_, now) + kTimePerStalledTime * std::max(added, kMinDebtOfStall);
+  debt_ends = std::max(debt_ends, now) + kTimePerStalledTime * std::max(added, kMinDebtOfStall);
   const int64_t microseconds = length / std::chrono::microseconds(1);
   current_.push_back(
       {thread.id, length,
@@ -101,7 +110,8 @@ bool Stalls::stall_at_call(Thread& thread, std::string_view place) {
 
 void Stalls::note_step(const Thread& thread) {
   for (Stall& stall : current_) {
-    if (!stall.others.contains(thread.id)) stall.others[thread.id] = lineage_and_name(thread);
+    if (thread.id != stall.thread && !stall.others.contains(thread.id))
+      stall.others[thread.id] = lineage_and_name(thread);
   }
 }
 

@@ -58,12 +58,17 @@ class Stalls {
     std::map<int, std::string> others = {};  // the threads that have run meanwhile
   };
 
+  Duration& end_of_debt();
+
   Kernel& kernel_;
   StallPlan plan_;
   std::map<uint64_t, uint64_t> visits_;  // by the hash of the point
   std::vector<Stall> current_;
   Duration last_end_{};
-  Duration paid_off_at_{};  // stalls are a debt, which passing time pays off
+  // Stalls are a debt, which passing time pays off. Those that begin while another thread is ready
+  // or stalled have their own, so that a program's lonely start does not use them up.
+  Duration lone_debt_ends_{};
+  Duration contended_debt_ends_{};
 };
 
 }  // namespace seedbed::guest

@@ -61,8 +61,8 @@ StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& 
   if (!settings.stall_at().empty()) plan.kinds = 0;
   for (const std::string& name : settings.stall_at()) plan.kinds |= stall_kind_named(name);
   plan.seed = bits();
-  plan.one_place_in = one_of({1, 1, 2, 4, 8, 16});
-  plan.one_visit_in = std::max(one_of({2, 4, 8, 16, 64, 256}) / plan.one_place_in, 1U);
+  plan.one_place_in = one_of({1, 1, 1, 2, 4, 16});
+  plan.one_visit_in = std::max(one_of({2, 2, 4, 4, 8, 16, 64}) / plan.one_place_in, 1U);
   plan.limit = std::chrono::milliseconds(settings.has_max_stall_ms() ? settings.max_stall_ms()
                                                                      : kDefaultMaxStallMs);
   plan.longest = plan.limit / one_of({1, 1, 5, 20});

@@ -1,4 +1,4 @@
-#include "sim/guest/trace/instruction.h"
+#include "sim/guest/code/next_instruction.h"
 
 #include <Zydis/Zydis.h>
 
