@@ -17,6 +17,8 @@ namespace seedbed::guest {
 namespace {
 
 constexpr unsigned kStallsInCode = StallPlan::kSync | StallPlan::kMemory;
+// Each call has the same odds, whether a thread can stall only before it, or also after it.
+constexpr uint64_t kPlacesOfHandledCall = 2;
 // A hit costs about as much as a system call.
 constexpr int64_t kMaxCredit = 4000;
 constexpr uint64_t kCallsPerCredit = 3;
@@ -86,7 +88,8 @@ std::optional<Stop> Instruments::before_stretch(Thread& thread) {
   const std::string_view call = std::exchange(thread.last_call, {});
   if (call.empty() || thread.raised || !stalls_.applies(~0U)) return std::nullopt;
   const std::string place = fmt::format("after {}", call);
-  if (stalls_.applies(StallPlan::kCalls) && stalls_.stall_at_call(thread, place))
+  if (stalls_.applies(StallPlan::kCalls) &&
+      stalls_.stall_at_call(thread, place, kPlacesOfHandledCall))
     return std::nullopt;
   if (!thread.process.breakpoints->generates_code || !stalls_.applies(kStallsInCode))
     return std::nullopt;
@@ -111,7 +114,8 @@ void Instruments::at_call(Thread& thread) {
     if (kernel_.calls % kCallsPerCredit == 0) credit_ = std::min(credit_ + 1, kMaxCredit);
   }
   if (stalls_.applies(StallPlan::kCalls))
-    stalls_.stall_at_call(thread, fmt::format("before {}", name));
+    stalls_.stall_at_call(thread, fmt::format("before {}", name),
+                          changes_only_memory(call) ? 1 : kPlacesOfHandledCall);
 }
 
 void Instruments::follow_memory_call(const Thread& thread) {

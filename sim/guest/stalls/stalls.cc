@@ -16,7 +16,7 @@ namespace {
 // In the long run, the stalls of each debt take at most one part in this many of the time.
 constexpr int64_t kTimePerStalledTime = 6;
 // This bounds the number of short stalls.
-constexpr Duration kMinDebtOfStall = std::chrono::milliseconds(2);
+constexpr Duration kMinDebtOfStall = std::chrono::microseconds(700);
 // The odds halve with each half of StallPlan::limit in the debt, and are nil after this many.
 constexpr int64_t kMaxHalvings = 12;
 // The odds at a place fall with its visits, so that rare places get their share of the stalls.
@@ -101,9 +101,9 @@ void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
                    place_of_stall(kernel_, thread))});
 }
 
-bool Stalls::stall_at_call(Thread& thread, std::string_view place) {
+bool Stalls::stall_at_call(Thread& thread, std::string_view place, uint64_t rarity) {
   if (!selects(hash_bytes(place))) return false;
-  const Duration length = choose({thread.lineage, place}).length;
+  const Duration length = choose({thread.lineage, place, rarity}).length;
   if (length > Duration::zero()) begin(thread, length, place);
   return length > Duration::zero();
 }

@@ -1,6 +1,6 @@
 // Stalls: decides where the threads of one node stall, and reports each stall when it ends.
 //
-//   if (stalls.applies(StallPlan::kCalls)) stalls.stall_at_call(thread, "before munmap");
+//   if (stalls.applies(StallPlan::kCalls)) stalls.stall_at_call(thread, "before munmap", 1);
 //
 // A stall is named by its thread, its place, and the number of the thread's visit there. None of
 // these changes when another stall is left out, as long as the thread takes the same path.
@@ -44,7 +44,7 @@ class Stalls {
   // Holds `thread` where it is. The report has `occasion` before the thread's stack.
   void begin(Thread& thread, Duration length, std::string_view occasion);
   // Does both for a place that is a system call. Returns true if the thread stalls.
-  bool stall_at_call(Thread& thread, std::string_view place);
+  bool stall_at_call(Thread& thread, std::string_view place, uint64_t rarity);
 
   void note_step(const Thread& thread);
   // Reports the stalls that are over, or whose threads are gone.
