@@ -64,7 +64,8 @@ std::vector<std::string> take_exec_command(std::vector<std::string>& words, cons
   auto end = words.begin() + 1;
   while (end != words.end() && end->size() > 1 && end->starts_with('-') && *end != "--") {
     const CLI::Option* option = verb.get_option_no_throw(*end++);
-    if (option != nullptr && option->get_items_expected_min() > 0 && end != words.end() && *end != "--")
+    if (option != nullptr && option->get_items_expected_min() > 0 && end != words.end() &&
+        *end != "--")
       ++end;
   }
   std::vector<std::string> command(end != words.end() && *end == "--" ? end + 1 : end, words.end());
