@@ -20,7 +20,7 @@ class BlockWatcher {
   virtual void note_unsupervised(const std::string& /*command*/) {}
 
   // Applies to the nodes that start while it is set.
-  static inline BlockWatcher* active = nullptr;
+  static inline BlockWatcher* active = nullptr;  // NOLINT(readability-identifier-naming)
 };
 
 }  // namespace seedbed::guest
