@@ -45,6 +45,7 @@ uint64_t WorldPort::priority(int thread, uint64_t yields, uint64_t steps) {
 
 size_t WorldPort::choose_thread(size_t runnable) {
   if (!odds_) return 0;
+  if (turns_ != nullptr) label_ = turns_->label_for(env_.self());
   const uint64_t others = runnable - 1;
   const uint64_t value =
       env_.scheduler().choices().fault(kThreadSwitch, scope_, ++choices_, *odds_, others, label_);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/guest/port.h"
+#include "sim/programs/channels/latest_turns.h"
 #include "sim/world/env.h"
 
 namespace seedbed::guest {
@@ -68,6 +69,8 @@ class WorldPort final : public guest::Port {
   // Labels the following switches by the message that the program gets from `sender`. A reproducer
   // then finds them again after messages from other senders have been removed.
   void label_switches(NodeId sender);
+  // Labels all switches by `turns` instead.
+  void label_switches(std::shared_ptr<const LatestTurns> turns) { turns_ = std::move(turns); }
   // Emits the events of the switches and limitations since the last call. The supervisor's ticks
   // could interrupt a watcher that writes a file, so no event is emitted while a program runs.
   void emit_events();
@@ -87,6 +90,7 @@ class WorldPort final : public guest::Port {
   std::optional<Ratio> odds_;
   uint64_t choices_ = 0;
   Label label_;
+  std::shared_ptr<const LatestTurns> turns_;
   std::map<NodeId, uint64_t> messages_;  // counted by sender
   std::vector<Switch> switches_;
   guest::StallPlan stall_plan_;
