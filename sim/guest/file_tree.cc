@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/temporary_root.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
 #include "sim/guest/data/host_copy.h"
@@ -228,7 +229,7 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
 std::string FileTree::new_content() {
   if (folder_.empty()) {
     std::error_code error;
-    std::string pattern = fs::absolute(fs::temp_directory_path(error) / "seedbed-node-XXXXXX");
+    std::string pattern = fs::absolute(TemporaryRoot::path(error) / "seedbed-node-XXXXXX");
     if (error || mkdtemp(pattern.data()) == nullptr) {
       throw ChildFailure(
           "could not write a file, because Seedbed cannot create a temporary folder "

@@ -133,7 +133,7 @@ TEST_F(Explain, ExplainsAProgramWithoutSnapshots) {
 read -r init
 exit 3
 )");
-  const Ran ran = seedbed("explain maelstrom/echo --command 'sh wrong.sh' --seed 1 --time 1s");
+  const Ran ran = seedbed("explain maelstrom/echo --command 'sh wrong.sh' --seed 1 --time 1h");
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "No fault is needed")) << ran.out;
   EXPECT_TRUE(has(ran.out, "without snapshots")) << ran.out;

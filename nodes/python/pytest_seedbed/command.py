@@ -6,15 +6,17 @@ import importlib.metadata
 import json
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 _BAD_INPUT = 4  # the exit code
+_SECONDS_TO_WIND_UP = 20
 
 
 class Failure(Exception):
@@ -90,7 +92,24 @@ class Command:
                     else:
                         errors.append(line)
                 code = process.wait()
+            except KeyboardInterrupt:
+                raise KeyboardInterrupt(self._interrupt(process, output)) from None
+            except BaseException:  # such as a test's timeout
+                print(self._interrupt(process, output), file=sys.stderr)
+                raise
             finally:
-                process.kill()  # after Ctrl-C or a test's timeout
+                process.kill()
             output.seek(0)
             return code, output.read().decode(errors="replace"), "".join(errors).strip()
+
+    def _interrupt(self, process: subprocess.Popen[str], output: IO[bytes]) -> str:
+        """Lets the command keep what it has found so far, and returns a description of that."""
+        process.send_signal(signal.SIGINT)
+        try:
+            process.communicate(timeout=_SECONDS_TO_WIND_UP)
+            output.seek(0)
+            result = json.load(output)
+            kept = result.get("reproducer")
+            return str(result["message"]) + (f"\nreproducer: {self.folder / kept}" if kept else "")
+        except (subprocess.TimeoutExpired, ValueError, LookupError):
+            return "`seedbed test` was interrupted before it had a result"

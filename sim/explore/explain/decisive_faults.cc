@@ -39,6 +39,7 @@ class FaultSearch {
         retries_(std::clamp<uint64_t>(trials.events_left() / trials.cost_from({}) / 40, 1, 6)) {}
 
   explore::DecisiveFaults search() {
+    trials_.save_with([this] { return so_far(); });
     if (!fails_without_faults()) {
       find_sufficient();
       choose_causes();
@@ -50,15 +51,23 @@ class FaultSearch {
   }
 
  private:
+  explore::DecisiveFaults so_far() const {
+    explore::DecisiveFaults found = found_;
+    found.mutable_sufficient()->Assign(sufficient_.begin(), sufficient_.end());
+    if (!sufficient_.empty()) found.set_sufficient_timing(timing_);
+    if (found.cause().empty()) found.clear_without_decisive();
+    return found;
+  }
+
   bool fails_without_faults() {
     const RunResult result = trials_.run_to_end(trials_.script_with({}));
     *found_.mutable_without_any() = ending_of(result);
     found_.set_none_needed(trials_.shows_failure(result));
     explore::FailureCount& count = *found_.mutable_fault_free_timings();
     while (count.runs() < kMaxTimings && !trials_.has_spent(found_.none_needed() ? 15 : 8)) {
+      const RunResult other = trials_.run_to_end(trials_.script_with({}, count.runs() + 1));
       count.set_runs(count.runs() + 1);
-      if (!trials_.shows_failure(trials_.run_to_end(trials_.script_with({}, count.runs()))))
-        continue;
+      if (!trials_.shows_failure(other)) continue;
       count.set_failed(count.failed() + 1);
       if (!found_.none_needed()) found_.set_sufficient_timing(count.runs());
       found_.set_none_needed(true);
@@ -177,6 +186,9 @@ class FaultSearch {
     sufficient_ = all_;
     try_without(trials_.faults_where([&](auto& fault) { return fault.begin > run_.failure_time; }),
                 0);
+    // Programs have thousands of thread switches, and there may be time for only a few runs.
+    if (run_.is_slow())
+      try_without(trials_.faults_where([](auto& fault) { return !fault.lasts; }), 0);
     find_anchors();
     // The failing run's own timing keeps the search near its failure, so it is tried out first.
     for (const uint64_t retries : {uint64_t{0}, retries_}) {
@@ -221,7 +233,6 @@ class FaultSearch {
       }
       causes_ = sorted(causes_.empty() ? candidates : causes_);
     }
-    found_.mutable_cause()->Assign(causes_.begin(), causes_.end());
   }
 
   // --- A set without which the run passes ---
@@ -269,6 +280,7 @@ class FaultSearch {
     };
     for (const FaultSet& group : by_kind(substitutes_)) put_back(group);
     for_pieces(substitutes_, kEndOfSubstitutes, put_back);
+    found_.mutable_cause()->Assign(causes_.begin(), causes_.end());
     found_.mutable_substitute()->Assign(substitutes_.begin(), substitutes_.end());
   }
 
@@ -286,12 +298,13 @@ class FaultSearch {
   }
 
   void leave_out(uint32_t fault) {
-    explore::DecisiveFaults::LeftOut& left_out = *found_.add_left_out();
+    explore::DecisiveFaults::LeftOut left_out;
     left_out.set_fault(fault);
     *left_out.mutable_ending() =
         united(causes_, substitutes_) == FaultSet{fault}
             ? found_.without_decisive()
             : ending_of(trials_.run_to_end(trials_.script_with(difference(all_, {fault}))));
+    *found_.add_left_out() = std::move(left_out);
   }
 
   void leave_out_each() {

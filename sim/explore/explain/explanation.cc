@@ -4,13 +4,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <csignal>
 #include <string>
 
-#include "sim/explore/child.h"
 #include "sim/explore/explain/decisive_faults.h"
 #include "sim/explore/explain/likelihood.h"
 #include "sim/explore/explain/nearest_pass.h"
+#include "sim/explore/worker_process.h"
 
 namespace seedbed {
 namespace {
@@ -18,8 +17,12 @@ namespace {
 constexpr uint64_t kEventsOfExplanation = 3'000'000;
 // An event of a program takes a hundred times as long, so its budget is counted in whole runs.
 constexpr uint64_t kRunsOfPrograms = 120;
-// A child that takes this much longer than its budget is taken to hang.
-constexpr std::chrono::seconds kGrace(60);
+
+// Of what the earlier searches have left, in percent.
+struct SearchShare {
+  uint64_t events = 0;
+  int64_t time = 0;
+};
 
 void discard_output() {
   const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
@@ -35,13 +38,12 @@ class Searches {
       : runner_(runner),
         run_(run),
         options_(options),
-        events_(options.effort * (run.reproducer.scenario.protocol->runs_commands
-                                      ? kRunsOfPrograms * run.result.events
-                                      : kEventsOfExplanation)),
+        events_(options.effort *
+                (run.is_slow() ? kRunsOfPrograms * run.result.events : kEventsOfExplanation)),
         deadline_(std::chrono::steady_clock::now() + options.time) {}
 
   template <class Findings>
-  std::optional<Findings> run(std::string_view name, uint64_t percent,
+  std::optional<Findings> run(std::string_view name, SearchShare share,
                               const std::function<Findings(Trials&)>& search) {
     using std::chrono::duration_cast;
     const auto time_left = std::max(0ms, duration_cast<std::chrono::milliseconds>(
@@ -49,28 +51,39 @@ class Searches {
     // A search may overrun its share, but the last one still needs a few runs.
     const uint64_t events_left =
         std::max(events_ / 12, events_ - std::min(events_, cost_.events()));
-    TrialBudget budget{.events = events_left * percent / 100,
-                       .time = time_left * static_cast<int64_t>(percent) / 100};
+    TrialBudget budget{.events = events_left * share.events / 100,
+                       .time = time_left * share.time / 100};
     if (options_.progress)
       budget.progress = [&](uint64_t runs) { options_.progress(name, cost_.runs() + runs); };
-    const std::string bytes = in_child([&] {
-      std::signal(SIGALRM, SIG_DFL);
-      alarm(static_cast<unsigned>(duration_cast<std::chrono::seconds>(time_left + kGrace).count()));
+    const auto work = [&](const MessageSocket& parent) {
       discard_output();
+      budget.save = [&](const std::string& so_far) { parent.send(so_far); };
       Trials trials(runner_, run_, budget);
-      return search(trials).SerializeAsString();
-    });
+      parent.send(search(trials).SerializeAsString());
+    };
     Findings findings;
-    if (!findings.ParseFromString(bytes) || !findings.has_cost()) return std::nullopt;
+    findings.ParseFromString(last_message_of(work, [this] { return must_stop(); }));
+    if (!findings.has_cost() || findings.cost().cut_off()) {
+      if (!must_stop()) return std::nullopt;  // the worker has died
+      cost_.set_cut_off(true);
+      if (!is_interrupted()) cost_.set_timed_out(true);
+      if (findings.cost().runs() == 0) return std::nullopt;
+    }
     cost_.set_runs(cost_.runs() + findings.cost().runs());
     cost_.set_events(cost_.events() + findings.cost().events());
     cost_.set_timed_out(cost_.timed_out() || findings.cost().timed_out());
+    if (findings.cost().used_snapshots()) cost_.set_used_snapshots(true);
     return findings;
   }
 
   const explore::SearchCost& cost() const { return cost_; }
+  bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
 
  private:
+  bool must_stop() const {
+    return is_interrupted() || std::chrono::steady_clock::now() >= deadline_;
+  }
+
   Runner& runner_;
   const FailingRun& run_;
   const ExplainOptions& options_;
@@ -84,17 +97,30 @@ class Searches {
 Diagnosis explain_failure(Runner& runner, const FailingRun& run, const ExplainOptions& options) {
   Searches searches(runner, run, options);
   Diagnosis found;
-  found.likelihood =
-      searches.run<explore::Likelihood>("futures", /*percent=*/35, estimate_likelihood);
-  const explore::Likelihood likelihood = found.likelihood.value_or(explore::Likelihood());
-  found.faults = searches.run<explore::DecisiveFaults>(
-      "faults", /*percent=*/85,
-      [&](Trials& trials) { return find_decisive_faults(trials, likelihood); });
+  const auto likelihood = [&] { return found.likelihood.value_or(explore::Likelihood()); };
+  const auto faults = [&] { return found.faults.value_or(explore::DecisiveFaults()); };
+  const auto search_futures = [&](SearchShare share) {
+    found.likelihood = searches.run<explore::Likelihood>("futures", share, estimate_likelihood);
+  };
+  const auto search_faults = [&](SearchShare share) {
+    found.faults = searches.run<explore::DecisiveFaults>("faults", share, [&](Trials& trials) {
+      return find_decisive_faults(trials, likelihood());
+    });
+  };
+  // A few runs say something about the faults, but nothing about the likelihood.
+  if (run.is_slow()) {
+    search_faults({.events = 55, .time = 100});
+    search_futures({.events = 80, .time = 70});
+  } else {
+    search_futures({.events = 35, .time = 35});
+    search_faults({.events = 85, .time = 85});
+  }
   found.nearest = searches.run<explore::NearestPass>(
-      "nearest passing run", /*percent=*/80, [&](Trials& trials) {
-        return find_nearest_pass(trials, likelihood,
-                                 found.faults.value_or(explore::DecisiveFaults()));
-      });
+      "nearest passing run", {.events = 80, .time = 80},
+      [&](Trials& trials) { return find_nearest_pass(trials, likelihood(), faults()); });
+  if (is_point_of_no_return(likelihood(), faults(), run))
+    found.likelihood->mutable_rise()->set_is_point_of_no_return(true);
+  found.interrupted = searches.is_interrupted();
   found.cost = searches.cost();
   return found;
 }

@@ -24,14 +24,20 @@ struct ExplainOptions {
   std::chrono::milliseconds time = std::chrono::seconds(8);
   // Called after each run, in a child process whose stdout and stderr are closed. May be empty.
   std::function<void(std::string_view search, uint64_t runs)> progress;
+  // May be empty. Like `time`, it ends the searches in the middle of a run.
+  std::function<bool()> interrupted;
 };
 
-// A part is missing if the code under test crashed or hung in one of the variants.
+// A part is missing if the code under test crashed or hung in one of the variants, or if the
+// searches were cut off before it had a finding.
 struct Diagnosis {
   std::optional<explore::Likelihood> likelihood;
   std::optional<explore::DecisiveFaults> faults;
   std::optional<explore::NearestPass> nearest;
   explore::SearchCost cost;  // of all parts
+  bool interrupted = false;
+
+  bool is_complete() const { return !cost.timed_out() && !interrupted; }
 };
 
 // Blocks. `run` has a failure.

@@ -8,6 +8,9 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
+#include "sim/explore/record.h"
+#include "sim/explore/worker_process.h"
+#include "sim/run/branch/steering.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
 #include "sim/world/sites.h"
@@ -108,7 +111,7 @@ class Chronicle final : public EventSink {
 };
 
 // Some checks judge only a whole run, and some find fault with any run that is cut off.
-void find_horizon(Runner& runner, FailingRun& run) {
+void find_horizon(Runner& runner, FailingRun& run, const std::function<bool()>& is_late) {
   constexpr Duration kMinMargin = 400ms;
   const Duration elapsed = run.failure_time - kStart;
   const Time horizon = run.failure_time + std::max(kMinMargin, elapsed / 4);
@@ -119,7 +122,9 @@ void find_horizon(Runner& runner, FailingRun& run) {
   };
   const bool may_be_cut =
       run.result.verdict != Verdict::kLiveness && run.reproducer.scenario.data.checker().empty();
-  if (may_be_cut && shows_by(horizon) && !shows_by(kStart + elapsed / 2)) {
+  const auto fits = [&] { return shows_by(horizon) && !shows_by(kStart + elapsed / 2); };
+  const auto answer = [&](const MessageSocket& parent) { parent.send(fits() ? "fits" : ""); };
+  if (may_be_cut && (run.is_slow() ? !last_message_of(answer, is_late).empty() : fits())) {
     run.horizon = horizon;
   } else {
     run.failure_time = run.result.end;
@@ -141,16 +146,23 @@ Time time_of_failure(const RunResult& result) {
   return last.value_or(result.end);
 }
 
-FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_view revision) {
+FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_view revision,
+                   const std::function<bool()>& is_late) {
   FailingRun run{.reproducer = reproducer};
-  run.result = replay(runner, reproducer, {.log_choices = true});
+  Chronicle chronicle(reproducer.scenario);
+  const RunOptions options{
+      .watchers = {&chronicle}, .script = &reproducer.script, .log_choices = true};
+  const auto write = [&](std::string_view bytes) { run.trace += bytes; };
+  run.result = run.is_slow() ? record_run(runner, reproducer.scenario, reproducer.seed,
+                                          {.revision = std::string(revision)}, write, options)
+                             : replay(runner, reproducer, options);
   run.reproducer.script = runner.script();
   note_result(run.reproducer, run.result, revision);
   if (!has_failure(run.result)) return run;
 
-  Chronicle chronicle(reproducer.scenario);
-  if (replay(runner, run.reproducer, {.watchers = {&chronicle}}).trace_hash !=
-      run.result.trace_hash) {
+  const bool has_repeated =
+      run.result.trace_hash == reproducer.trace_hash && !draws_faults(reproducer.script);
+  if (!has_repeated && replay(runner, run.reproducer).trace_hash != run.result.trace_hash) {
     throw ConfigError(
         "two runs of it differ, so its failure cannot be explained: the code under test is not "
         "deterministic (run --twice shows where they part)");
@@ -168,7 +180,7 @@ FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_vie
     if (check.name == run.result.reason_check && noticed > 0 && noticed < times.size())
       run.failure_time = std::max(run.failure_time, times[noticed - 1]);
   }
-  find_horizon(runner, run);
+  find_horizon(runner, run, is_late);
   for (const Time time : times) {
     if (time > run.horizon) break;
     if (time <= run.failure_time && (run.instants.empty() || run.instants.back().time < time))

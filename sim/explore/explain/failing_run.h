@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -39,9 +40,11 @@ struct FailingRun {
   Time script_time(Time time) const {
     return time == kNever ? time : std::max(kStart, time - origin);
   }
+  bool is_slow() const { return reproducer.scenario.protocol->runs_commands; }
 
   Reproducer reproducer;  // its script lists the faults that fired, and draws none
   RunResult result;
+  std::string trace;  // only if is_slow(): it saves further runs
   Duration origin{};  // see sim/run/plan/setup_phase.h
   Time failure_time{};
   // Variants of the run may stop here, a little after the failure. kNever if only a whole run shows
@@ -59,7 +62,9 @@ bool has_failure(const RunResult& result);
 Time time_of_failure(const RunResult& result);
 
 // Blocks for a few runs. Only `reproducer` and `result` are set if the run has no failure. Throws
-// ConfigError if the run cannot be repeated.
-FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_view revision);
+// ConfigError if the run cannot be repeated. Once `is_late` holds, a slow run gets no horizon.
+FailingRun examine(
+    Runner& runner, const Reproducer& reproducer, std::string_view revision,
+    const std::function<bool()>& is_late = [] { return false; });
 
 }  // namespace seedbed

@@ -31,22 +31,28 @@ class LikelihoodSearch {
     // After the last instant the run has failed.
     samples_[instants_.size()].set_runs(1);
     samples_[instants_.size()].set_failed(1);
+    trials_.save_with([this] { return so_far(); });
     sample_coarsely();
-    const bool is_common = failed_share(samples_.begin()->second) >= kHighBaseRate;
-    if (!is_common) bisect();
+    if (!is_common()) bisect();
+    return so_far();
+  }
+
+ private:
+  using Interval = std::pair<size_t, size_t>;               // positions in `instants_`
+  using Samples = std::map<size_t, explore::FailureCount>;  // by position
+
+  bool is_common() const { return failed_share(samples_.begin()->second) >= kHighBaseRate; }
+
+  explore::Likelihood so_far() const {
     explore::Likelihood likelihood;
     for (const auto& [position, futures] : samples_) *likelihood.add_sample() = sample_at(position);
-    if (const auto rise = is_common ? std::nullopt : point_of_no_return()) {
+    if (const auto rise = is_common() ? std::nullopt : main_rise()) {
       *likelihood.mutable_rise()->mutable_before() = sample_at(rise->first);
       *likelihood.mutable_rise()->mutable_after() = sample_at(rise->second);
     }
     *likelihood.mutable_cost() = trials_.cost();
     return likelihood;
   }
-
- private:
-  using Interval = std::pair<size_t, size_t>;               // positions in `instants_`
-  using Samples = std::map<size_t, explore::FailureCount>;  // by position
 
   Time time_at(size_t position) const {
     return position < instants_.size() ? instants_[position].time
@@ -63,7 +69,8 @@ class LikelihoodSearch {
   // All moments use the same seeds, which makes the differences between them less noisy.
   void sample(size_t position, uint64_t affordable) {
     const Reproducer& reproducer = trials_.run().reproducer;
-    explore::FailureCount& count = samples_[position];
+    explore::FailureCount count;
+    if (samples_.contains(position)) count = samples_.at(position);
     const uint64_t futures = std::clamp(affordable, kMinFutures, kMaxFutures);
     while (count.runs() < futures && (count.runs() == 0 || !trials_.has_spent(110))) {
       count.set_runs(count.runs() + 1);
@@ -71,6 +78,7 @@ class LikelihoodSearch {
       const Time from = trials_.run().script_time(time_at(position));
       if (trials_.fails_after(fresh_branch(reproducer.scenario, from, seed)))
         count.set_failed(count.failed() + 1);
+      samples_[position] = count;
     }
   }
 
@@ -153,7 +161,7 @@ class LikelihoodSearch {
 
   // Every run ends with a rise to certainty, so that one counts only if no earlier rise stands out
   // from the start.
-  std::optional<Interval> point_of_no_return() const {
+  std::optional<Interval> main_rise() const {
     const std::optional<Interval> earlier = shortest_rise(std::prev(samples_.end()));
     if (earlier && is_significant({0, earlier->second})) return earlier;
     return shortest_rise(samples_.end());
@@ -164,7 +172,41 @@ class LikelihoodSearch {
   Samples samples_;
 };
 
+// Fisher's exact test, one-sided: true if chance would hardly give `high` so many of the failures.
+bool is_clearly_below(const explore::FailureCount& low, const explore::FailureCount& high) {
+  constexpr double kLevel = 0.025;
+  const auto choose = [](uint32_t n, uint32_t k) {
+    double ways = 1;
+    for (uint32_t i = 0; i < k; ++i) ways = ways * (n - i) / (i + 1);
+    return ways;
+  };
+  const uint32_t failed = low.failed() + high.failed();
+  double ways = 0;
+  for (uint32_t k = high.failed(); k <= std::min(failed, high.runs()); ++k)
+    ways += choose(high.runs(), k) * choose(low.runs(), failed - k);
+  return ways < kLevel * choose(low.runs() + high.runs(), failed);
+}
+
 }  // namespace
+
+bool is_point_of_no_return(const explore::Likelihood& likelihood,
+                           const explore::DecisiveFaults& faults, const FailingRun& run) {
+  constexpr double kNearlyCertain = 0.75;
+  if (!likelihood.has_rise()) return false;
+  const auto& before = likelihood.rise().before();
+  const auto& after = likelihood.rise().after();
+  for (const uint32_t cause : faults.cause()) {
+    if (nanoseconds(run.faults[cause].begin) >= after.time_ns()) return false;
+  }
+  // Every run rises to its failure. That says something only if futures began just before it.
+  const int64_t last = nanoseconds(run.instants.back().time);
+  if (after.time_ns() > last) return before.time_ns() >= last - last / 100;
+  for (const auto& later : likelihood.sample()) {
+    if (later.time_ns() > after.time_ns() && failed_share(later.futures()) < 0.5) return false;
+  }
+  return failed_share(after.futures()) >= kNearlyCertain &&
+         is_clearly_below(before.futures(), after.futures());
+}
 
 explore::Likelihood estimate_likelihood(Trials& trials) {
   return LikelihoodSearch(trials).search();

@@ -115,6 +115,11 @@ explore::NearestPass without_decisive(const Trials& trials,
 explore::NearestPass find_nearest_pass(Trials& trials, const explore::Likelihood& likelihood,
                                        const explore::DecisiveFaults& decisive) {
   explore::NearestPass best;
+  explore::NearestPass known;
+  if (decisive.without_decisive().verdict() == to_string(Verdict::kPass))
+    known = without_decisive(trials, decisive);
+  const auto nearest = [&] { return !best.passes() && known.passes() ? known : best; };
+  trials.save_with(nearest);
   int run_to_end = 0;
   for (const SmallChange& change : small_changes(trials.run(), likelihood, decisive)) {
     if (best.passes() || run_to_end == kMaxChangesRunToEnd || trials.has_spent(100)) break;
@@ -124,8 +129,8 @@ explore::NearestPass find_nearest_pass(Trials& trials, const explore::Likelihood
     const bool fails_later = found.ending().time_ns() > nanoseconds(trials.run().horizon);
     if (found.passes() || (fails_later && !best.has_script())) best = std::move(found);
   }
-  if (!best.passes() && decisive.without_decisive().verdict() == to_string(Verdict::kPass))
-    best = without_decisive(trials, decisive);
+  best = nearest();
+  if (best.has_script() && trials.run().is_slow()) best.set_trace(trials.trace_of(best.script()));
   *best.mutable_cost() = trials.cost();
   return best;
 }

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/explore/record.h"
+
 namespace seedbed {
 namespace {
 
@@ -92,6 +94,7 @@ RunResult Trials::run_to_horizon(const run::Script& script) {
 RunResult Trials::run_to_end(const run::Script& script) { return run_until(script, kNever); }
 
 RunResult Trials::run_until(const run::Script& script, Time time) {
+  save();
   const Reproducer& reproducer = run_.reproducer;
   RunOptions options{.script = &script};
   if (run_.horizon != kNever) options.enough = Enough{.check = reproducer.check, .time = time};
@@ -101,11 +104,30 @@ RunResult Trials::run_until(const run::Script& script, Time time) {
 }
 
 bool Trials::fails_after(const run::Branch& branch) {
+  save();
   const uint64_t skipped = brancher_.statistics().events_skipped;
   const RunResult result =
       brancher_.run(trunk_, branches_until(branch), {.until = run_.script_time(run_.horizon)});
-  charge(result.events - (brancher_.statistics().events_skipped - skipped));
+  cost_.set_used_snapshots(brancher_.statistics().restored > 0);
+  // Whether programs can be saved depends on the machine, and the findings must not.
+  charge(result.events - (run_.is_slow() ? 0 : brancher_.statistics().events_skipped - skipped));
   return shows_failure(result);
+}
+
+std::string Trials::trace_of(const run::Script& script) {
+  save();
+  std::string trace;
+  RunOptions options{.script = &script};
+  if (run_.horizon != kNever) options.enough = Enough{.time = run_.horizon};
+  const RunResult result = record_run(
+      runner_, run_.reproducer.scenario, run_.reproducer.seed, {},
+      [&](std::string_view bytes) { trace += bytes; }, options);
+  charge(result.events);
+  return trace;
+}
+
+void Trials::save() const {
+  if (budget_.save && serialise_) budget_.save(serialise_());
 }
 
 bool Trials::passes(const RunResult& result) const {

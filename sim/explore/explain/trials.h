@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "sim/explore/explain/failing_run.h"
@@ -25,6 +26,8 @@ struct TrialBudget {
   uint64_t events = 0;  // of all runs together
   std::chrono::milliseconds time{};
   std::function<void(uint64_t runs)> progress;  // called after each run; may be empty
+  // Gets the serialised findings before each run, which may be cut off. May be empty.
+  std::function<void(const std::string& findings)> save;
 };
 
 class Trials {
@@ -41,6 +44,18 @@ class Trials {
   // The branches of the run that begin no later than `last`, and then `last`.
   std::vector<run::Branch> branches_until(const run::Branch& last) const;
 
+  // `so_far` returns the search's message with what it has established. It is called before each
+  // later run.
+  template <class SoFar>
+  void save_with(SoFar so_far) {
+    serialise_ = [this, so_far] {
+      auto findings = so_far();
+      *findings.mutable_cost() = cost_;
+      findings.mutable_cost()->set_cut_off(true);
+      return findings.SerializeAsString();
+    };
+  }
+
   // Each of these blocks for one run.
   // Runs until the failure shows, or to the horizon.
   RunResult run_to_horizon(const run::Script& script);
@@ -48,6 +63,8 @@ class Trials {
   RunResult run_to_end(const run::Script& script);
   // True if the run fails by the horizon when it follows `branch`.
   bool fails_after(const run::Branch& branch);
+  // The trace of the run to the horizon.
+  std::string trace_of(const run::Script& script);
 
   bool shows_failure(const RunResult& result) const { return shows(result, run_.reproducer); }
   // True if the run shows neither the failure nor anything else that is wrong with the code.
@@ -62,6 +79,7 @@ class Trials {
 
  private:
   RunResult run_until(const run::Script& script, Time time);
+  void save() const;
   void charge(uint64_t events);
 
   Runner& runner_;
@@ -71,6 +89,7 @@ class Trials {
   Brancher brancher_;
   std::shared_ptr<const Trunk> trunk_;
   explore::SearchCost cost_;
+  std::function<std::string()> serialise_;
 };
 
 explore::Ending ending_of(const RunResult& result);

@@ -8,6 +8,9 @@
 // that no longer happen go at once. A run counts if the same check breaks (or, without a check, the
 // verdict is the same), and if correct code could get something done in that world: it must not
 // lack the servers that progress needs. Every server that stays keeps its role (roles.h).
+//
+// Runs of programs are slow. They begin with guesses (slow_passes.h), and are made in worker
+// processes, which the time limit or an interrupt ends at once.
 #pragma once
 
 #include <chrono>
@@ -49,11 +52,13 @@ struct ShrinkOptions {
   std::function<void(const ShrinkProgress& progress)> progress;
   std::function<void(const Reproducer& best)> better;
   std::function<bool()> interrupted;
+  // For runs of programs; 0: one for each core. A complete result does not depend on it.
+  size_t workers = 0;
 };
 
 struct Shrunk {
   Reproducer best;
-  uint64_t runs = 0;
+  uint64_t runs = 0;      // 0: not even the first run has ended, so `best` is the original
   bool complete = false;  // nothing more can be left out; otherwise time was up, or interrupted
   std::string failure;    // why it could not even begin; as a rule empty
 };

@@ -55,11 +55,17 @@ std::string search(const Scenario& scenario, uint64_t seed, const RunResult& res
   const Shrunk shrunk = shrink(runner, whole,
                                {.budget = runs_programs(scenario.data) ? kMostForPrograms : kMost,
                                 .events = events,
-                                .patience = patience_with(result)});
-  return shrunk.failure.empty() ? to_text(shrunk.best) : "";
+                                .patience = patience_with(result),
+                                .workers = 1});
+  return shrunk.failure.empty() && shrunk.runs > 0 ? to_text(shrunk.best) : "";
 }
 
 }  // namespace
+
+bool is_too_slow_for_small_run(const Scenario& scenario, std::chrono::nanoseconds one_run) {
+  constexpr int kFewestUsefulRuns = 3;
+  return runs_programs(scenario.data) && one_run * kFewestUsefulRuns > kMostForPrograms;
+}
 
 std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,
                                          const RunResult& result, uint64_t events) {

@@ -5,6 +5,7 @@
 // The search runs in a child process, because code under test may crash or hang in trial runs.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 
@@ -14,6 +15,9 @@ namespace seedbed {
 
 // The default event budget: one or two seconds of processor time.
 inline constexpr uint64_t kSmallRunEvents = 1'000'000;
+
+// True if the search would run out of time before it could remove anything.
+bool is_too_slow_for_small_run(const Scenario& scenario, std::chrono::nanoseconds one_run);
 
 // Blocks. Returns nullopt if the run cannot be reproduced or cannot be shrunk.
 std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,

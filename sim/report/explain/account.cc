@@ -10,12 +10,11 @@
 #include "sim/explore/explain/likelihood.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
+#include "sim/trace/reader.h"
 
 namespace seedbed {
 namespace {
 
-// From this share of failing futures on, the failure can hardly be avoided.
-constexpr double kNearlyCertain = 0.75;
 // An earlier rise is mentioned from this share, and this number of futures, on.
 constexpr double kClearRise = 0.3;
 constexpr uint32_t kClearFutures = 5;
@@ -99,15 +98,20 @@ std::string likelihood_sentence(const explore::Likelihood& likelihood, const Fai
   const auto& before = likelihood.rise().before();
   const auto& after = likelihood.rise().after();
   const std::string when = interval_text(before.time_ns(), after.time_ns());
+  const bool is_point = likelihood.rise().is_point_of_no_return();
   if (time_from(after.time_ns()) > run.instants.back().time) {
+    if (!is_point) {
+      return fmt::format(
+          "The samples show no point of no return: from {}, {} fresh futures fail{}.",
+          seconds_text(time_from(before.time_ns())), share_text(before.futures()), by);
+    }
     return fmt::format(
         "The failure is not settled until it happens, {}: just before, {} fresh futures fail{}.",
         when, share_text(before.futures()), by);
   }
   return fmt::format("{} {}: {} fresh futures fail{} if they begin before, and {} if after.",
-                     failed_share(after.futures()) >= kNearlyCertain
-                         ? "The point of no return is"
-                         : "The failure becomes likely, but not certain,",
+                     is_point ? "The point of no return is"
+                              : "The samples show no point of no return, only a rise",
                      when, share_text(before.futures()), by, share_text(after.futures()));
 }
 
@@ -135,10 +139,25 @@ std::string outcome_text(const explore::Ending& ending) {
              : fmt::format("this failure is gone (the run ends with {})", ending_text(ending));
 }
 
+std::string unfinished_faults_sentence(const explore::DecisiveFaults& faults, const FailingRun& run,
+                                       const Account& account) {
+  constexpr int kMaxNamed = 6;
+  const std::string without =
+      fmt::format("Without any fault {}.", outcome_text(faults.without_any()));
+  if (faults.sufficient().empty()) return without + " The decisive ones are not known yet.";
+  return fmt::format("{} A run fails with {} of {}, and may need fewer: {}.", without,
+                     faults.sufficient_size(), count_text(run.faults.size(), "fault"),
+                     faults.sufficient_size() <= kMaxNamed
+                         ? faults_text(faults.sufficient(), account)
+                         : kinds_text(faults.sufficient(), run));
+}
+
 void add_fault_sentences(const explore::DecisiveFaults& faults, const FailingRun& run,
                          Account& account) {
   std::vector<std::string>& summary = account.summary;
   if (faults.none_needed()) return summary.push_back(no_fault_sentence(faults, run));
+  if (faults.cause().empty())
+    return summary.push_back(unfinished_faults_sentence(faults, run, account));
   const bool is_one = faults.cause_size() == 1;
   const std::string_view them = is_one ? "it" : "them";
   summary.push_back(fmt::format("Of {}, {} decisive: {}.", count_text(run.faults.size(), "fault"),
@@ -183,7 +202,7 @@ std::string change_text(const explore::NearestPass& nearest, const FailingRun& r
 }
 
 std::string mark_of(const StoredEvent* event, const Excerpt& excerpt, const FailingRun& run,
-                    const explore::DecisiveFaults& faults) {
+                    const explore::DecisiveFaults& faults, bool has_point) {
   const auto is_among = [&](const StoryEvents& events) {
     return std::count(events.begin(), events.end(), event) > 0;
   };
@@ -192,7 +211,8 @@ std::string mark_of(const StoredEvent* event, const Excerpt& excerpt, const Fail
   for (const uint32_t fault : faults.cause()) {
     if (run.faults[fault].event == event->index) return "fault";
   }
-  return is_among(excerpt.turning) ? "point of no return" : "";
+  if (!is_among(excerpt.turning)) return "";
+  return has_point ? "point of no return" : "rise";
 }
 
 // The check may understand an event that says little by itself, such as a write.
@@ -210,10 +230,17 @@ std::string line_with_fact(const StoredEvent& event, const Narration& story,
 }
 
 void add_summary(const FailingRun& run, const Diagnosis& explanation, Account& account) {
+  if (!explanation.is_complete()) {
+    account.summary.push_back(
+        fmt::format("This explanation is unfinished: {} after {}.",
+                    explanation.interrupted ? "it was interrupted" : "the time ran out",
+                    count_text(explanation.cost.runs(), "run")));
+  }
   const auto add_missing = [&](std::string_view search) {
     account.summary.push_back(fmt::format(
-        "The search for {} has no result: the code under test crashed or hung in one of its runs.",
-        search));
+        "The search for {} has no result{}.", search,
+        explanation.cost.cut_off() ? ""
+                                   : ": the code under test crashed or hung in one of its runs"));
   };
   if (explanation.likelihood) {
     account.summary.push_back(likelihood_sentence(*explanation.likelihood, run) +
@@ -247,13 +274,20 @@ std::string ending_text(const explore::Ending& ending) {
 }
 
 Account make_account(Runner& runner, const FailingRun& run, const Diagnosis& explanation) {
-  const auto tell = [&](const Reproducer& reproducer, Narration& story) {
-    replay(runner, reproducer, {.watchers = {&story}});
+  const auto tell = [&](const Reproducer& reproducer, std::string_view trace, Narration& story) {
+    if (trace.empty()) {
+      replay(runner, reproducer, {.watchers = {&story}});
+    } else {
+      TraceReader reader(trace, "the trace of the run");
+      replay(reader, {&story});
+    }
   };
   Narration story(run.reproducer.scenario, run.horizon);
-  tell(run.reproducer, story);
+  tell(run.reproducer, run.trace, story);
   const Excerpt excerpt = choose_excerpt(story, run, explanation);
   const explore::DecisiveFaults faults = explanation.faults.value_or(explore::DecisiveFaults());
+  const bool has_point =
+      explanation.likelihood && explanation.likelihood->rise().is_point_of_no_return();
 
   Account account;
   for (const ScriptFault& fault : run.faults) {
@@ -262,16 +296,18 @@ Account make_account(Runner& runner, const FailingRun& run, const Diagnosis& exp
   const auto line_of = [&](const StoredEvent* event) {
     return AccountLine{.event = event->index,
                        .text = line_with_fact(*event, story, run.result),
-                       .mark = mark_of(event, excerpt, run, faults)};
+                       .mark = mark_of(event, excerpt, run, faults, has_point)};
   };
   for (const StoredEvent* event : excerpt.turning) account.turning.push_back(line_of(event));
   for (const StoredEvent* event : excerpt.events) account.excerpt.push_back(line_of(event));
   if (explanation.nearest && explanation.nearest->has_script()) {
+    account.change = change_text(*explanation.nearest, run, account);
+  }
+  if (!account.change.empty() && (!run.is_slow() || !explanation.nearest->trace().empty())) {
     Reproducer changed = run.reproducer;
     changed.script = explanation.nearest->script();
     Narration passing(changed.scenario, run.horizon);
-    tell(changed, passing);
-    account.change = change_text(*explanation.nearest, run, account);
+    tell(changed, explanation.nearest->trace(), passing);
     account.parting = find_parting(story, excerpt, passing);
   }
   add_summary(run, explanation, account);

@@ -17,7 +17,7 @@ namespace seedbed {
 struct AccountLine {
   EventIndex event = kNoEvent;
   std::string text;  // begins with the time
-  std::string mark;  // "point of no return", "fault", "blamed", "fact"; empty for the others
+  std::string mark;  // "point of no return", "rise", "fault", "blamed", "fact", or empty
 };
 
 struct Account {
@@ -31,7 +31,7 @@ struct Account {
   std::vector<std::string> faults;
 };
 
-// Blocks: it replays the failing run and the passing one.
+// Blocks: it replays the failing run and the passing one. Of slow runs it reads the traces.
 Account make_account(Runner& runner, const FailingRun& run, const Diagnosis& explanation);
 
 // "violation of Agreement at 8.204 s", "pass".

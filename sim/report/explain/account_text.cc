@@ -108,7 +108,7 @@ std::string render_account(const Account& account, const FailingRun& run,
   both_runs(page, ink, account.parting);
   page.blank();
   const explore::SearchCost& cost = explanation.cost;
-  const bool has_snapshots = has_arena(run.reproducer.scenario);
+  const bool has_snapshots = has_arena(run.reproducer.scenario) || cost.used_snapshots();
   page.item(
       "searched",
       fmt::format("{}, {}{}{}", count_text(cost.runs(), "run"), count_text(cost.events(), "event"),

@@ -156,8 +156,11 @@ class FailureSearch {
     if (whole.verdict != finding.verdict) return std::nullopt;
     report_.is_shrunk = size_of(whole).faults == 0;
     if (!shrinks || report_.is_shrunk) return whole;
-    const Shrunk shrunk = shrink(
-        runner_, whole, {.budget = shrink_time_, .revision = revision, .interrupted = interrupted});
+    const Shrunk shrunk = shrink(runner_, whole,
+                                 {.budget = shrink_time_,
+                                  .revision = revision,
+                                  .interrupted = interrupted,
+                                  .workers = hunt_.options.workers});
     report_.is_shrunk = shrunk.complete;
     if (!shrunk.failure.empty()) {
       report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));

@@ -56,7 +56,8 @@ void shrink_and_announce(Runner& runner, const Reproducer& reproducer, const std
                                         kept.about = reproducer.about;
                                         write_reproducer(path, kept);
                                       },
-                                  .interrupted = interrupted});
+                                  .interrupted = interrupted,
+                                  .workers = campaign_options(arguments).workers});
     what += shrunk.failure.empty()
                 ? fmt::format(", now {} and {} operations", size_of(shrunk.best).faults,
                               size_of(shrunk.best).operations)

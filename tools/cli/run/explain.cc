@@ -22,6 +22,7 @@
 #include "sim/trace/frame.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/crash.h"
+#include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/page_file.h"
@@ -140,7 +141,7 @@ void add_likelihood(Json& json, const explore::Likelihood& likelihood, const Acc
                                   {"runs", sample.futures().runs()},
                                   {"failed", sample.futures().failed()}});
   }
-  if (!likelihood.has_rise()) return;
+  if (!likelihood.rise().is_point_of_no_return()) return;
   const auto& rise = likelihood.rise();
   std::vector<std::string> events;
   for (const AccountLine& line : account.turning) events.push_back(line.text);
@@ -160,7 +161,7 @@ void add_faults(Json& json, const explore::DecisiveFaults& found, const FailingR
   json["sufficient_timing"] = found.sufficient_timing();
   json["fault_free_timings"] = count_json(found.fault_free_timings());
   json["without_any"] = found.without_any().verdict();
-  if (!found.none_needed()) json["without_decisive"] = found.without_decisive().verdict();
+  if (found.has_without_decisive()) json["without_decisive"] = found.without_decisive().verdict();
   for (uint32_t i = 0; i < run.faults.size(); ++i) {
     const ScriptFault& fault = run.faults[i];
     const auto is_in = [&](const auto& list) {
@@ -201,6 +202,7 @@ Json explanation_json(const FailingRun& run, const Diagnosis& explanation, const
             {"nearest_pass", nullptr},
             {"runs", explanation.cost.runs()},
             {"events", explanation.cost.events()},
+            {"complete", explanation.is_complete()},
             {"timed_out", explanation.cost.timed_out()}};
   if (explanation.likelihood) add_likelihood(json, *explanation.likelihood, account);
   if (explanation.faults) add_faults(json, *explanation.faults, run, account);
@@ -233,7 +235,7 @@ int say_nothing_to_explain(const FailingRun& run, bool json) {
 }
 
 FailingRun examine_subject(Runner& runner, const ExplainSubject& subject, bool json,
-                           const Context& context) {
+                           std::chrono::steady_clock::time_point deadline, const Context& context) {
   const Reproducer& given = subject.reproducer;
   if (given.scenario.data.real_time())
     throw ConfigError("a run in real time cannot be repeated, so it cannot be explained");
@@ -242,7 +244,7 @@ FailingRun examine_subject(Runner& runner, const ExplainSubject& subject, bool j
   const std::string& revision = context.program.revision;
   return examine(runner,
                  subject.has_script ? given : record(runner, given.scenario, given.seed, revision),
-                 revision);
+                 revision, [&] { return std::chrono::steady_clock::now() >= deadline; });
 }
 
 Reproducer passing_reproducer(Runner& runner, const FailingRun& run, const run::Script& script) {
@@ -270,9 +272,14 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   const InterruptReport interrupt(fmt::format("{}: interrupted\n", context.program.name));
   PageFile page(arguments.html, /*quiet=*/arguments.json);
   Runner runner;
-  const FailingRun run = examine_subject(runner, subject, arguments.json, context);
+  const auto deadline = std::chrono::steady_clock::now() + options.time;
+  const FailingRun run = examine_subject(runner, subject, arguments.json, deadline, context);
   if (!has_failure(run.result)) return say_nothing_to_explain(run, arguments.json);
 
+  const InterruptGuard guard;  // from here on there is something to show
+  options.interrupted = interrupted;
+  options.time =
+      std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
   Diagnosis explanation;
   {
     SearchProgress progress(context.terminal);
@@ -282,7 +289,7 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   const Reproducer& failing = run.reproducer;
   Account account;
   std::optional<Reproducer> passing;
-  std::string trace;
+  std::string trace = run.trace;
   {
     CrashReport report =
         report_crash(failing.scenario, failing.seed, subject.reproduce, context, arguments.json);
@@ -290,7 +297,7 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
     account = make_account(runner, run, explanation);
     if (arguments.passing && !account.change.empty())
       passing = passing_reproducer(runner, run, explanation.nearest->script());
-    if (arguments.html) {
+    if (arguments.html && trace.empty()) {
       record_run(runner, failing.scenario, failing.seed, {.revision = failing.revision},
                  [&](std::string_view bytes) { trace += bytes; }, {.script = &failing.script});
     }
@@ -307,7 +314,7 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
     fmt::print(stderr, "{}: no passing run was found, so {} is not written\n", context.program.name,
                *arguments.passing);
   }
-  return kExitExpected;
+  return explanation.interrupted ? kExitInterrupted : kExitExpected;
 }
 
 }  // namespace

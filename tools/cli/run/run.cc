@@ -8,6 +8,7 @@
 
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
+#include "sim/explore/reproducer/small_run.h"
 #include "sim/explore/twice.h"
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"
@@ -52,8 +53,9 @@ struct Executed {
   RunResult result;
   std::string difference;  // how the second run differed; empty if identical or not repeated
   bool repeated = false;
-  std::chrono::nanoseconds wall{};  // of the first run
-  std::string trace;                // of the first run, if a page is wanted
+  std::chrono::nanoseconds wall{};         // of the first run
+  std::chrono::nanoseconds repeat_wall{};  // of the second, which finds the caches warm
+  std::string trace;                       // of the first run, if a page is wanted
 };
 
 // A run that ends as expected within this many events is always repeated: repeating it is cheap,
@@ -102,7 +104,9 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   }
   if (executed.repeated) {
     report.mute();
+    const auto repeat_begin = std::chrono::steady_clock::now();
     executed.difference = difference_when_run_again(runner, selection.scenario, executed.result);
+    executed.repeat_wall = std::chrono::steady_clock::now() - repeat_begin;
   }
   return executed;
 }
@@ -181,7 +185,8 @@ int run_once(const RunArguments& arguments, const Context& context) {
   EventLog log(*selection.scenario.protocol);
   const Executed executed = execute(arguments, selection, seed, context, log, trace.get(), page);
   const RunResult& result = executed.result;
-  auto small = arguments.json ? nullptr : explain(selection.scenario, result, context);
+  const bool is_slow = is_too_slow_for_small_run(selection.scenario, executed.repeat_wall);
+  auto small = arguments.json || is_slow ? nullptr : explain(selection.scenario, result, context);
   if (small != nullptr && !small->is_small()) small.reset();
   const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
   const bool says_so = tells_of_second_run(arguments, selection.scenario, executed);

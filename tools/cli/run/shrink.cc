@@ -32,6 +32,7 @@ struct ShrinkArguments {
   std::string reproducer;
   std::optional<std::string> out;
   std::optional<std::string> time;
+  std::optional<std::string> workers;
   bool json = false;
 };
 
@@ -122,7 +123,7 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
                         shrunk.complete ? "" : "; go on with the file below"));
   page.blank();
   page.item("before", count_text(before.faults, "fault"));
-  page.item("now", size_text(after));
+  page.item("now", shrunk.runs == 0 ? "unchanged: the first run has not ended" : size_text(after));
   page.item("breaks", fmt::format("{}: {}", shrunk.best.check, shrunk.best.message));
   drawn_configuration(page, drawn_in(shrunk.best.scenario));
   constexpr size_t kMostScheduled = 12;
@@ -148,6 +149,9 @@ int shrink_file(const ShrinkArguments& arguments, const Context& context) {
   const InterruptGuard guard;
   ShrinkOptions options{.revision = context.program.revision, .interrupted = interrupted};
   if (arguments.time) options.budget = parse_duration("--time", *arguments.time);
+  constexpr uint64_t kMaxWorkers = 1024;
+  if (arguments.workers)
+    options.workers = parse_count("--workers", *arguments.workers, 1, kMaxWorkers);
   const StageLine line(context.terminal);
   options.progress = [&](const ShrinkProgress& progress) { line.show(progress); };
   options.better = [&](const Reproducer& best) {
@@ -161,6 +165,7 @@ int shrink_file(const ShrinkArguments& arguments, const Context& context) {
   if (!shrunk.failure.empty()) {
     throw ConfigError(fmt::format("{}: {}", arguments.reproducer, shrunk.failure));
   }
+  if (shrunk.runs == 0) options.better(original);
   print(shrunk, original, path, std::chrono::steady_clock::now() - begin, arguments, context);
   return interrupted() ? kExitInterrupted : kExitExpected;
 }
@@ -180,6 +185,9 @@ void add_shrink(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--out", arguments->out, "Where the result goes [scenarios/regressions/NAME]")
       ->type_name("FILE");
   verb.add_option("--time", arguments->time, "End then, with the best so far [1m]")->type_name("D");
+  verb.add_option("--workers", arguments->workers,
+                  "Processes that run programs [one for each core]")
+      ->type_name("W");
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return shrink_file(*arguments, context); }; });

@@ -133,6 +133,8 @@ std::optional<Reproducer> record_finding(Runner& runner, const CampaignFinding& 
   if (finding.guided) return parse_reproducer(finding.reproducer, "a finding", context.protocols);
   RunResult again;
   Reproducer recorded = record(runner, scenario, finding.seed, context.program.revision, &again);
+  if (interrupted())
+    return recorded.verdict == finding.verdict ? std::optional(recorded) : std::nullopt;
   const std::string difference = recorded.verdict == finding.verdict
                                      ? difference_when_run_again(runner, scenario, again)
                                      : "the second ended with " + recorded.verdict;
@@ -147,7 +149,8 @@ Reproducer shrink_finding(Runner& runner, const Reproducer& whole, const TestPla
   const Shrunk shrunk = shrink(runner, whole,
                                {.budget = plan.shrink_time,
                                 .revision = context.program.revision,
-                                .interrupted = interrupted});
+                                .interrupted = interrupted,
+                                .workers = plan.hunt.options.workers});
   if (!shrunk.failure.empty()) {
     test.warnings.push_back("the reproducer was not shrunk: " + shrunk.failure);
     return whole;
@@ -247,6 +250,8 @@ void shrink_and_keep(const CampaignFinding& finding, const TestPlan& plan, const
   // A program that breaks down without any fault needs no reproducer: the next hunt fails too.
   const bool broke_down = finding.check == "ProgramRuns" || finding.check == "SpeaksProtocol";
   if (!broke_down || size_of(small).faults > 0) keep_for_test(small, shown, plan, test);
+  // The report would take another run. `replay` prints it from the kept file.
+  if (interrupted() && runs_programs(scenario.data)) return;
   const std::string origin =
       fmt::format("shrunk from {} {}", finding.guided ? "trial" : "seed", seed_text(finding.seed));
   test.report = report_of_replay(runner, small, origin, context);

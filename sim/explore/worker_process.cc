@@ -1,0 +1,148 @@
+#include "sim/explore/worker_process.h"
+
+#include <sys/poll.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "sim/child/process_tree.h"
+#include "sim/child/temporary_root.h"
+#include "sim/explore/child.h"
+#include "sim/explore/last_words.h"
+
+namespace seedbed {
+namespace {
+
+void send_exactly(int socket, const void* bytes, size_t size) {
+  for (size_t done = 0; done < size;) {
+    const ssize_t count =
+        ::send(socket, static_cast<const char*>(bytes) + done, size - done, MSG_NOSIGNAL);
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return;
+    done += static_cast<size_t>(count);
+  }
+}
+
+bool receive_exactly(int socket, void* bytes, size_t size) {
+  for (size_t done = 0; done < size;) {
+    const ssize_t count = read(socket, static_cast<char*>(bytes) + done, size - done);
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return false;
+    done += static_cast<size_t>(count);
+  }
+  return true;
+}
+
+std::string make_worker_folder() {
+  std::error_code error;
+  std::string path = std::filesystem::absolute(TemporaryRoot::path(error) / "seedbed-XXXXXX");
+  return error || mkdtemp(path.data()) == nullptr ? "" : path;
+}
+
+[[noreturn]] void work_and_exit(const WorkerProcess::Work& work, const MessageSocket& parent) {
+  become_child();
+  // timeout(1) signals the whole group. Only the parent decides what follows.
+  std::signal(SIGTERM, [](int) {});
+  dup2(STDERR_FILENO, STDOUT_FILENO);
+  adopt_orphans();
+  leave_last_words();
+  const TurnWatch watch;
+  try {
+    work(parent);
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "%s\n", error.what());
+  }
+  end_own_descendants();
+  _exit(0);
+}
+
+}  // namespace
+
+void MessageSocket::send(std::string_view message) const {
+  const size_t size = message.size();
+  send_exactly(descriptor, &size, sizeof size);
+  send_exactly(descriptor, message.data(), size);
+}
+
+std::optional<std::string> MessageSocket::receive() const {
+  size_t size = 0;
+  if (!receive_exactly(descriptor, &size, sizeof size)) return std::nullopt;
+  std::string message(size, '\0');
+  if (!receive_exactly(descriptor, message.data(), size)) return std::nullopt;
+  return message;
+}
+
+WorkerProcess::WorkerProcess(const Work& work) {
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    throw std::system_error(errno, std::generic_category(), "no worker could be started");
+  folder_ = make_worker_folder();
+  std::fflush(nullptr);
+  pid_ = fork();
+  const int error = errno;
+  if (pid_ == 0) {
+    close(ends[0]);
+    TemporaryRoot::move_to(folder_);
+    work_and_exit(work, {ends[1]});
+  }
+  close(ends[1]);
+  socket_.descriptor = ends[0];
+  if (pid_ > 0) return;
+  close(ends[0]);
+  rmdir(folder_.c_str());
+  throw std::system_error(error, std::generic_category(), "no worker could be started");
+}
+
+WorkerProcess::~WorkerProcess() {
+  if (pid_ > 0) kill(pid_, SIGKILL);  // the kernel then kills its programs
+  finish();
+  close(socket_.descriptor);
+  std::error_code ignored;
+  if (!folder_.empty()) std::filesystem::remove_all(folder_, ignored);
+}
+
+void WorkerProcess::finish() {
+  shutdown(socket_.descriptor, SHUT_RDWR);  // later workers have inherited the descriptor
+  while (pid_ > 0 && waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
+  }
+  pid_ = -1;
+}
+
+std::optional<size_t> wait_for_any(const std::vector<const WorkerProcess*>& workers,
+                                   const std::function<bool()>& must_stop) {
+  constexpr int kPeriodMs = 20;
+  std::vector<pollfd> sockets;
+  sockets.reserve(workers.size());
+  for (const WorkerProcess* worker : workers)
+    sockets.push_back({.fd = worker->socket().descriptor, .events = POLLIN, .revents = 0});
+  while (!must_stop()) {
+    if (poll(sockets.data(), sockets.size(), kPeriodMs) <= 0) continue;
+    for (size_t i = 0; i < sockets.size(); ++i) {
+      if (sockets[i].revents != 0) return i;
+    }
+  }
+  return std::nullopt;
+}
+
+std::string last_message_of(const WorkerProcess::Work& work,
+                            const std::function<bool()>& must_stop) {
+  std::string last;
+  if (must_stop()) return last;
+  const WorkerProcess worker(work);
+  while (wait_for_any({&worker}, must_stop)) {
+    std::optional<std::string> message = worker.socket().receive();
+    if (!message) break;
+    last = std::move(*message);
+  }
+  return last;
+}
+
+}  // namespace seedbed
