@@ -13,9 +13,11 @@
 #include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/network/words.h"
+#include "sim/programs/node/snapshots.h"
 #include "sim/programs/node/socket_hosts.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/records/words.h"
+#include "sim/run/branch/program_control.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -109,13 +111,23 @@ bool needs_server(const Setup& setup, NodeId server) {
          });
 }
 
+// Checkers are made before any node starts, which is when a Brancher looks for the offer.
+CheckSpec check_of_programs_with_snapshots() {
+  CheckSpec check = programs::check_of_programs(kDialect, programs::BadOutputIs::kReported);
+  check.make = [make = check.make](const Setup& setup) {
+    const auto& options = setup.options_as<wire::Options>();
+    programs::offer_snapshots(setup, options.supervision(), options.show_stderr());
+    return make(setup);
+  };
+  return check;
+}
+
 std::vector<CheckSpec> checks() {
   std::vector<CheckSpec> specs = programs::checks_of_records(limits_of);
   for (CheckSpec& check : specs) {
     if (check.name == "History") check.make = make_history_check_with_losses;
   }
-  specs.insert(specs.begin(),
-               programs::check_of_programs(kDialect, programs::BadOutputIs::kReported));
+  specs.insert(specs.begin(), check_of_programs_with_snapshots());
   specs.push_back({"Progress", "once the faults are over, every client is served again",
                    Evidence::kClients, programs::make_progress_check});
   specs.push_back(programs::check_of_work());
@@ -170,6 +182,9 @@ ProtocolSpec spec() {
        "acknowledged writes are lost around a fault, as options.lost_writes declares"}};
   spec.probes = programs::supervision_probes("servers");
   spec.probes.push_back({"servers.fail_stop", "a server failed, and was started again"});
+  spec.probes.push_back(
+      {kNoSnapshotProbe,
+       "These runs were slower, because no snapshot could replace their start:", true});
   spec.caption = caption;
   spec.message_name = programs::name_of_packet;
   spec.content = programs::content_of_packet;

@@ -14,6 +14,7 @@
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
 #include "sim/guest/data/host_copy.h"
+#include "sim/guest/data/saved_files.h"
 #include "sim/guest/data/storage.h"
 #include "sim/guest/description.h"
 #include "sim/guest/trace/tracee.h"
@@ -86,7 +87,7 @@ Inode::~Inode() {
   if (memory >= 0) {
     close(memory);
   } else if (!content.empty()) {
-    unlink(content.c_str());
+    SavedFiles::remove(content);
   }
 }
 
@@ -104,7 +105,7 @@ FileTree::~FileTree() {
   const ChildDoor door;
   entries_.clear();
   std::error_code ignored;
-  if (!folder_.empty()) fs::remove_all(folder_, ignored);
+  if (!folder_.empty() && SavedFiles::active() == nullptr) fs::remove_all(folder_, ignored);
 }
 
 bool FileTree::is_shared(const std::string& path) const {
@@ -228,7 +229,9 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
 std::string FileTree::new_content() {
   if (folder_.empty()) {
     std::error_code error;
-    std::string pattern = fs::absolute(fs::temp_directory_path(error) / "seedbed-node-XXXXXX");
+    const SavedFiles* const saved = SavedFiles::active();
+    const fs::path parent = saved != nullptr ? saved->folder() : fs::temp_directory_path(error);
+    std::string pattern = fs::absolute(parent / "seedbed-node-XXXXXX");
     if (error || mkdtemp(pattern.data()) == nullptr) {
       throw ChildFailure(
           "could not write a file, because Seedbed cannot create a temporary folder "

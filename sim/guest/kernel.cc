@@ -14,6 +14,12 @@
 namespace seedbed::guest {
 namespace {
 
+// Never destroyed, because a static cache may hold a Kernel.
+std::vector<Kernel*>& all_kernels() {
+  static auto* const kernels = new std::vector<Kernel*>;
+  return *kernels;
+}
+
 // The kernel reports the end of a leader only after those of the other threads.
 void kill_on_host(const Process& process, const std::vector<Thread*>& threads) {
   kill(process.host_id, SIGKILL);
@@ -64,10 +70,22 @@ ResourceLimits default_resource_limits() {
 }
 
 Kernel::Kernel(GuestOptions guest_options)
-    : options(std::move(guest_options)), supervisor(getpid()) {}
+    : options(std::move(guest_options)), supervisor(getpid()) {
+  all_kernels().push_back(this);
+}
 
 Kernel::~Kernel() {
-  if (getpid() != supervisor) return;
+  std::erase(all_kernels(), this);
+  if (getpid() == supervisor) kill_processes();
+}
+
+std::vector<Kernel*> own_kernels() {
+  std::vector<Kernel*> own = all_kernels();
+  std::erase_if(own, [](const Kernel* kernel) { return kernel->supervisor != getpid(); });
+  return own;
+}
+
+void Kernel::kill_processes() const {
   for (const auto& process : processes) {
     if (!process->status) kill_on_host(*process, threads_of(*process));
   }

@@ -272,6 +272,8 @@ struct Kernel {
   }
   // Kills the threads of `process`, and tells its parent. `status` is as wait(2) reports it.
   void end_process(Process& process, int status);
+  // Kills and reaps all processes on the host. The program must not run afterwards.
+  void kill_processes() const;
   // Frees finished threads, and ended processes that no parent will wait for.
   void sweep();
 
@@ -333,5 +335,8 @@ struct Kernel {
   pid_t supervisor;  // a fork of this process must leave the program alone
   CallLog::TextId logged_name = 0;
 };
+
+// The kernels whose programs this process supervises, the oldest first.
+std::vector<Kernel*> own_kernels();
 
 }  // namespace seedbed::guest

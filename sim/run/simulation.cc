@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/run/branch/program_control.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
@@ -448,7 +449,11 @@ bool Simulation::run_until(Time time) {
   return is_running();
 }
 
-void Simulation::follow(const run::Branch& branch) { steering_->follow(branch); }
+void Simulation::follow(const run::Branch& branch) {
+  steering_->follow(branch);
+  if (!scenario_.protocol->runs_commands || !branch.has_seed()) return;
+  if (const auto& reseed = setup_.views->get<ProgramControl>()->reseed) reseed(branch.seed());
+}
 
 void Simulation::watch_steps(StepWatcher& watcher) { steering_->set_watcher(watcher); }
 

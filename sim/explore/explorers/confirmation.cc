@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/explore/expectation.h"
+#include "sim/explore/explorers/shared_start.h"
 #include "sim/explore/limit_endings.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/phases.h"
@@ -93,7 +94,9 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   Reproducer found = trial.reproducer();
   // Listing the faults costs several runs, so a repeated finding keeps the script that draws them.
   const bool is_stopped = tried.result.run_end == RunEnd::kStopped;
-  if (!is_stopped && tried.result.verdict == Verdict::kViolation &&
+  // A finding must not rest on a snapshot of programs alone.
+  const bool needs_replay = can_share_start(scenario) && trial.branches.size() > 1;
+  if (!is_stopped && !needs_replay && tried.result.verdict == Verdict::kViolation &&
       !listed_.insert(kind_of(tried.result)).second) {
     note_result(found, tried.result, "");
     tried.finding = std::move(found);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/core/arena/arena.h"
+#include "sim/explore/explorers/shared_start.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/phases.h"
@@ -52,6 +53,9 @@ Trial CrashPointQueue::next(TrialDice& dice) {
   const Point point = points_.front();
   points_.pop_front();
   Trial trial = calm_;
+  // This branch changes nothing, but gives all points a common prefix for a snapshot.
+  if (const Scenario& scenario = calm_.trunk->scenario; can_share_start(scenario))
+    trial.branches.emplace_back().set_from(duration_in_words(faults_begin(scenario.data)));
   run::Branch& branch = trial.branches.emplace_back(calm_.branches.front());
   branch.set_from(duration_in_words(point.time - kStart));
   run::FaultRule& rule = *branch.mutable_draws()->add_rule();

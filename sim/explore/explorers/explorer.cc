@@ -1,11 +1,15 @@
 #include "sim/explore/explorers/explorer.h"
 
 #include <array>
+#include <string>
+#include <utility>
 
 #include "sim/explore/explorers/confirmation.h"
 #include "sim/explore/explorers/coverage.h"
 #include "sim/explore/explorers/planner.h"
+#include "sim/explore/explorers/shared_start.h"
 #include "sim/explore/explorers/time_shares.h"
+#include "sim/run/branch/program_control.h"
 
 namespace seedbed {
 namespace {
@@ -68,22 +72,46 @@ class Explorer::State {
         brancher_(runner),
         coverage_(*scenario.protocol),
         planner_(scenario, coverage_),
-        confirmation_(runner) {}
+        confirmation_(runner) {
+    if (strategy == Strategy::kAuto && can_share_start(scenario)) shared_start_.emplace(scenario);
+  }
 
   const Trial& plan(uint64_t seed) {
-    const Strategy strategy = strategy_ == Strategy::kAuto ? shares_.next() : strategy_;
+    due_ = strategy_ == Strategy::kAuto ? shares_.next() : strategy_;
     seed_ = seed;
-    trial_ = std::make_shared<const Trial>(planner_.plan(strategy, seed));
+    std::optional<Trial> shared = shared_start_ ? shared_start_->plan(due_, seed) : std::nullopt;
+    shares_start_ = shared.has_value();
+    trial_ = std::make_shared<const Trial>(shared ? std::move(*shared) : planner_.plan(due_, seed));
     return *trial_;
   }
 
   TrialResult run() {
+    if (shares_start_) return run_from_shared_start();
     if (trial_->strategy == Strategy::kUniform) return run_uniform();
-    return trial_->strategy == Strategy::kDense ? run_dense() : run_guided();
+    return trial_->strategy == Strategy::kDense ? run_dense() : with_obstacle(run_guided());
   }
 
  private:
-  TrialResult run_uniform() { return account_unwatched({.result = runner_.run(scenario_, seed_)}); }
+  TrialResult run_uniform() {
+    return account_unwatched({.result = shared_start_ ? shared_start_->survey(runner_, seed_)
+                                                      : runner_.run(scenario_, seed_)});
+  }
+
+  TrialResult run_from_shared_start() {
+    TrialResult tried{
+        .result = brancher_.run(trial_->trunk, trial_->branches, {.expects_siblings = true})};
+    confirmation_.confirm(*trial_, tried);
+    shared_start_->learn(tried);
+    return with_obstacle(account_unwatched(std::move(tried)));
+  }
+
+  // An obstacle may depend on the machine, so the explorer must have learnt from the run already.
+  TrialResult with_obstacle(TrialResult tried) const {
+    const std::string& obstacle = brancher_.statistics().obstacle;
+    if (!obstacle.empty())
+      tried.result.probes.emplace_back(std::string(kNoSnapshotProbe) + ": " + obstacle, 1);
+    return tried;
+  }
 
   // With all servers, a dense trial is the run of its seed, which is a tenth faster than a script.
   TrialResult run_dense() {
@@ -98,7 +126,7 @@ class Explorer::State {
   // Uniform and dense trials learn nothing from steps, so they save the time of watching them.
   TrialResult account_unwatched(TrialResult tried) {
     Harvest harvest = coverage_.end_run(nullptr, tried.result);
-    shares_.account(trial_->strategy, harvest.gain, cost_of(tried.result.events));
+    shares_.account(due_, harvest.gain, cost_of(tried.result.events));
     tried.rare_features = std::move(harvest.rare_features);
     return tried;
   }
@@ -106,7 +134,9 @@ class Explorer::State {
   TrialResult run_guided() {
     const uint64_t skipped_before = brancher_.statistics().events_skipped;
     TrialResult tried{.result = run_watched()};
-    const uint64_t skipped = brancher_.statistics().events_skipped - skipped_before;
+    // Whether programs have snapshots depends on the machine, and the trials must not.
+    const uint64_t skipped =
+        has_arena(scenario_) ? brancher_.statistics().events_skipped - skipped_before : 0;
     const double cost = kCostOfWatching * cost_of(tried.result.events - skipped);
     confirmation_.confirm(*trial_, tried);
     // A run that continues a failed one would only show the same failure again.
@@ -114,7 +144,7 @@ class Explorer::State {
                                           tried.result.verdict == Verdict::kViolation);
     Harvest harvest = coverage_.end_run(failed ? nullptr : trial_, tried.result);
     planner_.learn(trial_, tried.result, harvest.gain / cost);
-    shares_.account(trial_->strategy, harvest.gain, cost);
+    shares_.account(due_, harvest.gain, cost);
     tried.rare_features = std::move(harvest.rare_features);
     return tried;
   }
@@ -134,8 +164,11 @@ class Explorer::State {
   Planner planner_;
   TimeShares shares_;
   Confirmation confirmation_;
+  std::optional<SharedStart> shared_start_;
   std::shared_ptr<const Trial> trial_;
   uint64_t seed_ = 0;  // of that trial
+  Strategy due_{};     // whose time that trial spends
+  bool shares_start_ = false;
 };
 
 Explorer::Explorer(Runner& runner, const Scenario& scenario, Strategy strategy)

@@ -64,10 +64,12 @@ class HostHandle final : public FileHandle {
 
   Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
     // Other processes of the host may append to a shared file at the same time.
-    if (std::exchange(appends_, write.appends) != write.appends)
-      fcntl(descriptor_, F_SETFL, appends_ ? O_APPEND : 0);
-    return finish(require_on_host(call, pwrite(descriptor_, write.bytes.data(), write.bytes.size(),
-                                               static_cast<off_t>(write.offset))));
+    // The flag does not stay, because the branches of a snapshot share the descriptor.
+    if (write.appends) fcntl(descriptor_, F_SETFL, O_APPEND);
+    const ssize_t written = pwrite(descriptor_, write.bytes.data(), write.bytes.size(),
+                                   static_cast<off_t>(write.offset));
+    if (write.appends) fcntl(descriptor_, F_SETFL, 0);
+    return finish(require_on_host(call, written));
   }
 
   Outcome resize(const Call& call, uint64_t size, const Finish& finish) override {
@@ -105,7 +107,6 @@ class HostHandle final : public FileHandle {
 
   Location file_;
   int descriptor_;
-  bool appends_ = false;
 };
 
 }  // namespace

@@ -74,6 +74,8 @@ void reset_process_state() {
 
 }  // namespace
 
+bool seize(pid_t process) { return ptrace(PTRACE_SEIZE, process, nullptr, kTraceOptions) == 0; }
+
 Tracee launch(const Launch& launch) {
   const std::vector<char*> arguments = null_terminated(launch.arguments);
   const std::vector<char*> environment = null_terminated(launch.environment);
@@ -92,8 +94,7 @@ Tracee launch(const Launch& launch) {
     syscall(SYS_execve, launch.executable.c_str(), arguments.data(), environment.data());
     _exit(kOrphaned);
   }
-  const bool traced = child > 0 && ptrace(PTRACE_SEIZE, child, nullptr, kTraceOptions) == 0 &&
-                      write(gate[1], "", 1) == 1;
+  const bool traced = child > 0 && seize(child) && write(gate[1], "", 1) == 1;
   const int error = errno;
   for (const int end : gate) close(end);
   if (child < 0) fail_launch("fork", error);

@@ -4,21 +4,11 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
-#include "sim/run/attempts.h"
+#include "sim/run/branch/program_brancher.h"
 #include "sim/run/defaults.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
-namespace {
-
-// The part of a run after its last branch.
-void run_to_the_end(Simulation& simulation, const BranchOptions& options) {
-  if (options.watcher != nullptr) simulation.watch_steps(*options.watcher);
-  simulation.run_until(options.until);
-  simulation.finish();
-}
-
-}  // namespace
 
 std::shared_ptr<const Trunk> make_trunk(Scenario resolved, uint64_t seed, run::Script script) {
   // A simulation prepares for branches only if its script has one.
@@ -43,25 +33,28 @@ run::Branch fresh_branch(const Scenario& resolved, Time from, uint64_t seed) {
   return branch;
 }
 
-Brancher::Brancher(Runner& runner, size_t max_bytes) : runner_(runner), max_bytes_(max_bytes) {}
+Brancher::Brancher(Runner& runner, size_t max_bytes)
+    : runner_(runner),
+      max_bytes_(max_bytes),
+      programs_(std::make_unique<ProgramBrancher>(runner.stacks_, 4 * max_bytes, statistics_)) {}
+
+Brancher::~Brancher() = default;
 
 RunResult Brancher::run(const std::shared_ptr<const Trunk>& trunk,
                         const std::vector<run::Branch>& branches, const BranchOptions& options) {
   if (has_arena(trunk->scenario)) return run_in_arena(trunk, branches, options);
-  RunResult result;
-  for (Attempts attempts; attempts.next();) {
-    Simulation simulation(trunk->scenario, trunk->seed, runner_.stacks_, {}, &trunk->script, false);
-    attempts.attach(simulation);
-    simulation.start();
-    for (const run::Branch& branch : branches) {
-      if (simulation.run_until(time_of(branch))) simulation.follow(branch);
-    }
-    run_to_the_end(simulation, options);
-    result = {};
-    simulation.report(result);
+  return programs_->run(trunk, branches, options);
+}
+
+std::vector<Brancher::Key> Brancher::keys_of(const Trunk& trunk,
+                                             const std::vector<run::Branch>& branches) {
+  std::vector<Key> keys;
+  uint64_t followed = 0;
+  for (const run::Branch& branch : branches) {
+    keys.emplace_back(&trunk, followed, time_of(branch));
+    followed = hash_bytes(branch.SerializeAsString(), followed + 1);
   }
-  result.stale.clear();
-  return result;
+  return keys;
 }
 
 RunResult Brancher::run_in_arena(const std::shared_ptr<const Trunk>& trunk,
@@ -76,13 +69,7 @@ RunResult Brancher::run_in_arena(const std::shared_ptr<const Trunk>& trunk,
     decide_by_checks(result);
     return result;
   }
-  // keys[i] names the world just before branch i.
-  std::vector<Key> keys;
-  uint64_t followed = 0;
-  for (const run::Branch& branch : branches) {
-    keys.emplace_back(trunk.get(), followed, time_of(branch));
-    followed = hash_bytes(branch.SerializeAsString(), followed + 1);
-  }
+  const std::vector<Key> keys = keys_of(*trunk, branches);
   Simulation* simulation = nullptr;
   size_t next = keys.size();
   while (simulation == nullptr && next > 0) simulation = restore(keys[--next]);
@@ -103,7 +90,9 @@ RunResult Brancher::run_in_arena(const std::shared_ptr<const Trunk>& trunk,
       save(keys[next], trunk, *simulation);
       simulation->follow(branches[next]);
     }
-    run_to_the_end(*simulation, options);
+    if (options.watcher != nullptr) simulation->watch_steps(*options.watcher);
+    simulation->run_until(options.until);
+    simulation->finish();
     const RunArena::Outside outside;
     simulation->report(result);
     result.stale.clear();

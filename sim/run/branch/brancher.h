@@ -7,7 +7,8 @@
 //   RunResult result = brancher.run(trunk, {fresh});
 //
 // Snapshots are only a cache: the result is that of Runner::run() with script_of(*trunk, branches).
-// Runs without an arena (programs, sanitizer builds) have no snapshots, and replay their prefix.
+// A snapshot is a copy of the arena or, for programs, a set of processes (program_brancher.h).
+// Without one, as in sanitizer builds, a run replays its prefix.
 #pragma once
 
 #include <chrono>
@@ -16,6 +17,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -24,6 +26,7 @@
 
 namespace seedbed {
 
+class ProgramBrancher;
 class Simulation;
 
 // A run from which others branch.
@@ -48,6 +51,9 @@ struct BranchOptions {
   Time until = kNever;
   // Sees the steps after the last branch; may be null.
   StepWatcher* watcher = nullptr;
+  // Later runs will differ only in their last branch. Otherwise programs get a snapshot only when a
+  // prefix is asked for again.
+  bool expects_siblings = false;
 };
 
 class Brancher {
@@ -56,10 +62,14 @@ class Brancher {
     uint64_t saved = 0;  // snapshots
     uint64_t restored = 0;
     uint64_t events_skipped = 0;  // by starting from snapshots
+    // Why the last run of programs could not use the snapshot that was due; as a rule empty.
+    std::string obstacle;
   };
 
   // The least recently used snapshots go when all together hold more than `max_bytes`.
+  // Those of programs may hold four times as much.
   explicit Brancher(Runner& runner, size_t max_bytes = size_t{192} << 20);
+  ~Brancher();
 
   // `branches` are in order of time. `runner` may be used between two calls.
   RunResult run(const std::shared_ptr<const Trunk>& trunk, const std::vector<run::Branch>& branches,
@@ -68,6 +78,8 @@ class Brancher {
   const Statistics& statistics() const { return statistics_; }
 
  private:
+  friend class ProgramBrancher;
+
   // The trunk, a hash of the branches that were followed, and the time.
   using Key = std::tuple<const Trunk*, uint64_t, Time>;
   struct Snapshot {
@@ -80,6 +92,8 @@ class Brancher {
     size_t bytes() const { return arena.size() + stacks.frames.size(); }
   };
 
+  // Key i names the world just before branch i.
+  static std::vector<Key> keys_of(const Trunk& trunk, const std::vector<run::Branch>& branches);
   RunResult run_in_arena(const std::shared_ptr<const Trunk>& trunk,
                          const std::vector<run::Branch>& branches, const BranchOptions& options);
   // Restores the latest snapshot with the trunk and hash of `key` that is no later. Null if there
@@ -93,6 +107,7 @@ class Brancher {
   std::list<Snapshot> snapshots_;  // the most recently used first
   std::map<Key, std::list<Snapshot>::iterator> by_key_;
   Statistics statistics_;
+  std::unique_ptr<ProgramBrancher> programs_;  // for all runs without an arena
 };
 
 }  // namespace seedbed

@@ -1,0 +1,208 @@
+#include "sim/guest/snapshot/snapshot.h"
+
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <stdexcept>
+#include <system_error>
+
+#include "sim/child/process_tree.h"
+#include "sim/core/hash.h"
+#include "sim/guest/snapshot/saved_programs.h"
+#include "sim/guest/trace/affinity.h"
+
+namespace seedbed::guest {
+namespace {
+
+// Messages between the caller and the processes of its snapshot.
+class SnapshotLink {
+ public:
+  enum Kind : uint64_t { kData, kObstacle };
+
+  explicit SnapshotLink(int socket) : socket_(socket) {}
+
+  // Blocks. A failure shows in the next receive().
+  void send(std::string_view bytes, Kind kind = kData) const {
+    const Header header{kind, bytes.size()};
+    write({reinterpret_cast<const char*>(&header), sizeof(header)});
+    write(bytes);
+  }
+
+  // Blocks. Throws an obstacle as std::runtime_error.
+  std::string receive() const {
+    Header header;
+    read(reinterpret_cast<char*>(&header), sizeof(header));
+    std::string bytes(header.size, '\0');
+    read(bytes.data(), bytes.size());
+    if (header.kind == kObstacle) throw std::runtime_error(bytes);
+    return bytes;
+  }
+
+  // Starts a process that does `work`, and sends what it throws. The process gets `signal` when the
+  // caller ends.
+  pid_t spawn(int signal, const std::function<void()>& work) const {
+    const pid_t parent = getpid();
+    const pid_t child = fork();
+    if (child < 0) send("the system refuses another process", kObstacle);
+    if (child != 0) return child;
+    prctl(PR_SET_PDEATHSIG, signal);
+    try {
+      if (getppid() == parent) work();
+      _exit(0);
+    } catch (const std::exception& error) {
+      send(error.what(), kObstacle);
+    } catch (const CallError&) {
+      send("the memory of a program is out of reach", kObstacle);
+    }
+    _exit(1);
+  }
+
+ private:
+  struct Header {
+    Kind kind = kData;
+    uint64_t size = 0;
+  };
+
+  void write(std::string_view bytes) const {
+    while (!bytes.empty()) {
+      const ssize_t sent =
+          TEMP_FAILURE_RETRY(::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL));
+      if (sent <= 0) return;
+      bytes.remove_prefix(sent);
+    }
+  }
+
+  void read(char* into, size_t size) const {
+    for (size_t done = 0; done < size;) {
+      const ssize_t count = TEMP_FAILURE_RETRY(recv(socket_, into + done, size - done, 0));
+      if (count <= 0) throw std::runtime_error("a process of the snapshot has died");
+      done += count;
+    }
+  }
+
+  int socket_;
+};
+
+// Blocks. Also reaps the branch's programs, which are children of the holder.
+bool branch_succeeds(pid_t branch) {
+  int status = 0;
+  for (pid_t ended = 0; ended != branch;) {
+    ended = waitpid(-1, &status, __WALL);
+    if (ended < 0 && errno != EINTR) return false;
+  }
+  while (waitpid(-1, nullptr, __WALL | WNOHANG) > 0) {
+  }
+  return status == 0;
+}
+
+// Returns when a branch has failed.
+void serve_branches(const SnapshotLink& link, SavedPrograms& programs,
+                    const Snapshot::RunBranch& run_branch) {
+  for (;;) {
+    release_supervisor();
+    const std::string request = link.receive();
+    pin_supervisor();
+    programs.prepare_branch();
+    const pid_t branch = link.spawn(SIGKILL, [&] {
+      programs.enter_branch();
+      const std::string reply = run_branch(request);
+      for (const Kernel* kernel : own_kernels()) kernel->kill_processes();
+      link.send(reply);
+    });
+    if (branch < 0 || !branch_succeeds(branch)) return;
+    link.send("");  // the branch is reaped, so the caller can count all of its time
+  }
+}
+
+sigset_t signals_of_janitor() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int number : {SIGTERM, SIGHUP, SIGCHLD}) sigaddset(&signals, number);
+  return signals;
+}
+
+// Blocks. signals_of_janitor() must be blocked.
+void work_as_janitor(const SnapshotLink& link, const std::function<void(SavedFiles&)>& hold) {
+  setpgid(0, 0);  // a signal to the caller's group must leave somebody to clean up
+  adopt_orphans();
+  std::string folder =
+      canonical(std::filesystem::temp_directory_path()) / "seedbed-snapshot-XXXXXX";
+  if (mkdtemp(folder.data()) == nullptr)
+    throw std::runtime_error("no temporary folder can be created (set TMPDIR)");
+  const sigset_t signals = signals_of_janitor();
+  const pid_t holder = link.spawn(SIGKILL, [&] {
+    sigprocmask(SIG_UNBLOCK, &signals, nullptr);
+    SavedFiles files(folder);
+    hold(files);
+  });
+  for (bool holds = holder > 0; holds;) {
+    int number = 0;
+    holds = sigwait(&signals, &number) == 0 && number == SIGCHLD;
+    for (pid_t ended = 0; (ended = waitpid(-1, nullptr, WNOHANG)) > 0;) holds &= ended != holder;
+  }
+  end_own_descendants();
+  std::error_code ignored;
+  std::filesystem::remove_all(folder, ignored);
+}
+
+}  // namespace
+
+Snapshot::Snapshot(const RunPrefix& run_prefix, const RunBranch& run_branch, size_t max_bytes)
+    : owner_(getpid()) {
+  std::array<int, 2> ends{};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    throw std::system_error(errno, std::generic_category(), "socketpair");
+  socket_ = ends[0];
+  const SnapshotLink link(ends[1]);
+  const auto hold = [&](SavedFiles& files) {
+    run_prefix();
+    SavedPrograms programs(files, max_bytes);
+    link.send(std::to_string(programs.bytes()));
+    serve_branches(link, programs, run_branch);
+  };
+  release_supervisor();
+  std::fflush(nullptr);
+  const sigset_t signals = signals_of_janitor();
+  sigset_t before;
+  sigprocmask(SIG_BLOCK, &signals, &before);
+  janitor_ = link.spawn(SIGTERM, [&] { work_as_janitor(link, hold); });
+  sigprocmask(SIG_SETMASK, &before, nullptr);
+  close(ends[1]);
+  try {
+    bytes_ = std::stoull(SnapshotLink(socket_).receive());
+  } catch (const std::runtime_error&) {
+    end();
+    throw;
+  }
+}
+
+void Snapshot::end() const {
+  close(socket_);
+  if (!is_ours() || janitor_ < 0 || waitpid(janitor_, nullptr, WNOHANG) != 0) return;
+  kill(janitor_, SIGTERM);
+  Tracee::reap(janitor_);
+}
+
+bool Snapshot::is_ours() const { return getpid() == owner_; }
+
+std::string Snapshot::branch(const std::string& request) const {
+  const SnapshotLink link(socket_);
+  link.send(request);
+  std::string reply = link.receive();
+  link.receive();
+  return reply;
+}
+
+void vary_entropy(uint64_t seed) {
+  for (Kernel* kernel : own_kernels()) kernel->entropy = mix(kernel->entropy, scramble(seed));
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,222 @@
+#include "sim/run/branch/program_brancher.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "sim/run/attempts.h"
+#include "sim/run/branch/branch_messages.h"
+#include "sim/run/simulation.h"
+
+namespace seedbed {
+namespace {
+
+constexpr size_t kMaxPrefixes = 128;
+// Each snapshot keeps all threads of its programs, and systems limit their number.
+constexpr size_t kMaxPausedRuns = 4;
+// A snapshot that fails has cost a prefix, so no more are tried after this many.
+constexpr size_t kMaxFailedSnapshots = 4;
+
+// One attempt at a run of a trunk.
+class TrunkAttempt final : private StepWatcher {
+ public:
+  TrunkAttempt(const Trunk& trunk, StackPool& stacks, Attempts& attempts)
+      : simulation_(trunk.scenario, trunk.seed, stacks, {}, &trunk.script, false),
+        attempt_(simulation_.setup().views->get<Attempt>()) {
+    attempts.attach(simulation_);
+    simulation_.start();
+  }
+
+  Simulation& simulation() { return simulation_; }
+
+  void follow(std::span<const run::Branch> branches) {
+    for (const run::Branch& branch : branches) {
+      if (simulation_.run_until(time_of(branch))) simulation_.follow(branch);
+    }
+  }
+
+  RunResult finish(const BranchOptions& options) {
+    watcher_ = options.watcher;
+    if (watcher_ != nullptr) simulation_.watch_steps(*this);
+    simulation_.run_until(options.until);
+    simulation_.finish();
+    RunResult result;
+    simulation_.report(result);
+    result.stale.clear();
+    return result;
+  }
+
+ private:
+  void on_step(const TraceEvent& event, const NodeStep& step) override {
+    if (attempt_->shows(number(event.index))) watcher_->on_step(event, step);
+  }
+
+  Simulation simulation_;
+  std::shared_ptr<Attempt> attempt_;
+  StepWatcher* watcher_ = nullptr;
+};
+
+// The run in the processes of a snapshot.
+class HeldRun {
+ public:
+  void run_prefix(const Trunk& trunk, StackPool& stacks, std::span<const run::Branch> branches,
+                  Time until) {
+    const Asides::Listening listening(recorder_);
+    bool is_running = false;
+    while (attempts_.next()) {
+      attempt_.emplace(trunk, stacks, attempts_).follow(branches);
+      is_running = attempt_->simulation().run_until(until);
+    }
+    if (!is_running) throw std::runtime_error("the run has ended before its branch");
+  }
+
+  BranchReply run_branch(const BranchRequest& request) {
+    const Asides::Listening listening(recorder_);
+    BranchReply reply;
+    reply.events_skipped = attempt_->simulation().events();
+    attempt_->follow(request.branches);
+    reply.result = attempt_->finish(
+        {.until = request.until, .watcher = request.watches_steps ? &recorder_ : nullptr});
+    reply.is_abandoned = attempts_.next();
+    reply.steps = std::move(recorder_.bytes);
+    return reply;
+  }
+
+ private:
+  StepRecorder recorder_;
+  Attempts attempts_;
+  std::optional<TrunkAttempt> attempt_;
+};
+
+ProgramControl control_of(const Trunk& trunk, StackPool& stacks) {
+  const Simulation unstarted(trunk.scenario, trunk.seed, stacks, {}, &trunk.script, false);
+  return *unstarted.setup().views->get<ProgramControl>();
+}
+
+}  // namespace
+
+RunResult ProgramBrancher::run(const std::shared_ptr<const Trunk>& trunk,
+                               const std::vector<run::Branch>& branches,
+                               const BranchOptions& options) {
+  statistics_.obstacle.clear();
+  if (!trunk->scenario.protocol->runs_commands) return replay(*trunk, branches, options);
+  prefixes_.remove_if([](const Prefix& one) { return one.snapshot && !one.snapshot->is_ours(); });
+  std::optional<RunResult> result;
+  if (Prefix* const prefix = choose(trunk, branches, options)) {
+    if (prefix->snapshot == nullptr) save(*prefix, branches);
+    if (prefix->snapshot != nullptr) result = resume(*prefix, branches, options);
+  }
+  trim();
+  return result ? std::move(*result) : replay(*trunk, branches, options);
+}
+
+ProgramBrancher::Prefix& ProgramBrancher::note(Prefix prefix) {
+  auto found = std::find_if(prefixes_.begin(), prefixes_.end(),
+                            [&](const Prefix& known) { return known.key == prefix.key; });
+  if (found == prefixes_.end()) found = prefixes_.insert(found, std::move(prefix));
+  prefixes_.splice(prefixes_.begin(), prefixes_, found);
+  ++found->runs;
+  return *found;
+}
+
+ProgramBrancher::Prefix* ProgramBrancher::choose(const std::shared_ptr<const Trunk>& trunk,
+                                                 const std::vector<run::Branch>& branches,
+                                                 const BranchOptions& options) {
+  const std::vector<Brancher::Key> keys = Brancher::keys_of(*trunk, branches);
+  Prefix* chosen = nullptr;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (std::get<Time>(keys[i]) == kStart) continue;
+    Prefix& exact = note({.key = keys[i], .trunk = trunk, .followed = i});
+    // A snapshot with the same branches and an earlier time serves too.
+    Brancher::Key earliest = keys[i];
+    std::get<Time>(earliest) = kStart;
+    for (Prefix& other : prefixes_) {
+      if (other.snapshot == nullptr || other.key < earliest || keys[i] < other.key) continue;
+      chosen = &other;
+      earliest = other.key;
+    }
+    const bool is_due = exact.runs > 1 || (options.expects_siblings && i + 1 == keys.size());
+    if (!is_due || exact.snapshot != nullptr) continue;
+    if (failures_in_a_row_ >= kMaxFailedSnapshots) exact.obstacle = last_obstacle_;
+    statistics_.obstacle = exact.obstacle;
+    if (exact.obstacle.empty()) chosen = &exact;
+  }
+  return chosen == nullptr ? nullptr : &note({.key = chosen->key, .trunk = trunk});
+}
+
+void ProgramBrancher::save(Prefix& prefix, std::span<const run::Branch> branches) {
+  const ProgramControl control = control_of(*prefix.trunk, stacks_);
+  if (!control.pause) return;
+  HeldRun held;
+  const auto run_prefix = [&] {
+    held.run_prefix(*prefix.trunk, stacks_, branches.first(prefix.followed),
+                    std::get<Time>(prefix.key));
+  };
+  const auto run_branch = [&](const std::string& request) {
+    return encode_reply(held.run_branch(decode_request(request)));
+  };
+  try {
+    prefix.snapshot = control.pause({run_prefix, run_branch, max_bytes_});
+    ++statistics_.saved;
+  } catch (const std::runtime_error& error) {
+    give_up(prefix, error.what());
+  }
+}
+
+std::optional<RunResult> ProgramBrancher::resume(Prefix& prefix,
+                                                 const std::vector<run::Branch>& branches,
+                                                 const BranchOptions& options) {
+  const auto rest = branches.begin() + static_cast<ptrdiff_t>(prefix.followed);
+  const std::string request = encode_request({.branches = {rest, branches.end()},
+                                              .until = options.until,
+                                              .watches_steps = options.watcher != nullptr});
+  BranchReply reply;
+  try {
+    reply = decode_reply(prefix.snapshot->branch(request));
+  } catch (const std::runtime_error& error) {
+    give_up(prefix, error.what());
+    return std::nullopt;
+  }
+  if (reply.is_abandoned) {
+    statistics_.obstacle = "a new spin loop made the run start over";
+    return std::nullopt;
+  }
+  failures_in_a_row_ = 0;
+  statistics_.obstacle.clear();
+  ++statistics_.restored;
+  statistics_.events_skipped += reply.events_skipped;
+  play_steps(reply.steps, options.watcher);
+  return std::move(reply.result);
+}
+
+RunResult ProgramBrancher::replay(const Trunk& trunk, std::span<const run::Branch> branches,
+                                  const BranchOptions& options) {
+  RunResult result;
+  for (Attempts attempts; attempts.next();) {
+    TrunkAttempt attempt(trunk, stacks_, attempts);
+    attempt.follow(branches);
+    result = attempt.finish(options);
+  }
+  return result;
+}
+
+void ProgramBrancher::give_up(Prefix& prefix, const std::string& obstacle) {
+  prefix.snapshot.reset();
+  statistics_.obstacle = last_obstacle_ = prefix.obstacle = obstacle;
+  ++failures_in_a_row_;
+}
+
+void ProgramBrancher::trim() {
+  while (prefixes_.size() > kMaxPrefixes) prefixes_.pop_back();
+  size_t count = 0;
+  size_t bytes = 0;
+  for (Prefix& prefix : prefixes_) {
+    if (prefix.snapshot == nullptr) continue;
+    bytes += prefix.snapshot->bytes();
+    if (++count <= kMaxPausedRuns && bytes <= max_bytes_) continue;
+    prefix.snapshot.reset();
+    prefix.runs = 0;
+  }
+}
+
+}  // namespace seedbed

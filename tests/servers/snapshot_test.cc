@@ -1,0 +1,295 @@
+// A branch from a snapshot of programs is the run that its script replays from the start.
+#include <fmt/format.h>
+#include <grp.h>
+#include <gtest/gtest.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <set>
+
+#include "protocols/servers/spec.h"
+#include "sim/child/forked.h"
+#include "sim/child/process_tree.h"
+#include "sim/core/asides.h"
+#include "sim/core/hash.h"
+#include "sim/core/sanitizers.h"
+#include "sim/guest/guest.h"
+#include "sim/run/branch/brancher.h"
+#include "tests/places/places.h"
+
+namespace seedbed::servers {
+namespace {
+
+class SeenSteps final : public StepWatcher, public Asides {
+ public:
+  void on_step(const TraceEvent& event, const NodeStep& step) override {
+    const std::string payload = event.payload == nullptr ? "" : event.payload->SerializeAsString();
+    steps.emplace_back(
+        number(event.index),
+        hash_bytes(fmt::format("{} {} {}", event.name, event.bytes, payload), step.id));
+  }
+  void on_near_miss(NodeId /*node*/, uint64_t /*name_hash*/, uint64_t distance) override {
+    distances.push_back(distance);
+  }
+
+  std::vector<std::pair<uint64_t, uint64_t>> steps;  // the index of each event, and a hash
+  std::vector<uint64_t> distances;
+};
+
+class Snapshots : public ::testing::Test {
+ protected:
+  static constexpr char kStalls[] = "options { supervision { stall_percent: 100 } }";
+  static constexpr char kBuildStateful[] =
+      "cc -O1 -pthread $TESTS/servers/programs/stateful.c -o stateful -lm";
+
+  void SetUp() override {
+    if (sanitizers::kAddress || !guest::support().obstacle.empty()) GTEST_SKIP();
+    folder_ = temporary_ + "/snapshots-XXXXXX";
+    ASSERT_NE(mkdtemp(folder_.data()), nullptr);
+    ASSERT_TRUE(shell(fmt::format("mkdir -m 777 tmp && {}", kBuildStateful)));
+    setenv("TMPDIR", (folder_ + "/tmp").c_str(), 1);
+  }
+
+  void TearDown() override {
+    if (folder_.empty()) return;
+    brancher.reset();
+    EXPECT_EQ(waitpid(-1, nullptr, WNOHANG), -1) << "a process is left";
+    EXPECT_EQ(snapshots_on_disk(), 0);
+    setenv("TMPDIR", temporary_.c_str(), 1);
+    std::filesystem::remove_all(folder_);
+  }
+
+  bool shell(const std::string& line) const {
+    return run_shell_line(fmt::format("cd '{}' && TESTS='{}/tests' && {} && chmod -R a+rX .",
+                                      folder_, repository(), line))
+        .succeeded;
+  }
+
+  int64_t snapshots_on_disk() const {
+    return std::distance(std::filesystem::directory_iterator(folder_ + "/tmp"), {});
+  }
+
+  void use(const std::string& command, const std::string& more = "", uint64_t seed = 1) {
+    const std::string text = fmt::format(
+        R"(protocol: "servers" role {{ name: "node" command: "{}" directory: "{}" }} {}
+           faults {{ begin_ms: 420 end_ms: 600 dose {{
+             fault: "crash" slots: 1 odds_percent: 50 duration_ms {{ min: 10 max: 20 }} }} }}
+           limits {{ settle_ms: 0 }})",
+        command, folder_, more);
+    trunk_ = make_trunk(resolve(parse_scenario(text, "test", "test", protocols_), seed), seed);
+  }
+
+  std::vector<run::Branch> branches(Duration from, uint64_t seed) const {
+    return {fresh_branch(trunk_->scenario, kStart, trunk_->seed),
+            fresh_branch(trunk_->scenario, kStart + from, seed)};
+  }
+
+  RunResult branch(Duration from, uint64_t seed = 1,
+                   const BranchOptions& options = {.expects_siblings = true}) {
+    return brancher->run(trunk_, branches(from, seed), options);
+  }
+
+  void expect_replays(Duration from, uint64_t count, const std::string& last_obstacle = "") {
+    const uint64_t restored = brancher->statistics().restored;
+    for (uint64_t seed = 1; seed <= count; ++seed) {
+      const RunResult result = branch(from, seed);
+      const run::Script script = script_of(*trunk_, branches(from, seed));
+      const RunResult replayed = runner.run(trunk_->scenario, trunk_->seed, {.script = &script});
+      EXPECT_EQ(replayed.run_end, RunEnd::kCompleted) << replayed.reason;
+      EXPECT_EQ(result.trace_hash, replayed.trace_hash) << "seed " << seed << ": " << result.reason;
+      EXPECT_EQ(result.reason, replayed.reason);
+      EXPECT_EQ(result.probes, replayed.probes);
+    }
+    EXPECT_EQ(brancher->statistics().obstacle, last_obstacle);
+    if (!last_obstacle.empty()) return;
+    EXPECT_EQ(brancher->statistics().restored, restored + count);
+  }
+
+  // Runs `command` with and without stalls, and without the privileges of root.
+  void expect_unprivileged_replays(const std::string& command) {
+    Forked test([&] {
+      constexpr uid_t kNobody = 65534;
+      if (geteuid() == 0) {
+        EXPECT_TRUE(setgroups(0, nullptr) == 0 && setgid(kNobody) == 0 && setuid(kNobody) == 0);
+        prctl(PR_SET_DUMPABLE, 1);
+        setenv("PATH", "/usr/bin:/bin", 1);
+      }
+      for (const char* options : {"", kStalls}) {
+        use(command, options);
+        expect_replays(250ms, 2);
+      }
+      brancher.reset();
+      return HasFailure() ? "failed" : "passed";
+    });
+    EXPECT_EQ(test.wait(std::nullopt), "passed");
+  }
+
+  // For the programs of tests/guest, whose answers depend on threads, timers and entropy.
+  void expect_replays_of_ticker(const std::string& command) {
+    ASSERT_TRUE(
+        shell(R"(echo '{"src":"c","dest":"n","body":{"type":"generate","msg_id":1}}' >in)"));
+    expect_unprivileged_replays(
+        fmt::format("sh -c 'while cat in; do sleep 0.1; done | {}'", command));
+  }
+
+  Runner runner;
+  std::optional<Brancher> brancher{std::in_place, runner};
+
+ private:
+  const std::vector<ProtocolSpec> protocols_{spec()};
+  const std::string temporary_ = std::filesystem::temp_directory_path();
+  std::string folder_;
+  std::shared_ptr<const Trunk> trunk_;
+};
+
+TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
+  for (const char* command : {"./stateful", "./stateful leaderless"}) {
+    use(command);
+    expect_replays(200ms, 4);
+    expect_replays(350ms, 2);  // a mapped file has been removed
+  }
+  EXPECT_EQ(brancher->statistics().saved, 4U);
+}
+
+TEST_F(Snapshots, RestoreStalledThreadsAndBreakpoints) {
+  for (uint64_t seed = 1; seed <= 12; ++seed) {
+    use("./stateful", kStalls, seed);
+    expect_replays(20ms * static_cast<int64_t>(seed), 1);
+  }
+}
+
+TEST_F(Snapshots, RestoreDebugRegisters) {
+  use("./stateful spin");
+  expect_replays(200ms, 1);
+}
+
+TEST_F(Snapshots, RunC) { expect_unprivileged_replays("./stateful"); }
+
+TEST_F(Snapshots, RunPython) {
+  ASSERT_TRUE(shell("cp $TESTS/guest/programs/ticker.py ."));
+  expect_replays_of_ticker("/usr/bin/python3 ticker.py");
+}
+
+TEST_F(Snapshots, RunGo) {
+  if (!shell("command -v go")) GTEST_SKIP() << "needs Go";
+  ASSERT_TRUE(shell("cp $TESTS/guest/programs/go/* . && go build -o ticker ticker.go"));
+  expect_replays_of_ticker("./ticker");
+}
+
+TEST_F(Snapshots, RunJava) {
+  if (!shell("test -x /usr/bin/javac")) GTEST_SKIP() << "needs a JDK";
+  ASSERT_TRUE(shell("/usr/bin/javac -d . $TESTS/guest/programs/Ticker.java"));
+  expect_replays_of_ticker("/usr/bin/java Ticker");
+}
+
+TEST_F(Snapshots, RunRedis) {
+  if (!shell("test -x /usr/bin/redis-check-rdb && ln -s /usr/bin/redis-check-rdb redis-server"))
+    GTEST_SKIP() << "needs Redis";
+  expect_unprivileged_replays(
+      "sh -c './redis-server --bind 127.0.0.1 --dir /data --appendonly yes & "
+      "while sleep 0.1; do redis-cli -r 99 -i 0.02 incr n; done'");
+}
+
+TEST_F(Snapshots, GiveWayToAReplayAndSayWhy) {
+  const auto expect_obstacle = [&](const std::string& command, const std::string& obstacle,
+                                   const std::string& options = "") {
+    brancher.emplace(runner);
+    use(command, options);
+    expect_replays(200ms, 2, obstacle);
+  };
+  expect_obstacle("./stateful dontfork", "a program uses MADV_DONTFORK");
+  expect_obstacle("./stateful wipe", "a program uses MADV_WIPEONFORK");
+  expect_obstacle("./stateful protect", "a program has protected its shared memory");
+  expect_obstacle("./stateful truncate",
+                  "a program has truncated a file that it had mapped privately");
+  expect_obstacle("sh -c 'cp stateful copy; ./copy'",
+                  "a program runs from a file that its node has written");
+  expect_obstacle("/usr/bin/python3 -Sc 'import os, time; os.memfd_create(str()); time.sleep(9)'",
+                  "a program has a memfd");
+  expect_obstacle("./stateful", "the scenario has a shared_path",
+                  R"(options { supervision { shared_path: "shared" } })");
+  use("./stateful");
+  expect_replays(1000s, 1, "the run has ended before its branch");
+  brancher.emplace(runner, 1 << 18);
+  expect_replays(200ms, 1, "a snapshot needs more than 1 MiB");
+}
+
+TEST_F(Snapshots, ABranchThatStartsOverShowsEachStepOnce) {
+  use("sh -c 'sleep 0.1; ./stateful spin'");
+  SeenSteps seen;
+  branch(50ms, 1, {.watcher = &seen, .expects_siblings = true});
+  EXPECT_EQ(brancher->statistics().obstacle, "a new spin loop made the run start over");
+  EXPECT_FALSE(seen.steps.empty());
+  EXPECT_EQ(std::set(seen.steps.begin(), seen.steps.end()).size(), seen.steps.size());
+  EXPECT_TRUE(std::is_sorted(seen.steps.begin(), seen.steps.end()));
+}
+
+TEST_F(Snapshots, ComeWithTheSecondRunWhoseWatchersSeeTheSame) {
+  ASSERT_TRUE(shell(R"(echo '{"type":"near_miss","name":"full","distance":3}' >miss)"));
+  use("sh -c 'while sleep 0.1; do cat miss >>$SEEDBED_RECORDS; echo >>/data/f; sync; done'");
+  SeenSteps seen[2];
+  for (const uint64_t run : {0, 1}) {
+    const Asides::Listening listening(seen[run]);
+    branch(250ms, 1, {.until = kStart + 550ms, .watcher = &seen[run]});
+    EXPECT_EQ(brancher->statistics().restored, run);
+  }
+  EXPECT_FALSE(seen[0].steps.empty() || seen[0].distances.empty());
+  EXPECT_EQ(seen[0].steps, seen[1].steps);
+  EXPECT_EQ(seen[0].distances, seen[1].distances);
+  branch(350ms, 1, {});
+  EXPECT_EQ(brancher->statistics().restored, 2U) << "the earlier snapshot serves";
+  EXPECT_EQ(brancher->statistics().saved, 1U);
+}
+
+TEST_F(Snapshots, BranchesVaryEntropyOnlyIfTheScenarioSaysSo) {
+  for (const bool varies : {false, true}) {
+    use("sh -c 'sleep 0.2; od -N8 /dev/urandom; exit 1'",
+        fmt::format("options {{ supervision {{ branches_vary_entropy: {} }} }}", varies));
+    const auto printed = [&](uint64_t seed) {
+      const std::string reason = branch(100ms, seed).reason;
+      return reason.substr(reason.find("0000000 "), 35);
+    };
+    EXPECT_EQ(printed(1) != printed(2), varies);
+  }
+}
+
+TEST_F(Snapshots, AreLimitedInNumber) {
+  use("sleep 9");
+  for (int i = 1; i <= 6; ++i) branch(i * 10ms);
+  EXPECT_EQ(snapshots_on_disk(), 4);
+}
+
+TEST_F(Snapshots, CountTheProcessorTimeOfTheirPrograms) {
+  use("sh -c 'sleep 0.2; i=0; while [ $i -lt 150000 ]; do i=$((i+1)); done'");
+  const auto cost = [&] {
+    const auto before = own_tree_processor_time();
+    branch(100ms, 1, {.until = kStart + 300ms});
+    return own_tree_processor_time() - before;
+  };
+  const auto of_replay = cost();
+  EXPECT_GT(cost(), of_replay / 4);
+  EXPECT_EQ(brancher->statistics().restored, 1U);
+}
+
+TEST_F(Snapshots, OfAForkAreItsOwnAndEndWhenItIsKilled) {
+  use("./stateful");
+  branch(200ms);
+  {
+    Forked fork([&] {
+      branch(200ms);
+      if (snapshots_on_disk() == 2) raise(SIGKILL);
+      return "it has no snapshot of its own";
+    });
+    // The processes of the snapshot have inherited the pipe, so this waits for them too.
+    EXPECT_EQ(fork.wait(std::nullopt), "");
+  }
+  EXPECT_EQ(snapshots_on_disk(), 1);
+  expect_replays(200ms, 1);
+}
+
+}  // namespace
+}  // namespace seedbed::servers
