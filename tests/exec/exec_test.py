@@ -1,6 +1,5 @@
 """Tests of `seedbed exec`. SEEDBED names the program, and the arguments name the suites."""
 
-import importlib.util
 import json
 import os
 import pathlib
@@ -65,6 +64,14 @@ class OneRun(Case):
     def test_the_run_ends_with_the_first_process(self):
         run = self.report("sh", "-c", "sleep 9999 & sleep 60")["run"]
         self.assertEqual(run["virtual_ms"] // 1000, 60)
+
+    def test_a_long_start_that_loads_new_files_takes_little_virtual_time(self):
+        for number in range(8):
+            self.write(str(number), "")
+        script = "import os\nfor i in range(160000): os.getppid() if i % 20000 else open(str({}))"
+        for file, is_quick in [("i // 20000", True), ("0", False)]:
+            run = self.report(sys.executable, "-Sc", script.format(file))["run"]
+            self.assertEqual(run["virtual_ms"] < 500, is_quick)
 
     def test_a_pipe_is_read_only_on_request(self):
         reader, writer = os.pipe()
@@ -274,11 +281,11 @@ class CTest(Case):
         self.assertRegex(done.stdout, r"(?s)good \.+ +Passed.*is deadlocked")
 
 
-@unittest.skipUnless(importlib.util.find_spec("pytest"), "needs pytest")
+@unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class Pytest(Case):
     def test_pytest_leaves_only_its_report(self):
         self.write("test_a.py", "import time\ndef test_a(tmp_path): time.sleep(600)\n")
-        done = self.exec("--write-back", "r.xml", sys.executable, "-mpytest", "--junitxml=r.xml")
+        done = self.exec("--write-back", "r.xml", "pytest", "--junitxml=r.xml")
         self.assertIn("1 passed", done.stdout)
         self.assertEqual(sorted(os.listdir(self.folder)), ["r.xml", "test_a.py"])
 
