@@ -1,10 +1,13 @@
 #include "sim/explore/crash_points.h"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <utility>
 
 #include "sim/core/arena/arena.h"
+#include "sim/explore/explorers/shared_start.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
 
@@ -14,12 +17,14 @@ namespace {
 constexpr Duration kOutage = 100ms;
 // By then the last operation has usually been acknowledged.
 constexpr Duration kAfterLastOperation = 10ms;
+constexpr size_t kSnapshotsOfCrashRuns = 4;
 
 // Lists the disk operations of each node, until the first fault begins or all faults end.
 class DiskOperationWatch final : public EventSink {
  public:
   struct Operations {
     std::vector<std::string> paths;
+    std::vector<Time> times;
     std::vector<guest::DiskCaller> callers;  // for each path, if `callers` of the watch is set
     Time last_complete{};
   };
@@ -35,6 +40,7 @@ class DiskOperationWatch final : public EventSink {
     const RunArena::Outside outside;
     if (event.kind == EventKind::kDiskSubmit) {
       nodes[event.node].paths.emplace_back(event.name);
+      nodes[event.node].times.push_back(event.time);
       if (callers) nodes[event.node].callers.push_back(callers->take());
     } else if (event.kind == EventKind::kDiskComplete) {
       nodes[event.node].last_complete = event.time;
@@ -103,26 +109,53 @@ CrashPoints find_crash_points(Runner& runner, const Scenario& calm, uint64_t see
   watch.callers.reset();
   const Setup setup = make_setup(calm);
   for (const NodeId node : setup.servers) {
-    const auto& [paths, callers, last_complete] = watch.nodes[node];
+    const auto& [paths, times, callers, last_complete] = watch.nodes[node];
     if (paths.empty()) continue;
     const std::optional<size_t> skipped = operations_of_setup(runner, calm, seed, node);
     if (!skipped) continue;
     for (size_t index = *skipped; index < paths.size(); ++index) {
-      found.points.push_back(
-          {node, at_disk_operation(node, index - *skipped + 1), paths[index], callers[index]});
+      found.points.push_back({node, at_disk_operation(node, index - *skipped + 1), paths[index],
+                              callers[index], times[index] - watch.origin});
     }
     const Time afterwards = last_complete + kAfterLastOperation;
     if (watch.end && afterwards < *watch.end)
-      found.points.push_back({node, {.at = afterwards - watch.origin}});
+      found.points.push_back({.node = node,
+                              .trigger = {.at = afterwards - watch.origin},
+                              .time = afterwards - watch.origin});
   }
   found.points = with_distinct_stacks_first(found.points);
   return found;
 }
 
-RunResult run_with_crash(Runner& runner, const Scenario& calm, uint64_t seed,
-                         const CrashPoint& point) {
-  return runner.run(calm, seed,
-                    {.log_choices = true, .more_faults = crash_at(point.node, point.trigger)});
+CrashRuns::CrashRuns(Runner& runner, const Scenario& calm, const CrashPoints& found)
+    : runner_(runner), brancher_(runner), trunk_(make_trunk(calm, found.calm.seed)) {
+  std::vector<Time> times;
+  for (const CrashPoint& point : found.points) {
+    if (point.time > kStart) times.push_back(point.time);
+  }
+  if (times.empty() || !can_share_start(calm)) return;
+  // The points are not tried in the order of time, so each snapshot serves an equal share of them.
+  std::sort(times.begin(), times.end());
+  for (size_t i = 0; i < kSnapshotsOfCrashRuns; ++i)
+    snapshot_times_.insert(times[i * times.size() / kSnapshotsOfCrashRuns]);
+}
+
+RunResult CrashRuns::run(const CrashPoint& point) {
+  const FaultPlan crash = crash_at(point.node, point.trigger);
+  const auto later = snapshot_times_.upper_bound(point.time);
+  if (later != snapshot_times_.begin() && !endings_.empty()) {
+    run::Branch unchanged;
+    unchanged.set_from(duration_in_words(*std::prev(later) - kStart));
+    RunResult result =
+        brancher_.run(trunk_, {fresh_branch(trunk_->scenario, kStart, trunk_->seed), unchanged},
+                      {.expects_siblings = true, .more_faults = crash});
+    if (obstacle_.empty()) obstacle_ = brancher_.statistics().obstacle;
+    if (endings_.contains({result.verdict, result.reason_check})) return result;
+  }
+  RunResult result =
+      runner_.run(trunk_->scenario, trunk_->seed, {.log_choices = true, .more_faults = crash});
+  endings_.emplace(result.verdict, result.reason_check);
+  return result;
 }
 
 }  // namespace seedbed

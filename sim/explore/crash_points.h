@@ -3,15 +3,20 @@
 // (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
 //
 //   const Scenario calm = without_doses(scenario, seed);
-//   for (const CrashPoint& point : find_crash_points(runner, calm, seed).points)
-//     RunResult result = run_with_crash(runner, calm, seed, point);
+//   const CrashPoints found = find_crash_points(runner, calm, seed);
+//   CrashRuns runs(runner, calm, found);
+//   for (const CrashPoint& point : found.points) RunResult result = runs.run(point);
 #pragma once
 
 #include <cstdint>
+#include <memory>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/guest/data/disk_callers.h"
+#include "sim/run/branch/brancher.h"
 #include "sim/run/run.h"
 
 namespace seedbed {
@@ -23,6 +28,7 @@ struct CrashPoint {
   Trigger trigger;
   std::string path;  // of the operation
   guest::DiskCaller caller{};
+  Time time{};  // counted as the times of faults are
 };
 
 struct CrashPoints {
@@ -38,8 +44,25 @@ Scenario without_doses(const Scenario& scenario, uint64_t seed);
 // second of each, and so on. Built-in systems have no stacks: their order is by node and time.
 CrashPoints find_crash_points(Runner& runner, const Scenario& calm, uint64_t seed);
 
-// Afterwards runner.script() has the faults of the run.
-RunResult run_with_crash(Runner& runner, const Scenario& calm, uint64_t seed,
-                         const CrashPoint& point);
+// The runs with the crashes of one seed. Servers that are programs continue from snapshots.
+class CrashRuns {
+ public:
+  // `runner` must outlive this object.
+  CrashRuns(Runner& runner, const Scenario& calm, const CrashPoints& found);
+
+  // Blocks. The first run with each verdict and check is made from the start, and runner.script()
+  // then has its faults.
+  RunResult run(const CrashPoint& point);
+  // Why some run could not use a snapshot; as a rule empty.
+  const std::string& obstacle() const { return obstacle_; }
+
+ private:
+  Runner& runner_;
+  Brancher brancher_;
+  std::shared_ptr<const Trunk> trunk_;
+  std::set<Time> snapshot_times_;
+  std::set<std::pair<Verdict, std::string>> endings_;
+  std::string obstacle_;
+};
 
 }  // namespace seedbed

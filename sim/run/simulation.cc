@@ -455,6 +455,10 @@ void Simulation::follow(const run::Branch& branch) {
   if (const auto& reseed = setup_.views->get<ProgramControl>()->reseed) reseed(branch.seed());
 }
 
+void Simulation::extend_plan(const FaultPlan& more) {
+  for (const Fault& fault : more.faults) injector_->add(fault);
+}
+
 void Simulation::watch_steps(StepWatcher& watcher) { steering_->set_watcher(watcher); }
 
 void Simulation::finish() {

@@ -54,6 +54,8 @@ class Simulation {
   bool run_until(Time time);
   // Call it right after run_until() with the time of the branch.
   void follow(const run::Branch& branch);
+  // Adds faults that are not due yet.
+  void extend_plan(const FaultPlan& more);
   // `watcher` sees the steps from now on, and must outlive the run.
   void watch_steps(StepWatcher& watcher);
   // Ends the run, which counts as stopped unless run_until() has returned false.

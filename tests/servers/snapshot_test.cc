@@ -42,7 +42,6 @@ class SeenSteps final : public StepWatcher, public Asides {
 
 class Snapshots : public ::testing::Test {
  protected:
-  static constexpr char kStalls[] = "options { supervision { stall_percent: 100 } }";
   static constexpr char kBuildStateful[] =
       "cc -O1 -pthread $TESTS/servers/programs/stateful.c -o stateful -lm";
 
@@ -80,25 +79,25 @@ class Snapshots : public ::testing::Test {
              fault: "crash" slots: 1 odds_percent: 50 duration_ms {{ min: 10 max: 20 }} }} }}
            limits {{ settle_ms: 0 }})",
         command, folder_, more);
-    trunk_ = make_trunk(resolve(parse_scenario(text, "test", "test", protocols_), seed), seed);
+    trunk = make_trunk(resolve(parse_scenario(text, "test", "test", protocols_), seed), seed);
   }
 
   std::vector<run::Branch> branches(Duration from, uint64_t seed) const {
-    return {fresh_branch(trunk_->scenario, kStart, trunk_->seed),
-            fresh_branch(trunk_->scenario, kStart + from, seed)};
+    return {fresh_branch(trunk->scenario, kStart, trunk->seed),
+            fresh_branch(trunk->scenario, kStart + from, seed)};
   }
 
   RunResult branch(Duration from, uint64_t seed = 1,
                    const BranchOptions& options = {.expects_siblings = true}) {
-    return brancher->run(trunk_, branches(from, seed), options);
+    return brancher->run(trunk, branches(from, seed), options);
   }
 
   void expect_replays(Duration from, uint64_t count, const std::string& last_obstacle = "") {
     const uint64_t restored = brancher->statistics().restored;
     for (uint64_t seed = 1; seed <= count; ++seed) {
       const RunResult result = branch(from, seed);
-      const run::Script script = script_of(*trunk_, branches(from, seed));
-      const RunResult replayed = runner.run(trunk_->scenario, trunk_->seed, {.script = &script});
+      const run::Script script = script_of(*trunk, branches(from, seed));
+      const RunResult replayed = runner.run(trunk->scenario, trunk->seed, {.script = &script});
       EXPECT_EQ(replayed.run_end, RunEnd::kCompleted) << replayed.reason;
       EXPECT_EQ(result.trace_hash, replayed.trace_hash) << "seed " << seed << ": " << result.reason;
       EXPECT_EQ(result.reason, replayed.reason);
@@ -118,7 +117,7 @@ class Snapshots : public ::testing::Test {
         prctl(PR_SET_DUMPABLE, 1);
         setenv("PATH", "/usr/bin:/bin", 1);
       }
-      for (const char* options : {"", kStalls}) {
+      for (const char* options : {"", stalls}) {
         use(command, options);
         expect_replays(250ms, 2);
       }
@@ -136,6 +135,8 @@ class Snapshots : public ::testing::Test {
         fmt::format("sh -c 'while cat in; do sleep 0.1; done | {}'", command));
   }
 
+  const char* stalls = "options { supervision { stall_percent: 100 } }";
+  std::shared_ptr<const Trunk> trunk;
   Runner runner;
   std::optional<Brancher> brancher{std::in_place, runner};
 
@@ -143,7 +144,6 @@ class Snapshots : public ::testing::Test {
   const std::vector<ProtocolSpec> protocols_{spec()};
   const std::string temporary_ = std::filesystem::temp_directory_path();
   std::string folder_;
-  std::shared_ptr<const Trunk> trunk_;
 };
 
 TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
@@ -157,7 +157,7 @@ TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
 
 TEST_F(Snapshots, RestoreStalledThreadsAndBreakpoints) {
   for (uint64_t seed = 1; seed <= 12; ++seed) {
-    use("./stateful", kStalls, seed);
+    use("./stateful", stalls, seed);
     expect_replays(20ms * static_cast<int64_t>(seed), 1);
   }
 }
@@ -183,6 +183,8 @@ TEST_F(Snapshots, RunGo) {
 TEST_F(Snapshots, RunJava) {
   if (!shell("test -x /usr/bin/javac")) GTEST_SKIP() << "needs a JDK";
   ASSERT_TRUE(shell("/usr/bin/javac -d . $TESTS/guest/programs/Ticker.java"));
+  // Finding the sites for breakpoints in the JVM would take several seconds.
+  stalls = R"(options { supervision { stall_percent: 100 stall_at: "calls" } })";
   expect_replays_of_ticker("/usr/bin/java Ticker");
 }
 
@@ -255,6 +257,27 @@ TEST_F(Snapshots, BranchesVaryEntropyOnlyIfTheScenarioSaysSo) {
     };
     EXPECT_EQ(printed(1) != printed(2), varies);
   }
+}
+
+TEST_F(Snapshots, AFaultThatIsAddedAtABranchActsAsIfPlannedFromTheStart) {
+  use("sh -c 'while sleep 0.1; do echo >>/data/f; sync; done'");
+  run::Branch unchanged;
+  unchanged.set_from("150ms");
+  std::set<uint64_t> hashes;
+  for (const uint64_t nth : {5, 6, 7}) {
+    const Trigger trigger{.node = NodeId{1}, .deed = Deed::kDiskOperation, .nth = nth};
+    const FaultPlan more{{{.id = 99,
+                           .kind = FaultKind::kCrash,
+                           .begin = trigger,
+                           .duration = 10ms,
+                           .targets = {NodeId{1}}}}};
+    const RunResult result =
+        brancher->run(trunk, {branches(0s, 1).front(), unchanged}, {.more_faults = more});
+    EXPECT_EQ(result.trace_hash, runner.run(trunk->scenario, 1, {.more_faults = more}).trace_hash);
+    hashes.insert(result.trace_hash);
+  }
+  EXPECT_EQ(hashes.size(), 3U);
+  EXPECT_EQ(brancher->statistics().restored, 2U);
 }
 
 TEST_F(Snapshots, AreLimitedInNumber) {

@@ -29,6 +29,10 @@ auto sent_members(CheckResult& value) {
   auto& [a, b, c, d, e, f, g, h, i] = value;
   return std::tie(a, b, c, d, e, f, g, h, i);
 }
+auto sent_members(Fault& value) {
+  auto& [a, b, c, d, e, f, g, h] = value;
+  return std::tie(a, b, c, d, e, f, g, h);
+}
 auto sent_members(RecordedStep& value) {
   auto& [a, b, c, d, e, f] = value;
   return std::tie(a, b, c, d, e, f);
@@ -50,8 +54,8 @@ auto sent_members(BranchReply& value) {
   return std::tie(a, b, c, d);
 }
 auto sent_members(BranchRequest& value) {
-  auto& [a, b, c] = value;
-  return std::tie(a, b, c);
+  auto& [a, b, c, d] = value;
+  return std::tie(a, b, c, d);
 }
 auto sent_members(Tally::value_type& value) { return std::tie(value.first, value.second); }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/core/asides.h"
+#include "sim/fault/fault_plan.h"
 #include "sim/run/branch/step.h"
 #include "sim/run/script.pb.h"
 #include "sim/run/verdict.h"
@@ -18,6 +19,7 @@ struct BranchRequest {
   std::vector<run::Branch> branches;  // that the snapshot has not followed
   Time until = kNever;
   bool watches_steps = false;
+  std::vector<Fault> more_faults;
 };
 
 struct BranchReply {

@@ -91,6 +91,7 @@ RunResult Brancher::run_in_arena(const std::shared_ptr<const Trunk>& trunk,
       simulation->follow(branches[next]);
     }
     if (options.watcher != nullptr) simulation->watch_steps(*options.watcher);
+    simulation->extend_plan(options.more_faults);
     simulation->run_until(options.until);
     simulation->finish();
     const RunArena::Outside outside;

@@ -54,6 +54,8 @@ struct BranchOptions {
   // Later runs will differ only in their last branch. Otherwise programs get a snapshot only when a
   // prefix is asked for again.
   bool expects_siblings = false;
+  // As in RunOptions. None may be due before the last branch.
+  FaultPlan more_faults = {};
 };
 
 class Brancher {

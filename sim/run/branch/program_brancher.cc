@@ -38,6 +38,7 @@ class TrunkAttempt final : private StepWatcher {
   RunResult finish(const BranchOptions& options) {
     watcher_ = options.watcher;
     if (watcher_ != nullptr) simulation_.watch_steps(*this);
+    simulation_.extend_plan(options.more_faults);
     simulation_.run_until(options.until);
     simulation_.finish();
     RunResult result;
@@ -75,8 +76,9 @@ class HeldRun {
     BranchReply reply;
     reply.events_skipped = attempt_->simulation().events();
     attempt_->follow(request.branches);
-    reply.result = attempt_->finish(
-        {.until = request.until, .watcher = request.watches_steps ? &recorder_ : nullptr});
+    reply.result = attempt_->finish({.until = request.until,
+                                     .watcher = request.watches_steps ? &recorder_ : nullptr,
+                                     .more_faults = {request.more_faults}});
     reply.is_abandoned = attempts_.next();
     reply.steps = std::move(recorder_.bytes);
     return reply;
@@ -169,7 +171,8 @@ std::optional<RunResult> ProgramBrancher::resume(Prefix& prefix,
   const auto rest = branches.begin() + static_cast<ptrdiff_t>(prefix.followed);
   const std::string request = encode_request({.branches = {rest, branches.end()},
                                               .until = options.until,
-                                              .watches_steps = options.watcher != nullptr});
+                                              .watches_steps = options.watcher != nullptr,
+                                              .more_faults = options.more_faults.faults});
   BranchReply reply;
   try {
     reply = decode_reply(prefix.snapshot->branch(request));

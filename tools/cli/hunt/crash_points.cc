@@ -37,6 +37,7 @@ struct CrashHunt {
   CampaignResult counts;  // of the points; `planned` grows with each seed
   Tally gap_signs;
   bool gaps_are_warnings = false;
+  std::string obstacle;  // to a snapshot
   std::map<std::string, uint64_t> points_by_node;
   std::set<uint64_t> stacks;                                           // of the planned points
   std::set<uint64_t> struck_stacks;                                    // of those that were tried
@@ -104,9 +105,11 @@ void try_crash_points(CrashHunt& hunt, const HuntArguments& arguments, const Con
     for (const CrashPoint& point : found.points) {
       if (point.caller.stack != 0) hunt.stacks.insert(point.caller.stack);
     }
+    CrashRuns runs(runner, calm, found);
     for (auto point = found.points.begin(); point != found.points.end() && goes_on(); ++point) {
       const std::string& node = names.at(number(point->node));
-      const RunResult result = run_with_crash(runner, calm, seed, *point);
+      const RunResult result = runs.run(*point);
+      if (hunt.obstacle.empty()) hunt.obstacle = runs.obstacle();
       if (CrashEnding* const ending = count_ending(hunt, calm, result)) {
         ending->place = fmt::format("seed {}, {}", seed, describe_point(*point, node));
         ending->first = {.scenario = calm, .seed = seed, .script = runner.script()};
@@ -167,6 +170,7 @@ std::string crash_hunt_text(const CrashHunt& hunt, bool is_recorded, const Conte
     page.line(fmt::format("  struck {} of {}", count_text(hunt.struck_stacks.size()),
                           count_text(hunt.stacks.size(), "distinct call stack")));
   }
+  if (!hunt.obstacle.empty()) page.paragraph(2, "some runs had no snapshot: " + hunt.obstacle);
   for (const std::string& gap : hunt.counts.missing) page.item("missing", gap);
   if (hunt.counts.unexpected > 0 && !is_recorded) {
     page.blank();
