@@ -18,6 +18,7 @@ role { name: "server" command: "sh server.sh" }
 role { name: "client" client: true command: "sh client.sh" }
 workload { operations: 10 final_operations: 1 }
 faults { begin_ms: 300 end_ms: 1000 }
+expect { gap: "no_fault" }
 limits { settle_ms: 0 }
 """
 # It overwrites its file in place, so a crash can leave that empty.

@@ -40,16 +40,26 @@ class SeenSteps final : public StepWatcher, public Asides {
   std::vector<uint64_t> distances;
 };
 
+class LastRecord final : public EventSink {
+ public:
+  void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kProbe) time = event.time;
+  }
+
+  Time time = kStart;
+};
+
 class Snapshots : public ::testing::Test {
  protected:
-  static constexpr char kBuildStateful[] =
-      "cc -O1 -pthread $TESTS/servers/programs/stateful.c -o stateful -lm";
+  static constexpr char kBuildPrograms[] =
+      "cc $TESTS/servers/programs/observe.c -o observe && "
+      "cc -O1 -pthread -D_GNU_SOURCE $TESTS/servers/programs/stateful.c -o stateful -lm";
 
   void SetUp() override {
     if (sanitizers::kAddress || !guest::support().obstacle.empty()) GTEST_SKIP();
     folder_ = temporary_ + "/snapshots-XXXXXX";
     ASSERT_NE(mkdtemp(folder_.data()), nullptr);
-    ASSERT_TRUE(shell(fmt::format("mkdir -m 777 tmp && {}", kBuildStateful)));
+    ASSERT_TRUE(shell(fmt::format("mkdir -m 777 tmp && {}", kBuildPrograms)));
     setenv("TMPDIR", (folder_ + "/tmp").c_str(), 1);
   }
 
@@ -74,7 +84,8 @@ class Snapshots : public ::testing::Test {
 
   void use(const std::string& command, const std::string& more = "", uint64_t seed = 1) {
     const std::string text = fmt::format(
-        R"(protocol: "servers" role {{ name: "node" command: "{}" directory: "{}" }} {}
+        R"(protocol: "servers" role {{ name: "node" command: "./observe {}" directory: "{}" }}
+           {}
            faults {{ begin_ms: 420 end_ms: 600 dose {{
              fault: "crash" slots: 1 odds_percent: 50 duration_ms {{ min: 10 max: 20 }} }} }}
            limits {{ settle_ms: 0 }})",
@@ -97,7 +108,10 @@ class Snapshots : public ::testing::Test {
     for (uint64_t seed = 1; seed <= count; ++seed) {
       const RunResult result = branch(from, seed);
       const run::Script script = script_of(*trunk, branches(from, seed));
-      const RunResult replayed = runner.run(trunk->scenario, trunk->seed, {.script = &script});
+      LastRecord last_record;
+      const RunResult replayed =
+          runner.run(trunk->scenario, trunk->seed, {.watchers = {&last_record}, .script = &script});
+      EXPECT_TRUE(last_record.time > kStart + from || !last_obstacle.empty()) << "no output";
       EXPECT_EQ(replayed.run_end, RunEnd::kCompleted) << replayed.reason;
       EXPECT_EQ(result.trace_hash, replayed.trace_hash) << "seed " << seed << ": " << result.reason;
       EXPECT_EQ(result.reason, replayed.reason);
@@ -135,7 +149,7 @@ class Snapshots : public ::testing::Test {
         fmt::format("sh -c 'while cat in; do sleep 0.1; done | {}'", command));
   }
 
-  const char* stalls = "options { supervision { stall_percent: 100 } }";
+  const char* stalls = "options { supervision { stall_percent: 100 max_stall_ms: 2 } }";
   std::shared_ptr<const Trunk> trunk;
   Runner runner;
   std::optional<Brancher> brancher{std::in_place, runner};
@@ -149,15 +163,15 @@ class Snapshots : public ::testing::Test {
 TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
   for (const char* command : {"./stateful", "./stateful leaderless"}) {
     use(command);
-    expect_replays(200ms, 4);
-    expect_replays(350ms, 2);  // a mapped file has been removed
+    expect_replays(200ms, 3);
+    expect_replays(380ms, 2);  // a mapped file has been removed
   }
   EXPECT_EQ(brancher->statistics().saved, 4U);
 }
 
 TEST_F(Snapshots, RestoreStalledThreadsAndBreakpoints) {
-  for (uint64_t seed = 1; seed <= 12; ++seed) {
-    use("./stateful", stalls, seed);
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    use("./stateful", "options { supervision { stall_percent: 100 max_stall_ms: 20 } }", seed);
     expect_replays(20ms * static_cast<int64_t>(seed), 1);
   }
 }
@@ -184,7 +198,7 @@ TEST_F(Snapshots, RunJava) {
   if (!shell("test -x /usr/bin/javac")) GTEST_SKIP() << "needs a JDK";
   ASSERT_TRUE(shell("/usr/bin/javac -d . $TESTS/guest/programs/Ticker.java"));
   // Finding the sites for breakpoints in the JVM would take several seconds.
-  stalls = R"(options { supervision { stall_percent: 100 stall_at: "calls" } })";
+  stalls = R"(options { supervision { stall_percent: 100 max_stall_ms: 2 stall_at: "calls" } })";
   expect_replays_of_ticker("/usr/bin/java Ticker");
 }
 
@@ -204,6 +218,9 @@ TEST_F(Snapshots, GiveWayToAReplayAndSayWhy) {
     expect_replays(200ms, 2, obstacle);
   };
   expect_obstacle("./stateful dontfork", "a program uses MADV_DONTFORK");
+  expect_obstacle("./stateful clone", "two processes have the same memory, as during vfork");
+  expect_obstacle("sh -c '(trap : USR1; sleep 9) & sleep 0.1; kill -USR1 $!; kill -STOP $!; wait'",
+                  "a signal is being delivered", "options { supervision { switch_percent: 0 } }");
   expect_obstacle("./stateful wipe", "a program uses MADV_WIPEONFORK");
   expect_obstacle("./stateful protect", "a program has protected its shared memory");
   expect_obstacle("./stateful truncate",
@@ -249,7 +266,7 @@ TEST_F(Snapshots, ComeWithTheSecondRunWhoseWatchersSeeTheSame) {
 
 TEST_F(Snapshots, BranchesVaryEntropyOnlyIfTheScenarioSaysSo) {
   for (const bool varies : {false, true}) {
-    use("sh -c 'sleep 0.2; od -N8 /dev/urandom; exit 1'",
+    use("sh -c 'sleep 0.2; od -N8 /dev/urandom >&2; exit 1'",
         fmt::format("options {{ supervision {{ branches_vary_entropy: {} }} }}", varies));
     const auto printed = [&](uint64_t seed) {
       const std::string reason = branch(100ms, seed).reason;

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fenv.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -66,6 +67,11 @@ static void* spin(void* unused) {
   return unused;
 }
 
+static int idle(void* unused) {
+  (void)unused;
+  return pause();
+}
+
 static void start(void* (*work)(void*)) {
   pthread_t thread;
   pthread_create(&thread, NULL, work, NULL);
@@ -114,6 +120,8 @@ int main(int count, char** arguments) {
   if (in_mode("dontfork")) madvise(map(MAP_PRIVATE | MAP_ANONYMOUS, -1), kBytes, MADV_DONTFORK);
   if (in_mode("wipe")) madvise(map(MAP_PRIVATE | MAP_ANONYMOUS, -1), kBytes, MADV_WIPEONFORK);
   if (in_mode("protect")) mprotect(map(MAP_SHARED | MAP_ANONYMOUS, -1), kBytes, PROT_READ);
+  if (in_mode("clone"))
+    clone(idle, map(MAP_PRIVATE | MAP_ANONYMOUS, -1) + kBytes, CLONE_VM | SIGCHLD, NULL);
   pthread_mutexattr_t attributes;
   pthread_mutexattr_init(&attributes);
   pthread_mutexattr_setrobust(&attributes, PTHREAD_MUTEX_ROBUST);
