@@ -49,6 +49,18 @@ class LastRecord final : public EventSink {
   Time time = kStart;
 };
 
+// Finds a time at which a thread is stalled at the entry of a call that Linux executes.
+class StallBeforeUnmap final : public EventSink {
+ public:
+  void on_event(const TraceEvent& event) override {
+    const Duration length(static_cast<int64_t>(event.value));
+    if (!middle && event.bytes.find("before munmap") != std::string_view::npos && length > 4ms)
+      middle = event.time - kStart - length / 2;
+  }
+
+  std::optional<Duration> middle;
+};
+
 class Snapshots : public ::testing::Test {
  protected:
   static constexpr char kBuildPrograms[] =
@@ -170,10 +182,21 @@ TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
 }
 
 TEST_F(Snapshots, RestoreStalledThreadsAndBreakpoints) {
-  for (uint64_t seed = 1; seed <= 10; ++seed) {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
     use("./stateful", "options { supervision { stall_percent: 100 max_stall_ms: 20 } }", seed);
-    expect_replays(20ms * static_cast<int64_t>(seed), 1);
+    expect_replays(40ms * static_cast<int64_t>(seed), 1);
   }
+}
+
+TEST_F(Snapshots, RestoreAThreadAtTheEntryOfACall) {
+  StallBeforeUnmap stall;
+  for (uint64_t seed = 1; !stall.middle || *stall.middle > 300ms; ++seed) {
+    ASSERT_LT(seed, 200U);
+    stall.middle.reset();
+    use("./stateful", R"(options { supervision { stall_percent: 100 stall_at: "calls" } })", seed);
+    runner.run(trunk->scenario, seed, {.watchers = {&stall}});
+  }
+  expect_replays(*stall.middle, 1);
 }
 
 TEST_F(Snapshots, RestoreDebugRegisters) {

@@ -22,8 +22,8 @@ struct Launch {
 // system call that failed.
 Tracee launch(const Launch& launch);
 
-// Becomes the tracer of `process`, with the options of launch(). Returns false and sets errno if the
-// system refuses.
+// Becomes the tracer of `process`, with the options of launch(). Returns false and sets errno if
+// the system refuses.
 bool seize(pid_t process);
 
 // True if this process may switch off address randomization for its children.

@@ -1,5 +1,5 @@
-// ProgramControl: what branches need from the supervisor of programs, which sim/run does not know. A
-// protocol fills in the one in Setup::views while the Simulation is constructed.
+// ProgramControl: what branches need from the supervisor of programs, which sim/run does not know.
+// A protocol fills in the one in Setup::views while the Simulation is constructed.
 #pragma once
 
 #include <cstddef>

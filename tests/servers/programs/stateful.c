@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { kTickUs = 10000, kEarly = 10, kLate = 30, kTicks = 40, kBytes = 1 << 18 };
+enum { kTickUs = 10000, kEarly = 10, kLate = 30, kTicks = 40, kBytes = 1 << 19 };
 
 static const char* mode;
 static pthread_mutex_t robust;
