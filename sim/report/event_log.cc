@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/core/component_event.h"
-#include "sim/trace/stall_event.h"
+#include "sim/core/stall_event.h"
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed {

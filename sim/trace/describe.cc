@@ -6,7 +6,7 @@
 
 #include "sim/core/limits.h"
 #include "sim/core/result.h"
-#include "sim/trace/stall_event.h"
+#include "sim/core/stall_event.h"
 
 namespace seedbed {
 namespace {

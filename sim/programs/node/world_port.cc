@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "sim/core/hash.h"
+#include "sim/core/stall_event.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
-#include "sim/trace/stall_event.h"
 
 namespace seedbed::programs {
 namespace {

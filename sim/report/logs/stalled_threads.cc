@@ -6,9 +6,9 @@
 #include <span>
 #include <vector>
 
+#include "sim/core/stall_event.h"
 #include "sim/report/event_log.h"
 #include "sim/report/sections.h"
-#include "sim/trace/stall_event.h"
 
 namespace seedbed {
 

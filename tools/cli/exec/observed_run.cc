@@ -7,8 +7,8 @@
 #include <cstdio>
 
 #include "sim/core/guard.h"
+#include "sim/core/stall_event.h"
 #include "sim/run/plan/exec_names.h"
-#include "sim/trace/stall_event.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/exec/write_back.h"
 #include "tools/cli/run/strace_option.h"

@@ -7,10 +7,10 @@
 #include <filesystem>
 
 #include "sim/core/check.h"
+#include "sim/core/stall_event.h"
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
-#include "sim/trace/stall_event.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/progress.h"
