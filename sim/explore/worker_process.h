@@ -14,17 +14,9 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/child/message_socket.h"
+
 namespace seedbed {
-
-// One end of a connection that carries whole messages. It does not own its descriptor.
-struct MessageSocket {
-  // Blocks while the peer's buffer is full. A message to a peer that has gone is lost.
-  void send(std::string_view message) const;
-  // Blocks. Nothing if the peer has gone.
-  std::optional<std::string> receive() const;
-
-  int descriptor = -1;
-};
 
 class WorkerProcess {
  public:

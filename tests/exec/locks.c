@@ -1,5 +1,4 @@
 // Threads that deadlock, or only seem to. The argument names the case.
-#define _GNU_SOURCE
 #include <pthread.h>
 #include <semaphore.h>
 #include <string.h>

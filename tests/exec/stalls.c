@@ -1,5 +1,4 @@
 // Usage: stalls CASE. Exits with 1 if the case sees something that it does not expect.
-#define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier)
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>

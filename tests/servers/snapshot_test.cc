@@ -1,8 +1,8 @@
 // A branch from a snapshot of programs is the run that its script replays from the start.
 #include <fmt/format.h>
-#include <grp.h>
 #include <gtest/gtest.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -139,7 +139,8 @@ class Snapshots : public ::testing::Test {
     Forked test([&] {
       constexpr uid_t kNobody = 65534;
       if (geteuid() == 0) {
-        EXPECT_TRUE(setgroups(0, nullptr) == 0 && setgid(kNobody) == 0 && setuid(kNobody) == 0);
+        EXPECT_TRUE(syscall(SYS_setgroups, 0, nullptr) == 0 && setgid(kNobody) == 0 &&
+                    setuid(kNobody) == 0);
         prctl(PR_SET_DUMPABLE, 1);
         setenv("PATH", "/usr/bin:/bin", 1);
       }

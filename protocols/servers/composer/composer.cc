@@ -239,7 +239,7 @@ class Composer final : public Process {
     const auto& kept = task_.plan.kept;
     if (kept && std::find(kept->begin(), kept->end(), turn) == kept->end()) return false;
     mark(sites::kTurnEvent, turn);
-    machine_.setup().views->get<programs::LatestTurns>()->begin(machine_.env().self(), turn);
+    machine_.shared().turns->begin(machine_.env().self(), turn);
     return true;
   }
 

@@ -14,7 +14,9 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "sim/child/message_socket.h"
 #include "sim/child/process_tree.h"
+#include "sim/child/temporary_root.h"
 #include "sim/core/hash.h"
 #include "sim/guest/snapshot/saved_programs.h"
 #include "sim/guest/trace/affinity.h"
@@ -25,24 +27,22 @@ namespace {
 // Messages between the caller and the processes of its snapshot.
 class SnapshotLink {
  public:
-  enum Kind : uint64_t { kData, kObstacle };
+  enum Kind : char { kData, kObstacle };  // the last byte of a message
 
-  explicit SnapshotLink(int socket) : socket_(socket) {}
+  explicit SnapshotLink(int socket) : socket_{socket} {}
 
   // Blocks. A failure shows in the next receive().
-  void send(std::string_view bytes, Kind kind = kData) const {
-    const Header header{kind, bytes.size()};
-    write({reinterpret_cast<const char*>(&header), sizeof(header)});
-    write(bytes);
+  void send(const std::string& bytes, Kind kind = kData) const {
+    socket_.send(bytes + static_cast<char>(kind));
   }
 
   // Blocks. Throws an obstacle as std::runtime_error.
   std::string receive() const {
-    Header header;
-    read(reinterpret_cast<char*>(&header), sizeof(header));
-    std::string bytes(header.size, '\0');
-    read(bytes.data(), bytes.size());
-    if (header.kind == kObstacle) throw std::runtime_error(bytes);
+    std::string bytes = socket_.receive().value_or("");
+    if (bytes.empty()) throw std::runtime_error("a process of the snapshot has died");
+    const char kind = bytes.back();
+    bytes.pop_back();
+    if (kind == kObstacle) throw std::runtime_error(bytes);
     return bytes;
   }
 
@@ -66,29 +66,7 @@ class SnapshotLink {
   }
 
  private:
-  struct Header {
-    Kind kind = kData;
-    uint64_t size = 0;
-  };
-
-  void write(std::string_view bytes) const {
-    while (!bytes.empty()) {
-      const ssize_t sent =
-          TEMP_FAILURE_RETRY(::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL));
-      if (sent <= 0) return;
-      bytes.remove_prefix(sent);
-    }
-  }
-
-  void read(char* into, size_t size) const {
-    for (size_t done = 0; done < size;) {
-      const ssize_t count = TEMP_FAILURE_RETRY(recv(socket_, into + done, size - done, 0));
-      if (count <= 0) throw std::runtime_error("a process of the snapshot has died");
-      done += count;
-    }
-  }
-
-  int socket_;
+  MessageSocket socket_;
 };
 
 // Blocks. Also reaps the branch's programs, which are children of the holder.
@@ -133,9 +111,9 @@ sigset_t signals_of_janitor() {
 void work_as_janitor(const SnapshotLink& link, const std::function<void(SavedFiles&)>& hold) {
   setpgid(0, 0);  // a signal to the caller's group must leave somebody to clean up
   adopt_orphans();
-  std::string folder =
-      canonical(std::filesystem::temp_directory_path()) / "seedbed-snapshot-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr)
+  std::error_code error;
+  std::string folder = canonical(TemporaryRoot::path(error), error) / "seedbed-snapshot-XXXXXX";
+  if (error || mkdtemp(folder.data()) == nullptr)
     throw std::runtime_error("no temporary folder can be created (set TMPDIR)");
   const sigset_t signals = signals_of_janitor();
   const pid_t holder = link.spawn(SIGKILL, [&] {
@@ -149,8 +127,7 @@ void work_as_janitor(const SnapshotLink& link, const std::function<void(SavedFil
     for (pid_t ended = 0; (ended = waitpid(-1, nullptr, WNOHANG)) > 0;) holds &= ended != holder;
   }
   end_own_descendants();
-  std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
+  std::filesystem::remove_all(folder, error);
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 // LatestTurns: names the thread switches of real servers by the turn that they follow. A reproducer
 // then finds them again after other turns have been removed. The nodes of a run share one instance.
 //
-//   setup.views->get<LatestTurns>()->begin(env.self(), turn.number);
+//   machine.shared().turns->begin(env.self(), turn.number);
 #pragma once
 
 #include <cstdint>

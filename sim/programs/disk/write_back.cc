@@ -260,7 +260,8 @@ void FileSystem::survive_crash(File& file, uint64_t first_lost_name, LossLog& lo
     } else if (!lost_truncation && (may_grow || change.begin < file.durable.size())) {
       survives = survive_write(file, change, may_grow);
       if (rules_.appends_leave_zeros && may_grow && file.durable.size() < change.size_after) {
-        if (!leaves_zeros) leaves_zeros = (bits_for_tear(change.operation) & 1) != 0;
+        // The write may be torn too, and no choice may be drawn twice.
+        if (!leaves_zeros) leaves_zeros = (bits_for_tear(~change.operation) & 1) != 0;
         if (*leaves_zeros) make_durable(file, change, change.size_after, keeps_none);
       }
     }

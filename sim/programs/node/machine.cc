@@ -100,7 +100,7 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
       pacer_(env, port_, Pacer::Waits::kOnItsClock),
       changed_(env.scheduler()) {
   if (!run_->options.data) return;
-  port_.label_switches(setup.views->get<LatestTurns>());
+  port_.label_switches(run_->turns);
   port_.use_spin_sites(&spin_sites_of(*run_->attempt));
   port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), run_->options.supervision),
                       time_for_stalls(env.scheduler(), setup));

@@ -93,7 +93,7 @@ class ClientHost final : public Process {
   // Blocks until the program asks for the next turn, or exits.
   AfterTurn take_turn(const Turn& turn) {
     if (!std::exchange(wants_turn_, false)) return AfterTurn::kTakesNoTurns;
-    machine_.setup().views->get<LatestTurns>()->begin(machine_.env().self(), turn.number);
+    machine_.shared().turns->begin(machine_.env().self(), turn.number);
     machine_.write_input(*client_, fmt::format("{} {} {}\n", turn.number,
                                                turn.is_final ? "final" : "normal", turn.seed));
     machine_.wait_until([&] { return is_between_turns(); });
