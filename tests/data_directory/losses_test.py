@@ -82,6 +82,14 @@ class FileSystems(Power):
         self.power("append", "xfs")
         self.assertEqual(self.outputs(6), {"a=old b="})
 
+    def test_a_run_with_torn_appends_can_be_recorded(self):
+        self.script("""
+            files = [create(str(name)) for name in range(30)]
+            os.sync()
+            for file in files: write(file, b"x" * 9000)""", on("ext4") + one_fault("crash"))
+        self.json_of("run", "s.textproto", "--seed", "1", "--record", "a.repro")
+        self.assertIn("disk.", (self.folder / "a.repro").read_text())
+
     def test_ext4_commits_early_and_writes_a_file_that_was_emptied(self):
         for system, found in (("ext4", "b'new' 2 ef53"), ("xfs", "b'old' 1 58465342")):
             self.script("""

@@ -41,6 +41,17 @@ class Races(WithProgram):
         self.call("cc", "-o", "user", "./librace.so")
         self.assertIn("in librace.so+0x", self.stalls_of_failure("./user", "memory")[-1])
 
+    def test_a_stall_in_the_standard_library_names_the_line_of_its_caller(self):
+        self.write("a.cc", """#include <atomic>
+            #include <thread>
+            std::atomic<int> count;
+            void add() { count = count + 1; }
+            int main() { std::thread other(add); add(); other.join(); return count != 2; }""")
+        for level in ("-O0", "-O2"):
+            self.call("c++", level, "-g", "-pthread", "a.cc")
+            stalls = self.stalls_of_failure(*option("stall_at", "sync"), "./a.out")
+            self.assertIn("ms in add() at a.cc:4", "\n".join(stalls))
+
     def test_a_stall_keeps_its_meaning_without_the_others(self):
         for seed in range(1, 100):
             arguments = [*option("stall_at", "sync"), "sh", "-c", "./stalls locked; false"]
@@ -114,11 +125,11 @@ class GoRaces(Case):
     def test_a_goroutine_runs_while_another_is_stalled(self):
         self.write("a.go", """package main
 import ("os"; "sync/atomic"; "time")
-var count int32
+var count atomic.Int32
 func add(done chan bool) {
     for i := 0; i < 10; i++ {
         time.Sleep(time.Millisecond)
-        atomic.StoreInt32(&count, atomic.LoadInt32(&count)+1)
+        count.Store(count.Load() + 1)
     }
     done <- true
 }
@@ -126,7 +137,7 @@ func main() {
     done := make(chan bool)
     go add(done)
     go add(done)
-    if <-done && <-done && count != 20 { os.Exit(1) }
+    if <-done && <-done && count.Load() != 20 { os.Exit(1) }
 }""")
         self.environment.pop("GOMAXPROCS", None)
         self.call("go", "build", "-ldflags=-s", "a.go")

@@ -25,6 +25,7 @@ const std::vector<Exception>& exceptions() {
       {"tests/golden/report/", "columns", "commands are never broken"},
       {"tests/released/", "depth", "is kept as users wrote it"},
       {"tests/released/", "rooted-include", "is kept as users wrote it"},
+      {"tests/servers/snapshot_test.cc", "timed-signal", "sleeps in virtual time"},
       {"tests/tidy/rules_test.cc", "timed-signal", "shows the rule what it forbids"},
       {"tests/tidy/rules_test.cc", "todo", "shows the rule what it forbids"},
       {"tests/tidy/rules_test.cc", "machine-path", "shows the rule what it forbids"},

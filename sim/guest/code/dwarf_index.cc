@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <set>
 
+#include "sim/guest/code/known_names.h"
+
 namespace seedbed::guest::code {
 namespace {
 
@@ -21,14 +23,30 @@ std::string full_path(Dwarf_Die unit, const char* source) {
   return (folder.is_absolute() ? folder / source : source).lexically_normal();
 }
 
-Dwarf_Die innermost_function(Dwarf_Die function, uint64_t address) {
+// `function`, and then those that are inlined at `address`.
+std::vector<Dwarf_Die> nested_functions(Dwarf_Die function, uint64_t address) {
+  std::vector<Dwarf_Die> functions{function};
   Dwarf_Die die;
   for (int status = dwarf_child(&function, &die); status == 0;) {
     const bool has_address = dwarf_haspc(&die, address) > 0;
-    if (has_address && dwarf_tag(&die) == DW_TAG_inlined_subroutine) function = die;
+    if (has_address && dwarf_tag(&die) == DW_TAG_inlined_subroutine) functions.push_back(die);
     status = has_address ? dwarf_child(&die, &die) : dwarf_siblingof(&die, &die);
   }
-  return function;
+  return functions;
+}
+
+void move_to_call_site(Dwarf_Die unit, Dwarf_Die inlined, DwarfPlace& place) {
+  const auto number = [&](unsigned name) {
+    Dwarf_Attribute attribute;
+    Dwarf_Word value = 0;
+    dwarf_formudata(dwarf_attr(&inlined, name, &attribute), &value);
+    return value;
+  };
+  Dwarf_Files* files = nullptr;
+  dwarf_getsrcfiles(&unit, &files, nullptr);
+  const char* source = dwarf_filesrc(files, number(DW_AT_call_file), nullptr, nullptr);
+  place.file = source == nullptr ? "" : full_path(unit, source);
+  place.line = static_cast<int>(number(DW_AT_call_line));
 }
 
 }  // namespace
@@ -83,7 +101,10 @@ DwarfPlace DwarfIndex::place_at(uint64_t address) {
     sort_by_begin(functions->second);
   }
   if (const Scope* outer = find_range(functions->second, address)) {
-    const Dwarf_Die function = innermost_function(outer->die, address);
+    std::vector<Dwarf_Die> nested = nested_functions(outer->die, address);
+    for (; nested.size() > 1 && is_library_source(place.file); nested.pop_back())
+      move_to_call_site(unit, nested.back(), place);
+    const Dwarf_Die function = nested.back();
     place.is_inlined = function.addr != outer->die.addr;
     place.function = text_attribute(function, DW_AT_linkage_name);
     if (place.function.empty()) place.function = text_attribute(function, DW_AT_name);

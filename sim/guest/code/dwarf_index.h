@@ -19,7 +19,7 @@ namespace seedbed::guest::code {
 
 // What is unknown is empty or 0.
 struct DwarfPlace {
-  std::string_view function;  // the innermost; mangled if the compiler has recorded that name
+  std::string_view function;  // mangled if the compiler has recorded that name
   bool is_inlined = false;
   std::string file;
   int line = 0;

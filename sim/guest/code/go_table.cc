@@ -107,14 +107,14 @@ uint64_t GoTable::recovery_address(const GoFunction& function) {
   return function.begin + field_of(function, kDeferReturn);
 }
 
-std::string_view GoTable::name_at(const GoFunction& function, uint64_t address) const {
+GoTable::InlinedCall GoTable::inlined_call_at(const GoFunction& function, uint64_t address) const {
   constexpr uint64_t kInlineIndex = 2;  // PCDATA_InlTreeIndex
   constexpr uint64_t kInlineTree = 3;   // FUNCDATA_InlTree
   const size_t first_table = format_ == 20 ? 10 : 9;
   const uint64_t tables = field_of(function, kPcDataCount);
   const int64_t call =
       tables > kInlineIndex ? look_up(first_table + kInlineIndex, function, address) : -1;
-  if (call < 0) return name_of(function);
+  if (call < 0) return {};
 
   const size_t first_data = first_table + tables;
   uint64_t tree = function_data_ + field_of(function, first_data + kInlineTree);
@@ -122,8 +122,18 @@ std::string_view GoTable::name_at(const GoFunction& function, uint64_t address) 
     const uint64_t record = file_.address_of(function.record.data() - file_.bytes().data());
     tree = file_.pointer_at((record + 4 * first_data + 7) / 8 * 8 + 8 * kInlineTree);
   }
-  const auto name =
-      value_at<uint32_t>(file_.bytes_at(tree), format_ == 20 ? 16 * call + 4 : 20 * call + 12);
+  const uint64_t name = format_ == 20 ? 16 * call + 4 : 20 * call + 12;
+  return {value_at<uint32_t>(file_.bytes_at(tree), name),
+          value_at<uint32_t>(file_.bytes_at(tree), name + 4)};
+}
+
+uint64_t GoTable::call_site_at(const GoFunction& function, uint64_t address) const {
+  const InlinedCall call = inlined_call_at(function, address);
+  return call.name == 0 ? address : function.begin + call.call_site;
+}
+
+std::string_view GoTable::name_at(const GoFunction& function, uint64_t address) const {
+  const uint32_t name = inlined_call_at(function, address).name;
   const bool begins_name = name > 0 && name < names_.size() && names_[name - 1] == '\0';
   return begins_name ? string_at(names_, name) : name_of(function);
 }

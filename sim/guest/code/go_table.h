@@ -33,6 +33,8 @@ class GoTable {
   std::string_view name_at(const GoFunction& function, uint64_t address) const;
   std::string_view file_at(const GoFunction& function, uint64_t address) const;
   int line_at(const GoFunction& function, uint64_t address) const;
+  // An address with the line that calls that function; `address` itself if none is inlined.
+  uint64_t call_site_at(const GoFunction& function, uint64_t address) const;
   // The bytes between the stack pointer and the return address; negative if unknown.
   int frame_size_at(const GoFunction& function, uint64_t address) const;
 
@@ -40,6 +42,12 @@ class GoTable {
   void for_each_line(const LineVisitor& visit) const;
 
  private:
+  struct InlinedCall {
+    uint32_t name = 0;       // 0: there is none
+    uint32_t call_site = 0;  // from the function's entry
+  };
+
+  InlinedCall inlined_call_at(const GoFunction& function, uint64_t address) const;
   // Returns false unless the runtime's `moduledata` is at that address.
   bool read_module(uint64_t module);
   // Looks up `address` in the table that the record's word number `field` names; -1 if absent.

@@ -104,4 +104,14 @@ bool is_go_runtime_function(std::string_view name) {
                           "internal/chacha8rand.", "internal/cpu."});
 }
 
+bool is_library_source(std::string_view path) {
+  const auto has = [&](std::string_view part) { return path.find(part) != std::string_view::npos; };
+  return path.starts_with("/rustc/") || has("/rustlib/src/") || (has("/include/") && has("/c++/"));
+}
+
+bool is_go_sync_function(std::string_view name) {
+  return name.starts_with("sync.") || name.starts_with("sync/") ||
+         name.starts_with("internal/sync.");
+}
+
 }  // namespace seedbed::guest::code

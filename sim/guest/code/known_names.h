@@ -24,4 +24,9 @@ bool is_runtime_library(std::string_view soname);
 bool is_runtime_symbol(std::string_view mangled);
 bool is_go_runtime_function(std::string_view name);
 
+// True for the standard libraries of C++ and Rust, and for Go's locks and atomics. Reports prefer
+// their callers.
+bool is_library_source(std::string_view path);
+bool is_go_sync_function(std::string_view name);
+
 }  // namespace seedbed::guest::code

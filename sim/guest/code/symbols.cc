@@ -4,6 +4,7 @@
 
 #include "sim/guest/code/binary.h"
 #include "sim/guest/code/demangle.h"
+#include "sim/guest/code/known_names.h"
 
 namespace seedbed::guest {
 namespace code {
@@ -15,14 +16,22 @@ void add_source(Binary& binary, SourcePlace& place) {
   const GoTable& go = binary.go();
   if (const GoFunction* function = find_range(go.functions(), place.address)) {
     place.outer_function = go.name_of(*function);
-    place.function = go.name_at(*function, place.address);
-    place.file = go.file_at(*function, place.address);
-    place.line = go.line_at(*function, place.address);
+    constexpr int kMaxInlinedLevels = 8;
+    uint64_t address = place.address;
+    for (int i = 0; i < kMaxInlinedLevels && is_go_sync_function(go.name_at(*function, address));
+         ++i)
+      address = go.call_site_at(*function, address);
+    place.function = go.name_at(*function, address);
+    place.file = go.file_at(*function, address);
+    place.line = go.line_at(*function, address);
+    place.is_library =
+        is_go_sync_function(place.function) || is_go_runtime_function(place.function);
     return;
   }
   const DwarfPlace found = binary.dwarf().place_at(place.address);
   place.file = found.file;
   place.line = found.line;
+  place.is_library = is_library_source(found.file);
   // A symbol has the namespaces that DWARF omits for a local function.
   if (const Symbol* symbol = find_range(binary.file.function_symbols(), place.address)) {
     place.outer_function = source_name_of(symbol->name);

@@ -15,6 +15,8 @@ struct SourcePlace {
   std::string file;      // empty if unknown
   int line = 0;
   std::string outer_function;  // into which `function` is inlined; otherwise the same
+  // It is in a language's standard library. Such code that is inlined counts as its caller's.
+  bool is_library = false;
 
   // Leaves out what is unknown, and the folder of `file`.
   std::string text() const;

@@ -22,25 +22,28 @@ constexpr int64_t kMaxHalvings = 12;
 // The odds at a place fall with its visits, so that rare places get their share of the stalls.
 constexpr uint64_t kVisitsAtFullOdds = 32;
 constexpr size_t kFramesOfStall = 3;
-constexpr size_t kFramesSearchedForStall = 8;
+constexpr size_t kFramesSearchedForStall = 12;
 constexpr size_t kMaxThreadsMeanwhile = 6;
 
 std::string lineage_and_name(const Thread& thread) {
   return fmt::format("{} ({})", thread.lineage, thread.name);
 }
 
-// The innermost frames outside of the C library.
+// The innermost frames outside of standard libraries, if there are any.
 std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
   std::vector<std::string> places;
+  std::string innermost;
   for (const Frame& frame : call_stack_of(thread.tracee, kFramesSearchedForStall)) {
-    const std::string file = std::filesystem::path(kernel.known_path(frame.path)).filename();
-    if (file.starts_with("libc.so") || file.starts_with("libpthread")) continue;
     SourcePlace place = source_place_of(frame);
-    place.binary = file;
+    place.binary = std::filesystem::path(kernel.known_path(frame.path)).filename();
+    if (innermost.empty()) innermost = place.text();
+    if (place.is_library || place.binary.starts_with("libc.so") ||
+        place.binary.starts_with("libpthread"))
+      continue;
     places.push_back(place.text());
-    if (places.size() == kFramesOfStall || file.empty()) break;
+    if (places.size() == kFramesOfStall || place.binary.empty()) break;
   }
-  return places.empty() ? "the C library" : join_with(places, ", called from ");
+  return places.empty() ? innermost : join_with(places, ", called from ");
 }
 
 std::string who_ran(const std::map<int, std::string>& threads) {

@@ -129,7 +129,9 @@ void FileSystem::write_back_range(const FilePtr& file, Range bytes, uint64_t las
   for (auto change = changes.begin(); change != end; ++change) {
     auto& sectors = change->sectors;
     const auto saved = std::stable_partition(sectors.begin(), sectors.end(), is_unsaved);
-    const Change part{.operation = change->operation,
+    // Each part of a misdirected write draws its place, by a choice of its own.
+    const bool is_astray = change->destination != Destination::kHome;
+    const Change part{.operation = is_astray ? take_operation_number() : change->operation,
                       .sectors = {saved, sectors.end()},
                       .destination = change->destination};
     if (!part.sectors.empty()) write_sectors(*file, part, size, failure);
