@@ -141,14 +141,6 @@ std::string activity_of(const Kernel& kernel, const Thread& thread) {
   return fmt::format("{} in {}(){}", verb, arch::call_name(call.number), object);
 }
 
-std::string text_of_frame(const Kernel& kernel, const Frame& frame) {
-  SourcePlace place = source_place_of(frame);
-  // The host's name for a private file differs from run to run.
-  const std::string& path = kernel.known_path(frame.path);
-  place.binary = path.substr(path.rfind('/') + 1);
-  return place.text();
-}
-
 // Describes `threads` first, and then all others.
 std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*> threads) {
   for (const auto& thread : kernel.threads) {
@@ -160,7 +152,7 @@ std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*>
     if (i == kMaxDumpedThreads) return fmt::format("{}and {} more\n", text, threads.size() - i);
     text += fmt::format("{} {}\n", title_in_dump(*threads[i]), activity_of(kernel, *threads[i]));
     for (const Frame& frame : call_stack_of(threads[i]->tracee, kMaxDumpedFrames))
-      text += fmt::format("  {}\n", text_of_frame(kernel, frame));
+      text += fmt::format("  {}\n", source_place_of(frame, kernel.known_path(frame.path)).text());
   }
   return text;
 }

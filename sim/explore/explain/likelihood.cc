@@ -172,7 +172,7 @@ class LikelihoodSearch {
   Samples samples_;
 };
 
-// Fisher's exact test, one-sided: true if chance would hardly give `high` so many of the failures.
+// Fisher's exact test, one-sided: true if `low` has a significantly lower failure rate than `high`.
 bool is_clearly_below(const explore::FailureCount& low, const explore::FailureCount& high) {
   constexpr double kLevel = 0.025;
   const auto choose = [](uint32_t n, uint32_t k) {

@@ -30,8 +30,10 @@ std::vector<Frame> call_stack_of(const Tracee& tracee, size_t max_frames) {
   return frames;
 }
 
-SourcePlace source_place_of(const Frame& frame) {
-  return source_place_of(frame.path, frame.offset);
+SourcePlace source_place_of(const Frame& frame, const std::string& known_path) {
+  SourcePlace place = source_place_of(frame.path, frame.offset);
+  if (!known_path.empty()) place.binary = known_path.substr(known_path.rfind('/') + 1);
+  return place;
 }
 
 }  // namespace seedbed::guest

@@ -20,6 +20,8 @@ struct Frame {
 
 // The innermost frame comes first. The stack ends early where it cannot be unwound.
 std::vector<Frame> call_stack_of(const Tracee& tracee, size_t max_frames);
-SourcePlace source_place_of(const Frame& frame);
+// A `known_path` names the binary instead of the host's path, which for a private file differs from
+// run to run.
+SourcePlace source_place_of(const Frame& frame, const std::string& known_path = "");
 
 }  // namespace seedbed::guest

@@ -109,7 +109,7 @@ sigset_t signals_of_janitor() {
 
 // Blocks. signals_of_janitor() must be blocked.
 void work_as_janitor(const SnapshotLink& link, const std::function<void(SavedFiles&)>& hold) {
-  setpgid(0, 0);  // a signal to the caller's group must leave somebody to clean up
+  setpgid(0, 0);  // this process cleans up, so it must survive a signal to the caller's group
   adopt_orphans();
   std::error_code error;
   std::string folder = canonical(TemporaryRoot::path(error), error) / "seedbed-snapshot-XXXXXX";

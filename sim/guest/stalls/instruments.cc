@@ -26,6 +26,13 @@ constexpr uint16_t kVisitsBeforeFirstRest = 256;
 constexpr uint16_t kVisitsBetweenRests = 8;
 constexpr uint64_t kMaxStallSitesOfFile = 1 << 15;
 
+// The limit falls with the square of the remaining credit, so the hottest sites rest first.
+int64_t visits_before_rest(const Breakpoints::StallSite& site, int64_t credit) {
+  if (site.rests > 0) return kVisitsBetweenRests;
+  const int64_t visits = credit * credit * 2 * kVisitsBeforeFirstRest / (kMaxCredit * kMaxCredit);
+  return std::min<int64_t>(visits, kVisitsBeforeFirstRest);
+}
+
 }  // namespace
 
 std::shared_ptr<Instruments> Instruments::make(Kernel& kernel) {
@@ -178,13 +185,7 @@ std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints
   }
   Breakpoints::lift(thread.tracee, hit);
   if (site.rests == 0) credit_ = std::max<int64_t>(credit_ - 1, 0);
-  // As the credit runs out, the hottest sites rest first.
-  const int64_t max_visits =
-      site.rests > 0 ? kVisitsBetweenRests
-                     : std::min<int64_t>(kVisitsBeforeFirstRest, credit_ * credit_ * 2 *
-                                                                     kVisitsBeforeFirstRest /
-                                                                     (kMaxCredit * kMaxCredit));
-  if (!kernel_.port->may_stall() || ++site.visits >= max_visits) {
+  if (!kernel_.port->may_stall() || ++site.visits >= visits_before_rest(site, credit_)) {
     thread.process.breakpoints->rest(hit, kernel_.now() - kernel_.started);
     return std::nullopt;
   }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
@@ -34,8 +33,7 @@ std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
   std::vector<std::string> places;
   std::string innermost;
   for (const Frame& frame : call_stack_of(thread.tracee, kFramesSearchedForStall)) {
-    SourcePlace place = source_place_of(frame);
-    place.binary = std::filesystem::path(kernel.known_path(frame.path)).filename();
+    const SourcePlace place = source_place_of(frame, kernel.known_path(frame.path));
     if (innermost.empty()) innermost = place.text();
     if (place.is_library || place.binary.starts_with("libc.so") ||
         place.binary.starts_with("libpthread"))

@@ -65,7 +65,7 @@ StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& 
   plan.one_visit_in = std::max(one_of({2, 2, 4, 4, 8, 16, 64}) / plan.one_place_in, 1U);
   plan.limit = std::chrono::milliseconds(settings.has_max_stall_ms() ? settings.max_stall_ms()
                                                                      : kDefaultMaxStallMs);
-  // Calls have few places, each visited in many states, so many short stalls suit them best.
+  // A program repeats a few system calls in many states. Short stalls let a run try more states.
   plan.longest =
       plan.limit / (plan.kinds == kCalls ? one_of({1, 5, 50, 50, 50}) : one_of({1, 1, 5, 20}));
   return plan;
