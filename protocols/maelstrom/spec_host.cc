@@ -50,6 +50,7 @@ std::optional<Objection> objection_to_fields_of_servers(const run::Scenario& dat
     if (!role.ready().empty()) return objection(field("ready"));
     if (!role.earlier_command().empty()) return objection(field("earlier_command"));
     if (!role.data_path().empty()) return objection(field("data_path"));
+    if (role.restart_from_template()) return objection(field("restart_from_template"));
   }
   return std::nullopt;
 }

@@ -13,6 +13,7 @@
 #include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/network/words.h"
+#include "sim/programs/node/machine.h"
 #include "sim/programs/node/snapshots.h"
 #include "sim/programs/node/socket_hosts.h"
 #include "sim/programs/node/supervision.h"
@@ -149,6 +150,7 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "servers",
                     .summary = "real servers, unchanged, with their sockets and files"};
   spec.runs_commands = true;
+  spec.runs_real_servers = true;
   spec.default_options = &default_options();
   spec.options = option_specs();
   spec.objects_to = objection_to;
@@ -185,6 +187,10 @@ ProtocolSpec spec() {
   spec.probes.push_back(
       {kNoSnapshotProbe,
        "These runs were slower, because no snapshot could replace their start:", true});
+  spec.probes.push_back({programs::kRestartTemplateProbe,
+                         "These roles restarted from a template, so they kept the process ids, "
+                         "random bytes and times that their first start had read:",
+                         true});
   spec.caption = caption;
   spec.message_name = programs::name_of_packet;
   spec.content = programs::content_of_packet;

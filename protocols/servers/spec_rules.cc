@@ -15,6 +15,7 @@
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
+#include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/suggest.h"
 
@@ -34,6 +35,8 @@ std::optional<Objection> objection_to_loss(const wire::LostWrites& loss,
   if (!loss.has_before_ms())
     return objection("say in before_ms how long before the fault a write is at risk");
   if (loss.before_ms() < 0 || loss.after_ms() < 0) return objection("a time is negative");
+  if (data.limits().has_early_final_ms() && data.limits().early_final_ms() < loss.after_ms())
+    return objection("after_ms exceeds limits.early_final_ms, so it would excuse the final turns");
   std::vector<std::string> faults;
   for (const FaultInfo& fault : fault_catalogue()) {
     if (!fault.is_rate()) faults.emplace_back(fault.name);
@@ -87,6 +90,18 @@ std::optional<Objection> objection_to_users(const wire::Options& options, const 
   return rules.first;
 }
 
+std::optional<Objection> objection_to_early_finals(const run::Scenario& data) {
+  const auto objection = [](const std::string& what) {
+    return Objection{"limits.early_final_ms", "limits.early_final_ms: " + what};
+  };
+  if (!data.limits().has_early_final_ms()) return std::nullopt;
+  if (!data.test_template().empty()) return objection("a test template has no final turns");
+  if (const int64_t latest = progress_bound(data) / 4 / 1ms;
+      data.limits().early_final_ms() >= latest)
+    return objection(fmt::format("choose less than {}, a quarter of limits.progress_ms", latest));
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Objection> objection_to(const Setup& setup) {
@@ -105,6 +120,7 @@ std::optional<Objection> objection_to(const Setup& setup) {
   if (auto objection = programs::objection_to_history(data)) return objection;
   if (auto objection = objection_to_exec(setup)) return objection;
   if (auto objection = objection_to_composer(data)) return objection;
+  if (auto objection = objection_to_early_finals(data)) return objection;
   for (const wire::LostWrites& loss : options.lost_writes()) {
     if (auto objection = objection_to_loss(loss, data)) return objection;
   }

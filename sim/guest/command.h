@@ -28,6 +28,8 @@ struct Command {
   // As wait(2) reports them: of the first process, and of the process that ended last.
   std::optional<int> status;
   std::optional<int> last_status;
+  // If it continues a template: the call with which that ends, such as "openat of /data".
+  std::string template_end = {};
 };
 
 // "exited with status 1", or "was killed by signal 11 (Segmentation fault)".

@@ -168,6 +168,21 @@ Location FileTree::look_up(const Location& parent, const std::string& name,
   return with_inode(std::move(path), entry->second);
 }
 
+bool FileTree::may_differ_from_host(const std::string& path) const {
+  const auto entry = entries_.find(path);
+  if (entry == entries_.end()) return is_shared(path);
+  return entry->second == nullptr || !entry->second->shows_host || entry->second->cached != nullptr;
+}
+
+bool FileTree::has_own_names_in(const std::string& directory) const {
+  const std::string prefix = path_in(directory, "");
+  for (auto entry = entries_.upper_bound(prefix);
+       entry != entries_.end() && entry->first.starts_with(prefix); ++entry) {
+    if (directory_of(entry->first) == directory) return true;
+  }
+  return false;
+}
+
 Location FileTree::resolve(const std::string& path, Follow follow, const PathWalker& walker) const {
   bool names_directory = path.ends_with('/');
   std::vector<std::string> pending;

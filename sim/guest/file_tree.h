@@ -122,6 +122,10 @@ class FileTree {
   // The entries of a directory with their types, in the order of their names.
   std::map<std::string, mode_t> list(const Location& directory) const;
   bool is_shared(const std::string& path) const;
+  // True unless what is at the canonical `path` is the same for all nodes and at all times.
+  bool may_differ_from_host(const std::string& path) const;
+  // The same for the names in a directory.
+  bool has_own_names_in(const std::string& directory) const;
   // True if the node has changed nothing.
   bool is_pristine() const { return next_inode_ == 0 && entries_.empty(); }
 

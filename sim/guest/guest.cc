@@ -16,6 +16,7 @@
 #include "sim/guest/kernel.h"
 #include "sim/guest/scheduler.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/snapshot/restart_template.h"
 #include "sim/guest/stalls/breakpoints.h"
 #include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/affinity.h"
@@ -107,13 +108,17 @@ Guest::~Guest() {
   release_supervisor();
 }
 
-std::shared_ptr<Command> Guest::start(const ChildCommand& line, Port& port) {
+std::shared_ptr<Command> Guest::start(const ChildCommand& line, Port& port, Start how) {
   const ChildDoor door;
   kernel_->port = &port;
   kernel_->synchronize_clock();
   std::erase_if(kernel_->commands, [](const auto& command) { return command->has_ended(); });
   auto command = std::make_shared<Command>();
-  start_command(*kernel_, line, command);
+  if (how == Start::kWithTemplate) {
+    options().restart_template->start(*kernel_, line, command);
+  } else {
+    start_command(*kernel_, line, command);
+  }
   return kernel_->commands.emplace_back(std::move(command));
 }
 

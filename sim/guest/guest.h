@@ -32,6 +32,7 @@ namespace seedbed::guest {
 class CallLog;
 class DataDirectory;
 class FileTree;
+class RestartTemplate;
 struct Command;
 struct Kernel;
 namespace net {
@@ -55,6 +56,9 @@ struct GuestOptions {
   Credentials credentials = {};                   // with which commands start
   Duration uptime_offset = kUptimeAtStart;        // the machine's monotonic clock, minus the Port's
   bool finds_lock_cycles = false;                 // run() throws Deadlock (deadlock.h)
+  Duration min_sleep{};                           // see Wait::slack
+  // The same for all incarnations of the machine; may be null.
+  std::shared_ptr<RestartTemplate> restart_template = nullptr;
 };
 
 // The constructor and run() throw ChildFailure if the program dies or exceeds a limit.
@@ -69,9 +73,13 @@ class Guest {
   Guest(const Guest&) = delete;
   Guest& operator=(const Guest&) = delete;
 
+  enum class Start {
+    kAfresh,
+    kWithTemplate,  // continues GuestOptions::restart_template, or else makes it
+  };
   // Starts a command beside those that run already (command.h); it runs with the next run(). The
   // end of a command is no failure. Throws ChildFailure if it cannot be started.
-  std::shared_ptr<Command> start(const ChildCommand& line, Port& port);
+  std::shared_ptr<Command> start(const ChildCommand& line, Port& port, Start how = Start::kAfresh);
   // Sends a signal to all processes of `command`.
   void send_signal(const Command& command, int number);
 

@@ -10,6 +10,7 @@
 #include "sim/guest/calls/futex.h"
 #include "sim/guest/net/stack.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/snapshot/restart_template.h"
 
 namespace seedbed::guest {
 namespace {
@@ -70,7 +71,9 @@ ResourceLimits default_resource_limits() {
 }
 
 Kernel::Kernel(GuestOptions guest_options)
-    : options(std::move(guest_options)), supervisor(getpid()) {
+    : options(std::move(guest_options)),
+      vdso(options.restart_template ? Vdso(options.restart_template->vdso_descriptor()) : Vdso()),
+      supervisor(getpid()) {
   all_kernels().push_back(this);
 }
 

@@ -21,6 +21,7 @@
 #include "sim/child/usage_clock.h"
 #include "sim/core/time.h"
 #include "sim/guest/call_log.h"
+#include "sim/guest/call_observer.h"
 #include "sim/guest/capabilities.h"
 #include "sim/guest/command.h"
 #include "sim/guest/credentials.h"
@@ -83,6 +84,9 @@ struct Wait {
   // Called when a signal ends the wait. It may return a result to use instead of EINTR.
   std::function<Outcome()> interrupted = nullptr;
   Address mask = 0;  // of the signals that are blocked during the wait; 0: those of the thread
+  // The wait outlasts its deadline by this much, unless another thread is held up. Polling then
+  // costs less, and Go's monitor thread still notices a slow call at once.
+  Duration slack{};
 };
 
 struct FutexWait {
@@ -312,6 +316,7 @@ struct Kernel {
     return known == mapped_names.end() ? host_path : known->second;
   }
   std::shared_ptr<Instruments> instruments;  // may be null
+  CallObserver* observer = nullptr;
   int commands_started = 0;
 
   Thread* current = nullptr;   // the thread that ran last

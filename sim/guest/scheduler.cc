@@ -69,6 +69,15 @@ bool is_due(const Kernel& kernel, const std::optional<Deadline>& deadline) {
   return deadline && kernel.time_until(*deadline) <= Duration::zero();
 }
 
+std::optional<Deadline> deadline_of(const Kernel& kernel, const Wait& wait) {
+  const auto is_held_up = [](const auto& thread) {
+    return thread->held_until || thread->wait.on_signal == Wait::OnSignal::kGoOn;
+  };
+  if (wait.slack == Duration::zero() || std::ranges::any_of(kernel.threads, is_held_up))
+    return wait.deadline;
+  return Deadline{wait.deadline->time + wait.slack};
+}
+
 void expire_timers(Kernel& kernel) {
   for (size_t i = 0; i < kernel.timers.size(); ++i) {
     const std::shared_ptr<Timer> timer = kernel.timers[i].lock();
@@ -103,7 +112,7 @@ void wake_threads(Kernel& kernel) {
     if (has_active_wait(*thread)) {
       if (const Outcome result = attempt_to_finish(*thread)) {
         kernel.finish_call(*thread, *result);
-      } else if (is_due(kernel, thread->wait.deadline)) {
+      } else if (is_due(kernel, deadline_of(kernel, thread->wait))) {
         kernel.finish_call(*thread, thread->wait.on_timeout);
       }
     }
@@ -208,7 +217,7 @@ std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
     nearest = std::min(nearest.value_or(Duration::max()), left + kTimerSlack);
   };
   for (const auto& thread : kernel.threads) {
-    if (has_active_wait(*thread)) consider(thread->wait.deadline);
+    if (has_active_wait(*thread)) consider(deadline_of(kernel, thread->wait));
     if (thread->held_until) consider(Deadline{*thread->held_until});
     if (thread->loading_since) consider(Deadline{*thread->loading_since + kMinLoadingTime});
   }

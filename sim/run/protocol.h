@@ -260,6 +260,8 @@ struct ProtocolSpec {
   std::function<std::unique_ptr<Process>(Env& env, const Setup& setup, const ClientTask& task)>
       make_client_program;
   std::vector<ServiceSpec> services_of_roles;
+  // With `runs_commands`: the programs have their own sockets and files, and snapshots.
+  bool runs_real_servers = false;
 };
 
 // Its default options; an empty message if it has none.

@@ -271,6 +271,9 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
     check.within("limits.setup_ms", data.limits().setup_ms(), 1, kDay);
   if (data.limits().has_real_step_ms())
     check.within("limits.real_step_ms", data.limits().real_step_ms(), 1, kDay);
+  check.within("limits.early_final_ms", data.limits().early_final_ms(), 0, kDay);
+  if (data.limits().has_early_final_ms() && !scenario.protocol->runs_real_servers)
+    check.fail("limits.early_final_ms", "limits.early_final_ms needs 'protocol: \"servers\"'");
   check.within("limits.settle_ms", data.limits().settle_ms(), 0, kDay);
   if (data.limits().has_events()) {
     check.within("limits.events", data.limits().events(), 1, int64_t{1} << 50);

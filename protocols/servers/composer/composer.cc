@@ -236,8 +236,7 @@ class Composer final : public Process {
 
   // Returns false if the shrinker has removed the turn.
   bool begin_turn(uint64_t turn) {
-    const auto& kept = task_.plan.kept;
-    if (kept && std::find(kept->begin(), kept->end(), turn) == kept->end()) return false;
+    if (!programs::is_kept(task_, turn)) return false;
     mark(sites::kTurnEvent, turn);
     machine_.shared().turns->begin(machine_.env().self(), turn);
     return true;

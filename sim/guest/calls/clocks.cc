@@ -5,6 +5,7 @@
 #include <sys/time.h>
 #include <sys/times.h>
 
+#include <algorithm>
 #include <ctime>
 
 #include "sim/guest/calls/table.h"
@@ -72,10 +73,12 @@ Outcome sys_clock_nanosleep(const Call& call) {
   if ((call.lenient_flags(1, TIMER_ABSTIME) & TIMER_ABSTIME) != 0)
     return call.wait({.deadline = Deadline{time, clock}});
   const Deadline deadline = call.kernel.after(time);
-  return call.wait({.deadline = deadline, .interrupted = [call, deadline]() -> Outcome {
+  return call.wait({.deadline = deadline,
+                    .interrupted = [call, deadline]() -> Outcome {
                       call.write(call[3], to_timespec(call.kernel.time_until(deadline)));
                       return std::nullopt;
-                    }});
+                    },
+                    .slack = std::max(call.kernel.options.min_sleep - time, Duration::zero())});
 }
 
 Outcome sys_nanosleep(const Call& call) {

@@ -39,13 +39,17 @@ Location locate_text(const Call& call, int directory, std::string text, Follow f
   call.log_file(text, 0);
   // The walk begins at the root, but the way to `base` needs no permission.
   bool has_reached_base = base.empty();
-  const PathWalker walker{
-      .find_virtual = [&](const std::string& path) { return virtual_file(call, path); },
-      .require_search =
-          [&](const Location& folder) {
-            has_reached_base |= folder.path == base;
-            if (has_reached_base) require_access(call, folder, X_OK);
-          }};
+  const PathWalker walker{.find_virtual =
+                              [&](const std::string& path) {
+                                if (call.kernel.observer != nullptr)
+                                  call.kernel.observer->before_lookup(call, path);
+                                return virtual_file(call, path);
+                              },
+                          .require_search =
+                              [&](const Location& folder) {
+                                has_reached_base |= folder.path == base;
+                                if (has_reached_base) require_access(call, folder, X_OK);
+                              }};
   Location location = call.files().resolve(text, follow, walker);
   if (call.thread.logged && location.inode == nullptr && !location.is_virtual)
     call.log_file(location.path, version_of(location));

@@ -56,6 +56,7 @@ void handle_call(Kernel& kernel, Thread& thread) {
   const Registers& registers = thread.tracee.registers();
   Call call(kernel, thread, registers.call());
   call.handler = handler_of(call);
+  if (kernel.observer != nullptr) kernel.observer->before_call(call);
   ++kernel.calls;
   if (kernel.options.log != nullptr) {
     thread.logged = {.time = kernel.now() - kernel.options.uptime_offset,

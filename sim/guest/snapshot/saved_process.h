@@ -1,5 +1,4 @@
-// SavedProcess: a supervised process that never runs again, and of which each branch gets a fork. A
-// fork has the memory, with its breakpoints, but only one thread. The others are made anew.
+// SavedProcess: a supervised process that never runs again, and of which each branch gets a fork.
 //
 //   SavedProcess saved(kernel, process);
 //   saved.fork_copy();
@@ -8,12 +7,8 @@
 // All functions throw std::runtime_error with the obstacle.
 #pragma once
 
-#include <csignal>
-#include <cstdint>
-#include <string>
-#include <vector>
-
 #include "sim/guest/kernel.h"
+#include "sim/guest/snapshot/saved_threads.h"
 
 namespace seedbed::guest {
 
@@ -28,30 +23,14 @@ class SavedProcess {
   void adopt_copy();
 
   // The first thread of the saved process.
-  const Tracee& original() const { return original_; }
+  const Tracee& original() { return threads_.original(); }
   // Makes that thread execute `call`, which must succeed.
-  void execute(const SystemCall& call) { require(original_, call); }
+  void execute(const SystemCall& call) { threads_.require(threads_.original(), call); }
 
  private:
-  // What only Linux knows of a thread.
-  struct SavedThread {
-    Thread* thread = nullptr;
-    std::string vector_registers;
-    uint64_t signal_mask = 0;
-    Address robust_list = 0;
-    stack_t signal_stack{};
-  };
-
-  void save_thread(Thread& thread);
-  void restore_thread(const SavedThread& saved, Tracee copy) const;
-  int64_t inject(Tracee& tracee, const SystemCall& call) const;
-  void require(Tracee& tracee, const SystemCall& call) const;
-
   Kernel& kernel_;
   Process& process_;
-  Tracee original_{0};
-  Address after_call_ = 0;  // follows an instruction that makes a system call
-  std::vector<SavedThread> threads_;
+  SavedThreads threads_;
   pid_t copy_ = 0;
 };
 

@@ -1,6 +1,7 @@
 #include "sim/guest/trace/vdso.h"
 
 #include <elf.h>
+#include <fcntl.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -117,6 +118,16 @@ void write_library(VdsoImage& image) {
 }  // namespace
 
 Vdso::Vdso() : descriptor_(memfd_create("vdso", MFD_CLOEXEC)) {
+  map();
+  write_library(*new (memory_) VdsoImage{});
+  new (memory_ + kPageBytes) ClockPage;
+}
+
+Vdso::Vdso(int other_descriptor) : descriptor_(fcntl(other_descriptor, F_DUPFD_CLOEXEC, 0)) {
+  map();
+}
+
+void Vdso::map() {
   void* memory = MAP_FAILED;
   if (descriptor_ >= 0 && ftruncate(descriptor_, kVdsoBytes) == 0)
     memory = mmap(nullptr, kVdsoBytes, PROT_READ | PROT_WRITE, MAP_SHARED, descriptor_, 0);
@@ -126,8 +137,6 @@ Vdso::Vdso() : descriptor_(memfd_create("vdso", MFD_CLOEXEC)) {
     throw std::system_error(error, std::generic_category(), "memfd_create");
   }
   memory_ = static_cast<char*>(memory);
-  write_library(*new (memory_) VdsoImage{});
-  new (memory_ + kPageBytes) ClockPage;
 }
 
 Vdso::~Vdso() {

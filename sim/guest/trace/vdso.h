@@ -34,6 +34,8 @@ class Vdso {
  public:
   // Throws std::system_error.
   Vdso();
+  // The same memory as that of the Vdso with this descriptor().
+  explicit Vdso(int other_descriptor);
   ~Vdso();
   Vdso(const Vdso&) = delete;
   Vdso& operator=(const Vdso&) = delete;
@@ -45,6 +47,8 @@ class Vdso {
   Address stage(std::string_view text);
 
  private:
+  void map();
+
   int descriptor_ = -1;
   char* memory_ = nullptr;
 };

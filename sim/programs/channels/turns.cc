@@ -46,53 +46,144 @@ bool may_leave_in(const Turn& turn, bool has_recorded, const ClientPlan& plan) {
   return turn.is_final && (has_recorded || turn.number > plan.operations + 1);
 }
 
-}  // namespace
+// Turns are numbered in this order: normal ones, final ones, those that make up for lost work, and
+// repeated final ones.
+class TurnTaker {
+ public:
+  TurnTaker(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
+            const std::function<AfterTurn(const Turn&)>& take)
+      : env_(env),
+        task_(task),
+        plan_(task.plan),
+        recorder_(recorder),
+        take_(take),
+        choices_(env.scheduler().choices()),
+        scope_(choices_.scope(fmt::format("c{}", number(env.self())))),
+        origin_(origin),
+        faults_end_(plan_.faults_end + origin),
+        last_final_(plan_.operations + plan_.final_operations) {}
 
-void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
-                const std::function<AfterTurn(const Turn&)>& take) {
-  if (task.progress.done) return;
-  const ClientPlan& plan = task.plan;
-  Choices& choices = env.scheduler().choices();
-  const Scope scope = choices.scope(fmt::format("c{}", number(env.self())));
-  const uint64_t last_final = plan.operations + plan.final_operations;
-  const NodeTime faults_end = plan.faults_end + origin;
-  bool takes_turns = true;
-  const auto perform = [&](uint64_t nth) {
-    if (plan.kept && std::find(plan.kept->begin(), plan.kept->end(), nth) == plan.kept->end())
-      return;
-    const Turn turn{.number = nth,
-                    .is_final = nth > plan.operations && nth <= last_final,
-                    .seed = choices.ambient(kTurnSeed, scope, nth) >> 11};
-    mark(env, sites::kTurnEvent, turn);
-    const uint64_t records = recorder.records();
-    const AfterTurn after = take(turn);
-    takes_turns = after == AfterTurn::kContinues;
-    if (after == AfterTurn::kLeft && !may_leave_in(turn, recorder.records() > records, plan))
-      mark(env, kClientLeftEvent, turn);
-    mark(env, kTurnEndEvent, turn);
-  };
-  uint64_t& last = task.progress.last;
   // Each turn has a fixed time, so that it stays where it is when the shrinker removes others. A
   // turn is left out if the client is busy or down at that time. Without gaps, none is.
-  NodeTime due(origin);
-  for (uint64_t nth = 1; takes_turns && nth <= plan.operations; ++nth) {
-    due = plan.think_max == Duration::zero() ? env.now()
-                                             : due + gap_before(choices, scope, plan, nth);
-    if (due >= faults_end) break;
-    if (nth <= last || due < env.now()) continue;
-    env.sleep(due - env.now());
-    perform(last = nth);
+  void take_normal_turns() {
+    uint64_t& last = task_.progress.last;
+    NodeTime due(origin_);
+    for (uint64_t nth = 1; takes_turns_ && nth <= plan_.operations; ++nth) {
+      due = plan_.think_max == Duration::zero() ? env_.now()
+                                                : due + gap_before(choices_, scope_, plan_, nth);
+      if (due >= faults_end_) break;
+      if (nth <= last || due < env_.now()) continue;
+      env_.sleep(due - env_.now());
+      perform(last = nth);
+    }
+    pause_until(env_, faults_end_);
   }
-  pause_until(env, faults_end);
+
   // Faults may have kept the client from its work. Like a built-in client, it makes up for that. A
   // shrunk run lists these turns, because its share of ok operations means nothing.
-  for (uint64_t nth = last_final + 1; takes_turns && nth <= last_final + plan.operations; ++nth) {
-    if (env.now() >= faults_end + plan.quiet / 2) break;
-    if (plan.kept || has_too_few_ok(recorder, plan)) perform(nth);
+  void make_up_for_lost_work() {
+    for (uint64_t nth = last_final_ + 1; takes_turns_ && nth <= last_make_up(); ++nth) {
+      if (time_for_extra_turns() <= Duration::zero()) break;
+      if (plan_.kept || has_too_few_ok(recorder_, plan_)) perform(nth);
+    }
   }
-  pause_until(env, faults_end + plan.quiet);
-  last = std::max(last, plan.operations);
-  while (takes_turns && last < last_final) perform(++last);
+
+  // Returns true if a round of final turns has succeeded.
+  bool take_early_final_turns(const AwaitEarlyFinals& await) {
+    if (!takes_turns_) return false;
+    await(time_for_extra_turns());
+    while (time_for_extra_turns() > Duration::zero()) {
+      if (take_early_round()) return true;
+      if (!takes_turns_) {
+        mark(env_, kClientLeftEvent);
+        break;
+      }
+      env_.sleep(plan_.quiet / kPausesInQuietTime);
+    }
+    return false;
+  }
+
+  void take_final_turns() {
+    pause_until(env_, faults_end_ + plan_.quiet);
+    uint64_t& last = task_.progress.last;
+    const uint64_t before = begin_round();
+    last = std::max(last, before);
+    while (takes_turns_ && last < before + plan_.final_operations) perform(++last);
+  }
+
+ private:
+  static constexpr int kPausesInQuietTime = 16;
+
+  uint64_t last_make_up() const { return last_final_ + plan_.operations; }
+  // A later turn could delay the final turns that Progress judges.
+  Duration time_for_extra_turns() const { return faults_end_ + plan_.quiet / 2 - env_.now(); }
+
+  // Returns the number before those of the next round of final turns.
+  uint64_t begin_round() {
+    const uint64_t earlier = rounds_++;
+    return earlier == 0 ? plan_.operations
+                        : last_make_up() + (earlier - 1) * plan_.final_operations;
+  }
+
+  bool take_early_round() {
+    const auto not_ok = [&] { return recorder_.operations() - recorder_.ok_operations(); };
+    const uint64_t ok_before = recorder_.ok_operations();
+    const uint64_t not_ok_before = not_ok();
+    const uint64_t before = begin_round();
+    for (uint64_t i = 1; takes_turns_ && i <= plan_.final_operations; ++i) {
+      if (time_for_extra_turns() <= Duration::zero()) return false;
+      perform(before + i);
+      if (not_ok() > not_ok_before) return false;
+    }
+    return recorder_.ok_operations() > ok_before;
+  }
+
+  void perform(uint64_t nth) {
+    if (!is_kept(task_, nth)) return;
+    const Turn turn{
+        .number = nth,
+        .is_final = (nth > plan_.operations && nth <= last_final_) || nth > last_make_up(),
+        .seed = choices_.ambient(kTurnSeed, scope_, nth) >> 11};
+    mark(env_, sites::kTurnEvent, turn);
+    const uint64_t records = recorder_.records();
+    const AfterTurn after = take_(turn);
+    takes_turns_ = after == AfterTurn::kContinues;
+    if (after == AfterTurn::kLeft && !may_leave_in(turn, recorder_.records() > records, plan_))
+      mark(env_, kClientLeftEvent, turn);
+    mark(env_, kTurnEndEvent, turn);
+  }
+
+  Env& env_;
+  const ClientTask& task_;
+  const ClientPlan& plan_;
+  const Recorder& recorder_;
+  const std::function<AfterTurn(const Turn&)>& take_;
+  Choices& choices_;
+  const Scope scope_;
+  const Duration origin_;
+  const NodeTime faults_end_;
+  const uint64_t last_final_;  // of the first round
+  uint64_t rounds_ = 0;        // of final turns, that have begun
+  bool takes_turns_ = true;
+};
+
+}  // namespace
+
+bool is_kept(const ClientTask& task, uint64_t turn) {
+  const auto& kept = task.plan.kept;
+  return !kept || (std::ranges::count(*kept, turn) > 0 &&
+                   std::ranges::count(task.progress.withdrawn, turn) == 0);
+}
+
+void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
+                const std::function<AfterTurn(const Turn&)>& take,
+                const AwaitEarlyFinals& await_early_finals) {
+  if (task.progress.done) return;
+  TurnTaker taker(env, task, origin, recorder, take);
+  taker.take_normal_turns();
+  taker.make_up_for_lost_work();
+  if (!await_early_finals || !taker.take_early_final_turns(await_early_finals))
+    taker.take_final_turns();
   task.progress.done = true;
   mark(env, kClientDoneEvent);
   task.finished();

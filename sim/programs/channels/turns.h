@@ -35,10 +35,17 @@ enum class AfterTurn {
   kTakesNoTurns,  // it never has
 };
 
+// False if a reproducer leaves the turn out.
+bool is_kept(const ClientTask& task, uint64_t turn);
+
+// Blocks until the final turns may begin early, or until `timeout` has passed.
+using AwaitEarlyFinals = std::function<void(Duration timeout)>;
+
 // Blocks until the client has taken its last turn, and then calls task.finished. The times of the
 // plan count from `origin`. A client that takes no more turns is done when the final ones would
-// begin.
+// begin. Early final turns are repeated unless all their operations end ok.
 void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
-                const std::function<AfterTurn(const Turn&)>& take);
+                const std::function<AfterTurn(const Turn&)>& take,
+                const AwaitEarlyFinals& await_early_finals = nullptr);
 
 }  // namespace seedbed::programs

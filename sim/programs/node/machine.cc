@@ -11,6 +11,7 @@
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/files/record_file.h"
+#include "sim/guest/snapshot/restart_template.h"
 #include "sim/guest/spin/spin_sites.h"
 #include "sim/programs/node/addresses.h"
 #include "sim/programs/node/placeholders.h"
@@ -148,8 +149,12 @@ guest::GuestOptions Machine::options_of_guest() {
     return options;
   }
   SharedRun::NodeState& node = run_->nodes[env_.self()];
+  if (role_.restart_from_template() && node.restart_template == nullptr)
+    node.restart_template = std::make_shared<guest::RestartTemplate>();
+  options.restart_template = node.restart_template;
   if (std::exchange(node.lost_power, false)) {
-    node.uptime_offset = kTimeToBoot - port_.monotonic_time();
+    // A template may have read the uptime, which therefore must not go back.
+    if (node.restart_template == nullptr) node.uptime_offset = kTimeToBoot - port_.monotonic_time();
     options.files->forget_below("/dev/shm");
   }
   options.uptime_offset = node.uptime_offset;
@@ -181,12 +186,18 @@ std::shared_ptr<Job> Machine::start(JobOptions options) {
   changes.insert(changes.end(), job->options.environment.begin(), job->options.environment.end());
   std::optional<Breakdown> breakdown;
   try {
-    job->command = guest_->start({job->options.line, job->options.directory, changes}, port_);
+    job->command = guest_->start({job->options.line, job->options.directory, changes}, port_,
+                                 job->options.uses_template ? guest::Guest::Start::kWithTemplate
+                                                            : guest::Guest::Start::kAfresh);
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
     breakdown->what = fmt::format("`{}` {}", job->options.line, breakdown->what);
   }
   if (breakdown) break_down(*breakdown);
+  if (!job->command->template_end.empty()) {
+    reach_with_detail(env_, kRestartTemplateProbe,
+                      fmt::format("{}, up to {}", role_.name(), job->command->template_end));
+  }
   jobs_.push_back(job);
   write_input(*job, job->options.input);
   if (!job->options.keeps_input_open) close_input(*job);

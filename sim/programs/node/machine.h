@@ -30,6 +30,9 @@
 
 namespace seedbed::programs {
 
+// A run reports each role that has restarted from a template as a detail of this probe.
+inline constexpr char kRestartTemplateProbe[] = "servers.restart_from_template";
+
 struct JobOptions {
   std::string line;                           // without placeholders
   std::string directory;                      // of the host, in which it starts
@@ -38,6 +41,7 @@ struct JobOptions {
   std::string input = {};
   bool is_logged = true;  // its output goes to the node's log
   std::string log_prefix = {};
+  bool uses_template = false;  // only for the command of a role with restart_from_template
 };
 
 // A command on a machine. Its fields change only when the node's clock has caught up with it.

@@ -9,6 +9,7 @@
 #include "sim/core/event.h"
 #include "sim/core/wait.h"
 #include "sim/guest/epoch.h"
+#include "sim/guest/guest.h"
 #include "sim/guest/run_state.h"
 #include "sim/programs/channels/latest_turns.h"
 #include "sim/programs/node/node_options.h"
@@ -24,11 +25,13 @@ class SharedRun final : public EventSink {
     bool is_set_up = false;         // its files are written, and its set-up commands have run
     bool setup_wrote_data = false;  // its data directory was not empty after that
     bool is_ready = false;
-    bool client_exited = false;   // with status 0, so a restart does not run it again
-    bool had_disk_error = false;  // in this incarnation
+    bool is_ready_for_finals = false;  // see early_finals.h
+    bool client_exited = false;        // with status 0, so a restart does not run it again
+    bool had_disk_error = false;       // in this incarnation
     bool disk_is_damaged = false;
-    bool lost_power = false;                         // since it last started
-    Duration uptime_offset = guest::kUptimeAtStart;  // see GuestOptions
+    bool lost_power = false;                                   // since it last started
+    Duration uptime_offset = guest::kUptimeAtStart;            // see GuestOptions
+    std::shared_ptr<guest::RestartTemplate> restart_template;  // null unless the role asks for one
   };
 
   // Watches the events of `scheduler` from now on.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/programs/channels/turns.h"
+#include "sim/programs/node/early_finals.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/run/plan/program_roles.h"
@@ -24,9 +25,12 @@ class ServerHost final : public Process, public SocketOwner {
     prepare_node(machine_);
     const run::Role& role = machine_.role();
     const bool is_earlier = version_ == Version::kEarlier && !role.earlier_command().empty();
-    server_ = machine_.start(
+    JobOptions options =
         job_of_role(machine_, is_earlier ? role.earlier_command()
-                                         : command_of(*machine_.setup().scenario, &role).line));
+                                         : command_of(*machine_.setup().scenario, &role).line);
+    options.uses_template = role.restart_from_template();
+    server_ = machine_.start(std::move(options));
+    watch_readiness_after_healing(machine_);
     server_->follows_daemon = true;
     machine_.env().spawn("readiness", [this] { announce_when_ready(machine_, server_.get()); });
     machine_.wait_until([&] { return server_->has_ended || server_->status.value_or(0) != 0; });
@@ -63,8 +67,9 @@ class ClientHost final : public Process {
     const Duration origin = machine_.shared().phase->origin();
     machine_.wait_until([&] { return is_between_turns(); },
                         task_.plan.faults_end + origin + task_.plan.quiet - env.now());
-    take_turns(env, task_, origin, machine_.recorder(),
-               [&](const Turn& turn) { return take_turn(turn); });
+    take_turns(
+        env, task_, origin, machine_.recorder(), [&](const Turn& turn) { return take_turn(turn); },
+        early_finals_of(machine_));
     if (client_ != nullptr) machine_.close_input(*client_);
   }
 
@@ -78,6 +83,7 @@ class ClientHost final : public Process {
     JobOptions options =
         job_of_role(machine_, command_of(*machine_.setup().scenario, &machine_.role()).line);
     options.keeps_input_open = true;
+    options.uses_template = machine_.role().restart_from_template();
     client_ = machine_.start(std::move(options));
     machine_.env().spawn("exit", [this] {
       machine_.wait_until([&] { return client_->status.has_value(); });

@@ -36,6 +36,8 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings) {
     return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
   if (const int processors = settings.processors(); processors < 1 || processors > 64)
     return objection("processors", fmt::format(" = {} is outside 1..64", processors));
+  if (const int sleep = settings.min_sleep_us(); sleep < 0 || sleep > 100'000)
+    return objection("min_sleep_us", fmt::format(" = {} is outside 0..100000", sleep));
   for (const std::string& path : settings.shared_path()) {
     if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
   }
@@ -66,6 +68,7 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::
   options.start_delay = Duration(env.random(kStartDelay, kMaxStartDelay.count()));
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
+  options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
   options.log = run.log();
   options.finds_lock_cycles = settings.stall_percent() > 0;
   if (guest::Strace* const strace = guest::Strace::active())

@@ -53,6 +53,7 @@ class Recorder {
 
   uint64_t records() const { return records_; }
   // Of this incarnation's operations. One that is still open counts as unknown.
+  uint64_t operations() const { return operations_; }
   uint64_t ok_operations() const { return ok_; }
   uint64_t unknown_operations() const { return operations_ - ok_ - failed_; }
 

@@ -129,7 +129,7 @@ std::map<std::string, std::string> hashes_of_named_files(const run::Scenario& da
 
 }  // namespace
 
-bool runs_real_servers(const Scenario& scenario) { return scenario.protocol->name == "servers"; }
+bool runs_real_servers(const Scenario& scenario) { return scenario.protocol->runs_real_servers; }
 
 std::optional<Objection> missing_for_roles(const run::Scenario& data) {
   for (const CommandOfRole& named : commands_of_roles(data)) {

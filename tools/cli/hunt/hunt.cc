@@ -152,7 +152,7 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
     hunt.options.scenarios.push_back(hunt.selections.back().scenario);
     require_explorable(hunt.options.scenarios.back(), hunt.options.explorer);
     // Starting a few JVMs takes a minute. The step limit finds the hangs of real servers.
-    if (!arguments.run_timeout && hunt.options.scenarios.back().protocol->name == "servers")
+    if (!arguments.run_timeout && hunt.options.scenarios.back().protocol->runs_real_servers)
       hunt.options.run_timeout = std::chrono::minutes(10);
   }
   if (hunt.options.seeds == 0) {

@@ -1,0 +1,63 @@
+#include "sim/programs/node/early_finals.h"
+
+#include <algorithm>
+#include <csignal>
+
+#include "sim/programs/node/node_setup.h"
+#include "sim/run/plan/phases.h"
+
+namespace seedbed::programs {
+namespace {
+
+// Blocks. Returns false if the role's `ready` command has not succeeded by `deadline`.
+bool gets_ready_by(Machine& server, Time deadline) {
+  if (server.role().ready().empty()) return true;
+  const Scheduler& scheduler = server.env().scheduler();
+  JobOptions test = job_of_role(server, server.role().ready());
+  test.is_logged = false;
+  for (Duration pause = 200ms; scheduler.now() < deadline; pause *= 2) {
+    const std::shared_ptr<Job> job = server.run(test, deadline - scheduler.now());
+    if (job->succeeded()) return true;
+    if (!job->status) server.send_signal(*job, SIGKILL);
+    server.env().sleep(pause);
+  }
+  return false;
+}
+
+void set_ready_for_finals(const Machine& machine, bool is_ready) {
+  machine.shared().nodes[machine.env().self()].is_ready_for_finals = is_ready;
+  machine.shared().node_got_ready.notify_all();
+}
+
+}  // namespace
+
+void watch_readiness_after_healing(Machine& server) {
+  const run::Scenario& data = *server.setup().scenario;
+  if (!data.limits().has_early_final_ms()) return;
+  set_ready_for_finals(server, false);
+  server.env().spawn("readiness after healing", [&server, &data] {
+    Scheduler& scheduler = server.env().scheduler();
+    if (has_setup_phase(data)) server.shared().phase->await_end();
+    const Time healing = kStart + server.shared().phase->origin() + faults_end(data);
+    const Time earliest = healing + std::chrono::milliseconds(data.limits().early_final_ms());
+    if (earliest > scheduler.now()) scheduler.sleep(earliest - scheduler.now());
+    set_ready_for_finals(server, gets_ready_by(server, healing + progress_bound(data) / 4));
+  });
+}
+
+AwaitEarlyFinals early_finals_of(Machine& client) {
+  if (!client.setup().scenario->limits().has_early_final_ms()) return nullptr;
+  return [&client](Duration timeout) {
+    set_ready_for_finals(client, true);
+    const auto are_ready = [&](const std::vector<NodeId>& nodes) {
+      return std::ranges::all_of(
+          nodes, [&](NodeId node) { return client.shared().nodes[node].is_ready_for_finals; });
+    };
+    const NodeTime deadline = client.env().now() + timeout;
+    while (client.env().now() < deadline &&
+           !(are_ready(client.setup().servers) && are_ready(client.setup().clients)))
+      client.shared().node_got_ready.wait_for(deadline - client.env().now());
+  };
+}
+
+}  // namespace seedbed::programs

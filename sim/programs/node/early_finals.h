@@ -1,0 +1,16 @@
+// limits.early_final_ms: the final turns wait until each server is ready again, and each client has
+// ended its other turns.
+#pragma once
+
+#include "sim/programs/channels/turns.h"
+#include "sim/programs/node/machine.h"
+
+namespace seedbed::programs {
+
+// Call it at each start of a server.
+void watch_readiness_after_healing(Machine& server);
+
+// For take_turns(). Empty unless the scenario asks for early final turns.
+AwaitEarlyFinals early_finals_of(Machine& client);
+
+}  // namespace seedbed::programs
