@@ -51,9 +51,16 @@ void Injector::add(const Fault& fault) {
   if (armed_) schedule(*active_.back());
 }
 
-void Injector::withdraw_waiting() {
+void Injector::withdraw_waiting() { reduce_to({}); }
+
+void Injector::reduce_to(const FaultPlan& plan) {
   for (size_t i = active_.size(); i-- > 0;) {
     if (active_[i]->fired || active_[i]->doomed) continue;
+    const auto kept = std::ranges::find(plan.faults, plan_.faults[i].id, &Fault::id);
+    if (kept != plan.faults.end()) {
+      plan_.faults[i].duration = active_[i]->fault.duration = kept->duration;
+      continue;
+    }
     world_.scheduler().cancel(*active_[i]);
     active_.erase(active_.begin() + static_cast<ptrdiff_t>(i));
     plan_.faults.erase(plan_.faults.begin() + static_cast<ptrdiff_t>(i));

@@ -3,7 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
+#include "sim/core/guard.h"
+#include "sim/run/branch/dated_script.h"
 #include "sim/run/branch/program_control.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
@@ -146,19 +150,26 @@ Tolerance widened(Tolerance tolerance, const run::Bounds& bounds) {
 class SeenEnough final : public EventSink {
  public:
   // `checker` may be null: then only the time counts.
-  SeenEnough(Scheduler& scheduler, const Checker* checker, Time time)
-      : scheduler_(scheduler), checker_(checker), time_(time) {}
+  SeenEnough(Scheduler& scheduler, const Checker* checker, Time time, std::function<bool()> is_late)
+      : scheduler_(scheduler), checker_(checker), time_(time), is_late_(std::move(is_late)) {}
 
   void on_event(const TraceEvent& event) override {
     if (scheduler_.end() != RunEnd::kRunning) return;
     const bool broken = checker_ != nullptr && checker_->violated();
-    if (broken || event.time > time_) scheduler_.stop(RunEnd::kStopped);
+    if (broken || event.time > time_ || is_late()) scheduler_.stop(RunEnd::kStopped);
   }
 
  private:
+  bool is_late() const {
+    if (!is_late_) return false;
+    const ChildDoor door;  // for the real clock
+    return is_late_();
+  }
+
   Scheduler& scheduler_;
   const Checker* checker_;
   Time time_;
+  std::function<bool()> is_late_;
 };
 
 bool lists(const google::protobuf::RepeatedPtrField<std::string>& names, std::string_view name) {
@@ -383,11 +394,11 @@ void Simulation::add_faults(const FaultPlan& more) {
   scheduler_.stream().watch(*steering_);
 }
 
-void Simulation::end_with(std::string_view check, Time time) {
+void Simulation::end_with(std::string_view check, Time time, std::function<bool()> is_late) {
   const auto found = std::find_if(checkers_.begin(), checkers_.end(),
                                   [&](const auto& checker) { return checker->name() == check; });
   const Checker* const checker = found == checkers_.end() ? nullptr : found->get();
-  enough_ = std::make_unique<SeenEnough>(scheduler_, checker, time);
+  enough_ = std::make_unique<SeenEnough>(scheduler_, checker, time, std::move(is_late));
   scheduler_.stream().watch(*enough_);
 }
 
@@ -457,6 +468,28 @@ void Simulation::follow(const run::Branch& branch) {
 
 void Simulation::extend_plan(const FaultPlan& more) {
   for (const Fault& fault : more.faults) injector_->add(fault);
+}
+
+void Simulation::reduce_to(const run::Script& script) {
+  std::set<uint64_t> unused;
+  for (const ChoiceRecord& choice : choices_.unmatched()) unused.insert(identity_of(choice));
+  std::vector<ChoiceRecord> remaining = choices_from(script);
+  std::erase_if(remaining,
+                [&](const ChoiceRecord& one) { return !unused.contains(identity_of(one)); });
+  choices_.draw_faults(seed_);  // forgets the list
+  choices_.replay_faults(remaining);
+  const NodeNames names(scenario_);
+  injector_->reduce_to(plan_from(script, names));
+  const run::Script& before = *std::exchange(script_, &script);
+  for (const run::KeptOperations& planned : before.kept()) {
+    const auto client = std::ranges::find(setup_.clients, names.id(planned.client()));
+    if (client == setup_.clients.end()) continue;
+    const std::vector<uint64_t> kept = kept_operations(planned.client()).value();
+    for (const uint64_t turn : planned.number()) {
+      if (std::ranges::count(kept, turn) == 0)
+        clients_progress_[client - setup_.clients.begin()].withdrawn.push_back(turn);
+    }
+  }
 }
 
 void Simulation::watch_steps(StepWatcher& watcher) { steering_->set_watcher(watcher); }

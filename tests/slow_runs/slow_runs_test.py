@@ -97,6 +97,7 @@ class Shrinking(Case):
         )
         self.assertEqual((one["runs"], self.read("1.repro")), (four["runs"], self.read("4.repro")))
         self.assertTrue(one["complete"])
+        self.assertTrue(one["runs_from_snapshots"] > one["runs"] / 3 or one["snapshot_obstacle"])
         self.assert_replays("4.repro")
         self.seedbed("shrink whole.repro --workers 0 --out 0.repro", code=4)
 
@@ -134,12 +135,19 @@ class Limits(Case):
         self.assert_replays(found["reproducer"])
 
     def test_explain_abandons_a_run_at_its_time_limit(self):
-        found = self.result("explain whole.repro --time 1s --html why.html", STUCK="2")
+        found = self.result("explain whole.repro --time 5s --html why.html", STUCK="2")
         self.assertEqual((found["complete"], found["timed_out"], found["runs"]), (False, True, 0))
         self.assertIn("unfinished: the time ran out", found["summary"][0])
         self.assertNotIn("crashed", str(found["summary"]))
         self.assertTrue(found["excerpt"])
         self.assertLessEqual(len(self.read("runs")), 2)
+
+    def test_explain_abandons_even_its_first_run(self):
+        (self.folder / "client.sh").write_text("while sleep 0.001; do :; done")
+        found = self.result("explain s.textproto --seed 1 --set faults.end_ms=3000000 --time 200ms",
+                            code=5)
+        self.assertEqual((found["verdict"], found["timed_out"]), ("inconclusive", True))
+        self.assertIn("before the first run had ended", found["summary"][0])
 
     def test_an_interrupted_explain_claims_only_what_it_has_found(self):
         found = self.result("explain whole.repro --time 9m", code=130, STUCK="9")

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -19,11 +20,19 @@ constexpr size_t kMaxOthersLeftOut = 6;
 
 // The shares of the budget at which the parts of the search end.
 constexpr uint64_t kEndOfSufficient = 62;
+constexpr uint64_t kEndOfSlowBisection = 75;
 constexpr uint64_t kEndOfSubstitutes = 88;
 
 FaultSet sorted(FaultSet faults) {
   std::sort(faults.begin(), faults.end());
   return faults;
+}
+
+// Another timing of real servers needs a start of its own, which costs several runs from a
+// snapshot.
+uint64_t retries_within(const Trials& trials) {
+  if (trials.run().reproducer.scenario.protocol->runs_real_servers) return 0;
+  return std::clamp<uint64_t>(trials.events_left() / trials.cost_from({}) / 40, 1, 6);
 }
 
 class FaultSearch {
@@ -36,7 +45,7 @@ class FaultSearch {
         rise_end_(likelihood.has_rise() ? kStart + Duration(likelihood.rise().after().time_ns())
                                         : run_.failure_time),
         all_(trials.all_faults()),
-        retries_(std::clamp<uint64_t>(trials.events_left() / trials.cost_from({}) / 40, 1, 6)) {}
+        retries_(retries_within(trials)) {}
 
   explore::DecisiveFaults search() {
     trials_.save_with([this] { return so_far(); });
@@ -157,23 +166,30 @@ class FaultSearch {
         trials_.run_to_horizon(trials_.script_with(difference(sufficient_, faults))));
   }
 
-  // Other faults may show the same bug at another place. Two kinds of fault tie the search to this
-  // failure: the last lasting fault that it needs, and a single one at the point of no return.
-  // Leaving out late faults disturbs nothing before them, so the first is found by bisection.
-  void find_anchors() {
-    FaultSet lasting = sufficient_;
-    std::erase_if(lasting, [&](uint32_t fault) { return !run_.faults[fault].lasts; });
-    lasting = latest_first(lasting);
+  // Removes those of `faults` from the sufficient set that follow the last one that is needed, and
+  // returns that one. Leaving out late faults disturbs nothing before them, so bisection finds it.
+  std::optional<uint32_t> drop_latest_of(FaultSet faults) {
+    faults = latest_first(faults);
     const auto latest = [&](size_t count) {
-      return sorted({lasting.begin(), lasting.begin() + static_cast<ptrdiff_t>(count)});
+      return sorted({faults.begin(), faults.begin() + static_cast<ptrdiff_t>(count)});
     };
     size_t needless = 0;
-    for (size_t too_many = lasting.size() + 1; needless + 1 < too_many;) {
+    size_t too_many = faults.size() + 1;
+    while (needless + 1 < too_many && !(run_.is_slow() && trials_.has_spent(kEndOfSlowBisection))) {
       const size_t middle = (needless + too_many) / 2;
       (fails_without(latest(middle)) ? needless : too_many) = middle;
     }
     if (needless < sufficient_.size()) sufficient_ = difference(sufficient_, latest(needless));
-    if (needless < lasting.size()) anchors_.push_back(lasting[needless]);
+    return needless + 1 == too_many && needless < faults.size() ? std::optional(faults[needless])
+                                                                : std::nullopt;
+  }
+
+  // Other faults may show the same bug at another place. Two kinds of fault tie the search to this
+  // failure: the last lasting fault that it needs, and a single one at the point of no return.
+  void find_anchors() {
+    FaultSet lasting = sufficient_;
+    std::erase_if(lasting, [&](uint32_t fault) { return !run_.faults[fault].lasts; });
+    if (const std::optional<uint32_t> needed = drop_latest_of(lasting)) anchors_.push_back(*needed);
     const FaultSet at_rise = trials_.faults_where(
         [&](const ScriptFault& fault) { return !fault.lasts && is_at_rise(fault); });
     if (at_rise.size() > kMaxFaultsAtRise) return;
@@ -190,8 +206,12 @@ class FaultSearch {
     if (run_.is_slow())
       try_without(trials_.faults_where([](auto& fault) { return !fault.lasts; }), 0);
     find_anchors();
+    // A slow search may end with a large set, whose last needed fault is then the best candidate.
+    if (run_.is_slow() && sufficient_.size() > kMaxCauses) {
+      if (const auto needed = drop_latest_of(sufficient_)) anchors_ = united(anchors_, {*needed});
+    }
     // The failing run's own timing keeps the search near its failure, so it is tried out first.
-    for (const uint64_t retries : {uint64_t{0}, retries_}) {
+    for (const uint64_t retries : std::set{uint64_t{0}, retries_}) {
       try_without(trials_.faults_where([](auto& fault) { return !fault.lasts; }), 2 * retries);
       for (const FaultSet& group : by_kind(sufficient_)) try_without(group, retries);
     }
@@ -215,7 +235,9 @@ class FaultSearch {
   // failure does not happen. Faults that last come first: single messages mostly shift the timing.
   void choose_causes() {
     causes_ = sufficient_;
-    if (causes_.size() > kMaxCauses) {
+    if (causes_.size() > kMaxCauses && run_.is_slow() && !anchors_.empty()) {
+      causes_ = anchors_;
+    } else if (causes_.size() > kMaxCauses) {
       FaultSet candidates = sufficient_;
       const auto rank = [&](uint32_t position) {
         const ScriptFault& fault = run_.faults[position];
@@ -247,7 +269,13 @@ class FaultSearch {
     if (!trials_.passes(result) && !is_like_fault_free) return false;
     substitutes_ = faults;
     *found_.mutable_without_decisive() = ending_of(result);
+    note_decisive();
     return true;
+  }
+
+  void note_decisive() {
+    found_.mutable_cause()->Assign(causes_.begin(), causes_.end());
+    found_.mutable_substitute()->Assign(substitutes_.begin(), substitutes_.end());
   }
 
   FaultSet like_a_cause(bool with_same_subject) const {
@@ -280,8 +308,7 @@ class FaultSearch {
     };
     for (const FaultSet& group : by_kind(substitutes_)) put_back(group);
     for_pieces(substitutes_, kEndOfSubstitutes, put_back);
-    found_.mutable_cause()->Assign(causes_.begin(), causes_.end());
-    found_.mutable_substitute()->Assign(substitutes_.begin(), substitutes_.end());
+    note_decisive();
   }
 
   // --- One fault at a time ---

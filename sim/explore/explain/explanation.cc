@@ -73,6 +73,8 @@ class Searches {
     cost_.set_events(cost_.events() + findings.cost().events());
     cost_.set_timed_out(cost_.timed_out() || findings.cost().timed_out());
     if (findings.cost().used_snapshots()) cost_.set_used_snapshots(true);
+    if (const std::string& obstacle = findings.cost().snapshot_obstacle(); !obstacle.empty())
+      cost_.set_snapshot_obstacle(obstacle);
     return findings;
   }
 

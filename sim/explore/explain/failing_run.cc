@@ -13,10 +13,13 @@
 #include "sim/run/branch/steering.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
+#include "sim/workload/sites.h"
 #include "sim/world/sites.h"
 
 namespace seedbed {
 namespace {
+
+constexpr std::string_view kThreadSwitchSite = "thread.switch";
 
 struct EventPoint {
   EventIndex event = kNoEvent;
@@ -45,11 +48,16 @@ class Chronicle final : public EventSink {
       case EventKind::kFaultBegin: begins_[event.id] = now; break;
       case EventKind::kFaultEnd: ends_[event.id] = event.time; break;
       case EventKind::kOutside: outsiders_[node] = now; break;
+      case EventKind::kChoice:
+        if (event.name == sites::kTurnEvent) first_turn_ = std::min(first_turn_, event.time);
+        if (event.name == kThreadSwitchSite) switches_[{std::string(event.bytes), event.id}] = now;
+        break;
       default: break;
     }
   }
 
   const std::vector<Time>& times() const { return times_; }
+  Time first_turn() const { return first_turn_; }
   Duration origin() const { return origin_; }
 
   ScriptFault date(const run::PlannedFault& line) {
@@ -85,6 +93,7 @@ class Chronicle final : public EventSink {
   EventPoint moment_of(const run::ChosenFault& line) {
     if (sends_.contains(line.scope())) return nth(sends_[line.scope()], line.ordinal());
     if (visits_.contains(line.site())) return nth(visits_[line.site()], ++dated_[line.site()]);
+    if (line.site() == kThreadSwitchSite) return switches_[{line.scope(), line.ordinal()}];
     if (line.site() == "liveness.outside") return outsiders_[line.scope()];
     const EventPoint submitted = disk_operations_[{line.scope(), line.ordinal()}];
     const bool at_crash =
@@ -107,6 +116,8 @@ class Chronicle final : public EventSink {
   std::map<std::string, EventPoint> outsiders_;
   std::map<uint64_t, EventPoint> begins_;
   std::map<uint64_t, Time> ends_;
+  std::map<std::pair<std::string, uint64_t>, EventPoint> switches_;  // by scope and ordinal
+  Time first_turn_ = kNever;
   Time last_choice_ = kStart;
 };
 
@@ -133,6 +144,10 @@ void find_horizon(Runner& runner, FailingRun& run, const std::function<bool()>& 
 
 }  // namespace
 
+bool was_cut_off(const RunResult& result, const std::function<bool()>& is_late) {
+  return result.run_end == RunEnd::kStopped && is_late && is_late();
+}
+
 bool has_failure(const RunResult& result) {
   return result.verdict != Verdict::kPass && result.verdict != Verdict::kInconclusive;
 }
@@ -150,19 +165,27 @@ FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_vie
                    const std::function<bool()>& is_late) {
   FailingRun run{.reproducer = reproducer};
   Chronicle chronicle(reproducer.scenario);
-  const RunOptions options{
-      .watchers = {&chronicle}, .script = &reproducer.script, .log_choices = true};
+  const RunOptions options{.watchers = {&chronicle},
+                           .script = &reproducer.script,
+                           .log_choices = true,
+                           .enough = Enough{.is_late = is_late}};
   const auto write = [&](std::string_view bytes) { run.trace += bytes; };
   run.result = run.is_slow() ? record_run(runner, reproducer.scenario, reproducer.seed,
                                           {.revision = std::string(revision)}, write, options)
                              : replay(runner, reproducer, options);
+  run.is_cut_off = was_cut_off(run.result, is_late);
+  if (run.is_cut_off) return run;
   run.reproducer.script = runner.script();
   note_result(run.reproducer, run.result, revision);
   if (!has_failure(run.result)) return run;
 
   const bool has_repeated =
       run.result.trace_hash == reproducer.trace_hash && !draws_faults(reproducer.script);
-  if (!has_repeated && replay(runner, run.reproducer).trace_hash != run.result.trace_hash) {
+  const auto differs_again = [&] {
+    const RunResult again = replay(runner, run.reproducer, {.enough = options.enough});
+    return again.trace_hash != run.result.trace_hash && !was_cut_off(again, is_late);
+  };
+  if (!has_repeated && differs_again()) {
     throw ConfigError(
         "two runs of it differ, so its failure cannot be explained: the code under test is not "
         "deterministic (run --twice shows where they part)");
@@ -172,6 +195,7 @@ FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_vie
     run.faults.push_back(chronicle.date(line));
   }
   const std::vector<Time>& times = chronicle.times();
+  run.first_turn = chronicle.first_turn();
   run.origin = chronicle.origin();
   run.failure_time = time_of_failure(run.result);
   for (const CheckResult& check : run.result.checks) {

@@ -53,7 +53,12 @@ struct FailingRun {
   uint64_t events_to_horizon = 0;
   std::vector<Instant> instants;    // up to the failure
   std::vector<ScriptFault> faults;  // the script's `fault` lines, then its `choice` lines
+  Time first_turn = kNever;         // of a client that is a program
+  bool is_cut_off = false;          // the time ran out in the first run, so nothing else is known
 };
+
+// True if Enough::is_late may have ended the run.
+bool was_cut_off(const RunResult& result, const std::function<bool()>& is_late);
 
 // False for a run that passed or is inconclusive.
 bool has_failure(const RunResult& result);
@@ -62,7 +67,7 @@ bool has_failure(const RunResult& result);
 Time time_of_failure(const RunResult& result);
 
 // Blocks for a few runs. Only `reproducer` and `result` are set if the run has no failure. Throws
-// ConfigError if the run cannot be repeated. Once `is_late` holds, a slow run gets no horizon.
+// ConfigError if the run cannot be repeated. Once `is_late` holds, a slow run is cut off.
 FailingRun examine(
     Runner& runner, const Reproducer& reproducer, std::string_view revision,
     const std::function<bool()>& is_late = [] { return false; });

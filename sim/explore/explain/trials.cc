@@ -13,6 +13,17 @@ namespace {
 // Building or restoring a world costs about as much as this many events.
 constexpr uint64_t kEventsOfSetup = 300;
 
+DatedScript dated_script_of(const FailingRun& run) {
+  DatedScript lines{
+      .script = run.reproducer.script, .origin = run.origin, .first_fault_or_turn = run.first_turn};
+  auto fault = run.faults.begin();
+  for (const run::PlannedFault& line : lines.script.fault())
+    lines.note_fault(line.id(), fault++->begin);
+  for (const ChoiceRecord& line : choices_from(lines.script))
+    lines.note_choice(line, fault++->begin);
+  return lines;
+}
+
 }  // namespace
 
 FaultSet difference(const FaultSet& all, const FaultSet& removed) {
@@ -42,7 +53,9 @@ Trials::Trials(Runner& runner, const FailingRun& run, TrialBudget budget)
       run_(run),
       budget_(std::move(budget)),
       brancher_(runner),
-      trunk_(make_trunk(run.reproducer.scenario, run.reproducer.seed, run.reproducer.script)) {}
+      trunk_(make_trunk(run.reproducer.scenario, run.reproducer.seed, run.reproducer.script)) {
+  if (run.reproducer.scenario.protocol->runs_real_servers) variants_.emplace();
+}
 
 FaultSet Trials::faults_where(const std::function<bool(const ScriptFault&)>& holds) const {
   FaultSet faults;
@@ -98,7 +111,15 @@ RunResult Trials::run_until(const run::Script& script, Time time) {
   const Reproducer& reproducer = run_.reproducer;
   RunOptions options{.script = &script};
   if (run_.horizon != kNever) options.enough = Enough{.check = reproducer.check, .time = time};
-  RunResult result = runner_.run(reproducer.scenario, reproducer.seed, options);
+  RunResult result;
+  if (variants_) {
+    const Scenario resolved = resolve(reproducer.scenario, reproducer.seed);
+    result = variants_->run(resolved, reproducer.seed, options, dated_script_of(run_)).result;
+    if (variants_->runs_from_snapshots() > 0) cost_.set_used_snapshots(true);
+    cost_.set_snapshot_obstacle(variants_->obstacle());
+  } else {
+    result = runner_.run(reproducer.scenario, reproducer.seed, options);
+  }
   charge(result.events);
   return result;
 }

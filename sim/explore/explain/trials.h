@@ -8,12 +8,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/explore/explain/failing_run.h"
 #include "sim/explore/explanation.pb.h"
 #include "sim/run/branch/brancher.h"
+#include "sim/run/branch/variant_runner.h"
 
 namespace seedbed {
 
@@ -87,6 +89,7 @@ class Trials {
   TrialBudget budget_;
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
   Brancher brancher_;
+  std::optional<VariantRunner> variants_;  // only for real servers
   std::shared_ptr<const Trunk> trunk_;
   explore::SearchCost cost_;
   std::function<std::string()> serialise_;

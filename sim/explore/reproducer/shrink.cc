@@ -30,11 +30,16 @@ Shrunk shrink(Runner& runner, const Reproducer& reproducer, const ShrinkOptions&
   if (!failure.empty()) return {.best = reproducer, .runs = shrinker.runs(), .failure = failure};
   const bool is_slow = runs_programs(reproducer.scenario.data);
   if (is_slow) shrink_by_guesses(shrinker);
+  while (reproducer.scenario.protocol->runs_real_servers && shrink_lines(shrinker)) {
+  }
   for (bool changed = true; changed && !shrinker.out_of_time();)
     changed = shrink_one_round(shrinker) || (is_slow && shrink_to_one_choice(shrinker));
   const bool complete = !shrinker.out_of_time();
   if (!shrinker.is_interrupted()) shrinker.find_nearest_pass();
-  return {.best = shrinker.best(), .runs = shrinker.runs(), .complete = complete};
+  return {.best = shrinker.best(),
+          .runs = shrinker.runs(),
+          .complete = complete,
+          .snapshots = shrinker.snapshots()};
 }
 
 }  // namespace seedbed

@@ -56,11 +56,17 @@ struct ShrinkOptions {
   size_t workers = 0;
 };
 
+struct SnapshotUse {
+  uint64_t runs = 0;     // that began with a snapshot
+  std::string obstacle;  // why some could not; as a rule empty
+};
+
 struct Shrunk {
   Reproducer best;
   uint64_t runs = 0;      // 0: not even the first run has ended, so `best` is the original
   bool complete = false;  // nothing more can be left out; otherwise time was up, or interrupted
   std::string failure;    // why it could not even begin; as a rule empty
+  SnapshotUse snapshots = {};
 };
 
 Shrunk shrink(Runner& runner, const Reproducer& reproducer, const ShrinkOptions& options);

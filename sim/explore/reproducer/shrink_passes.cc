@@ -39,6 +39,11 @@ class ShrinkPasses {
     return changed;
   }
 
+  bool remove_operations_and_faults() {
+    const bool changed = remove_operations();
+    return remove_faults() || changed;
+  }
+
  private:
   // Where a run is to explain something, those are there whose part nobody else can play.
   std::vector<NodeId> kept_for_readers() const {
@@ -279,6 +284,9 @@ class ShrinkPasses {
 
 }  // namespace
 
+bool shrink_lines(Shrinker& shrinker) {
+  return ShrinkPasses(shrinker).remove_operations_and_faults();
+}
 bool shrink_one_round(Shrinker& shrinker) { return ShrinkPasses(shrinker).one_round(); }
 
 }  // namespace seedbed

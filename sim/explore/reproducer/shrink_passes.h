@@ -9,5 +9,7 @@ namespace seedbed {
 
 // Blocks. Makes each pass once. True if the best run has changed.
 bool shrink_one_round(Shrinker& shrinker);
+// The same with only those passes whose runs can begin with a snapshot.
+bool shrink_lines(Shrinker& shrinker);
 
 }  // namespace seedbed

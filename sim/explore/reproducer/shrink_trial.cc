@@ -6,6 +6,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
+#include "sim/run/branch/variant_runner.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/workload/sites.h"
@@ -79,6 +80,20 @@ class Witness final : public EventSink {
   std::vector<uint64_t> story_;
 };
 
+// Also sets the script of `outcome`, and its fields about snapshots.
+RunResult run_variant(VariantRunner& variants, const Scenario& scenario,
+                      const explore::ShrinkTrial& trial, const RunOptions& options,
+                      explore::ShrinkOutcome& outcome) {
+  const uint64_t before = variants.runs_from_snapshots();
+  VariantRun run = variants.run(resolve(scenario, trial.seed()), trial.seed(), options,
+                                trial.base().empty() ? DatedScript() : decode_lines(trial.base()));
+  *outcome.mutable_script() = std::move(run.script);
+  outcome.set_dated_script(encode_lines(std::move(run.lines)));
+  outcome.set_from_snapshot(variants.runs_from_snapshots() > before);
+  outcome.set_snapshot_obstacle(variants.obstacle());
+  return std::move(run.result);
+}
+
 }  // namespace
 
 explore::ShrinkTrial trial_of(const Reproducer& candidate) {
@@ -91,8 +106,10 @@ explore::ShrinkTrial trial_of(const Reproducer& candidate) {
 }
 
 explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& original,
-                                        const explore::ShrinkTrial& trial) {
+                                        const explore::ShrinkTrial& trial,
+                                        VariantRunner* variants) {
   Scenario scenario = original.scenario;
+  if (!trial.observed() || !scenario.protocol->runs_real_servers) variants = nullptr;
   scenario.data = trial.scenario();
   scenario.mutant = trial.mutant();
   Witness witness(scenario);
@@ -102,9 +119,10 @@ explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& origin
   if (trial.has_patience_ns())
     options.enough =
         Enough{.check = original.check, .time = kStart + Duration(trial.patience_ns())};
-  const RunResult result = runner.run(scenario, trial.seed(), options);
-
   explore::ShrinkOutcome outcome;
+  const RunResult result = variants == nullptr
+                               ? runner.run(scenario, trial.seed(), options)
+                               : run_variant(*variants, scenario, trial, options, outcome);
   outcome.set_verdict(std::string(to_string(result.verdict)));
   outcome.set_shows_failure(shows(result, original));
   outcome.set_message(result.reason);
@@ -118,7 +136,7 @@ explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& origin
     outcome.set_message(check.message);
     facts = check.facts;
   }
-  *outcome.mutable_script() = runner.script();
+  if (variants == nullptr) *outcome.mutable_script() = runner.script();
   witness.describe_failure(facts, NodeNames(scenario), outcome);
   return outcome;
 }

@@ -8,11 +8,15 @@
 
 namespace seedbed {
 
+class VariantRunner;
+
 // A whole run of `candidate`, not observed.
 explore::ShrinkTrial trial_of(const Reproducer& candidate);
 
-// Blocks. `original` gives the protocol, its options, and the failure to look for.
+// Blocks. `original` gives the protocol, its options, and the failure to look for. Observed
+// runs of real servers go to `variants`, unless that is null.
 explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& original,
-                                        const explore::ShrinkTrial& trial);
+                                        const explore::ShrinkTrial& trial,
+                                        VariantRunner* variants = nullptr);
 
 }  // namespace seedbed

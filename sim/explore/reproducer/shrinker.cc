@@ -89,6 +89,8 @@ Shrinker::Outcome Shrinker::run(const std::vector<explore::ShrinkTrial>& trials)
   }
   if (!outcome) return outcome;
   ++runs_;
+  if (outcome->from_snapshot()) ++snapshots_.runs;
+  if (!outcome->snapshot_obstacle().empty()) snapshots_.obstacle = outcome->snapshot_obstacle();
   events_ += outcome->events();
   return outcome;
 }
@@ -166,6 +168,7 @@ void Shrinker::adopt(Reproducer candidate, explore::ShrinkOutcome outcome) {
   best_.trace_hash = outcome_.trace_hash();
   best_.message = outcome_.message();
   if (pool_) best_.passes_without.clear();  // there may be no time to find it again
+  if (pool_) pool_->set_base(best_, outcome_);
   rejections_in_a_row_ = 0;
   if (options_.better) options_.better(best_);
 }

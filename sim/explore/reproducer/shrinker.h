@@ -44,6 +44,7 @@ class Shrinker {
   const explore::ShrinkOutcome& best_outcome() const { return outcome_; }
   const ShrinkOptions& options() const { return options_; }
   uint64_t runs() const { return runs_; }
+  const SnapshotUse& snapshots() const { return snapshots_; }
   bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
   bool out_of_time() const { return must_stop() || out_of_events(options_.events); }
   // The turns of clients that are programs stay where they are when others are removed. Another
@@ -79,6 +80,7 @@ class Shrinker {
   // Both leave out the runs that were made ahead in vain.
   uint64_t runs_ = 0;
   uint64_t events_ = 0;
+  SnapshotUse snapshots_;
   std::optional<bool> original_could_work_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "sim/child/process_tree.h"
 #include "sim/core/check.h"
+#include "sim/run/branch/variant_runner.h"
 
 namespace seedbed {
 
@@ -21,6 +22,15 @@ TrialPool::~TrialPool() {
   for (Slot& slot : slots_) {
     if (slot.trial.empty()) slot.process.finish();
   }
+}
+
+void TrialPool::set_base(const Reproducer& best, const explore::ShrinkOutcome& outcome) {
+  if (outcome.dated_script().empty()) return;
+  DatedScript lines = decode_lines(outcome.dated_script());
+  lines.script = best.script;
+  explore::ShrinkTrial trial;
+  trial.set_base(encode_lines(std::move(lines)));
+  base_ = trial.SerializeAsString();
 }
 
 std::optional<explore::ShrinkOutcome> TrialPool::run(const std::vector<std::string>& trials) {
@@ -51,7 +61,7 @@ void TrialPool::start_if_possible(const std::string& trial) {
     idle = slots_.emplace(idle, [this](const MessageSocket& parent) { serve(parent); });
   }
   idle->trial = trial;
-  idle->process.socket().send(trial);
+  idle->process.socket().send(trial + base_);  // the parser merges the two
 }
 
 bool TrialPool::collect_one() {
@@ -67,12 +77,13 @@ bool TrialPool::collect_one() {
 }
 
 void TrialPool::serve(const MessageSocket& parent) {
+  VariantRunner variants;
   while (const std::optional<std::string> request = parent.receive()) {
     explore::ShrinkTrial trial;
     CHECK(trial.ParseFromString(*request));
     explore::ShrinkOutcome outcome;
     try {
-      outcome = run_shrink_trial(runner_, original_, trial);
+      outcome = run_shrink_trial(runner_, original_, trial, &variants);
     } catch (const ConfigError& error) {
       outcome.set_config_error(error.what());
     }

@@ -26,12 +26,14 @@ class TrialPool {
   ~TrialPool();
 
   size_t capacity() const { return capacity_; }
+  // Later trials are variants of `best`, whose run had this `outcome`.
+  void set_base(const Reproducer& best, const explore::ShrinkOutcome& outcome);
   // Blocks. `trials` are serialised ShrinkTrials. Returns the outcome of the first, or nothing as
   // soon as `must_stop` holds. Throws the ConfigError of that run.
   std::optional<explore::ShrinkOutcome> run(const std::vector<std::string>& trials);
 
  private:
-  // Workers live for many runs, because they cache started programs and data images.
+  // Workers live for many runs, because they cache started programs, data images and snapshots.
   struct Slot {
     explicit Slot(const WorkerProcess::Work& work) : process(work) {}
     WorkerProcess process;
@@ -46,6 +48,7 @@ class TrialPool {
   const Reproducer& original_;
   size_t capacity_;
   std::function<bool()> must_stop_;
+  std::string base_;  // a serialised ShrinkTrial with only that field
   std::list<Slot> slots_;
   std::map<std::string, explore::ShrinkOutcome> finished_;  // by trial
 };

@@ -114,6 +114,8 @@ std::string render_account(const Account& account, const FailingRun& run,
       fmt::format("{}, {}{}{}", count_text(cost.runs(), "run"), count_text(cost.events(), "event"),
                   has_snapshots ? "" : "; without snapshots, each run began at the start",
                   cost.timed_out() ? "; the time ran out, so --time may give more" : ""));
+  if (!cost.snapshot_obstacle().empty())
+    page.item("", "some runs had no snapshot: " + cost.snapshot_obstacle());
   return page.take();
 }
 

@@ -57,6 +57,14 @@ auto sent_members(BranchRequest& value) {
   auto& [a, b, c, d] = value;
   return std::tie(a, b, c, d);
 }
+auto sent_members(VariantRun& value) {
+  auto& [a, b, c, d] = value;
+  return std::tie(a, b, c, d);
+}
+auto sent_members(DatedScript& value) {
+  auto& [a, b, c, d] = value;
+  return std::tie(a, b, c, d);
+}
 auto sent_members(Tally::value_type& value) { return std::tie(value.first, value.second); }
 
 // Writes values to bytes or reads them back, with the same code for both directions.
@@ -98,12 +106,6 @@ class BranchArchive {
     transfer_bytes(text.data(), text.size());
   }
 
-  void transfer(run::Branch& branch) {
-    std::string bytes = branch.SerializeAsString();
-    transfer(bytes);
-    branch.ParseFromString(bytes);
-  }
-
   template <class Value>
   void transfer(std::vector<Value>& values) {
     values.resize(transfer_size(values.size()));
@@ -119,6 +121,10 @@ class BranchArchive {
   void transfer(Value& value) {
     if constexpr (std::is_trivially_copyable_v<Value>) {
       transfer_bytes(reinterpret_cast<char*>(&value), sizeof(value));
+    } else if constexpr (std::is_base_of_v<google::protobuf::Message, Value>) {
+      std::string bytes = value.SerializeAsString();
+      transfer(bytes);
+      value.ParseFromString(bytes);
     } else {
       std::apply([this](auto&... members) { (this->transfer(members), ...); }, sent_members(value));
     }
@@ -141,6 +147,10 @@ std::unique_ptr<google::protobuf::Message> payload_of_step(const RecordedStep& r
 
 }  // namespace
 
+std::string encode_variant(VariantRun run) { return BranchArchive::write(std::move(run)); }
+VariantRun decode_variant(std::string_view bytes) { return BranchArchive::read<VariantRun>(bytes); }
+std::string encode_lines(DatedScript lines) { return BranchArchive::write(std::move(lines)); }
+DatedScript decode_lines(std::string_view bytes) { return BranchArchive::read<DatedScript>(bytes); }
 std::string encode_request(BranchRequest request) {
   return BranchArchive::write(std::move(request));
 }

@@ -1,4 +1,4 @@
-// What a ProgramBrancher and the process of a branch send each other. Both are forks of one
+// What the owner of a snapshot and the process of a branch send each other. Both are forks of one
 // program, so the bytes need no stable format.
 #pragma once
 
@@ -9,6 +9,7 @@
 
 #include "sim/core/asides.h"
 #include "sim/fault/fault_plan.h"
+#include "sim/run/branch/dated_script.h"
 #include "sim/run/branch/step.h"
 #include "sim/run/script.pb.h"
 #include "sim/run/verdict.h"
@@ -29,6 +30,18 @@ struct BranchReply {
   std::string steps;  // of a StepRecorder
 };
 
+// The reply to a VariantRunner.
+struct VariantRun {
+  RunResult result = {};
+  run::Script script;  // as Runner::script()
+  DatedScript lines;
+  std::string events;  // of a StepRecorder
+};
+
+std::string encode_variant(VariantRun run);
+VariantRun decode_variant(std::string_view bytes);
+std::string encode_lines(DatedScript lines);
+DatedScript decode_lines(std::string_view bytes);
 std::string encode_request(BranchRequest request);
 BranchRequest decode_request(std::string_view bytes);
 std::string encode_reply(BranchReply reply);

@@ -12,10 +12,6 @@ namespace seedbed {
 namespace {
 
 constexpr size_t kMaxPrefixes = 128;
-// Each snapshot keeps all threads of its programs, and systems limit their number.
-constexpr size_t kMaxPausedRuns = 4;
-// A snapshot that fails has cost a prefix, so no more are tried after this many.
-constexpr size_t kMaxFailedSnapshots = 4;
 
 // One attempt at a run of a trunk.
 class TrunkAttempt final : private StepWatcher {
@@ -90,11 +86,6 @@ class HeldRun {
   std::optional<TrunkAttempt> attempt_;
 };
 
-ProgramControl control_of(const Trunk& trunk, StackPool& stacks) {
-  const Simulation unstarted(trunk.scenario, trunk.seed, stacks, {}, &trunk.script, false);
-  return *unstarted.setup().views->get<ProgramControl>();
-}
-
 }  // namespace
 
 RunResult ProgramBrancher::run(const std::shared_ptr<const Trunk>& trunk,
@@ -147,7 +138,7 @@ ProgramBrancher::Prefix* ProgramBrancher::choose(const std::shared_ptr<const Tru
 }
 
 void ProgramBrancher::save(Prefix& prefix, std::span<const run::Branch> branches) {
-  const ProgramControl control = control_of(*prefix.trunk, stacks_);
+  const ProgramControl control = control_of(prefix.trunk->scenario, stacks_);
   if (!control.pause) return;
   HeldRun held;
   const auto run_prefix = [&] {
@@ -181,7 +172,7 @@ std::optional<RunResult> ProgramBrancher::resume(Prefix& prefix,
     return std::nullopt;
   }
   if (reply.is_abandoned) {
-    statistics_.obstacle = "a new spin loop made the run start over";
+    statistics_.obstacle = kNewSpinLoop;
     return std::nullopt;
   }
   failures_in_a_row_ = 0;

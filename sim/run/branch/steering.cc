@@ -9,6 +9,7 @@
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/script.h"
+#include "sim/workload/sites.h"
 #include "sim/world/sites.h"
 
 namespace seedbed {
@@ -93,7 +94,8 @@ void Steering::draw_faults(const run::FaultDraws& draws, Time from) {
                                           .steps = {line.step().begin(), line.step().end()},
                                           .max_delay_steps = line.max_delay_steps(),
                                           .target = line.target(),
-                                          .replaces = line.replaces()});
+                                          .replaces = line.replaces(),
+                                          .during_request = line.during_request()});
     std::sort(rule.steps.begin(), rule.steps.end());
   }
   foci_.clear();
@@ -129,12 +131,14 @@ void Steering::add(Fault fault) {
 
 EventKinds Steering::interests() const {
   const EventKinds kinds = StepTracker::interests().with(EventKind::kHeal);
-  return counts_from_setup(scenario_.data) ? kinds.with(EventKind::kChoice) : kinds;
+  return scenario_.protocol->runs_commands ? kinds.with(EventKind::kChoice).with(EventKind::kInvoke)
+                                           : kinds;
 }
 
 void Steering::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kHeal) choices_.set_policy(nullptr);
   if (!origin_) origin_ = origin_in(event);
+  if (origin_ && begins_request(event)) on_request(event.time - *origin_);
   if (event.kind == EventKind::kChoice || !contains(injector_.topology().servers, event.node))
     return;
   const std::optional<NodeStep> step = steps_.step_of(event);
@@ -145,12 +149,22 @@ void Steering::on_event(const TraceEvent& event) {
   for (Rule& rule : rules_) advance(rule, shifted, *step);
 }
 
+void Steering::on_request(Time time) {
+  if (time < faults_begin_) return;
+  for (Rule& rule : rules_) {
+    if (rule.during_request && rule.steps_left == 0 && rule.dose.odds.holds(draw_for_rule()))
+      rule.steps_left = 1 + below(draw_for_rule(), uint64_t{rule.max_delay_steps} + 1);
+  }
+}
+
 void Steering::advance(Rule& rule, const TraceEvent& event, const NodeStep& step) {
   if (rule.dose.slots == 0) return;
   const bool matches = std::binary_search(rule.steps.begin(), rule.steps.end(), step.id);
   if (matches) rule.last_actor = event.node;
   if (event.time < faults_begin_ || !injector_.is_at_work() || event.time == last_fired_) return;
-  if (rule.awaited != event.node) {
+  if (rule.during_request) {
+    if (rule.steps_left == 0) return;
+  } else if (rule.awaited != event.node) {
     if (matches ? !rule.dose.odds.holds(draw_for_rule()) : !restarts(rule, event)) return;
     rule.awaited = event.node;
     // Short delays are more likely: the steps right after a rare one are rare too.
@@ -216,6 +230,11 @@ uint64_t Steering::thread_priority(Scope thread, uint64_t step) const {
   if (priorities_ == run::Branch::NONE) return 0;
   const uint64_t of_thread = mix(priority_seed_, thread.hash);
   return scramble(priorities_ == run::Branch::POS ? mix(of_thread, step) : of_thread);
+}
+
+bool begins_request(const TraceEvent& event) {
+  return event.kind == EventKind::kInvoke ||
+         (event.kind == EventKind::kChoice && event.name == sites::kTurnEvent);
 }
 
 bool draws_faults(const run::Script& script) {

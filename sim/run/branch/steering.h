@@ -37,6 +37,7 @@ class Steering final : public EventSink, private ChoicePolicy {
     uint32_t max_delay_steps = 0;
     run::FaultRule::Target target{};
     bool replaces = false;
+    bool during_request = false;
     NodeId last_actor = kWorld;  // the server that matched last
     // After a match: the server whose steps are counted down until the fault.
     NodeId awaited = kWorld;
@@ -55,6 +56,7 @@ class Steering final : public EventSink, private ChoicePolicy {
   void draw_faults(const run::FaultDraws& draws, Time from);
   void draw_doses(const run::FaultDraws& draws, Time from);
   void advance(Rule& rule, const TraceEvent& event, const NodeStep& step);
+  void on_request(Time time);
   bool restarts(const Rule& rule, const TraceEvent& event);
   void fire(Rule& rule, const TraceEvent& event);
   uint64_t draw_for_rule() { return scramble(mix(fault_seed_, ++rule_draws_)); }
@@ -82,6 +84,9 @@ class Steering final : public EventSink, private ChoicePolicy {
   std::vector<Rule> rules_;
   std::vector<SiteFocus> foci_;
 };
+
+// True if a program begins a turn or an operation with this event.
+bool begins_request(const TraceEvent& event);
 
 // True if a branch of the script draws faults, which its lines then do not list.
 bool draws_faults(const run::Script& script);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -221,38 +222,63 @@ Json explanation_json(const FailingRun& run, const Diagnosis& explanation, const
   return json;
 }
 
-int say_nothing_to_explain(const FailingRun& run, bool json) {
-  const RunResult& result = run.result;
-  const std::string sentence =
-      result.verdict == Verdict::kPass
-          ? "The run passes, so there is nothing to explain; `hunt` looks for a seed that fails."
-          : fmt::format("The run shows no failure to explain: {}.", result.reason);
+int say_only(const std::string& sentence, const FailingRun& run, const Diagnosis& diagnosis,
+             bool json) {
   Page page;
-  page.line(fmt::format("{}  {}", headline(result.verdict), plain(run_name(result))));
+  page.line(fmt::format("{}  {}", headline(run.result.verdict), plain(run_name(run.result))));
   page.paragraph(2, sentence);
-  fmt::print("{}", json ? dump(explanation_json(run, {}, {.summary = {sentence}})) : page.take());
+  fmt::print("{}",
+             json ? dump(explanation_json(run, diagnosis, {.summary = {sentence}})) : page.take());
   return kExitNothing;
 }
 
+int say_nothing_to_explain(const FailingRun& run, bool json) {
+  return say_only(
+      run.result.verdict == Verdict::kPass
+          ? "The run passes, so there is nothing to explain; `hunt` looks for a seed that fails."
+          : fmt::format("The run shows no failure to explain: {}.", run.result.reason),
+      run, {}, json);
+}
+
+int say_first_run_is_unfinished(FailingRun run, bool json) {
+  run.result.verdict = Verdict::kInconclusive;
+  run.result.reason_check.clear();
+  run.result.reason = "the time ran out before the first run had ended";
+  Diagnosis diagnosis;
+  diagnosis.cost.set_timed_out(true);
+  return say_only(
+      fmt::format("The explanation is unfinished: {}. Give it more --time.", run.result.reason),
+      run, diagnosis, json);
+}
+
 FailingRun examine_subject(Runner& runner, const ExplainSubject& subject, bool json,
-                           std::chrono::steady_clock::time_point deadline, const Context& context) {
+                           const std::function<bool()>& is_late, const Context& context) {
   const Reproducer& given = subject.reproducer;
   if (given.scenario.data.real_time())
     throw ConfigError("a run in real time cannot be repeated, so it cannot be explained");
   CrashReport report = report_crash(given.scenario, given.seed, subject.reproduce, context, json);
   report.mute();
   const std::string& revision = context.program.revision;
-  return examine(runner,
-                 subject.has_script ? given : record(runner, given.scenario, given.seed, revision),
-                 revision, [&] { return std::chrono::steady_clock::now() >= deadline; });
+  if (subject.has_script) return examine(runner, given, revision, is_late);
+  RunResult result;
+  const Reproducer recorded =
+      record(runner, given.scenario, given.seed, revision, &result, is_late);
+  if (was_cut_off(result, is_late)) return {.result = result, .is_cut_off = true};
+  return examine(runner, recorded, revision, is_late);
 }
 
-Reproducer passing_reproducer(Runner& runner, const FailingRun& run, const run::Script& script) {
+// Nothing if the time runs out.
+std::optional<Reproducer> passing_reproducer(Runner& runner, const FailingRun& run,
+                                             const run::Script& script,
+                                             const std::function<bool()>& is_late) {
   Reproducer passing{.scenario = run.reproducer.scenario,
                      .seed = run.reproducer.seed,
                      .script = script,
                      .origin = run.reproducer.origin};
-  note_result(passing, replay(runner, passing, {.log_choices = true}), run.reproducer.revision);
+  const RunResult result =
+      replay(runner, passing, {.log_choices = true, .enough = Enough{.is_late = is_late}});
+  if (was_cut_off(result, is_late)) return std::nullopt;
+  note_result(passing, result, run.reproducer.revision);
   passing.script = runner.script();
   return passing;
 }
@@ -273,7 +299,9 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   PageFile page(arguments.html, /*quiet=*/arguments.json);
   Runner runner;
   const auto deadline = std::chrono::steady_clock::now() + options.time;
-  const FailingRun run = examine_subject(runner, subject, arguments.json, deadline, context);
+  const auto is_late = [&] { return std::chrono::steady_clock::now() >= deadline; };
+  const FailingRun run = examine_subject(runner, subject, arguments.json, is_late, context);
+  if (run.is_cut_off) return say_first_run_is_unfinished(run, arguments.json);
   if (!has_failure(run.result)) return say_nothing_to_explain(run, arguments.json);
 
   const InterruptGuard guard;  // from here on there is something to show
@@ -296,7 +324,7 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
     report.mute();
     account = make_account(runner, run, explanation);
     if (arguments.passing && !account.change.empty())
-      passing = passing_reproducer(runner, run, explanation.nearest->script());
+      passing = passing_reproducer(runner, run, explanation.nearest->script(), is_late);
     if (arguments.html && trace.empty()) {
       record_run(runner, failing.scenario, failing.seed, {.revision = failing.revision},
                  [&](std::string_view bytes) { trace += bytes; }, {.script = &failing.script});
@@ -311,7 +339,8 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   if (passing) {
     write_reproducer(*arguments.passing, *passing);
   } else if (arguments.passing) {
-    fmt::print(stderr, "{}: no passing run was found, so {} is not written\n", context.program.name,
+    fmt::print(stderr, "{}: {}, so {} is not written\n", context.program.name,
+               account.change.empty() ? "no passing run was found" : "the time ran out",
                *arguments.passing);
   }
   return explanation.interrupted ? kExitInterrupted : kExitExpected;
@@ -333,8 +362,7 @@ void add_explain(CLI::App& app, const Context& context, Command* chosen) {
       ->type_name("N");
   arguments->selection.add_to(verb);
   verb.add_option("--effort", arguments->effort, "Make N times as many runs [1]")->type_name("N");
-  verb.add_option("--time", arguments->time,
-                  "End the searches by then [8s, for programs 1m; times\nthe effort]")
+  verb.add_option("--time", arguments->time, "End by then [8s, for programs 1m; times\nthe effort]")
       ->type_name("D");
   verb.add_option("--passing", arguments->passing,
                   "Write the nearest passing run there, as a reproducer")

@@ -106,6 +106,8 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
     fmt::print("{}", dump(Json{{"file", path},
                                {"complete", shrunk.complete},
                                {"runs", shrunk.runs},
+                               {"runs_from_snapshots", shrunk.snapshots.runs},
+                               {"snapshot_obstacle", shrunk.snapshots.obstacle},
                                {"wall_ns", took.count()},
                                {"from", json_of(before)},
                                {"to", json_of(after)},
@@ -137,6 +139,8 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
   if (!shrunk.best.passes_without.empty()) {
     page.item("passes", "without " + schedule_text(shrunk.best.passes_without));
   }
+  if (!shrunk.snapshots.obstacle.empty())
+    page.item("note", "some runs had no snapshot: " + shrunk.snapshots.obstacle);
   page.verbatim("file", path);
   page.blank();
   page.verbatim("next:", fmt::format("{} replay {}", context.called, shell_word(path)));
