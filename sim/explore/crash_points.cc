@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "sim/core/arena/arena.h"
-#include "sim/explore/explorers/shared_start.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
 
@@ -133,7 +132,7 @@ CrashRuns::CrashRuns(Runner& runner, const Scenario& calm, const CrashPoints& fo
   for (const CrashPoint& point : found.points) {
     if (point.time > kStart) times.push_back(point.time);
   }
-  if (times.empty() || !can_share_start(calm)) return;
+  if (times.empty() || !calm.protocol->runs_real_servers) return;
   // The points are not tried in the order of time, so each snapshot serves an equal share of them.
   std::sort(times.begin(), times.end());
   for (size_t i = 0; i < kSnapshotsOfCrashRuns; ++i)

@@ -127,13 +127,13 @@ TEST(Explorers, UseOnlyTheFaultsAndDurationsOfTheScenario) {
   EXPECT_GT(of_rules, 40U);
 }
 
-TEST(Explorers, AutoBeginsWithAShortDenseRunOnASmallCluster) {
+TEST(Explorers, DenseBeginsWithAShortRunOnASmallCluster) {
   const Scenario scenario = shipped_scenario("raft/partitions");
   Runner runner;
   int small = 0;
   int shorter = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    Explorer explorer(runner, scenario, Strategy::kAuto);
+    Explorer explorer(runner, scenario, Strategy::kDense);
     const Trial& first = explorer.plan(seed);
     ASSERT_EQ(first.strategy, Strategy::kDense);
     small += first.trunk->script.absent().empty() ? 0 : 1;
@@ -168,7 +168,7 @@ TEST(Explorers, MakeTheSameTrialsFromTheSameSeeds) {
   const Scenario scenario = shipped_scenario("primary_backup/failover");
   const auto hashes = [&] {
     Runner runner;
-    Explorer explorer(runner, scenario, Strategy::kAuto);
+    Explorer explorer(runner, scenario, Strategy::kMutate);
     std::vector<uint64_t> all;
     for (uint64_t seed = 1; seed <= 60; ++seed) {
       explorer.plan(seed);
@@ -241,21 +241,19 @@ TEST_F(CoverageOfSteps, TheClosestNearMissOfAllRunsIsKept) {
   EXPECT_EQ(closest->time, kStart + 200ms);
 }
 
-TEST(TimeSharesOfAuto, GoToTheStrategyThatGainsAndStarveNone) {
-  const auto trials_if_gaining = [](Strategy gainer) {
-    TimeShares shares;
-    std::array<int, kStrategies - 1> trials{};
-    for (int i = 0; i < 20'000; ++i) {
-      const Strategy strategy = shares.next();
-      ++trials.at(static_cast<size_t>(strategy));
-      shares.account(strategy, strategy == gainer ? 10 : 1, 10'000);
-    }
-    return trials;
-  };
-  const auto pct = static_cast<size_t>(Strategy::kPct);
-  EXPECT_GT(trials_if_gaining(Strategy::kPct).at(pct),
-            4 * trials_if_gaining(Strategy::kBranch).at(pct));
-  for (const int trials : trials_if_gaining(Strategy::kPct)) EXPECT_GT(trials, 200);
+TEST(TimeSharesOfAuto, OpenWithUniformSeedsAndThenGiveMutationTwoThirdsOfTheCost) {
+  TimeShares shares(*shipped_scenario("raft/calm").protocol);
+  for (int i = 0; i < 500; ++i) {
+    ASSERT_EQ(shares.next(), Strategy::kUniform);
+    shares.account(Strategy::kUniform, 1000);
+  }
+  int mutations = 0;
+  for (int i = 0; i < 900; ++i) {
+    const bool mutates = shares.next() == Strategy::kMutate;
+    mutations += mutates ? 1 : 0;
+    shares.account(shares.next(), mutates ? 250 : 1000);
+  }
+  EXPECT_NEAR(mutations, 800, 9);
 }
 
 }  // namespace

@@ -157,7 +157,7 @@ TEST(ClientsOnly, AGuidedHuntShowsFigure8ToAClientBesideTheAssertions) {
                         .run(program("seedbed_with_raft") +
                              " hunt raft/flapping --set options.snapshot_entries=1 "
                              "--set workload.keys=2 --mutant raft.b01-commit-old-term "
-                             "--clients-only --explorer auto --seeds 10001..10300 --workers 1 "
+                             "--clients-only --explorer mutate --seeds 140001..140400 --workers 1 "
                              "--json")
                         .json();
   ASSERT_EQ(hunt["groups"].size(), 2u);

@@ -71,7 +71,7 @@ class SharedStart(unittest.TestCase):
             time.sleep(0.01)
 
     def test_twenty_runs_share_a_start_and_a_hunt_says_why_they_have_no_snapshot(self):
-        hunt = [*AUTO, "--seeds", "31"]
+        hunt = [*AUTO, "--seeds", "24"]
         with_snapshots = self.seedbed(*hunt)
         without = " ".join(self.seedbed(*hunt, *WITHOUT_SNAPSHOTS).split())
         self.assertRegex(with_snapshots, "^PASS")
@@ -85,12 +85,15 @@ class SharedStart(unittest.TestCase):
             self.seedbed(*AUTO, "--seeds", f"{first}..{first + 29}", "--fail-fast", "--record",
                          "found", "--set", "role[client].command=sh client.sh 20")
             for found in self.folder.glob("found/*.repro"):
-                if "branches_vary_entropy: true" in found.read_text():
+                if found.read_text().count("branch {") == 2:
                     replayed = json.loads(self.seedbed("replay", str(found), "--json"))
                     self.assertEqual(replayed["verdict"], "violation")
                     self.assertIn(replayed["trace_hash"], found.read_text())
                     return
         self.fail("no run from a shared start has failed")
+
+    def test_the_first_ordinary_run_is_made_twice(self):
+        self.assertEqual(json.loads(self.seedbed(*AUTO, "--seeds", "5", "--json"))["run_twice"], 1)
 
     def test_crash_points_end_as_they_do_without_snapshots(self):
         hunt = ["hunt", "s.textproto", "--crash-points"]

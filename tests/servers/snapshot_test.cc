@@ -1,4 +1,6 @@
 // A branch from a snapshot of programs is the run that its script replays from the start.
+#include "sim/guest/snapshot/snapshot.h"
+
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/prctl.h>
@@ -9,6 +11,7 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <set>
 
 #include "protocols/servers/spec.h"
@@ -17,8 +20,13 @@
 #include "sim/core/asides.h"
 #include "sim/core/hash.h"
 #include "sim/core/sanitizers.h"
+#include "sim/explore/explorers/shared_start.h"
 #include "sim/guest/guest.h"
+#include "sim/guest/kernel.h"
 #include "sim/run/branch/brancher.h"
+#include "sim/run/branch/variant_runner.h"
+#include "sim/run/simulation.h"
+#include "tests/full_suite.h"
 #include "tests/places/places.h"
 
 namespace seedbed::servers {
@@ -146,7 +154,7 @@ class Snapshots : public ::testing::Test {
       }
       for (const char* options : {"", stalls}) {
         use(command, options);
-        expect_replays(250ms, 2);
+        expect_replays(250ms, is_full_suite() ? 30 : 2);
       }
       brancher.reset();
       return HasFailure() ? "failed" : "passed";
@@ -319,6 +327,91 @@ TEST_F(Snapshots, AFaultThatIsAddedAtABranchActsAsIfPlannedFromTheStart) {
   }
   EXPECT_EQ(hashes.size(), 3U);
   EXPECT_EQ(brancher->statistics().restored, 2U);
+}
+
+TEST_F(Snapshots, LeaveNeitherAStopNorASignalOnTheHost) {
+  use("env --block-signal=CONT sleep 9");
+  StackPool stacks;
+  std::optional<Simulation> held;
+  const auto run_prefix = [&] {
+    held.emplace(trunk->scenario, 1, stacks, std::vector<EventSink*>(), &trunk->script, false)
+        .start();
+    held->run_until(kStart + 100ms);
+  };
+  const auto look = [](const std::string& /*request*/) {
+    const pid_t copy = guest::own_kernels().front()->processes.back()->host_id;
+    siginfo_t info{};
+    waitid(P_PID, copy, &info, WCONTINUED | WNOHANG | __WALL);
+    std::ifstream status(fmt::format("/proc/{}/status", copy));
+    std::string line;
+    while (std::getline(status, line) && !line.starts_with("ShdPnd")) {
+    }
+    return (info.si_code == CLD_CONTINUED ? "continued " : "stopped ") + line;
+  };
+  EXPECT_EQ(guest::Snapshot(run_prefix, look, SIZE_MAX).branch(""),
+            "continued ShdPnd:\t0000000000000000");
+}
+
+TEST_F(Snapshots, SkipALongPreparation) {
+  use("sleep 99", R"(setup: "sh -c 'for i in $(seq 5000); do echo $i >>/data/f; done; sleep 30'")");
+  Scenario scenario = trunk->scenario;
+  scenario.data.mutable_faults()->set_after_setup(true);
+  SharedStart start(scenario, runner, *brancher);
+  for (uint64_t seed = 1; seed <= 23; ++seed) start.run(start.plan(seed));
+  EXPECT_EQ(brancher->statistics().saved, 1U);
+  EXPECT_GT(brancher->statistics().events_skipped, 20 * 5000U);
+}
+
+TEST_F(Snapshots, IncludeTheTemplatesOfRestarts) {
+  use("./stateful");
+  Scenario scenario = trunk->scenario;
+  scenario.data.mutable_role(0)->set_restart_from_template(true);
+  scenario.data.mutable_faults()->mutable_dose(0)->set_odds_percent(100);
+  trunk = make_trunk(scenario, 1);
+  expect_replays(200ms, 3);
+  EXPECT_TRUE(std::ranges::any_of(branch(200ms).probes, [](const auto& probe) {
+    return probe.first.starts_with("servers.restart_from_template: node");
+  }));
+}
+
+TEST_F(Snapshots, ServeVariantsWithoutAnyLineOrWithAShorterFault) {
+  ASSERT_TRUE(shell(
+      R"(echo 'while : | echo {\"type\": \"turn\"} >>$SEEDBED_RECORDS
+               read t; do : | :; done' >c.sh)"));
+  use("sleep 9", R"(role { name: "user" client: true command: "sh c.sh" }
+                    workload { operations: 6 final_operations: 1 }
+                    options { supervision { switch_percent: 20 } })");
+  Scenario scenario = trunk->scenario;
+  scenario.data.mutable_role(1)->set_directory(scenario.data.role(0).directory());
+  scenario.data.mutable_faults()->mutable_dose(0)->set_odds_percent(100);
+  runner.run(scenario, 1, {.log_choices = true});
+  run::Script whole = runner.script();
+  whole.add_kept()->set_client("c2");
+  for (uint64_t turn = 1; turn <= 7; ++turn) whole.mutable_kept(0)->add_number(turn);
+  ASSERT_TRUE(whole.fault_size() == 1 && whole.choice_size() > 5);
+
+  std::vector<run::Script> scripts(4, whole);
+  scripts[0].clear_fault();
+  scripts[1].clear_choice();
+  scripts[2].mutable_fault(0)->set_lasts("1ms");
+  scripts[3].mutable_fault(0)->set_from("1ms");  // no snapshot can serve this one
+  for (int i = 0; i < whole.choice_size(); ++i)
+    scripts.emplace_back(whole).mutable_choice()->DeleteSubrange(i, 1);
+  for (int i = 0; i < 7; ++i)
+    scripts.emplace_back(whole).mutable_kept(0)->mutable_number()->ExtractSubrange(i, 1, nullptr);
+  const DatedScript dated = VariantRunner().run(scenario, 1, {.script = &whole}).lines;
+  const DatedScript misdated{.script = whole, .first_fault_or_turn = kStart + 590ms};
+  for (const DatedScript* base : {&dated, &misdated}) {
+    VariantRunner variants;
+    for (const run::Script& script : scripts) {
+      const VariantRun run = variants.run(scenario, 1, {.script = &script}, *base);
+      const RunResult replayed = runner.run(scenario, 1, {.script = &script, .log_choices = true});
+      EXPECT_EQ(run.result.trace_hash, replayed.trace_hash);
+      EXPECT_EQ(run.result.stale, replayed.stale);
+      EXPECT_EQ(run.script.DebugString(), runner.script().DebugString());
+    }
+    EXPECT_EQ(variants.runs_from_snapshots() > scripts.size() * 3 / 4, base == &dated);
+  }
 }
 
 TEST_F(Snapshots, AreLimitedInNumber) {

@@ -184,9 +184,13 @@ class Jobs {
                         std::string(expected_verdict(scenario)));
     }
     for (const std::string& probe : judgement.unreached) report.add_unreached(probe);
-    // The first seed always, so that a short campaign compares something too.
-    const bool first =
-        options_.first_twice && job.seed == options_.first_seed && options_.twice_permille > 0;
+    // The first seed always, so that a short campaign compares something too. A guided hunt of real
+    // servers has few ordinary runs, and does not begin with one.
+    const bool is_first =
+        options_.explorer != Strategy::kUniform && scenario.protocol->runs_real_servers
+            ? judged_.insert(job.scenario).second
+            : job.seed == options_.first_seed;
+    const bool first = options_.first_twice && is_first && options_.twice_permille > 0;
     if (!scenario.data.real_time() && (first || is_run_twice(job.seed, options_.twice_permille))) {
       report.set_run_twice(true);
       report.set_nondeterminism(difference_when_run_again(runner_, scenario, result));
@@ -199,7 +203,8 @@ class Jobs {
   Runner runner_;
   std::vector<std::unique_ptr<Explorer>> explorers_;  // by scenario; made at its first trial
   std::optional<Scenario> resolved_;
-  std::set<size_t> conclusive_;               // the scenarios of which a run has had a verdict
+  std::set<size_t> judged_;      // the scenarios of real servers that have had an ordinary run
+  std::set<size_t> conclusive_;  // the scenarios of which a run has had a verdict
   std::chrono::nanoseconds reported_time_{};  // the sum of core_ns in all reports
 };
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/explore/expectation.h"
-#include "sim/explore/explorers/shared_start.h"
 #include "sim/explore/limit_endings.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/phases.h"
@@ -87,6 +86,14 @@ bool Confirmation::stalls_without_faults(const Reproducer& reproducer) {
   return replay(runner_, calm).verdict == Verdict::kLiveness;
 }
 
+void Confirmation::confirm_logged(const Trial& trial, TrialResult& tried) {
+  if (!is_finding(trial.trunk->scenario, tried.result)) return;
+  if (tried.result.verdict == Verdict::kLiveness) return confirm(trial, tried);
+  Reproducer& found = tried.finding.emplace(trial.reproducer());
+  found.script = runner_.script();
+  note_result(found, tried.result, "");
+}
+
 void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   const Scenario& scenario = trial.trunk->scenario;
   if (!is_suspect(scenario, tried.result)) return;
@@ -95,7 +102,7 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   // Listing the faults costs several runs, so a repeated finding keeps the script that draws them.
   const bool is_stopped = tried.result.run_end == RunEnd::kStopped;
   // A finding must not rest on a snapshot of programs alone.
-  const bool needs_replay = can_share_start(scenario) && trial.branches.size() > 1;
+  const bool needs_replay = scenario.protocol->runs_real_servers && trial.branches.size() > 1;
   if (!is_stopped && !needs_replay && tried.result.verdict == Verdict::kViolation &&
       !listed_.insert(kind_of(tried.result)).second) {
     note_result(found, tried.result, "");

@@ -18,6 +18,8 @@ class Confirmation {
 
   // Sets `tried.finding`, and replaces `tried.result`, if the trial has found something.
   void confirm(const Trial& trial, TrialResult& tried);
+  // The same for the runner's last run, which was whole and has logged its choices.
+  void confirm_logged(const Trial& trial, TrialResult& tried);
 
  private:
   bool is_suspect(const Scenario& scenario, const RunResult& result) const;

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/core/arena/arena.h"
-#include "sim/explore/explorers/shared_start.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/phases.h"
@@ -54,7 +53,7 @@ Trial CrashPointQueue::next(TrialDice& dice) {
   points_.pop_front();
   Trial trial = calm_;
   // This branch changes nothing, but gives all points a common prefix for a snapshot.
-  if (const Scenario& scenario = calm_.trunk->scenario; can_share_start(scenario))
+  if (const Scenario& scenario = calm_.trunk->scenario; scenario.protocol->runs_real_servers)
     trial.branches.emplace_back().set_from(duration_in_words(faults_begin(scenario.data)));
   run::Branch& branch = trial.branches.emplace_back(calm_.branches.front());
   branch.set_from(duration_in_words(point.time - kStart));

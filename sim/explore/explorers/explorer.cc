@@ -72,43 +72,38 @@ class Explorer::State {
         brancher_(runner),
         coverage_(*scenario.protocol),
         planner_(scenario, coverage_),
+        shares_(*scenario.protocol),
         confirmation_(runner) {
-    if (strategy == Strategy::kAuto && can_share_start(scenario)) shared_start_.emplace(scenario);
+    if (strategy == Strategy::kAuto && scenario.protocol->runs_real_servers)
+      shared_start_.emplace(scenario, runner, brancher_);
   }
 
   const Trial& plan(uint64_t seed) {
-    due_ = strategy_ == Strategy::kAuto ? shares_.next() : strategy_;
     seed_ = seed;
-    std::optional<Trial> shared = shared_start_ ? shared_start_->plan(due_, seed) : std::nullopt;
-    shares_start_ = shared.has_value();
-    trial_ = std::make_shared<const Trial>(shared ? std::move(*shared) : planner_.plan(due_, seed));
+    // Only `mutate` can follow near misses, so servers that record them give it every other trial.
+    shares_start_ = shared_start_ && (!shared_start_->has_near_misses() || !shares_start_);
+    trial_ = std::make_shared<const Trial>(shares_start_ ? shared_start_->plan(seed)
+                                                         : planner_.plan(due(), seed));
     return *trial_;
   }
 
   TrialResult run() {
-    if (shares_start_) return run_from_shared_start();
-    if (trial_->strategy == Strategy::kUniform) return run_uniform();
+    if (shares_start_) return with_obstacle(account_unwatched(shared_start_->run(*trial_)));
+    if (trial_->strategy == Strategy::kUniform)
+      return account_unwatched({.result = runner_.run(scenario_, seed_)});
     return trial_->strategy == Strategy::kDense ? run_dense() : with_obstacle(run_guided());
   }
 
  private:
-  TrialResult run_uniform() {
-    return account_unwatched({.result = shared_start_ ? shared_start_->survey(runner_, seed_)
-                                                      : runner_.run(scenario_, seed_)});
-  }
-
-  TrialResult run_from_shared_start() {
-    TrialResult tried{
-        .result = brancher_.run(trial_->trunk, trial_->branches, {.expects_siblings = true})};
-    confirmation_.confirm(*trial_, tried);
-    shared_start_->learn(tried);
-    return with_obstacle(account_unwatched(std::move(tried)));
+  Strategy due() const {
+    if (strategy_ != Strategy::kAuto) return strategy_;
+    return shared_start_ ? Strategy::kMutate : shares_.next();
   }
 
   // An obstacle may depend on the machine, so the explorer must have learnt from the run already.
   TrialResult with_obstacle(TrialResult tried) const {
     const std::string& obstacle = brancher_.statistics().obstacle;
-    if (!obstacle.empty())
+    if (!obstacle.empty() && trial_->strategy != Strategy::kUniform)
       tried.result.probes.emplace_back(std::string(kNoSnapshotProbe) + ": " + obstacle, 1);
     return tried;
   }
@@ -126,7 +121,7 @@ class Explorer::State {
   // Uniform and dense trials learn nothing from steps, so they save the time of watching them.
   TrialResult account_unwatched(TrialResult tried) {
     Harvest harvest = coverage_.end_run(nullptr, tried.result);
-    shares_.account(due_, harvest.gain, cost_of(tried.result.events));
+    shares_.account(trial_->strategy, cost_of(tried.result.events));
     tried.rare_features = std::move(harvest.rare_features);
     return tried;
   }
@@ -144,7 +139,7 @@ class Explorer::State {
                                           tried.result.verdict == Verdict::kViolation);
     Harvest harvest = coverage_.end_run(failed ? nullptr : trial_, tried.result);
     planner_.learn(trial_, tried.result, harvest.gain / cost);
-    shares_.account(due_, harvest.gain, cost);
+    shares_.account(trial_->strategy, cost);
     tried.rare_features = std::move(harvest.rare_features);
     return tried;
   }
@@ -167,7 +162,6 @@ class Explorer::State {
   std::optional<SharedStart> shared_start_;
   std::shared_ptr<const Trial> trial_;
   uint64_t seed_ = 0;  // of that trial
-  Strategy due_{};     // whose time that trial spends
   bool shares_start_ = false;
 };
 

@@ -28,7 +28,7 @@ enum class Strategy : uint8_t {
   kBranch,       // continues from the moments at which runs reached something new
   kCrashPoints,  // a crash at each step of a short run
   kMutate,       // changes the faults of the runs that came closest
-  kAuto,         // divides the time among the others by what they find
+  kAuto,         // see time_shares.h and, for real servers, shared_start.h
 };
 inline constexpr size_t kStrategies = 8;
 

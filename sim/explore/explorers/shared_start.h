@@ -1,7 +1,10 @@
-// SharedStart: lets the independent runs of `auto` continue one start of the servers, so that a
-// snapshot can replace it. From there on, each run has its own faults, timing, turns and entropy.
+// SharedStart: the trials of `auto` for real servers. Two dense runs come first, for the easy bugs.
+// Then each ordinary run is followed by trials that continue its start, so that a snapshot can
+// replace that. They have their own faults, timing, turns and entropy. Most are whole runs; the
+// others are short branches around one fault.
 //
-//   if (const std::optional<Trial> trial = shared_start.plan(Strategy::kUniform, seed)) ...
+//   const Trial trial = shared_start.plan(seed);
+//   const TrialResult tried = shared_start.run(trial);
 //
 // The trials are the same whether snapshots work or not.
 #pragma once
@@ -10,33 +13,43 @@
 #include <memory>
 #include <optional>
 
+#include "sim/explore/explorers/confirmation.h"
 #include "sim/explore/explorers/explorer.h"
+#include "sim/explore/explorers/request_survey.h"
 
 namespace seedbed {
 
-// True if the scenario's protocol offers snapshots of programs.
-bool can_share_start(const Scenario& scenario);
-
 class SharedStart {
  public:
-  // `scenario` must outlive this object.
-  explicit SharedStart(const Scenario& scenario) : scenario_(scenario) {}
+  // The arguments must outlive this object.
+  SharedStart(const Scenario& scenario, Runner& runner, Brancher& brancher)
+      : scenario_(scenario), runner_(runner), brancher_(brancher), confirmation_(runner) {}
 
-  // The trial that replaces one of `strategy`. Nothing if that is to have a start of its own.
-  std::optional<Trial> plan(Strategy strategy, uint64_t seed);
-  // Call it with the result of each such trial.
-  void learn(const TrialResult& tried);
-  // Blocks. Makes the ordinary run of `seed`, and learns from it how long the start lasts.
-  RunResult survey(Runner& runner, uint64_t seed);
+  // An ordinary run has the strategy kUniform, another whole run kDense, and a short branch
+  // kBranch.
+  Trial plan(uint64_t seed);
+  // Blocks. `trial` was planned last.
+  TrialResult run(const Trial& trial);
+  bool has_near_misses() const { return survey_ && survey_->has_near_misses(); }
 
  private:
+  Trial opening_run(TrialDice& dice) const;
+  Trial plain_run(TrialDice& dice) const;
+  Trial dense_run(TrialDice& dice) const;
+  // Nothing if the scenario has no use for one.
+  std::optional<Trial> short_branch(TrialDice& dice) const;
+  RunResult run_surveyed(RunOptions options);
+  TrialResult run_ordinary();
+  Time begin_of_faults() const;
+
   const Scenario& scenario_;
-  std::optional<Time> end_of_start_;  // nothing: runs share no start
+  Runner& runner_;
+  Brancher& brancher_;
+  Confirmation confirmation_;
   std::shared_ptr<const Trunk> trunk_;
-  int runs_left_ = 0;  // of `trunk_`
-  // The ordinary runs before the next trunk. An easy bug may depend on what a start draws, so a
-  // hunt begins with several.
-  int surveys_due_ = 4;
+  std::optional<RequestSurvey> survey_;  // of the last run with a start of its own
+  int whole_runs_left_ = 0;              // of `trunk_`
+  uint64_t trials_ = 0;
 };
 
 }  // namespace seedbed

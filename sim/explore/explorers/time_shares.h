@@ -1,11 +1,10 @@
-// TimeShares: divides the time of `auto` among the strategies. A hunt opens with uniform and dense
-// trials, while there is little to learn from. Later each strategy has a fixed part, so that none
-// starves, and the rest goes by what each has recently gained for its cost. Costs are counted in
-// events, so that a hunt makes the same trials on every machine.
+// TimeShares: divides the time of `auto` between uniform seeds and `mutate`. No strategy finds easy
+// bugs sooner than uniform seeds, and only `mutate` has found bugs that they miss
+// (results/mutants.md). Costs are counted in events, so that a hunt makes the same trials on every
+// machine.
 #pragma once
 
-#include <array>
-#include <cstddef>
+#include <cstdint>
 
 #include "sim/explore/explorers/explorer.h"
 
@@ -13,20 +12,28 @@ namespace seedbed {
 
 class TimeShares {
  public:
-  TimeShares();
+  explicit TimeShares(const ProtocolSpec& protocol)
+      : opening_runs_left_(protocol.runs_commands ? kOpeningRunsOfPrograms : kOpeningRuns) {}
 
-  // The strategy that is furthest behind its share. Never kAuto.
-  Strategy next() const;
-  void account(Strategy strategy, double gain, double cost);
+  Strategy next() const { return credit_of_mutate_ > 0 ? Strategy::kMutate : Strategy::kUniform; }
+
+  void account(Strategy strategy, double cost) {
+    if (opening_runs_left_ > 0) {
+      --opening_runs_left_;
+    } else {
+      credit_of_mutate_ +=
+          cost * (strategy == Strategy::kMutate ? kShareOfMutate - 1 : kShareOfMutate);
+    }
+  }
 
  private:
-  struct Account {
-    double recent_gain = 0;
-    double recent_cost = 0;
-    double credit = 0;  // the cost that was due to it, less what it has spent
-  };
-  std::array<Account, kStrategies - 1> accounts_{};
-  double spent_ = 0;
+  // A hunt opens with this many uniform runs, which take a few seconds.
+  static constexpr uint64_t kOpeningRuns = 500;
+  static constexpr uint64_t kOpeningRunsOfPrograms = 20;
+  static constexpr double kShareOfMutate = 2.0 / 3;
+
+  uint64_t opening_runs_left_;
+  double credit_of_mutate_ = 0;
 };
 
 }  // namespace seedbed
