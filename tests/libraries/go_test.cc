@@ -127,6 +127,7 @@ TEST_F(GoTest, BadInputIsNamed) {
   expect(hunt("TestRoleWithoutProgram"), 1, {"role \"user\" needs either Func or Command"});
   expect(hunt("TestTwoHunts"), 1, {"only once"});
   expect(hunt("TestPasses", "SEEDBED_SEED=seven"), 1, {"SEEDBED_SEED is \"seven\": expected"});
+  expect(hunt("TestPasses", "SEEDBED_EXPLORER=best"), 1, {"--explorer best: expected"});
   expect(hunt("TestPasses", "SEEDBED_SEEDS=0"), 1, {"SEEDBED_SEEDS is \"0\": expected"});
   expect(hunt("TestPasses", "PATH=/nowhere"), 1, {"there is no command seedbed", "pip install"});
   expect(hunt("TestPasses", "SEEDBED_COMMAND=true"), 1, {"ended without a result"});

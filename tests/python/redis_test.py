@@ -64,3 +64,10 @@ def test_redis_loses_writes_until_it_syncs_each_one(project):
 
     project.write('DURABILITY = "appendonly yes\\nappendfsync always"', prelude=CLIENT)
     assert "seeds run: 2, kept reproducers replayed: 1" in project.pytest(code=0)
+
+
+def test_the_explorer_auto_finds_the_loss_and_a_single_seed_stays_ordinary(project):
+    project.write('DURABILITY = "appendonly no"', prelude=CLIENT)
+    options = ["--seedbed-explorer=auto", "--seedbed-workers=1", "--seedbed-shrink-time=1ms"]
+    assert "trial 1: Linearizable" in project.pytest(*options, code=1)
+    assert "seed 1: Linearizable" in project.pytest(*options, "--seedbed-seed=1", code=1)

@@ -46,6 +46,7 @@ class Hunt(Protocol):
         file: str | os.PathLike[str] | None = None,
         set: Sequence[str] = (),
         seeds: int = 100,
+        explorer: str = "uniform",
         gaps: Literal["fail", "warn"] = "fail",
         max_inconclusive_percent: float = 10,
         **fields: object,
@@ -55,6 +56,7 @@ class Hunt(Protocol):
         `fields` are those of a scenario: a dict for a message, a list for a repeated field, and
         a pair for a range. `file` names a .textproto file instead. `set` has assignments as for
         `seedbed hunt --set`. Relative paths start at the folder of the test's file.
+        With `explorer="auto"`, real servers start once for many runs.
         """
 
 

@@ -27,6 +27,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add = parser.getgroup("seedbed", "deterministic simulation with Seedbed").addoption
     add("--seedbed-seed", type=_seed, metavar="N", help="run only this seed, and no reproducers")
     add("--seedbed-seeds", type=_seeds, metavar="N|A..B", help="the seeds of each hunt")
+    add("--seedbed-explorer", metavar="NAME", help="who chooses the runs, such as auto or uniform")
     add("--seedbed-gaps", choices=["fail", "warn"], help="what a gap in coverage does")
     add("--seedbed-workers", type=_count, metavar="N", help="processes of each hunt [all cores]")
     add("--seedbed-shrink-time", type=_time, default="30s", metavar="TIME", help="at most [30s]")
@@ -71,6 +72,7 @@ class _Hunt:
         file: str | os.PathLike[str] | None = None,
         set: Sequence[str] = (),
         seeds: int = 100,
+        explorer: str = "uniform",
         gaps: Literal["fail", "warn"] = "fail",
         max_inconclusive_percent: float = 10,
         **fields: object,
@@ -79,7 +81,7 @@ class _Hunt:
         folder, scratch = self._test.path.parent, self._temporary.mktemp("seedbed")
         assignments = [set] if isinstance(set, str) else list(set)
         try:
-            options = self._options(seeds, gaps, max_inconclusive_percent)
+            options = self._options(seeds, explorer, gaps, max_inconclusive_percent)
             if file is None:
                 name = re.sub(r"\W+", "_", self._test.name.split("[")[0], flags=re.ASCII)[:80]
                 stated = scenario.from_fields(roles, fields, assignments, folder, scratch / name)
@@ -114,7 +116,9 @@ class _Hunt:
         message = failure_message(result, folder, "::".join([file, *names]))
         raise Failure("\nwarning:     ".join([message, *result["warnings"]]))
 
-    def _options(self, count: object, gaps: object, inconclusive: object) -> list[str]:
+    def _options(
+        self, count: object, explorer: str, gaps: object, inconclusive: object
+    ) -> list[str]:
         """What the test and the command line ask of `seedbed test`."""
         if type(count) is not int or not 1 <= count < 2**63:
             raise Failure(f"seeds={count!r}: expected a number of seeds, at least 1")
@@ -136,6 +140,8 @@ class _Hunt:
             f"--max-inconclusive={float(inconclusive)}",
             f"--shrink-time={option('seedbed_shrink_time')}",
         ]
+        if seed is None:  # a single seed is always its ordinary run
+            options.append(f"--explorer={option('seedbed_explorer') or explorer}")
         under_xdist = hasattr(self._test.config, "workerinput")
         if workers := option("seedbed_workers") or (1 if under_xdist else None):
             options.append(f"--workers={workers}")

@@ -12,6 +12,7 @@ import (
 var (
 	seedSetting       = newSetting("seed", "run only this seed, and no kept reproducers")
 	seedsSetting      = newSetting("seeds", "the seeds of each hunt: N, or A..B")
+	explorerSetting   = newSetting("explorer", "who chooses the runs, such as auto or uniform")
 	gapsSetting       = newSetting("gaps", "what a gap in coverage does: fail or warn")
 	workersSetting    = newSetting("workers", "the processes of each hunt [one for each core]")
 	shrinkTimeSetting = newSetting("shrink-time", "the limit for shrinking a failure [30s]")
@@ -47,6 +48,7 @@ type seedRange struct{ first, last uint64 }
 type options struct {
 	seeds       seedRange
 	replaysKept bool
+	explorer    string // empty: uniform
 	gaps        string // as for `seedbed test --gaps`
 	workers     string // empty: Seedbed's default
 	shrinkTime  string
@@ -56,7 +58,11 @@ type options struct {
 func readOptions(scenario Scenario) (options, error) {
 	count := uint64(orDefault(scenario.Seeds, 100))
 	o := options{seeds: seedRange{1, count}, replaysKept: true, shrinkTime: "30s",
-		workers: workersSetting.value(), command: commandSetting.value()}
+		workers: workersSetting.value(), command: commandSetting.value(),
+		explorer: scenario.Explorer}
+	if name := explorerSetting.value(); name != "" {
+		o.explorer = name
+	}
 	if text := seedSetting.value(); text != "" {
 		seed, isSeed := parseSeed(text)
 		if !isSeed {
@@ -99,6 +105,9 @@ func (o options) arguments() []string {
 		seeds = fmt.Sprintf("--seed=%d", o.seeds.first)
 	}
 	arguments := []string{seeds, "--gaps=" + o.gaps, "--shrink-time=" + o.shrinkTime}
+	if o.explorer != "" && o.replaysKept { // a single seed is always its ordinary run
+		arguments = append(arguments, "--explorer="+o.explorer)
+	}
 	if o.workers != "" {
 		arguments = append(arguments, "--workers="+o.workers)
 	}

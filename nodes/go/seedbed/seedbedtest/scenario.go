@@ -27,6 +27,9 @@ type Scenario struct {
 	Protocol     string
 	Setup        []string // of "servers": commands that run once, when all servers are ready
 	ExpectedGaps []string // gaps that the scenario means to have, such as "never_ok:delete"
+
+	// Who chooses the runs; empty: "uniform". With "auto", real servers start once for many runs.
+	Explorer string
 }
 
 // Role is a group of nodes that run the same program: either Func or Command.
