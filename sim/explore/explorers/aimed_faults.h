@@ -43,8 +43,8 @@ class AimedFaults {
   TrialDice& dice_;
 };
 
-// Raises some rates to a small multiple of the scenario's maximum, unless the run's seed has drawn
-// 0.
+// Raises some rates to a small multiple of the scenario's maximum, and may let crashes lose most
+// unsynced writes. A rate that is 0 in the run stays so.
 void raise_some_rates(const Scenario& scenario, run::FaultDraws& draws, TrialDice& dice);
 
 }  // namespace seedbed

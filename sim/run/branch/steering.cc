@@ -95,7 +95,7 @@ void Steering::draw_faults(const run::FaultDraws& draws, Time from) {
                                           .max_delay_steps = line.max_delay_steps(),
                                           .target = line.target(),
                                           .replaces = line.replaces(),
-                                          .during_request = line.during_request()});
+                                          .one_request_in = line.one_request_in()});
     std::sort(rule.steps.begin(), rule.steps.end());
   }
   foci_.clear();
@@ -152,7 +152,8 @@ void Steering::on_event(const TraceEvent& event) {
 void Steering::on_request(Time time) {
   if (time < faults_begin_) return;
   for (Rule& rule : rules_) {
-    if (rule.during_request && rule.steps_left == 0 && rule.dose.odds.holds(draw_for_rule()))
+    if (rule.one_request_in > 0 && rule.steps_left == 0 &&
+        below(draw_for_rule(), rule.one_request_in) == 0)
       rule.steps_left = 1 + below(draw_for_rule(), uint64_t{rule.max_delay_steps} + 1);
   }
 }
@@ -162,7 +163,7 @@ void Steering::advance(Rule& rule, const TraceEvent& event, const NodeStep& step
   const bool matches = std::binary_search(rule.steps.begin(), rule.steps.end(), step.id);
   if (matches) rule.last_actor = event.node;
   if (event.time < faults_begin_ || !injector_.is_at_work() || event.time == last_fired_) return;
-  if (rule.during_request) {
+  if (rule.one_request_in > 0) {
     if (rule.steps_left == 0) return;
   } else if (rule.awaited != event.node) {
     if (matches ? !rule.dose.odds.holds(draw_for_rule()) : !restarts(rule, event)) return;

@@ -37,7 +37,7 @@ class Steering final : public EventSink, private ChoicePolicy {
     uint32_t max_delay_steps = 0;
     run::FaultRule::Target target{};
     bool replaces = false;
-    bool during_request = false;
+    uint32_t one_request_in = 0;
     NodeId last_actor = kWorld;  // the server that matched last
     // After a match: the server whose steps are counted down until the fault.
     NodeId awaited = kWorld;

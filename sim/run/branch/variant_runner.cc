@@ -103,6 +103,7 @@ struct VariantRunner::Request {
   uint64_t seed;
   const RunOptions& options;
   const DatedScript& base;
+  ProgramControl control;
 
   uint64_t key() const {
     const uint64_t world = hash_bytes(scenario.data.SerializeAsString(), seed);
@@ -114,7 +115,8 @@ struct VariantRunner::Request {
 
 VariantRun VariantRunner::run(const Scenario& resolved, uint64_t seed, const RunOptions& options,
                               const DatedScript& base) {
-  std::optional<VariantRun> run = run_from_snapshot({resolved, seed, options, base});
+  std::optional<VariantRun> run =
+      run_from_snapshot({resolved, seed, options, base, control_of(resolved, stacks_)});
   if (!run) {
     for (Attempts attempts; attempts.next();)
       run = DatedAttempt(resolved, seed, options, stacks_, attempts).finish();
@@ -125,13 +127,12 @@ VariantRun VariantRunner::run(const Scenario& resolved, uint64_t seed, const Run
 }
 
 std::optional<VariantRun> VariantRunner::run_from_snapshot(const Request& request) {
+  if (!request.control.pause || failures_in_a_row_ >= kMaxFailedSnapshots) return std::nullopt;
   const run::Script& script = *request.options.script;
   const DatedScript base = request.base.starting_like(script);
   Time parting = base.shared_until(script);
   if (parting == kNever) parting = base.first_fault_or_turn;
-  if (parting == kNever || parting <= kStart + base.origin ||
-      failures_in_a_row_ >= kMaxFailedSnapshots)
-    return std::nullopt;
+  if (parting == kNever || parting <= kStart + base.origin) return std::nullopt;
   try {
     choose_snapshot(request, base, parting);
     Snapshot& snapshot = snapshots_.front();
@@ -192,8 +193,7 @@ void VariantRunner::take_snapshot(const Request& request, const DatedScript& bas
     return encode_variant(std::move(run));
   };
   const auto begin = std::chrono::steady_clock::now();
-  snapshot.paused =
-      control_of(request.scenario, stacks_).pause({run_prefix, run_branch, kMaxBytesOfVariants});
+  snapshot.paused = request.control.pause({run_prefix, run_branch, kMaxBytesOfVariants});
   snapshot.cost = std::chrono::steady_clock::now() - begin;
   size_t count = 0;
   size_t bytes = 0;

@@ -11,10 +11,10 @@ from .pages import ROOT, MeasurementError, Row, fill, table, write_csv
 from .runner import JUDGED, SEEDBED, Options, Output, processor_seconds, run
 
 PR_SET_CHILD_SUBREAPER = 36
-FIRST_SEED = 50_001
+FIRST_SEED = 60_001
 SEEDS_OF_A_RANGE = 1000
 # The seeds of the uniform hunt, and the trials of `auto`.
-SERVERS = {"etcd": (16, 106), "redis_cluster": (8, 80), "postgres": (40, 132),
+SERVERS = {"etcd": (14, 80), "redis_cluster": (8, 54), "postgres": (30, 106),
            "sqlite_extra": (40, 210), "zookeeper": (6, 54)}
 BUSY_SHOP = ("workload.operations=240", "network.loss_permille=30", "role[customer].count=4")
 
