@@ -339,7 +339,7 @@ TEST_F(Snapshots, LeaveNeitherAStopNorASignalOnTheHost) {
     held->run_until(kStart + 100ms);
   };
   const auto look = [](const std::string& /*request*/) {
-    const pid_t copy = guest::own_kernels().front()->processes.back()->host_id;
+    const pid_t copy = guest::own_kernels().front()->processes.front()->host_id;
     siginfo_t info{};
     waitid(P_PID, copy, &info, WCONTINUED | WNOHANG | __WALL);
     std::ifstream status(fmt::format("/proc/{}/status", copy));
