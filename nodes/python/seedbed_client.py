@@ -50,6 +50,8 @@ name: str = _node.id  # "c4", which is also the host name
 number: int = int(name[1:])  # 4
 role: str = _node.role
 address: str = _node.addresses(role)[_node.roles[role].index(name)]  # "10.0.0.4"
+if hasattr(_node, "workload"):  # the program may have imported an earlier release's `seedbed`
+    workload, digest = _node.workload, seedbed.digest
 
 
 class Turn:

@@ -6,6 +6,7 @@
 #include "protocols/maelstrom/workloads/built_in.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/guest/run_state.h"
+#include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/node/node_options.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/prepared_host.h"
@@ -32,6 +33,7 @@ HostOptions options_of_node(Env& env, const Setup& setup, const Directory& direc
   options.role = role->name();
   options.roles = nodes_by_role(setup);
   options.records_operations = has_own_workload(*setup.scenario);
+  if (options.records_operations) options.workload = programs::shape_of(setup.scenario->workload());
   return options;
 }
 

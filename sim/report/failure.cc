@@ -485,7 +485,7 @@ void closing(Page& page, const ReportInput& input, const CheckResult* decided) {
                                 ? ""
                                 : fmt::format("; ended: {}", to_string(result.run_end));
   page.item("run", fmt::format("{}; {}{}", cast(input), extent(input), ended));
-  drawn_configuration(page, result.drawn);
+  drawn_configuration(page, result);
   page.item("provenance", provenance(input));
   written_files(page, input);
   page.blank();

@@ -130,7 +130,7 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style) {
   Page page;
   heading(page, input, ink);
   page.item("run", fmt::format("{}; {}", cast(input), extent(input)));
-  drawn_configuration(page, input.result.drawn);
+  drawn_configuration(page, input.result);
   page.item("operations", operations_text(input.result.operations));
   timeline(page, input);
   faults(page, input.result.faults);

@@ -6,6 +6,7 @@
 
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/gaps.h"
 #include "sim/run/qualification.h"
 
 namespace seedbed {
@@ -187,6 +188,12 @@ std::string node_name(const ReportInput& input, NodeId node) {
 
 void drawn_configuration(Page& page, const std::vector<std::string>& drawn) {
   if (!drawn.empty()) page.item("drawn", join_with(drawn, ", "));
+}
+
+void drawn_configuration(Page& page, const RunResult& result) {
+  drawn_configuration(page, result.drawn);
+  const std::vector<std::string> omitted = omitted_operations_in(result.gap_signs);
+  if (!omitted.empty()) page.item("omitted", join_with(omitted, ", "));
 }
 
 std::string schedule_text(std::string_view line) {

@@ -33,6 +33,8 @@ std::string node_name(const ReportInput& input, NodeId node);
 
 // The item "drawn", with the settings that the seed drew. Adds nothing if there are none.
 void drawn_configuration(Page& page, const std::vector<std::string>& drawn);
+// Also names the operations that a varied workload has left out.
+void drawn_configuration(Page& page, const RunResult& result);
 
 // A line of a script for a reader: "crash  n2  from 1.06s for 0.001s". It has the names of faults
 // and messages in place of sites and types, and lacks the id of the fault.

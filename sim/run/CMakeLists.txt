@@ -1,2 +1,2 @@
 seedbed_library(run DEPENDS seedbed::core seedbed::world seedbed::trace seedbed::fault
-                            seedbed::history seedbed::check seedbed::workload)
+                            seedbed::history seedbed::formats seedbed::check seedbed::workload)

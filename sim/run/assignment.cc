@@ -13,6 +13,8 @@
 #include "sim/run/components/components.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
+#include "sim/run/plan/drawn_settings.h"
+#include "sim/run/plan/varied_workload.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {
@@ -64,9 +66,10 @@ const FieldDescriptor& field_of(const Message& message, const PathStep& step) {
   return *field;
 }
 
-// The dose or rate of that fault, which is made if there is none.
+// The dose or rate of that fault, or the setting of that name. It is made if there is none.
 Message* of_fault(Message& message, const FieldDescriptor& list, const std::string& fault) {
-  const FieldDescriptor* name = list.message_type()->FindFieldByName("fault");
+  const bool is_setting = list.message_type() == run::Setting::descriptor();
+  const FieldDescriptor* name = list.message_type()->FindFieldByName(is_setting ? "name" : "fault");
   if (name == nullptr) {
     throw ConfigError(
         fmt::format("'{}' has no faults, but numbers: {}[0]", list.name(), list.name()));
@@ -263,15 +266,18 @@ void set_field(Scenario& scenario, std::string_view assignment) {
 void set_fields(Scenario& scenario, std::span<const std::string> assignments) {
   if (assignments.empty()) return;
   scenario = deep_copy(scenario);  // copies of the scenario keep their options
-  for (const std::string& text : assignments) {
-    try {
-      const Assignment assignment = split_assignment(text);
-      assign(scenario, assignment);
-      stop_drawing(scenario.data, assignment);
-    } catch (const ConfigError& error) {
-      throw ConfigError(fmt::format("--set: {}", error.what()));
+  try {
+    for (const std::string& text : assignments) {
+      const SettingAlternatives before = settings_in(scenario, Templates::kSkipped);
+      assign(scenario, split_assignment(text));
+      forget_changed_settings(scenario, before);
     }
+    imply_settings(scenario, Templates::kSkipped);
+  } catch (const ConfigError& error) {
+    throw ConfigError(fmt::format("--set: {}", error.what()));
   }
+  imply_varied_workload(scenario.data);
+  for (const std::string& text : assignments) stop_drawing(scenario.data, split_assignment(text));
   // An error is placed at the assignment to the field that it names, or else at all of them.
   validate(scenario, [&](std::string_view field) {
     for (const std::string& text : assignments) {

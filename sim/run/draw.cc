@@ -32,6 +32,7 @@ struct Domain {
   std::vector<std::string> values;
   int64_t min = 0;
   int64_t max = 0;
+  bool is_bit_set = false;  // some of the bits of `max`
 };
 
 Domain domain_of(const run::Draw& draw, Scenario& scenario) {
@@ -43,6 +44,7 @@ Domain domain_of(const run::Draw& draw, Scenario& scenario) {
   }
   const FieldOwner owner = owner_of_field(scenario, path);
   if (!has_range) {
+    if (path == kOmittedOperationsField) return {.max = UINT32_MAX, .is_bit_set = true};
     if (owner.path == "workload.kind" && !owner.protocol.workloads.empty()) {
       return {.values = owner.protocol.workloads};
     }
@@ -79,6 +81,13 @@ int64_t small_biased(uint64_t bits, const Domain& domain) {
   return static_cast<int64_t>(static_cast<uint64_t>(domain.min) + distance);
 }
 
+std::string value_in(const Domain& domain, uint64_t bits) {
+  if (domain.is_bit_set)
+    return fmt::format("{:#x}", bits & (bits >> 32) & static_cast<uint64_t>(domain.max));
+  if (domain.values.empty()) return fmt::to_string(small_biased(bits, domain));
+  return domain.values[below(bits, domain.values.size())];
+}
+
 // Names the choices of a draw by its content, so that adding another draw does not move them.
 std::string name_of_draw(const run::Draw& draw) {
   std::string name = draw.field();
@@ -109,9 +118,7 @@ class DrawAttempt {
  private:
   void draw_field(const run::Draw& draw, uint64_t bits) {
     const Domain domain = domain_of(draw, scenario_);
-    apply(draw.field() + "=" +
-          (domain.values.empty() ? fmt::to_string(small_biased(bits, domain))
-                                 : domain.values[below(bits, domain.values.size())]));
+    assign_drawn(scenario_, draw.field() + "=" + value_in(domain, bits));
   }
 
   void draw_variant(const run::Draw& draw, uint64_t bits) {
@@ -121,23 +128,10 @@ class DrawAttempt {
     for (const run::Variant& variant : draw.variant()) {
       ticket -= VALUE_OR_DEFAULT(variant, weight);
       if (ticket >= 0) continue;
-      for (const std::string& text : variant.set()) apply(text);
+      for (const std::string& text : variant.set()) assign_drawn(scenario_, text);
       draw_all(variant.draw());
       return;
     }
-  }
-
-  void apply(const std::string& text) {
-    const Assignment assignment = split_assignment(text);
-    assign(scenario_, assignment);
-    auto& drawn = *scenario_.data.mutable_drawn();
-    for (std::string& earlier : drawn) {
-      if (earlier.starts_with(fmt::format("{}=", assignment.path))) {
-        earlier = text;
-        return;
-      }
-    }
-    *drawn.Add() = text;
   }
 
   Scenario& scenario_;
@@ -178,6 +172,7 @@ void check_draw(const run::Draw& draw, const Scenario& base) {
   if (draw.field().empty() == draw.variant().empty()) {
     throw ConfigError("it needs either a field or variants");
   }
+  if (draw.field() == "workload.vary") throw ConfigError("workload.vary cannot be drawn: set it");
   if (draw.percent() < 0 || draw.percent() > 100) {
     throw ConfigError(fmt::format("percent = {} is outside 0..100", draw.percent()));
   }
@@ -236,6 +231,33 @@ Scenario draw_configuration(const Scenario& scenario, uint64_t seed) {
   return drawn ? std::move(*drawn) : without_draws(scenario);
 }
 
+void add_first_draw(run::Scenario& data, run::Draw draw) {
+  Draws& draws = *data.mutable_draw();
+  *draws.Add() = std::move(draw);
+  for (int i = draws.size() - 1; i > 0; --i) draws.SwapElements(i, i - 1);
+}
+
+std::optional<std::string> drawn_value(const Scenario& scenario, std::string_view field) {
+  const std::string prefix = fmt::format("{}=", field);
+  for (const std::string& text : scenario.data.drawn()) {
+    if (text.starts_with(prefix)) return text.substr(prefix.size());
+  }
+  return std::nullopt;
+}
+
+void assign_drawn(Scenario& scenario, const std::string& text) {
+  const Assignment assignment = split_assignment(text);
+  assign(scenario, assignment);
+  auto& drawn = *scenario.data.mutable_drawn();
+  for (std::string& earlier : drawn) {
+    if (earlier.starts_with(fmt::format("{}=", assignment.path))) {
+      earlier = text;
+      return;
+    }
+  }
+  *drawn.Add() = text;
+}
+
 void validate_draws(const Scenario& scenario, const PlaceOfField& place_of) {
   if (scenario.data.draw().empty()) return;
   const Scenario base = without_draws(scenario);
@@ -256,6 +278,12 @@ void validate_draws(const Scenario& scenario, const PlaceOfField& place_of) {
 
 void stop_drawing(run::Scenario& data, const Assignment& fixed) {
   remove_draws(*data.mutable_draw(), fixed);
+  // The draws of a varied workload name a role, for which the assignment may give a position.
+  for (int i = 0; i < data.role_size(); ++i) {
+    if (fixed.path != fmt::format("role[{}].count", i)) continue;
+    const std::string by_name = fmt::format("role[{}].count", data.role(i).name());
+    remove_draws(*data.mutable_draw(), {.path = by_name, .value = fixed.value});
+  }
 }
 
 void forget_drawn(Scenario& scenario, std::string_view field) {

@@ -42,6 +42,16 @@ std::string without_numbers(std::string text) {
   return text;
 }
 
+// The counts of one sign by their subjects.
+std::map<std::string, uint64_t> counts_of_sign(const Tally& signs, GapSign sign) {
+  std::map<std::string, uint64_t> counts;
+  for (const auto& [name, count] : signs) {
+    if (name.starts_with(static_cast<char>(sign)))
+      counts[name.substr(1, name.find('\t') - 1)] += count;
+  }
+  return counts;
+}
+
 class GapFinder {
  public:
   GapFinder(const run::Scenario& data, const GapEvidence& evidence)
@@ -178,6 +188,26 @@ std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
 
 std::vector<std::string> gaps_in(const run::Scenario& data, const GapEvidence& evidence) {
   return runs_programs(data) ? GapFinder(data, evidence).find() : std::vector<std::string>();
+}
+
+std::vector<std::string> busy_clients_in(const Tally& signs) {
+  std::map<std::string, uint64_t> taken = counts_of_sign(signs, GapSign::kTurnsTaken);
+  std::vector<std::string> sentences;
+  for (const auto& [role, skipped] : counts_of_sign(signs, GapSign::kTurnsSkipped)) {
+    const uint64_t due = skipped + taken[role];
+    if (skipped * 3 <= due) continue;
+    sentences.push_back(
+        fmt::format("busy clients of the role {} skipped about {} % of their turns. For the full "
+                    "load, add clients, or shorten their timeouts",
+                    role, skipped * 100 / due));
+  }
+  return sentences;
+}
+
+std::vector<std::string> omitted_operations_in(const Tally& signs) {
+  std::vector<std::string> names;
+  for (const auto& entry : counts_of_sign(signs, GapSign::kOmitted)) names.push_back(entry.first);
+  return names;
 }
 
 void warn_of_gaps(RunResult& result, const run::Scenario& data) {

@@ -21,14 +21,17 @@ namespace seedbed {
 
 // Stores keep these by their letters.
 enum class GapSign : char {
-  kTried = 't',        // operations of the kind `subject`
-  kOk = 'o',           // those of them that ended ok
-  kError = 'e',        // those that ended with the error `detail`
-  kClientLeft = 'l',   // clients of the role `subject` that left before their final turns
-  kOutsideData = 'd',  // `subject` read the file `detail`, which is not on its disk, after a crash
-  kPrivateData = 'p',  // the same for a node that has no data directory
-  kDueInSetup = 's',   // faults of the kind `subject` that were due before the set-up was over
-  kSetupMs = 'm',      // the length of the set-up, once for each of those faults
+  kTried = 't',         // operations of the kind `subject`
+  kOk = 'o',            // those of them that ended ok
+  kError = 'e',         // those that ended with the error `detail`
+  kClientLeft = 'l',    // clients of the role `subject` that left before their final turns
+  kOutsideData = 'd',   // `subject` read the file `detail`, which is not on its disk, after a crash
+  kPrivateData = 'p',   // the same for a node that has no data directory
+  kDueInSetup = 's',    // faults of the kind `subject` that were due before the set-up was over
+  kSetupMs = 'm',       // the length of the set-up, once for each of those faults
+  kTurnsTaken = 'n',    // normal turns that clients of the role `subject` took
+  kTurnsSkipped = 'k',  // and those that they were too busy for
+  kOmitted = 'x',       // runs of a varied workload that left out the operation `subject`
 };
 
 // The name of a sign in a Tally. Neither text may contain a tab.
@@ -46,6 +49,11 @@ struct GapEvidence {
 // A sentence for each gap that the scenario does not declare, with its cause and its remedy. Empty
 // for a scenario without programs.
 std::vector<std::string> gaps_in(const run::Scenario& data, const GapEvidence& evidence);
+
+// A sentence for each role whose clients skipped more than a third of their turns. That is no gap.
+std::vector<std::string> busy_clients_in(const Tally& signs);
+// The names of the operations that a varied workload left out.
+std::vector<std::string> omitted_operations_in(const Tally& signs);
 
 // Sets the warnings of a run that has been judged. One that failed or was cut short gets none.
 void warn_of_gaps(RunResult& result, const run::Scenario& data);

@@ -15,6 +15,7 @@
 #include "sim/run/options.h"
 #include "sim/run/plan/dose_rules.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/varied_workload.h"
 #include "sim/run/rates.h"
 #include "sim/run/simulation.h"
 #include "sim/workload/workload.h"
@@ -72,6 +73,7 @@ void validate_workload(const run::Workload& workload, const ProtocolSpec& protoc
   check.within("workload.at_once_percent", workload.at_once_percent(), 0, 99);
   check.within("workload.odd_values_percent", workload.odd_values_percent(), 0, 100);
   check.within("workload.odd_data_percent", workload.odd_data_percent(), 0, 100);
+  check.within("workload.max_value_bytes", workload.max_value_bytes(), 0, kMaxVariedValueBytes);
 }
 
 void validate_network(const run::Network& network, const Validator& check) {
@@ -259,6 +261,8 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   if (const std::optional<Objection> objection = objection_to_roles(data, *scenario.protocol))
     check.fail(objection->field, objection->what);
   if (const std::optional<Objection> objection = objection_to_gaps(data))
+    check.fail(objection->field, objection->what);
+  if (const std::optional<Objection> objection = objection_to_varying(data))
     check.fail(objection->field, objection->what);
   if (data.component().empty()) validate_workload_and_options(scenario, check);
   for_each_component(scenario, place_of, [&](int index, const Validator& check_component) {

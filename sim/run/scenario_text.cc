@@ -9,7 +9,9 @@
 #include "sim/run/mistakes.h"
 #include "sim/run/other_notation.h"
 #include "sim/run/plan/composer_role.h"
+#include "sim/run/plan/drawn_settings.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/varied_workload.h"
 #include "sim/run/scenario.h"
 #include "sim/run/text/options_text.h"
 #include "sim/run/text/text_blocks.h"
@@ -264,7 +266,18 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
   }
   scenario.options = read_options(*scenario.protocol, {"options", data.options(), option_fields},
                                   source, option_fields ? data.mutable_options() : nullptr);
-  validate(scenario, [&](std::string_view field) { return source.place_of(field); });
+  const int written_draws = data.draw_size();
+  try {
+    imply_settings(scenario, Templates::kSkipped);
+  } catch (const ConfigError& error) {
+    throw ConfigError(fmt::format("{}: {}", place, error.what()));
+  }
+  imply_varied_workload(data);
+  // An error names a draw by its position in the file, which lacks the implied ones.
+  Scenario written = scenario;
+  written.data.mutable_draw()->DeleteSubrange(0, data.draw_size() - written_draws);
+  validate(written, [&](std::string_view field) { return source.place_of(field); });
+  if (data.draw_size() > written_draws) validate(scenario, place);
   return scenario;
 }
 

@@ -47,6 +47,7 @@ struct ClientPlan {
   bool new_identities = false;
   Duration quiet{};               // before the final operations
   std::string event_prefix = {};  // of the operations' names in events: "left:" in a component
+  uint64_t burst = 1;             // of a program: how many turns follow each other without a pause
 };
 
 class ClientProcess final : public Process {

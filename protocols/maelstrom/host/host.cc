@@ -87,6 +87,7 @@ void Host::start() {
   Json init{
       {"type", "init"}, {"msg_id", 1}, {"node_id", name_}, {"node_ids", directory_.servers()}};
   if (!options_.role.empty()) init.update({{"role", options_.role}, {"roles", options_.roles}});
+  if (!options_.workload.is_null()) init["workload"] = options_.workload;
   if (!options_.bare_envelope) {
     // Every language can hold 53 bits in a number.
     init["sim"] = {{"v", 1},

@@ -65,6 +65,7 @@ struct HostOptions {
   // In a scenario with roles: this node's role, and the names of the nodes of each role.
   std::string role = {};
   Json roles = nullptr;
+  Json workload = nullptr;                          // see programs::shape_of()
   bool records_operations = false;                  // the scenario has no built-in workload
   std::optional<ClientTask> client = std::nullopt;  // set if the node is a client
   wire::Records records = wire::ALL;                // those of the node's records that count

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/explore/reproducer/drawn_passes.h"
 #include "sim/explore/reproducer/roles.h"
 #include "sim/explore/reproducer/script_edits.h"
 #include "sim/run/components/components.h"
@@ -32,6 +33,7 @@ class ShrinkPasses {
     changed |= remove_faults();
     changed |= remove_clients();
     changed |= remove_servers();
+    changed |= simplify_drawn(shrinker_);
     // Before the operations: a latency that does not vary is the same whatever else is left out.
     changed |= quieten();
     if (!shrinker_.takes_turns()) changed |= remove_operations();

@@ -65,15 +65,19 @@ class TurnTaker {
 
   // Each turn has a fixed time, so that it stays where it is when the shrinker removes others. A
   // turn is left out if the client is busy or down at that time. Without gaps, none is.
+  // In a burst, turns begin as early as the first one. All clients then have the same times.
   void take_normal_turns() {
     uint64_t& last = task_.progress.last;
+    const Scope timing = plan_.burst > 1 ? choices_.scope("clients") : scope_;
     NodeTime due(origin_);
+    NodeTime burst_due = due;
     for (uint64_t nth = 1; takes_turns_ && nth <= plan_.operations; ++nth) {
       due = plan_.think_max == Duration::zero() ? env_.now()
-                                                : due + gap_before(choices_, scope_, plan_, nth);
+                                                : due + gap_before(choices_, timing, plan_, nth);
       if (due >= faults_end_) break;
+      if ((nth - 1) % plan_.burst == 0) burst_due = due;
       if (nth <= last || due < env_.now()) continue;
-      env_.sleep(due - env_.now());
+      env_.sleep(std::max(burst_due, env_.now()) - env_.now());
       perform(last = nth);
     }
     pause_until(env_, faults_end_);

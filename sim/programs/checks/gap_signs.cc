@@ -6,10 +6,13 @@
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/checks/skipped_turns.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/gaps.h"
+#include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/varied_workload.h"
 
 namespace seedbed::programs {
 namespace {
@@ -28,7 +31,10 @@ std::string kind_of(const RecordedOperation& operation) {
 class GapSigns final : public RecordsCheck {
  public:
   GapSigns(const Setup& setup, GapSign outside_data)
-      : RecordsCheck("Gaps", setup), scenario_(*setup.scenario), outside_data_(outside_data) {}
+      : RecordsCheck("Gaps", setup),
+        scenario_(*setup.scenario),
+        outside_data_(outside_data),
+        turns_(scenario_) {}
 
   EventKinds interests() const override {
     return RecordsView::interests().with(EventKind::kChoice).with(EventKind::kCrash);
@@ -39,6 +45,7 @@ class GapSigns final : public RecordsCheck {
     if (event.kind == EventKind::kCrash && event.bytes != "killed")
       last_power_cut_[event.node] = event.id;
     if (event.kind != EventKind::kChoice) return;
+    turns_.on_choice(event);
     if (event.name == kClientLeftEvent)
       ++signs_[gap_sign(GapSign::kClientLeft, role_of(scenario_, event.node)->name())];
     if (event.name == kOldDataEvent) count_old_data(event);
@@ -67,12 +74,27 @@ class GapSigns final : public RecordsCheck {
       const auto [error, times] = commonest_text(kind.errors);
       signs_[gap_sign(GapSign::kError, name, error)] = times;
     }
+    count_turns();
+    for (const RecordedObservation& observation : run().observations) {
+      if (observation.name == kOmittedOperation)
+        signs_[gap_sign(GapSign::kOmitted, one_line(observation.value, kMaxSignBytes))] = 1;
+    }
   }
 
   std::vector<CheckResult> results() const override { return {}; }
   Tally gap_signs() const override { return {signs_.begin(), signs_.end()}; }
 
  private:
+  void count_turns() {
+    for (const auto& [node, client] : turns_.clients()) {
+      const run::Role* role = role_of(scenario_, node);
+      if (role == nullptr || is_composer(scenario_, *role)) continue;
+      signs_[gap_sign(GapSign::kTurnsTaken, role->name())] += client.taken;
+      signs_[gap_sign(GapSign::kTurnsSkipped, role->name())] +=
+          client.skipped_earlier + client.skipped_in_latest;
+    }
+  }
+
   // A run names one file for each role.
   void count_old_data(const TraceEvent& event) {
     const bool is_server = event.node <= run().setup().servers.back();
@@ -88,6 +110,7 @@ class GapSigns final : public RecordsCheck {
 
   const run::Scenario& scenario_;
   GapSign outside_data_;
+  SkippedTurns turns_;
   std::map<NodeId, uint64_t> last_power_cut_;  // the incarnation that it ended
   std::map<std::string, std::string> files_;   // by reader
   std::map<std::string, uint64_t> signs_;

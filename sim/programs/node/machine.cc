@@ -13,6 +13,7 @@
 #include "sim/guest/files/record_file.h"
 #include "sim/guest/snapshot/restart_template.h"
 #include "sim/guest/spin/spin_sites.h"
+#include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/node/placeholders.h"
@@ -50,6 +51,8 @@ std::string describe_node(const Setup& setup, NodeId self) {
     for (const NodeId node : *group)
       description["roles"][role_of(*setup.scenario, node)->name()].push_back(describe(node));
   }
+  if (Json shape = shape_of(setup.scenario->workload()); !shape.is_null())
+    description["workload"] = std::move(shape);
   return to_line(description) + "\n";
 }
 

@@ -9,12 +9,12 @@
 #include "sim/core/join.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/network/addresses.h"
-#include "sim/programs/node/role_files.h"
 #include "sim/programs/node/role_image.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/role_files.h"
 
 namespace seedbed::programs {
 namespace {

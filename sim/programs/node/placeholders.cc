@@ -9,6 +9,7 @@
 #include "sim/core/join.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/plan/drawn_settings.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -65,6 +66,12 @@ std::string value_of(std::string_view placeholder, const Setup& setup, NodeId no
   if (rest == "number") return std::to_string(number(node));
   if (rest == "role") return own_role;
   if (rest == "directory") return kDataDirectory;
+  try {
+    if (placeholder.starts_with(kDrawPlaceholder))
+      return value_of_setting(*setup.scenario, placeholder);
+  } catch (const ConfigError& error) {
+    refuse_placeholder(placeholder, error.what());
+  }
 
   const bool has_separator = std::count(rest.begin(), rest.end(), '|') >= 2;
   std::string_view role = take_until(rest, '|');
@@ -73,7 +80,7 @@ std::string value_of(std::string_view placeholder, const Setup& setup, NodeId no
   if (list != "peers" && list != "others" && list != "first") {
     refuse_placeholder(placeholder,
                        fmt::format("is no placeholder: there are name, address, number, role, "
-                                   "directory, peers, others and first; {}",
+                                   "directory, draw, peers, others and first; {}",
                                    kLiteralBraces));
   }
   std::vector<std::string> items;

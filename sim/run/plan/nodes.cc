@@ -140,6 +140,7 @@ ClientPlan plan_of_client(const Scenario& scenario, const ClientRole& role) {
     const run::Range gap = gap_between_turns(data);
     plan.think_min = std::chrono::milliseconds(gap.min());
     plan.think_max = std::chrono::milliseconds(gap.max());
+    plan.burst = static_cast<uint64_t>(100 / (100 - workload.at_once_percent()));
     plan.quiet = progress_bound(data) / 2;
   } else if (workload.has_think_ms()) {
     plan.think_min = std::chrono::milliseconds(workload.think_ms().min());

@@ -9,6 +9,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/plan/drawn_settings.h"
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/program_files.h"
@@ -81,6 +82,12 @@ void locate_command(const SelectionArguments& arguments, const std::filesystem::
   }
 }
 
+void draw_settings_of_templates(Scenario& scenario, const LoadedScenario& loaded) {
+  imply_settings(scenario, Templates::kRead);
+  if (const std::optional<Objection> unused = objection_to_settings(scenario))
+    throw ConfigError(fmt::format("{}: {}", loaded.place_of(unused->field), unused->what));
+}
+
 void choose_level(const SelectionArguments& arguments, Selection& selection) {
   if (!arguments.level) return;
   std::string level = *arguments.level;
@@ -145,6 +152,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   } else if (const std::optional<Objection> missing = missing_for_servers(selection.scenario)) {
     throw ConfigError(fmt::format("{}: {}", loaded.place_of(missing->field), missing->what));
   }
+  draw_settings_of_templates(selection.scenario, loaded);
   note_obstacle(selection.scenario);
   warn_of_doubts(selection.scenario, arguments, loaded, context);
   return selection;

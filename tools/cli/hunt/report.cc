@@ -13,6 +13,7 @@
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/common/progress.h"
@@ -283,6 +284,7 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
       {"failures", std::move(failures)},
       {"groups", std::move(groups)},
       {"missing", result.missing},
+      {"skipped", busy_clients_in(totals.gap_signs)},
       {"unfinished", std::move(left)},
       {"lost", lost_json(hunt)},
       {"failure", why_it_failed(hunt)},
@@ -485,6 +487,8 @@ std::string hunt_text(const Hunt& hunt, const Context& context) {
   page.item("verdicts", result.runs == 0 ? "none" : verdicts_text(result.endings));
   add_strategies(page, hunt);
   add_served(page, hunt);
+  for (const std::string& sentence : busy_clients_in(result.totals().gap_signs))
+    page.item("skipped", sentence);
   add_store(page, hunt);
   add_check_tallies(page, hunt);
   add_coverage(page, hunt);

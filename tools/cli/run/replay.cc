@@ -154,7 +154,7 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
     Page page;
     page.line(fmt::format("{}  {}", verdict_text("pass", context.terminal),
                           plain(run_name(replayed.result))));
-    drawn_configuration(page, replayed.result.drawn);
+    drawn_configuration(page, replayed.result);
     if (arguments.new_trace) page.verbatim("trace", facts.trace_path);
     fmt::print("{}{}", page.take(), expectation_text(recorded.scenario, replayed.result));
   } else {

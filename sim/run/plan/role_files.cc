@@ -1,4 +1,4 @@
-#include "sim/programs/node/role_files.h"
+#include "sim/run/plan/role_files.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "sim/history/formats/encoding.h"
 #include "sim/run/plan/program_roles.h"
 
-namespace seedbed::programs {
+namespace seedbed {
 
 std::string text_of_file(const run::Scenario& data, const run::Role& role,
                          const run::RoleFile& file) {
@@ -33,4 +33,4 @@ std::string text_of_file(const run::Scenario& data, const run::Role& role,
   return text;
 }
 
-}  // namespace seedbed::programs
+}  // namespace seedbed

@@ -5,11 +5,11 @@
 
 #include "sim/run/scenario.pb.h"
 
-namespace seedbed::programs {
+namespace seedbed {
 
 // The file's text or that of its template, still with placeholders. Throws std::runtime_error if
 // the template cannot be read.
 std::string text_of_file(const run::Scenario& data, const run::Role& role,
                          const run::RoleFile& file);
 
-}  // namespace seedbed::programs
+}  // namespace seedbed
