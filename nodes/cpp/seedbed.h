@@ -45,12 +45,14 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <iomanip>
 #include <iostream>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <nlohmann/json.hpp>
 #include <random>
+#include <set>
 #include <sstream>
 #include <string>
 #include <thread>
@@ -136,6 +138,69 @@ class Node {
     int64_t id_;
   };
 
+  // The keys, values and operations that `workload { vary: true }` has drawn for this run. The
+  // functions use the node's `random`, so call them in the handler of a turn.
+  class Workload {
+   public:
+    // All keys, for final reads.
+    std::vector<std::string> keys() const {
+      std::vector<std::string> all;
+      for (uint64_t i = 0; i < shape("keys", 5); ++i) all.push_back('k' + std::to_string(i));
+      return all;
+    }
+    uint64_t max_value_bytes() const { return shape("max_value_bytes", 0); }
+    std::string key() const { return 'k' + std::to_string(node_->random() % shape("keys", 5)); }
+
+    // One of the names; repeat a name to raise its odds. A run may leave out any but the first.
+    std::string choose(const std::vector<std::string>& names) const {
+      if (names.empty()) misuse("choose() needs at least one name");
+      std::vector<std::string> kept;
+      std::map<std::string, size_t> positions;
+      for (const std::string& name : names) {
+        const size_t position = positions.try_emplace(name, positions.size()).first->second;
+        if (position == 0 || ((shape("omitted_operations", 0) >> (position % 32)) & 1) == 0) {
+          kept.push_back(name);
+        } else if (node_->reported_omissions_.insert(name).second) {
+          node_->observe("omitted operation", name);
+        }
+      }
+      return kept[node_->random() % kept.size()];
+    }
+
+    // `text`, padded with letters to a drawn size. With `may_be_empty`, one value in 16 is "".
+    std::string value(std::string text, bool may_be_empty = true) const {
+      std::mt19937_64 dice(node_->random());  // later draws do not depend on the size
+      if (dice() % 16 == 0 && may_be_empty && max_value_bytes() > 0) return "";
+      uint64_t size = dice() % (max_value_bytes() + 1);
+      size >>= dice() % 8;
+      while (text.size() < size) text += static_cast<char>('a' + dice() % 26);
+      return text;
+    }
+
+    // What a history holds of a value. Past 64 bytes, that is "PREFIX#LENGTH#CRC32".
+    static std::string digest(const std::string& value) {
+      if (value.size() <= 64) return value;
+      uint32_t crc = UINT32_MAX;
+      for (const char byte : value) {
+        crc ^= static_cast<uint8_t>(byte);
+        for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1) ^ ((crc & 1) * 0xedb88320);
+      }
+      std::ostringstream text;
+      for (const char byte : value.substr(0, 12)) text << ((byte & 128) == 0 ? byte : '?');
+      text << '#' << value.size() << '#' << std::hex << std::setfill('0') << std::setw(8) << ~crc;
+      return text.str();
+    }
+
+   private:
+    friend class Node;
+    explicit Workload(Node* node) : node_(node) {}
+    uint64_t shape(const char* field, uint64_t usual) const {
+      return node_->init_.body.value("workload", Json::object()).value(field, usual);
+    }
+
+    Node* node_;
+  };
+
   // Waits until Seedbed has told the node its name.
   Node() {
     const char* records = std::getenv("SEEDBED_RECORDS");
@@ -202,6 +267,8 @@ class Node {
       handler(Turn(this, request.body));
     });
   }
+
+  Workload workload() { return Workload(this); }
 
   // Records that the operation `f` begins. One that never ends counts as unknown.
   Operation invoke(const std::string& f, const Json& value = nullptr, const Json& key = nullptr) {
@@ -354,6 +421,7 @@ class Node {
     servers_->records.open(record_file, std::ios::app);
     const Json self = Json::parse(std::ifstream("/proc/seedbed/node.json"));
     Json init{{"node_id", self["name"]}, {"role", self["role"]}, {"node_ids", Json::array()}};
+    init["workload"] = self.value("workload", Json::object());
     std::map<int, std::string> by_number;
     for (const auto& [name, members] : self["roles"].items()) {
       std::vector<std::string>& names = roles[name];
@@ -468,6 +536,7 @@ class Node {
   Message init_;
   std::map<std::string, Handler> handlers_;
   std::map<int64_t, Handler> calls_;
+  std::set<std::string> reported_omissions_;
   int64_t next_id_ = 0;
   Message open_turn_{"", Json::object()};  // the request of the turn that has not ended
   std::shared_ptr<RealServers> servers_;   // null unless the scenario has the protocol "servers"

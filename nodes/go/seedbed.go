@@ -48,6 +48,7 @@ import (
 	// An import under its own name would collide with a top-level name of the user's package.
 	stdbinary "encoding/binary"
 	stdfmt "fmt"
+	stdcrc "hash/crc32"
 	stdpath "path"
 	stdruntime "runtime"
 	stdsort "sort"
@@ -92,6 +93,8 @@ type Node struct {
 	Role  string              // its role in the scenario, or ""
 	Roles map[string][]string // the ids of each role's nodes
 
+	Workload *SeedbedWorkload
+
 	input    *json.Decoder
 	output   *bufio.Writer
 	init     Message
@@ -125,6 +128,8 @@ func NewNode() *Node {
 			n.Roles[role] = append(n.Roles[role], id.(string))
 		}
 	}
+	shape, _ := n.init.Body["workload"].(Body)
+	n.Workload = seedbedWorkloadOf(n, shape)
 	sim := n.init.Body["sim"].(Body)
 	n.nextID = sim["first_msg_id"].(float64)
 	n.Random = rand.New(rand.NewSource(int64(sim["seed"].(float64))))
@@ -219,6 +224,75 @@ func (n *Node) OnTurn(handler func(turn *SeedbedTurn)) {
 		number, final := request.Body["number"].(float64), request.Body["final"].(bool)
 		handler(&SeedbedTurn{Number: int(number), Final: final, node: n, request: request})
 	})
+}
+
+// SeedbedWorkload has the keys, values and operations that `workload { vary: true }` has drawn for
+// this run. Its methods use the node's Random, so call them in the handler of a turn.
+type SeedbedWorkload struct {
+	Keys          []string // all of them, for final reads
+	MaxValueBytes int
+
+	node     *Node
+	omitted  uint32
+	reported map[string]bool
+}
+
+func seedbedWorkloadOf(n *Node, shape Body) *SeedbedWorkload {
+	shape = merged(Body{"keys": 5.0, "max_value_bytes": 0.0, "omitted_operations": 0.0}, shape)
+	w := &SeedbedWorkload{MaxValueBytes: int(shape["max_value_bytes"].(float64)), node: n,
+		omitted: uint32(shape["omitted_operations"].(float64)), reported: map[string]bool{}}
+	for i := 0; i < int(shape["keys"].(float64)); i++ {
+		w.Keys = append(w.Keys, stdfmt.Sprint("k", i))
+	}
+	return w
+}
+
+// Key returns one of the keys.
+func (w *SeedbedWorkload) Key() string { return w.Keys[w.node.Random.Intn(len(w.Keys))] }
+
+// Choose returns one of the names; repeat a name to raise its odds. A run may leave out any but
+// the first.
+func (w *SeedbedWorkload) Choose(first string, others ...string) string {
+	kept, positions := []string{first}, map[string]int{first: 0}
+	for _, name := range others {
+		if _, known := positions[name]; !known {
+			positions[name] = len(positions)
+		}
+		if name == first || w.omitted>>(positions[name]%32)&1 == 0 {
+			kept = append(kept, name)
+		} else if !w.reported[name] {
+			w.reported[name] = true
+			w.node.Observe("omitted operation", name)
+		}
+	}
+	return kept[w.node.Random.Intn(len(kept))]
+}
+
+// Value pads text with letters to a drawn size. With mayBeEmpty, one value in 16 is "".
+func (w *SeedbedWorkload) Value(text string, mayBeEmpty bool) string {
+	dice := rand.New(rand.NewSource(w.node.Random.Int63())) // later draws do not depend on the size
+	if dice.Intn(16) == 0 && mayBeEmpty && w.MaxValueBytes > 0 {
+		return ""
+	}
+	value := []byte(text)
+	for size := dice.Intn(w.MaxValueBytes+1) >> dice.Intn(8); len(value) < size; {
+		value = append(value, byte('a'+dice.Intn(26)))
+	}
+	return string(value)
+}
+
+// Digest returns what a history holds of a value. Past 64 bytes, that is "PREFIX#LENGTH#CRC32".
+func (w *SeedbedWorkload) Digest(value string) string {
+	if len(value) <= 64 {
+		return value
+	}
+	prefix := []byte(value[:12])
+	for i := range prefix {
+		if prefix[i] >= 128 {
+			prefix[i] = '?'
+		}
+	}
+	return stdfmt.Sprintf("%s#%d#%08x", prefix, len(value), stdcrc.ChecksumIEEE([]byte(value)))
 }
 
 // SeedbedOperation is an operation that has begun. End it once, with one of its methods.
@@ -430,6 +504,7 @@ func seedbedNodeOfServers(recordFile string) *Node {
 	var self struct {
 		Name, Role string
 		Roles      map[string][]struct{ Name, Address string }
+		Workload   Body
 	}
 	description, err := os.ReadFile("/proc/seedbed/node.json")
 	must(err)
@@ -440,6 +515,7 @@ func seedbedNodeOfServers(recordFile string) *Node {
 		WallMs: stdtime.Now().UnixMilli(), Random: rand.New(rand.NewSource(seedbedEntropy())),
 		servers: &seedbedServers{records: records, roles: self.Roles, started: stdtime.Now(),
 			callbacks: make(chan func())}}
+	n.Workload = seedbedWorkloadOf(n, self.Workload)
 	for role, members := range self.Roles {
 		for _, member := range members {
 			n.Roles[role] = append(n.Roles[role], member.Name)

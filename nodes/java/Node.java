@@ -24,6 +24,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.zip.CRC32;
 
 /**
  * A node for Seedbed, in one file. Time is virtual, and a run repeats exactly with its seed.
@@ -129,12 +130,73 @@ public final class Node {
     }
   }
 
+  /**
+   * The keys, values and operations that `workload { vary: true }` has drawn for this run. The
+   * methods use `random`, so call them in the handler of a turn.
+   */
+  public final class Workload {
+    public final List<String> keys = new ArrayList<>(); // all of them, for final reads
+    public final int maxValueBytes;
+    private final int omitted;
+    private final List<String> reported = new ArrayList<>();
+
+    private Workload(Map<String, Long> shape) {
+      for (int i = 0; i < shape.getOrDefault("keys", 5L); i++) {
+        keys.add("k".concat(Integer.toString(i))); // the first `+` would slow each start of a JVM
+      }
+      maxValueBytes = shape.getOrDefault("max_value_bytes", 0L).intValue();
+      omitted = shape.getOrDefault("omitted_operations", 0L).intValue();
+    }
+
+    public String key() {
+      return keys.get(random.nextInt(keys.size()));
+    }
+
+    /** One of the names; repeat a name to raise its odds. A run may leave out any but the first. */
+    public String choose(String first, String... others) {
+      List<String> kept = new ArrayList<>(List.of(first));
+      List<String> distinct = new ArrayList<>(kept);
+      for (String name : others) {
+        if (!distinct.contains(name)) distinct.add(name);
+        if (name.equals(first) || (omitted >>> distinct.indexOf(name) & 1) == 0) {
+          kept.add(name);
+        } else if (!reported.contains(name)) {
+          reported.add(name);
+          observe("omitted operation", name);
+        }
+      }
+      return kept.get(random.nextInt(kept.size()));
+    }
+
+    /** The text, padded with letters to a drawn size. With mayBeEmpty, one value in 16 is "". */
+    public String value(String text, boolean mayBeEmpty) {
+      Random dice = new Random(random.nextLong()); // later draws do not depend on the size
+      if (dice.nextInt(16) == 0 && mayBeEmpty && maxValueBytes > 0) return "";
+      int size = dice.nextInt(maxValueBytes + 1) >> dice.nextInt(8);
+      StringBuilder value = new StringBuilder(text);
+      while (value.length() < size) value.append((char) ('a' + dice.nextInt(26)));
+      return value.toString();
+    }
+
+    /** What a history holds of a value, or null. Past 64 bytes, that is "PREFIX#LENGTH#CRC32". */
+    public String digest(String value) {
+      byte[] bytes = value == null ? new byte[0] : value.getBytes(UTF_8);
+      if (bytes.length <= 64) return value;
+      CRC32 crc = new CRC32();
+      crc.update(bytes);
+      StringBuilder prefix = new StringBuilder();
+      for (int i = 0; i < 12; i++) prefix.append(bytes[i] < 0 ? '?' : (char) bytes[i]);
+      return String.format("%s#%s#%08x", prefix, bytes.length, crc.getValue());
+    }
+  }
+
   public final String id;
   public final List<String> ids; // of all nodes
   public final List<String> peers; // of the others
   public final String role; // its role in the scenario, or ""
   public final Map<String, List<String>> roles; // the ids of each role's nodes
   public final Random random; // by the seed of the run
+  public final Workload workload;
   public long nowMs; // never goes back
   public long wallMs; // the time of day, which may jump
 
@@ -156,6 +218,7 @@ public final class Node {
     peers.remove(id);
     role = cast(init.body.getOrDefault("role", ""));
     roles = cast(init.body.getOrDefault("roles", Map.of()));
+    workload = new Workload(cast(init.body.getOrDefault("workload", Map.of())));
     if (servers != null) {
       random = new Random(servers.seed);
       wallMs = System.currentTimeMillis();
@@ -521,7 +584,8 @@ public final class Node {
       ids.removeIf(id -> !id.startsWith("n"));
       ids.sort(Comparator.comparingInt(id -> Integer.parseInt(id.substring(1))));
       return new Message("sim", Map.of("node_id", self.get("name"), "node_ids", ids,
-          "role", self.get("role"), "roles", names));
+          "role", self.get("role"), "roles", names,
+          "workload", self.getOrDefault("workload", Map.of())));
     }
 
     List<String> ofEachNode(String role, String field) {

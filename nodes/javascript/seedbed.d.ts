@@ -32,6 +32,16 @@ export interface Operation {
   unknown(error?: unknown): void;
 }
 
+/** What `workload { vary: true }` has drawn for this run. */
+export interface Workload {
+  keys: string[];
+  maxValueBytes: number;
+  key(): string;
+  choose<Name extends string>(first: Name, ...others: Name[]): Name;
+  value(text: string, mayBeEmpty?: boolean): string;
+  digest(value: string | Uint8Array | null | undefined): string | null;
+}
+
 /** The fields are set before the `setup` of run() is called; with real servers, at once. */
 export class Node {
   id: string;
@@ -40,6 +50,7 @@ export class Node {
   /** Set only in a scenario with roles, as is `roles`. */
   role: string;
   roles: Record<string, string[]>;
+  workload: Workload;
   nowMs: number;
   wallMs: number;
 

@@ -93,7 +93,69 @@ function checkCondition(method, condition) {
   if (typeof condition?.then === "function") refuse("promise", "await it");
 }
 
-// From `setup` on it has: id, ids, peers; nowMs, which never goes back; and wallMs, which may jump.
+// The keys, values and operations that `workload { vary: true }` has drawn for this run. `keys`
+// lists all keys, for final reads. The methods use node.random(), so call them within a turn.
+class Workload {
+  #node;
+  #omitted;
+  #reported = new Set();
+
+  constructor(node, { keys = 5, max_value_bytes = 0, omitted_operations = 0 } = {}) {
+    this.keys = Array.from({ length: keys }, (_, number) => `k${number}`);
+    this.maxValueBytes = max_value_bytes;
+    this.#node = node;
+    this.#omitted = omitted_operations;
+  }
+
+  key() {
+    return this.keys[this.#node.random(this.keys.length)];
+  }
+
+  // One of the names; repeat a name to raise its odds. A run may leave out any but the first.
+  choose(...names) {
+    if (names.length === 0 || names.some((name) => typeof name !== "string")) {
+      misuse(Workload.prototype.choose, 'choose() needs names, as in choose("put", "put", "get")');
+    }
+    const isOmitted = (_, position) => position > 0 && (this.#omitted >>> position) & 1;
+    const omitted = [...new Set(names)].filter(isOmitted);
+    for (const name of omitted) {
+      if (!this.#reported.has(name)) this.#node.observe("omitted operation", name);
+      this.#reported.add(name);
+    }
+    const kept = names.filter((name) => !omitted.includes(name));
+    return kept[this.#node.random(kept.length)];
+  }
+
+  // `text`, padded with letters to a drawn size. With `mayBeEmpty`, one value in 16 is "".
+  value(text, mayBeEmpty = true) {
+    const size = this.#node.random(this.maxValueBytes + 1) >> this.#node.random(8);
+    let dice = this.#node.random(2 ** 32); // later draws do not depend on the size
+    if (dice % 16 === 0 && mayBeEmpty && this.maxValueBytes > 0) return "";
+    const padding = Buffer.alloc(Math.max(size - String(text).length, 0));
+    for (let i = 0; i < padding.length; i++) {
+      dice = Math.imul(dice, 1664525) + 1013904223;
+      padding[i] = 97 + ((dice >>> 16) % 26);
+    }
+    return text + padding.toString();
+  }
+
+  // What a history holds of a text or of bytes. Past 64 bytes, that is "PREFIX#LENGTH#CRC32".
+  digest(value) {
+    if (value === null || value === undefined) return null;
+    const bytes = Buffer.from(value);
+    if (bytes.length <= 64) return bytes.toString();
+    let crc = -1;
+    for (const byte of bytes) {
+      crc ^= byte;
+      for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (-(crc & 1) & 0xedb88320);
+    }
+    const prefix = bytes.toString("latin1", 0, 12).replace(/[\x80-\xff]/g, "?");
+    return `${prefix}#${bytes.length}#${(~crc >>> 0).toString(16).padStart(8, "0")}`;
+  }
+}
+
+// From `setup` on it has: id, ids, peers, workload; nowMs, which never goes back; and wallMs, which
+// may jump.
 // In a scenario with roles it also has its `role`, and in `roles` the ids of each role's nodes.
 // With real servers it has all of those from the start, and records without run().
 class Node {
@@ -254,6 +316,7 @@ class Node {
       this.peers = this.ids.filter((other) => other !== this.id);
       // Without roles these names stay free: many programs keep a state of their own in `role`.
       if (init.role) Object.assign(this, { role: init.role, roles: init.roles });
+      this.workload ??= new Workload(this, init.workload);
       this.#nextId = init.sim.first_msg_id;
       this.#state = BigInt(init.sim.seed);
       this.send("sim", { type: "hello", sim: { v: 1 } });
@@ -270,7 +333,9 @@ class Node {
   }
 
   #joinRealServers() {
-    const { name, role, roles } = JSON.parse(fs.readFileSync("/proc/seedbed/node.json", "utf8"));
+    const description = fs.readFileSync("/proc/seedbed/node.json", "utf8");
+    const { name, role, roles, workload } = JSON.parse(description);
+    this.workload ??= new Workload(this, workload);
     const firstId = process.pid * 1e9 + require("node:worker_threads").threadId * 1e6;
     this.#servers = { records: fs.openSync(process.env.SEEDBED_RECORDS, "a"), roles, firstId };
     this.#state = BigInt(Math.floor(Math.random() * 2 ** 53)); // which follows the run's seed

@@ -36,7 +36,7 @@
 #![allow(dead_code)]
 
 pub use serde_json::{json, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -121,6 +121,82 @@ impl Operation {
     }
 }
 
+/// The keys, values and operations that `workload { vary: true }` has drawn for this run. The
+/// methods use the node's `random`, so call them within a turn.
+pub struct Workload<'a, S> {
+    node: &'a mut Node<S>,
+}
+
+impl<S> Workload<'_, S> {
+    /// All keys, for final reads.
+    pub fn keys(&self) -> Vec<String> {
+        let numbers = 0..self.shape("keys", 5);
+        numbers.map(|number| format!("k{number}")).collect()
+    }
+
+    pub fn max_value_bytes(&self) -> u64 {
+        self.shape("max_value_bytes", 0)
+    }
+
+    pub fn key(&mut self) -> String {
+        format!("k{}", self.node.random(self.shape("keys", 5)))
+    }
+
+    /// One of the names; repeat a name to raise its odds. A run may leave out any but the first.
+    pub fn choose<'n>(&mut self, names: &[&'n str]) -> &'n str {
+        if names.is_empty() {
+            misuse("choose() needs at least one name");
+        }
+        let omitted = self.shape("omitted_operations", 0);
+        let (mut kept, mut positions) = (Vec::new(), BTreeMap::new());
+        for &name in names {
+            let next = positions.len();
+            let position = *positions.entry(name).or_insert(next);
+            if position == 0 || (omitted >> (position % 32)) & 1 == 0 {
+                kept.push(name);
+            } else if self.node.reported_omissions.insert(name.to_string()) {
+                self.node.observe("omitted operation", name);
+            }
+        }
+        kept[self.node.random(kept.len() as u64) as usize]
+    }
+
+    /// `text`, padded with letters to a drawn size. With `may_be_empty`, one value in 16 is "".
+    pub fn value(&mut self, text: &str, may_be_empty: bool) -> String {
+        let size = self.node.random(self.max_value_bytes() + 1) >> self.node.random(8);
+        let mut dice = self.node.random(u64::MAX); // later draws do not depend on the size
+        if roll(&mut dice, 16) == 0 && may_be_empty && self.max_value_bytes() > 0 {
+            return String::new();
+        }
+        let letter = |_| char::from(b'a' + roll(&mut dice, 26) as u8);
+        let padding = (text.len() as u64..size).map(letter);
+        text.chars().chain(padding).collect()
+    }
+
+    /// What a history holds of a value. Past 64 bytes, that is "PREFIX#LENGTH#CRC32".
+    pub fn digest(&self, value: impl AsRef<[u8]>) -> String {
+        let bytes = value.as_ref();
+        if bytes.len() <= 64 {
+            return String::from_utf8_lossy(bytes).into_owned();
+        }
+        let mut crc = u32::MAX;
+        for &byte in bytes {
+            crc ^= u32::from(byte);
+            for _ in 0..8 {
+                crc = (crc >> 1) ^ ((crc & 1) * 0xedb88320);
+            }
+        }
+        let shown = |&byte: &u8| if byte < 128 { char::from(byte) } else { '?' };
+        let prefix: String = bytes[..12].iter().map(shown).collect();
+        format!("{prefix}#{}#{:08x}", bytes.len(), !crc)
+    }
+
+    fn shape(&self, field: &str, default: u64) -> u64 {
+        let shape = &self.node.init.body["workload"];
+        shape[field].as_u64().unwrap_or(default)
+    }
+}
+
 /// Sends records as messages of the node, or with real servers appends them to a file.
 #[derive(Clone)]
 enum Recorder {
@@ -195,6 +271,7 @@ pub struct Node<S> {
     servers: Option<RealServers<S>>,
     next_id: u64,
     dice: u64,
+    reported_omissions: BTreeSet<String>,
     init: Message,
 }
 
@@ -231,6 +308,7 @@ impl<S> Node<S> {
             servers,
             next_id: init.body["sim"]["first_msg_id"].as_u64().expect("init"),
             dice: init.body["sim"]["seed"].as_u64().expect("init"),
+            reported_omissions: BTreeSet::new(),
             init,
         };
         if node.servers.is_none() {
@@ -297,8 +375,11 @@ impl<S> Node<S> {
 
     /// A number below `bound`, by the seed of the run.
     pub fn random(&mut self, bound: u64) -> u64 {
-        self.dice = self.dice.wrapping_mul(6364136223846793005).wrapping_add(1);
-        (self.dice >> 11) % bound
+        roll(&mut self.dice, bound)
+    }
+
+    pub fn workload(&mut self) -> Workload<'_, S> {
+        Workload { node: self }
     }
 
     /// Sets what a client does in a turn. The handler, or one of its callbacks, must end the turn.
@@ -493,6 +574,12 @@ impl<S> Node<S> {
     }
 }
 
+/// Advances the generator `dice`, and returns a number below `bound`.
+fn roll(dice: &mut u64, bound: u64) -> u64 {
+    *dice = dice.wrapping_mul(6364136223846793005).wrapping_add(1);
+    (*dice >> 11) % bound
+}
+
 /// Ends the program. A panic could be caught or end only its thread, and the run would then pass.
 fn misuse(what: &str) -> ! {
     eprintln!("seedbed: {what}");
@@ -526,6 +613,7 @@ fn join_real_servers<S>() -> (Message, Option<RealServers<S>>) {
     let init = Message {
         src: "sim".to_string(),
         body: json!({"node_id": node["name"], "node_ids": ids, "role": node["role"], "roles": roles,
+                     "workload": node["workload"],
                      "sim": {"first_msg_id": 0, "seed": u64::from_le_bytes(seed)}}),
         now_ms: 0,
         wall_ms: wall_ms(),

@@ -33,7 +33,7 @@ while True:
 
 PYTHON = """
 import random, socket, sys, threading, time
-from seedbed import Node
+from seedbed import Node, digest
 n, mode = Node(), sys.argv[1]
 
 def ask(text):
@@ -59,6 +59,12 @@ async def timer(turn):
     before = n.now_ms
     await n.sleep(50)
     n.invoke("sleep").ok(n.now_ms - before)
+
+def varied(turn):
+    w = n.workload
+    value = w.value("\\u00e9")
+    name = w.choose({"put": 2, "get": 1, "scan": 1})
+    n.invoke(name, value, w.key()).ok([digest(value), w.keys, w.max_value_bytes])
 
 def throws(turn):
     threading.Thread(target=time.sleep, args=[1000]).start()
@@ -127,6 +133,13 @@ func main() {
       before := n.NowMs
       n.After(50, func() { n.Invoke("sleep", nil, nil).OK(n.NowMs-before); turn.End(); turn.End() })
     })
+  case "varied":
+    n.OnTurn(func(turn *SeedbedTurn) {
+      w := n.Workload
+      value, name := w.Value("\\u00e9", true), w.Choose("put", "put", "get", "scan")
+      n.Invoke(name, value, w.Key()).OK(w.Digest(value), w.Keys, w.MaxValueBytes)
+      turn.End()
+    })
   case "throws":
     n.OnTurn(func(turn *SeedbedTurn) {
       n.Always(true, "runs", nil)
@@ -169,6 +182,10 @@ const modes = {
     const before = n.nowMs;
     await n.sleep(50);
     n.invoke("sleep").ok(n.nowMs - before);
+  }),
+  varied: turns(() => {
+    const w = n.workload, value = w.value("\\u00e9"), name = w.choose("put", "put", "get", "scan");
+    n.invoke(name, value, w.key()).ok([w.digest(value), w.keys, w.maxValueBytes]);
   }),
   throws: turns(async (turn) => {
     n.always("a text", "runs");
@@ -226,6 +243,12 @@ class Main {
             turn.end();
           });
         });
+        case "varied" -> n.onTurn(turn -> {
+          Node.Workload w = n.workload;
+          String value = w.value("\\u00e9", true), name = w.choose("put", "put", "get", "scan");
+          n.invoke(name, value, w.key()).ok(List.of(w.digest(value), w.keys, w.maxValueBytes));
+          turn.end();
+        });
         case "throws" -> n.onTurn(turn -> {
           new Timer(); // starts a thread that keeps the program alive
           n.always(true, "runs");
@@ -279,6 +302,13 @@ fn main() {
       n.observe("random", random);
       n.invoke("read", (), ()).unknown("no route");
       n.after(50, move |n| { n.invoke("sleep", (), ()).ok(n.now_ms - before); turn.end() });
+    }),
+    "varied" => n.on_turn(|n, turn| {
+      let mut w = n.workload();
+      let (value, name) = (w.value("\\u{e9}", true), w.choose(&["put", "put", "get", "scan"]));
+      let (key, result) = (w.key(), json!([w.digest(&value), w.keys(), w.max_value_bytes()]));
+      n.invoke(name, value, key).ok(result);
+      turn.end();
     }),
     "throws" => n.on_turn(|n, turn| {
       n.always(true, "runs", ());
@@ -337,6 +367,12 @@ int main(int, char** arguments) {
       turn.end();
       turn.end();
     });
+  });
+  if (mode == "varied") n.on_turn([&](const Node::Turn& turn) {
+    const Node::Workload w = n.workload();
+    const std::string value = w.value("\\u00e9"), name = w.choose({"put", "put", "get", "scan"});
+    n.invoke(name, value, w.key()).ok({w.digest(value), w.keys(), w.max_value_bytes()});
+    turn.end();
   });
   if (mode == "throws") n.on_turn([&](const Node::Turn& turn) {
     n.always(std::getenv("SEEDBED_RECORDS"), "runs");

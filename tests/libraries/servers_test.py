@@ -12,6 +12,7 @@ import sys
 import tempfile
 import textwrap
 import unittest
+import zlib
 
 import clients
 
@@ -144,6 +145,25 @@ class Language:
         self.assertGreaterEqual(given["history"][1]["result"], 49)  # virtual, and rounded down
         randoms = [observation["value"] for observation in given["observations"]]
         self.assertEqual(len(set(randoms)), len(given["history"]) // 2)
+
+    def test_the_workload_has_the_shape_of_the_run_on_both_channels(self):
+        shape = """workload { operations: 150 keys: 3 max_value_bytes: 900 omitted_operations: 3 }
+                   faults { end_ms: 3000 } limits { progress_ms: 4000 settle_ms: 0 }"""
+        on_stdin = f'{MAELSTROM} role {{ name: "kv" command: "{self.command} varied" }}'
+        for servers in SERVERS + IDLE, on_stdin:
+            self.verdict(servers + user(f"{self.command} varied") + shape + KEEP_INPUT, "pass")
+            given = self.checker_input()
+            history, keys = given["history"], ["k0", "k1", "k2"]
+            self.assertEqual({op["f"] for op in history}, {"put", "scan"})
+            self.assertEqual([seen["value"] for seen in given["observations"]], ["get"])
+            self.assertEqual({op["key"] for op in history}, set(keys))
+            sizes = [len(op["value"]) for op in history]
+            self.assertTrue(min(sizes) == 0 and 450 < max(sizes) <= 900, sizes)
+            for op in history:
+                data = op["value"].encode()
+                long = f"??{data[2:12].decode()}#{len(data)}#{zlib.crc32(data):08x}"
+                self.assertRegex(op["value"], "^(\u00e9[a-z]*)?$")
+                self.assertEqual(op["result"], [long if data[64:] else op["value"], keys, 900])
 
     def test_an_exception_in_the_last_turn_is_a_finding(self):
         self.assertIn("broken handler", self.verdict(self.alone("throws"), "violation", "c2"))

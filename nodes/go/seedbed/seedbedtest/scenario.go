@@ -14,6 +14,7 @@ type Scenario struct {
 	History  *History // a built-in check of the recorded operations
 	Checkers []Checker
 	Turns    int     // at most, of all clients together while faults last; 0: 200
+	Vary     bool    // each seed draws the number of clients, the pace, and Node.Workload
 	Faults   *Faults // nil: crashes, pauses, partitions, and lost, duplicated and reordered messages
 
 	Set  []string // other fields, as for `seedbed hunt --set`: "network.latency_mean_us=500"
@@ -207,8 +208,15 @@ func (s Scenario) text(testName, folder string) string {
 		text.add("history { model: %s consistency: %s }",
 			quoted(s.History.Model), quoted(s.History.Consistency))
 	}
+	var workload []string
 	if s.Turns != 0 {
-		text.add("workload { operations: %d }", s.Turns)
+		workload = append(workload, fmt.Sprint("operations: ", s.Turns))
+	}
+	if s.Vary {
+		workload = append(workload, "vary: true")
+	}
+	if workload != nil {
+		text.add("workload { %s }", strings.Join(workload, " "))
 	}
 	if s.Faults == nil {
 		defaultFaults.addTo(&text, s.hasSetup())
