@@ -1,0 +1,79 @@
+"""Projects and their public bugs, as the files of tests/known_bugs/projects describe them."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[3]
+
+
+class BenchmarkError(Exception):
+    """The benchmark cannot run. The message names the cause."""
+
+
+@dataclass
+class Bug:
+    name: str
+    report: str
+    summary: str
+    faulty: str
+    fixed: str = ""
+    finding: list[str] = field(default_factory=list)  # patterns that all occur in its report
+    missed: str = ""  # instead of `finding`: the likely cause of the miss
+
+    def __post_init__(self) -> None:
+        if bool(self.finding) == bool(self.missed) or isinstance(self.finding, str):
+            raise ValueError(f"{self.name} needs either a list `finding`, or `missed`")
+        if self.finding and not self.fixed:
+            raise ValueError(f"{self.name} needs a `fixed` version")
+        for pattern in self.finding:
+            re.compile(pattern)
+
+    def shows_in(self, report: str) -> bool:
+        """A pattern may span the lines that a report has wrapped."""
+        texts = report, " ".join(report.split())
+        found = [any(re.search(pattern, text) for text in texts) for pattern in self.finding]
+        return bool(found) and all(found)
+
+
+@dataclass
+class Project:
+    name: str
+    scenario: str
+    bugs: list[Bug]
+    newest: str = ""
+    hunt: list[str] = field(default_factory=list)  # options of `seedbed hunt`
+    install: dict[str, Any] = field(default_factory=dict)
+    versions: dict[str, dict[str, Any]] = field(default_factory=dict)  # instead of `install`
+
+
+def read_projects(folder: Path) -> list[Project]:
+    projects = []
+    for file in sorted(folder.glob("*.toml")):
+        try:
+            fields = tomllib.loads(file.read_text(encoding="utf-8-sig"))
+            bugs = [Bug(**bug) for bug in fields.pop("bug", [])]
+            projects.append(Project(name=file.stem, bugs=bugs, **fields))
+        except (TypeError, ValueError, re.error) as error:
+            raise BenchmarkError(f"{file}: {error}") from error
+        if not (ROOT / projects[-1].scenario).is_file():
+            raise BenchmarkError(f"{file}: there is no scenario {projects[-1].scenario}")
+    if not projects:
+        raise BenchmarkError(f"{folder} has no files *.toml")
+    return projects
+
+
+def select(projects: list[Project], names: list[str]) -> list[Project]:
+    """The named projects, and those of the named bugs with only those bugs. Without names, all."""
+    known = [one.name for one in projects] + [bug.name for one in projects for bug in one.bugs]
+    for name in names:
+        if name not in known:
+            raise BenchmarkError(f"there is no project or bug '{name}': see --list")
+    for project in projects:
+        if names and project.name not in names:
+            project.bugs = [bug for bug in project.bugs if bug.name in names]
+    return [one for one in projects if one.bugs or one.name in names or not names]
