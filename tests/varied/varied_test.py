@@ -188,7 +188,7 @@ class Settings(Case):
             self.scenario("sh turns.sh", self.FEW, f'env: "A={{draw:a|{text}}}"')
             words = gaps_test.SEEDBED, "run", self.folder / "s.textproto", "--seed", "1"
             codes.add(subprocess.run(words, capture_output=True, check=False).returncode)
-        self.assertEqual(codes | {PASS}, {PASS, REFUSED})
+        self.assertEqual(codes, {PASS, REFUSED})
 
 
 if __name__ == "__main__":

@@ -442,6 +442,7 @@ ScenarioTotals CampaignResult::totals() const {
     for (const auto& [name, count] : one.faults) add_to(all.faults, name, count);
     for (const auto& [name, count] : one.fault_runs) add_to(all.fault_runs, name, count);
     for (const auto& [name, count] : one.probes) add_to(all.probes, name, count);
+    for (const auto& [name, count] : one.gap_signs) add_to(all.gap_signs, name, count);
     for (const auto tally : {&ScenarioTotals::strategy_runs, &ScenarioTotals::strategy_core_ns,
                              &ScenarioTotals::strategy_findings}) {
       for (const auto& [name, count] : one.*tally) add_to(all.*tally, name, count);
