@@ -17,6 +17,7 @@
 #include "protocols/servers/spec_services.h"
 #include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/disk/node_disk.h"
 #include "sim/programs/network/words.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/server_faults.h"
@@ -55,6 +56,7 @@ std::vector<OptionSpec> option_specs() {
   return {
       {"show_stderr", "copy the nodes' logs to the terminal"},
       {"restart_on_exit", "a server that fails is started again, and that is no finding"},
+      {"forbid_panics", "a server's panic or abort is a finding, also after a disk error"},
       {"lost_writes", "a documented loss of acknowledged writes: see docs/reference/servers.md"},
       {"service", "a role's start order, aliases and restarts: see docs/reference/servers.md"},
       {"check_health", "every server must run and be ready again after the faults"},
@@ -80,6 +82,8 @@ ChildLimits limits_of(const Setup& setup) {
 programs::DataOptions data_options(const wire::DataDirectory& wanted) {
   programs::DataOptions data{.file_sync_saves_name = wanted.file_sync_saves_name(),
                              .file_system = guest::file_system_named(wanted.file_system()).value()};
+  data.torn_sectors = wanted.torn_sectors();
+  data.evict_percent = wanted.evict_percent();
   if (wanted.has_capacity_mib()) data.capacity_bytes = uint64_t{wanted.capacity_mib()} << 20;
   for (const wire::DataImage& image : wanted.image())
     data.image_commands[image.role()] = image.command();
@@ -104,6 +108,7 @@ std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
                             .supervision = options.supervision(),
                             .shows_logs = options.show_stderr(),
                             .restarts_on_exit = options.restart_on_exit(),
+                            .forbids_panics = options.forbid_panics(),
                             .data = data_options(options.data()),
                             .users = users_by_role(options),
                             .services = services_by_role(options),
@@ -221,6 +226,7 @@ ProtocolSpec spec() {
        "acknowledged writes are lost around a fault, as options.lost_writes declares"}};
   spec.probes = programs::supervision_probes("servers");
   spec.probes.push_back({"servers.fail_stop", "a server failed, and was started again"});
+  spec.probes.push_back({programs::kEvictionProbe, "a page cache dropped its clean pages"});
   for (const ProbeSpec& probe : probes_of_services()) spec.probes.push_back(probe);
   spec.probes.push_back(
       {kNoSnapshotProbe,

@@ -75,6 +75,7 @@ std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, co
   if (wanted.has_capacity_mib() &&
       (wanted.capacity_mib() == 0 || wanted.capacity_mib() > kMaxCapacityMib))
     rules.object("options.data.capacity_mib", fmt::format("choose 1 to {}", kMaxCapacityMib));
+  if (wanted.evict_percent() > 100) rules.object("options.data.evict_percent", "choose 0 to 100");
   if (!guest::file_system_named(wanted.file_system())) {
     rules.object("options.data.file_system",
                  fmt::format("'{}' is none of ext4, xfs and posix", wanted.file_system()));

@@ -193,6 +193,101 @@ class Errors(Case):
                          "status 42 after Seedbed refused it .*io_uring_setup")
 
 
+class Tears(Case):
+    def states(self, option, offset):
+        """What a power cut leaves of a write of four bytes, in each of many files."""
+        self.script(f"""
+            files = [create(str(name)) for name in range(80)]
+            if first:
+                for file in files: write(file, b"aaaa")
+                os.sync()
+                for file in files: pwrite(file, b"bbbb", {offset})
+            else: print(*{{pread(file, 9, 0).decode() for file in files}})""",
+                    f"options {{ data {{ torn_sectors: {option} }} }}" + one_fault("crash"))
+        return set(self.output()[0].split())
+
+    def test_a_sector_is_atomic_without_the_option(self):
+        self.assertEqual(self.states("false", 0), {"aaaa", "bbbb"})
+
+    def test_an_overwrite_can_end_at_any_byte(self):
+        self.assertEqual(self.states("true", 0), {"aaaa", "baaa", "bbaa", "bbba", "bbbb"})
+
+    def test_an_append_can_end_at_any_byte(self):
+        self.assertEqual(self.states("true", 4), {"aaaa" + "b" * count for count in range(5)})
+
+
+class Eviction(Case):
+    ALWAYS = "options { data { evict_percent: 100 } }"
+    FAILING_SYNCS = "disk { sync_error_ppm { min: 1000000 max: 1000000 } }" + CALM
+    AFTER_FAILED_SYNCS = """
+        files = [create(str(name)) for name in range(20)]
+        for file in files: write(file, b"old")
+        os.sync()
+        mappings = [mmap.mmap(file, 3) for file in files if {mapped}]
+        for file in files: pwrite(file, b"new", 0), attempt(fsync, file)
+        print(*sorted({{pread(file, 3, 0).decode() for file in files}}))"""
+
+    def test_it_shows_what_a_failed_sync_dropped_unless_the_file_is_mapped(self):
+        for option, mapped, seen in (("", False, "new"), (self.ALWAYS, False, "new old"),
+                                     (self.ALWAYS, True, "new")):
+            self.script(self.AFTER_FAILED_SYNCS.format(mapped=mapped), option + self.FAILING_SYNCS)
+            self.assertEqual(self.output(), [seen])
+            self.assertEqual(self.result["probes"]["servers.eviction"] > 0, bool(option))
+
+    def test_it_shows_damage_without_a_crash(self):
+        rot = one_fault("bit_rot").replace("dose", "bounds { disks_lost: 1 } dose")
+        for option, is_intact in (("", "True"), (self.ALWAYS, "False")):
+            self.script("""
+                write(create("a"), b"x" * 9000), os.sync(), time.sleep(2.6), os.sync()
+                print(content("a") == b"x" * 9000)""", option + rot)
+            self.assertEqual(self.output(), [is_intact])
+
+    def test_it_changes_nothing_on_a_healthy_disk(self):
+        self.script("""
+            from random import randbytes, randrange
+            file, other, copy = create("a"), create("b"), create("/tmp/a")
+            dsync = os.open("a", os.O_WRONLY | os.O_DSYNC)
+            for step in range(300):
+                kind, offset, data = randrange(8), randrange(30000), randbytes(randrange(6000))
+                if kind == 0: fsync(file)
+                elif kind < 3: os.ftruncate(file, offset), os.ftruncate(copy, offset)
+                else: pwrite(dsync if kind == 3 else file, data, offset), pwrite(copy, data, offset)
+                fsync(other)
+                assert pread(file, 40000, 0) == pread(copy, 40000, 0), step
+            print("equal")""", self.ALWAYS + "faults { end_ms: 3000 }")
+        self.assertEqual(self.outputs(2), {"equal"})
+
+    def test_more_than_a_hundred_percent_are_refused(self):
+        self.scenario("true", "options { data { evict_percent: 101 } }")
+        self.assertIn("choose 0 to 100", self.seedbed("run", "s.textproto").stderr)
+
+
+class Panics(Case):
+    PANICS = ("os.abort()", "os.kill(os.getpid(), 11)", "os._exit(134)",
+              "write(2, b'panic: no sync'), os._exit(2)",
+              "write(2, b'thread 1 panicked at a.rs:1:1:'), os._exit(101)")
+
+    def reason_after_disk_error(self, reaction, options):
+        self.script(f"if first and attempt(fsync, create('a')) == 'EIO': {reaction}",
+                    f"options {{ {options} }}" + Eviction.FAILING_SYNCS)
+        self.result = self.json_of("run", "s.textproto", "--seed", "1")
+        return self.result["reason"]
+
+    def test_a_panic_is_a_finding_with_the_option(self):
+        for panic in self.PANICS:
+            self.assertIn("panicked: ", self.reason_after_disk_error(panic, "forbid_panics: true"))
+            self.assertEqual(self.result["verdict"], "violation")
+
+    def test_a_restart_policy_does_not_excuse_it(self):
+        options = "forbid_panics: true service { role: 's' restart: 'always' }"
+        self.assertIn("panicked: ", self.reason_after_disk_error("os.abort()", options))
+
+    def test_an_orderly_exit_is_excused_and_so_is_a_panic_without_the_option(self):
+        for reaction, options in (("os._exit(2)", "forbid_panics: true"), ("os.abort()", "")):
+            self.reason_after_disk_error(reaction, options)
+            self.assertEqual(self.result["probes"]["servers.fail_stop"], 1)
+
+
 class Reports(Case):
     def test_a_failure_says_what_was_lost_and_whether_ext4_could_lose_it(self):
         self.script("""

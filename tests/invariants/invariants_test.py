@@ -301,10 +301,10 @@ class Models(Project):
 
 
 class Template(Project):
-    def test_only_the_application_is_a_template(self):
+    def test_an_unknown_template_is_refused(self):
         for words in (["other"], ["application", "--lang", "go"]):
             self.seedbed(REFUSED, "init", "--template", *words)
-            self.assertIn("the only template is 'application'", self.log)
+            self.assertIn("the templates are 'application'", self.log)
 
     def test_the_hunt_finds_the_bug_and_the_fix_of_the_readme_passes(self):
         advice = self.seedbed(PASS, "init", "--template", "application")

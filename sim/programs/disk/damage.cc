@@ -1,5 +1,5 @@
 // What a disk that breaks its promises does to a FileSystem. It damages the contents of files, and
-// never names or sizes. The page cache hides the damage until the next crash.
+// never names or sizes. The page cache hides the damage until a crash or an eviction.
 #include <iterator>
 
 #include "sim/core/choice.h"

@@ -1,5 +1,5 @@
 // Invariant: a file's cached content is its durable content with its changes applied in order. A
-// failed sync and a disk that breaks its promises leave it otherwise, until the next crash.
+// failed sync and a disk that breaks its promises leave it otherwise, until a crash or an eviction.
 #include "sim/programs/disk/file_system.h"
 
 #include <algorithm>
@@ -82,7 +82,10 @@ Future<Nothing> FileSystem::perform(const std::shared_ptr<const guest::FileOpera
                         : kind == "sync" ? Access::kSync
                                          : Access::kChange;
   const auto effect = [this, operation](uint64_t number) {
-    if (operation->is_sync()) --syncs_in_flight_;
+    if (operation->is_sync()) {
+      --syncs_in_flight_;
+      draw_eviction(number);
+    }
     return execute(*operation, number);
   };
   if (access == Access::kChange && syncs_in_flight_ > 0 && !is_stalled()) {

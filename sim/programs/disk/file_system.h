@@ -33,6 +33,8 @@ struct FileSystemOptions {
   bool file_sync_saves_name = false;
   // What a new or wiped disk holds; null: an empty data directory.
   std::shared_ptr<const guest::DataImage> image;
+  bool torn_sectors = false;   // a crash can tear a write within a sector
+  uint32_t evict_percent = 0;  // of the syncs, those that an eviction follows
 };
 
 class FileSystem final : public DiskVolume, public guest::Storage, private Action {
@@ -50,6 +52,10 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   Future<Nothing> perform(const std::shared_ptr<const guest::FileOperation>& operation);
   // The node's programs have ended, so the operations in flight never complete.
   void abandon_operations();
+  // Returns true, once, if an eviction is to follow the last sync.
+  bool take_eviction() { return std::exchange(is_eviction_due_, false); }
+  // Drops the pages of the file that have no unsynced change. The disk serves their next read.
+  static void evict(guest::CachedFile& cached);
 
   std::map<std::string, std::shared_ptr<guest::CachedFile>> cached_files() const override;
   std::shared_ptr<guest::CachedFile> new_file() override;
@@ -180,8 +186,13 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   void survive_crash(File& file, uint64_t first_lost_name, LossLog& losses);
   // Returns true if all of the write has survived.
   bool survive_write(File& file, const Change& change, bool may_grow);
+  // Saves the beginning of the first sector of `change` that the disk lacks.
+  void tear_sector(File& file, const Change& change, bool may_grow, uint64_t bits);
   void schedule_write_back();
   void fire() override;
+
+  // --- eviction.cc ---
+  void draw_eviction(uint64_t operation);
 
   // --- damage.cc: a disk that breaks its promises ---
   // A sector with data, of any file that has a durable name.
@@ -196,6 +207,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   CrashRules rules_;
   NodeId owner_;
   int syncs_in_flight_ = 0;
+  bool is_eviction_due_ = false;
   OvertakingChange overtaking_;
   uint64_t last_change_ = 0;        // the operation that last changed a name or set a size
   Time committed_at_{};             // when the journal was last committed in the background

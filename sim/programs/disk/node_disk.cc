@@ -12,6 +12,7 @@
 #include "sim/guest/root/root_files.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
+#include "sim/programs/node/world_port.h"
 
 namespace seedbed::programs {
 namespace {
@@ -19,7 +20,9 @@ namespace {
 FileSystemOptions file_system_options(const NodeDiskOptions& wanted,
                                       const guest::GuestOptions& node) {
   FileSystemOptions options{.type = wanted.file_system,
-                            .file_sync_saves_name = wanted.file_sync_saves_name};
+                            .file_sync_saves_name = wanted.file_sync_saves_name,
+                            .torn_sectors = wanted.torn_sectors,
+                            .evict_percent = wanted.evict_percent};
   if (wanted.capacity_bytes) options.capacity_bytes = *wanted.capacity_bytes;
   if (wanted.image) options.image = image_made_by(*wanted.image, node.limits, node.credentials);
   return options;
@@ -109,7 +112,16 @@ void NodeDisk::complete(const guest::FileOperation& operation, const Result<Noth
   } catch (const ChildFailure& failure) {
     failure_ = failure.what();
   }
+  if (file_system_->take_eviction()) evict_clean_pages();
   wake_();
+}
+
+void NodeDisk::evict_clean_pages() {
+  reach(env_, kEvictionProbe);
+  for (const auto& [path, file] : file_system_->cached_files()) {
+    // A file with a copy on the host may be mapped, and its pages are then in use.
+    if (S_ISREG(file->mode) && data_->inode_of(file)->content.empty()) FileSystem::evict(*file);
+  }
 }
 
 }  // namespace seedbed::programs

@@ -29,6 +29,8 @@ namespace seedbed::programs {
 
 class FileSystem;
 
+inline constexpr const char* kEvictionProbe = "servers.eviction";
+
 // False for the root, and for the folders that the supervisor makes up. `folder` is absolute.
 bool may_lie_on_disk(const std::string& folder);
 
@@ -38,6 +40,8 @@ struct NodeDiskOptions {
   guest::FileSystemType file_system = guest::FileSystemType::kUnnamed;
   std::optional<ChildCommand> image = std::nullopt;  // fills /data, once for all runs
   std::vector<std::string> folders = {};  // beside /data; relative to the working directory
+  bool torn_sectors = false;
+  uint32_t evict_percent = 0;
 };
 
 class NodeDisk {
@@ -61,6 +65,7 @@ class NodeDisk {
 
  private:
   void complete(const guest::FileOperation& operation, const Result<Nothing>& result);
+  void evict_clean_pages();
 
   Env& env_;
   NodeDiskOptions wanted_;

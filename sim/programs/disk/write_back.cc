@@ -1,6 +1,7 @@
 // How the contents of a FileSystem become durable: by a sync, in the background, or by luck in a
 // crash. What survives a crash keeps these rules:
 // 1. A sector holds bytes that it had in the page cache at some time. Sectors are independent.
+//    With `torn_sectors`, one sector of each torn write may be new only up to some byte.
 // 2. Changes of a file's size survive in order. An append extends the size only over data that has
 //    survived, unless the CrashRules let it leave zeros.
 // 3. If a truncation is lost, so is every later change of that file.
@@ -282,7 +283,8 @@ bool FileSystem::survive_write(File& file, const Change& change, bool may_grow) 
   const uint64_t first = change.begin / kSectorBytes;
   const uint64_t sectors = guest::sectors_for(change.end) - first;
   const bool arrives = change.destination == Destination::kHome;
-  const Survival survival = survival_of(change.operation, sectors > 1 && arrives);
+  const bool can_tear = arrives && (sectors > 1 || options_.torn_sectors);
+  const Survival survival = survival_of(change.operation, can_tear);
   uint64_t size = file.durable.size();
   if (survival == Survival::kNothing) {
     count(Damage::kLost);
@@ -293,17 +295,42 @@ bool FileSystem::survive_write(File& file, const Change& change, bool may_grow) 
   } else {
     count(Damage::kTorn);
     const uint64_t bits = bits_for_tear(change.operation);
-    const uint64_t prefix = 1 + below(bits, sectors - 1);
+    const uint64_t prefix =
+        options_.torn_sectors ? below(bits, sectors) : 1 + below(bits, sectors - 1);
     const auto keeps = [&](uint64_t index) {
-      return survival == Survival::kPrefix ? index - first < prefix
-                                           : (scramble(bits + index - first) & 1) != 0;
+      return survival == Survival::kPrefix || sectors == 1
+                 ? index - first < prefix
+                 : (scramble(bits + index - first) & 1) != 0;
     };
     for (uint64_t index = std::max(first, size / kSectorBytes);
          may_grow && size < change.size_after && keeps(index); ++index)
       size = std::min((index + 1) * kSectorBytes, change.size_after);
     make_durable(file, change, size, keeps);
+    if (options_.torn_sectors) tear_sector(file, change, may_grow, scramble(~bits));
   }
   return survival == Survival::kWhole && size >= change.end;
+}
+
+void FileSystem::tear_sector(File& file, const Change& change, bool may_grow, uint64_t bits) {
+  const auto bytes_of = [](const guest::Sector& sector) {
+    return sector == nullptr ? guest::SectorBytes{} : *sector;
+  };
+  for (const auto& [index, sector] : change.sectors) {
+    const guest::SectorBytes written = bytes_of(sector);
+    guest::SectorBytes torn = bytes_of(file.durable.sector(index));
+    std::vector<uint64_t> differences;
+    for (uint64_t i = 0; i < kSectorBytes; ++i) {
+      if (torn[i] != written[i]) differences.push_back(i);
+    }
+    if (differences.empty()) continue;
+    uint64_t size = file.durable.size();
+    if (differences.size() == 1 || index * kSectorBytes > size) return;
+    const uint64_t cut = differences[1 + below(bits, differences.size() - 1)];
+    std::copy_n(written.begin(), cut, torn.begin());
+    if (may_grow) size = std::max(size, index * kSectorBytes + cut);
+    const Change part{.sectors = {{index, std::make_shared<const guest::SectorBytes>(torn)}}};
+    return make_durable(file, part, size, keeps_all);
+  }
 }
 
 }  // namespace seedbed::programs

@@ -60,7 +60,9 @@ NodeDiskOptions disk_of_node(const DataOptions& data, const Setup& setup, NodeId
   const run::Role& role = *role_of(*setup.scenario, node);
   NodeDiskOptions disk{.capacity_bytes = data.capacity_bytes,
                        .file_sync_saves_name = data.file_sync_saves_name,
-                       .file_system = data.file_system};
+                       .file_system = data.file_system,
+                       .torn_sectors = data.torn_sectors,
+                       .evict_percent = data.evict_percent};
   if (const auto image = data.image_commands.find(role.name());
       image != data.image_commands.end()) {
     disk.image = command_of_node(setup, node);

@@ -28,6 +28,8 @@ struct DataOptions {
   bool file_sync_saves_name = false;
   guest::FileSystemType file_system = guest::FileSystemType::kUnnamed;
   std::map<std::string, std::string> image_commands;  // by role
+  bool torn_sectors = false;
+  uint32_t evict_percent = 0;
 };
 
 // What service.h does for the nodes of a role.
@@ -55,6 +57,7 @@ struct NodeOptions {
   maelstrom::wire::Supervision supervision;
   bool shows_logs = false;        // on the terminal
   bool restarts_on_exit = false;  // a server that fails is started again
+  bool forbids_panics = false;    // nothing excuses a server's panic
   // Set if programs have sockets, and files on the simulated disk. Otherwise /data is private.
   std::optional<DataOptions> data = std::nullopt;
   std::map<std::string, guest::Credentials> users = {};  // by role

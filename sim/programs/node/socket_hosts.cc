@@ -1,7 +1,11 @@
 #include "sim/programs/node/socket_hosts.h"
 
 #include <fmt/format.h>
+#include <sys/wait.h>
 
+#include <algorithm>
+#include <array>
+#include <csignal>
 #include <utility>
 
 #include "sim/programs/channels/turns.h"
@@ -17,6 +21,25 @@
 
 namespace seedbed::programs {
 namespace {
+
+// True if the job has ended by an abort, a fault of the processor, or a panic of Go or Rust.
+bool has_panicked(const Job& job) {
+  constexpr std::array kFatalSignals{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+  constexpr int kShellSignalBase = 128;  // a shell exits with this plus the signal of its child
+  if (job.succeeded()) return false;
+  const int status = *job.status;
+  const int signal =
+      WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - kShellSignalBase;
+  const auto shows_panic = [](const std::string& line) {
+    return line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
+           line.find(" panicked at ") != std::string::npos;
+  };
+  constexpr int kGoPanicStatus = 2;
+  constexpr int kRustPanicStatus = 101;
+  if (WEXITSTATUS(status) == kGoPanicStatus || WEXITSTATUS(status) == kRustPanicStatus)
+    return std::any_of(job.last_lines.begin(), job.last_lines.end(), shows_panic);
+  return std::find(kFatalSignals.begin(), kFatalSignals.end(), signal) != kFatalSignals.end();
+}
 
 class ServerHost final : public Process, public SocketOwner {
  public:
@@ -46,6 +69,10 @@ class ServerHost final : public Process, public SocketOwner {
       const NodeTime begin = machine_.env().now();
       machine_.wait_until([&] { return server_->has_ended || server_->status.value_or(0) != 0; });
       faults_.wait_if_stopped();
+      if (machine_.shared().options.forbids_panics && has_panicked(*server_)) {
+        machine_.break_down({.what = "panicked: it " + server_->describe_end(),
+                             .due = "an error or an orderly exit, as options.forbid_panics asks"});
+      }
       if (!restarts.await_restart(*server_, machine_.env().now() - begin)) break;
     }
     if (!server_->succeeded()) fail_with(machine_, *server_);

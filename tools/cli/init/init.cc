@@ -112,8 +112,11 @@ int create_project(const InitArguments& arguments, const Context& context) {
                                                         : arguments.language);
   const fs::path folder = root / "nodes" / language;
   const std::string name = arguments.template_name.value_or("project");
-  if (arguments.template_name && (name != "application" || !fs::is_directory(folder / name)))
-    throw ConfigError("the only template is 'application', and it is in Python");
+  if (arguments.template_name &&
+      ((name != "application" && name != "store") || !fs::is_directory(folder / name))) {
+    throw ConfigError(
+        "the templates are 'application' in Python, and 'store' in Python, Go and Rust");
+  }
   Project project;
   learn::read_message(folder / (name + ".textproto"), &project);
   const ProjectFiles files = read_project(folder / name, project);
@@ -157,7 +160,8 @@ void add_init(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--lang", arguments->language, "cpp, go, java, javascript, python or rust")
       ->type_name("LANGUAGE");
   verb.add_option("--template", arguments->template_name,
-                  "application: a service with a database and a Compose file")
+                  "application: a service with a database and a Compose file; store: an embedded "
+                  "store with its adapter")
       ->type_name("NAME");
   verb.callback([=, &context] {
     *chosen = [=, &context] { return init::create_project(*arguments, context); };
