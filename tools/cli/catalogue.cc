@@ -8,6 +8,7 @@
 
 #include "sim/check/isolation/isolation_level.h"
 #include "sim/check/model/model.h"
+#include "sim/check/services/service_model.h"
 #include "sim/core/check.h"
 #include "sim/explore/expectation.h"
 #include "sim/fault/fault_plan.h"
@@ -228,6 +229,9 @@ Json model_rows() {
   Json rows = Json::array();
   for (const Model* model : models()) {
     rows.push_back({{"model", model->name}, {"meaning", model->meaning}});
+  }
+  for (const ServiceModel& model : service_models()) {
+    rows.push_back({{"model", model.name}, {"meaning", model.meaning}});
   }
   return rows;
 }

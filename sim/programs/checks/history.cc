@@ -11,20 +11,19 @@
 #include "sim/check/isolation/isolation.h"
 #include "sim/check/linear/linearizability.h"
 #include "sim/check/linear/sequential.h"
+#include "sim/check/services/service_model.h"
 #include "sim/check/workloads/transaction_fact.h"
 #include "sim/history/formats/format.h"
 #include "sim/history/formats/model_words.h"
+#include "sim/history/formats/service_words.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/history_parts.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/scenario.pb.h"
-#include "sim/run/suggest.h"
 
 namespace seedbed::programs {
 namespace {
-
-constexpr std::string_view kLinearizable = "linearizable";
-constexpr std::string_view kSequential = "sequential";
 
 // An invocation or a return.
 struct JepsenLine {
@@ -33,11 +32,12 @@ struct JepsenLine {
 };
 
 // Each operation is a process of its own, because a program may have several open at once.
-std::vector<JepsenLine> jepsen_lines(const std::vector<RecordedOperation>& operations) {
+std::vector<JepsenLine> jepsen_lines(const std::vector<const RecordedOperation*>& operations) {
   std::vector<JepsenLine> lines;
-  for (const RecordedOperation& operation : operations) {
+  for (size_t process = 0; process < operations.size(); ++process) {
+    const RecordedOperation& operation = *operations[process];
     Json event{{"type", "invoke"},
-               {"process", &operation - operations.data()},
+               {"process", process},
                {"seedbed/client", number(operation.invoked.node)},
                {"seedbed/keyed", false},
                {"time", nanoseconds(operation.invoked.time)},
@@ -64,32 +64,27 @@ HistoryReading read_jepsen_lines(const std::vector<JepsenLine>& lines) {
                       *find_format("jepsen-json"));
 }
 
-// The name of the check must not depend on the run, or the shrinker could not keep it.
-std::string check_name(const run::HistoryCheck& settings, const RecordsView& run) {
-  if (settings.consistency() == kSequential) return "Sequential";
-  if (settings.consistency() == kLinearizable || !settings.model().empty()) return "Linearizable";
-  const bool has_transactions =
-      std::any_of(run.operations.begin(), run.operations.end(),
-                  [](const RecordedOperation& one) { return one.function == kTransaction; });
-  return has_transactions || !settings.consistency().empty() ? "Isolated" : "Linearizable";
-}
-
+// Judges one part of the history.
 class ModelCheck final : public RecordsCheck {
  public:
-  explicit ModelCheck(const Setup& setup)
-      : RecordsCheck("History", setup), settings_(setup.scenario->history()) {}
+  ModelCheck(const Setup& setup, const HistoryPart& part)
+      : RecordsCheck(part.check, setup),
+        settings_(part.settings),
+        lines_(jepsen_lines(part.operations)) {}
 
-  std::vector<CheckResult> results() const override {
-    CheckResult found = result();
-    found.name = check_name(settings_, run());
-    return {std::move(found)};
+  // True if the operations are well formed, and none ended ok.
+  bool is_idle() const {
+    return result().facts.empty() &&
+           std::none_of(lines_.begin(), lines_.end(),
+                        [](const JepsenLine& line) { return line.event["type"] == "ok"; });
   }
 
   void finish() override {
-    if (run().operations.empty()) return;
-    lines_ = jepsen_lines(run().operations);
+    if (lines_.empty()) return;
     HistoryReading reading = read_jepsen_lines(lines_);
     if (!reading.history) return refuse_history(reading.findings);
+    if (const ServiceModel* service = find_service_model(settings_.model()))
+      return judge_service(*reading.history, *service);
     Convention convention;
     if (settings_.has_initial()) convention.initial = settings_.initial();
     reading.history->set_convention(convention);
@@ -98,7 +93,7 @@ class ModelCheck final : public RecordsCheck {
       line_of_[entry.invoked] = entry.place;
       if (entry.returned_place != 0) line_of_[entry.returned] = entry.returned_place;
     }
-    if (check_name(settings_, run()) == "Isolated") return judge_transactions(history);
+    if (name() == kIsolationCheck) return judge_transactions(history);
     const Model* model = settings_.model().empty() ? default_model_for(object_of(history))
                                                    : find_model(settings_.model());
     if (!knows_all(model, history)) return;
@@ -148,6 +143,34 @@ class ModelCheck final : public RecordsCheck {
                    [&](const Entry& entry) {
                      return model->knows({&history, entry, entry.ok() ? &entry.response : nullptr});
                    });
+  }
+
+  void judge_service(const History& history, const ServiceModel& model) {
+    if (!all_are(
+            history, fmt::format("the model {} does not know this operation", model.name),
+            [&](const Entry& entry) { return service_of(entry.operation.function) == model.kind; }))
+      return;
+    const auto last_fact = [&](const Entry* entry) {
+      return fact_in_line(std::max(entry->place, entry->returned_place));
+    };
+    const ServiceReading reading = read_service_operations(history, model.kind);
+    if (reading.malformed != nullptr) {
+      const Fact cause = last_fact(reading.malformed);
+      return conclude(CheckStatus::kInconclusive,
+                      fmt::format("{} recorded a malformed operation: {}",
+                                  run().name_with_role(cause.node), reading.mistake),
+                      {cause}, cause.event);
+    }
+    const WorkloadOutcome outcome = check_service(model, history, reading.operations);
+    evaluated(outcome.evaluated);
+    if (outcome.status() == CheckStatus::kPass) return;
+    if (outcome.anomalies.empty()) return conclude(outcome.status(), outcome.undecided);
+    const WorkloadAnomaly& anomaly = outcome.anomalies.front();
+    std::vector<Fact> facts;
+    for (const Entry* entry : anomaly.entries) facts.push_back(last_fact(entry));
+    const EventIndex noticed = facts.back().event;
+    conclude(outcome.status(), fmt::format("{}: {}", anomaly.name, anomaly.message),
+             std::move(facts), noticed);
   }
 
   void judge_sequential(const History& history, const Model& model) {
@@ -210,31 +233,61 @@ class ModelCheck final : public RecordsCheck {
   std::map<EventIndex, uint64_t> line_of_;  // from 1, by the event number in the history
 };
 
+// Has a result for each model of the scenario. result() is the most severe of them.
+class AllModelsCheck final : public RecordsCheck {
+ public:
+  explicit AllModelsCheck(const Setup& setup) : RecordsCheck("History", setup) {}
+
+  void finish() override {
+    const std::vector<HistoryPart> parts = split();
+    for (const HistoryPart& part : parts) {
+      ModelCheck check(run().setup(), part);
+      check.finish();
+      // A varied run may leave one of several models idle, but a whole hunt must not.
+      if (parts.size() > 1 && is_named(part, parts.front()))
+        goals_.emplace_back(fmt::format("reachable: {} judges an operation", part.check),
+                            check.is_idle() ? 0 : 1);
+      if (parts.size() == 1 || !check.is_idle()) add(check.result());
+    }
+  }
+
+  // Violations come first.
+  std::vector<CheckResult> results() const override {
+    if (!results_.empty()) return results_;
+    CheckResult nothing = result();
+    nothing.name = split().front().check;
+    return {std::move(nothing)};
+  }
+
+  std::vector<std::pair<std::string, uint64_t>> goals() const override { return goals_; }
+
+ private:
+  const run::HistoryCheck& settings() const { return run().setup().scenario->history(); }
+  std::vector<HistoryPart> split() const { return split_history(settings(), run().operations); }
+
+  // True if the scenario asks for the check of `part`, whatever the run records.
+  bool is_named(const HistoryPart& part, const HistoryPart& first) const {
+    return &part != &first || !settings().model().empty() || !settings().consistency().empty();
+  }
+
+  void add(CheckResult found) {
+    evaluated(found.evaluated);
+    if (found.status != CheckStatus::kPass)
+      conclude(found.status, found.message, found.facts, found.event, found.contrast);
+    results_.push_back(std::move(found));
+    std::stable_partition(results_.begin(), results_.end(), [](const CheckResult& one) {
+      return one.status == CheckStatus::kViolation;
+    });
+  }
+
+  std::vector<CheckResult> results_;
+  std::vector<std::pair<std::string, uint64_t>> goals_;
+};
+
 }  // namespace
 
 std::unique_ptr<Checker> make_history_check(const Setup& setup) {
-  return setup.scenario->has_history() ? std::make_unique<ModelCheck>(setup) : nullptr;
-}
-
-std::optional<Objection> objection_to_history(const run::Scenario& data) {
-  const run::HistoryCheck& settings = data.history();
-  if (!settings.model().empty() && find_model(settings.model()) == nullptr) {
-    std::vector<std::string> names;
-    for (const Model* model : models()) names.emplace_back(model->name);
-    return Objection{"history.model",
-                     unknown_name("model", settings.model(), names, "seedbed list models")};
-  }
-  const std::string& consistency = settings.consistency();
-  if (consistency.empty() || consistency == kLinearizable || consistency == kSequential)
-    return std::nullopt;
-  if (find_level(consistency) == nullptr) {
-    return Objection{"history.consistency",
-                     fmt::format("history.consistency: '{}' is not linearizable, sequential or an "
-                                 "isolation level (seedbed list levels)",
-                                 consistency)};
-  }
-  if (settings.model().empty()) return std::nullopt;
-  return Objection{"history.model", "an isolation level judges transactions: leave the model out"};
+  return setup.scenario->has_history() ? std::make_unique<AllModelsCheck>(setup) : nullptr;
 }
 
 }  // namespace seedbed::programs

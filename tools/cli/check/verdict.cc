@@ -6,6 +6,8 @@
 
 #include "sim/check/counterexample/contradiction.h"
 #include "sim/check/counterexample/leave_out.h"
+#include "sim/check/services/service_model.h"
+#include "sim/core/join.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {
@@ -135,13 +137,8 @@ const Model* model_for(const std::optional<std::string>& name, ObjectKind object
     return object == ObjectKind::kTransactions ? nullptr : default_model_for(object);
   }
   if (const Model* model = find_model(*name)) return model;
-  std::vector<std::string> names;
-  std::string all;
-  for (const Model* model : models()) {
-    names.emplace_back(model->name);
-    all += (all.empty() ? "" : ", ") + names.back();
-  }
-  throw ConfigError(unknown_name("model", *name, names, all));
+  const std::vector<std::string> names = all_model_names();
+  throw ConfigError(unknown_name("model", *name, names, join_with(names, ", ")));
 }
 
 uint64_t reads_that_tell_nothing(const History& history) {

@@ -3,17 +3,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "sim/check/services/service_model.h"
 #include "sim/check/text.h"
 #include "sim/check/workloads/etcd.h"
 #include "sim/check/workloads/log.h"
 #include "sim/check/workloads/unique_ids.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/history/formats/etcd_words.h"
 #include "sim/history/formats/log_words.h"
+#include "sim/history/formats/service_words.h"
 
 namespace seedbed {
 namespace {
@@ -44,17 +49,62 @@ struct WorkloadChecker {
   std::string_view object;
   std::string_view promise;  // as --consistency takes it, and --json prints it
   std::string_view judged;
-  bool (*fits)(const History& history);
-  WorkloadOutcome (*check)(const WorkloadQuestion& question);
+  std::function<bool(const History&)> fits;
+  std::function<WorkloadOutcome(const WorkloadQuestion&)> check;
 };
 
-constexpr WorkloadChecker kWorkloadCheckers[] = {
-    {"unique-ids", "unique ids", "unique-ids", "uniqueness of the ids", speaks_of_unique_ids,
-     [](const WorkloadQuestion& question) { return check_unique_ids(question.history); }},
-    {"kafka", "logs", "kafka", "offsets, delivery and order", speaks_of_logs,
-     [](const WorkloadQuestion& question) { return check_logs(log_operations(question.history)); }},
-    {"etcd", "an etcd store", "linearizable", "linearizability", speaks_of_etcd, judge_etcd},
-};
+WorkloadOutcome judge_service_file(const ServiceModel& model, const History& history) {
+  if (history.order() != Order::kRealTime) {
+    throw ConfigError(
+        fmt::format("the model {} needs invocations and returns in the order of time", model.name));
+  }
+  const ServiceReading reading = read_service_operations(history, model.kind);
+  if (reading.malformed != nullptr) {
+    const std::string place = history.place_of(*reading.malformed);
+    throw ConfigError(place.empty() ? reading.mistake : place + ": " + reading.mistake);
+  }
+  WorkloadOutcome outcome = check_service(model, history, reading.operations);
+  std::set<std::string> others;
+  for (const Entry& entry : history.entries()) {
+    if (service_of(entry.operation.function) != model.kind)
+      others.insert(in_quotes(entry.operation.function));
+  }
+  if (!others.empty()) outcome.notes.push_back("the functions " + join_with(others, ", "));
+  return outcome;
+}
+
+// A model that --model names also judges its part of a mixed history.
+WorkloadChecker service_checker(const ServiceModel& model, const HistoryCheckOptions& options) {
+  const auto fits = [&](const History& history) {
+    const auto known = std::count_if(
+        history.entries().begin(), history.entries().end(),
+        [&](const Entry& entry) { return service_of(entry.operation.function) == model.kind; });
+    return known > 0 && (known == std::ssize(history) || options.model == model.name);
+  };
+  return {model.name,
+          model.objects,
+          model.name,
+          model.judged,
+          fits,
+          [&](const WorkloadQuestion& question) {
+            return judge_service_file(model, question.history);
+          }};
+}
+
+std::vector<WorkloadChecker> workload_checkers(const HistoryCheckOptions& options) {
+  std::vector<WorkloadChecker> checkers = {
+      {"unique-ids", "unique ids", "unique-ids", "uniqueness of the ids", speaks_of_unique_ids,
+       [](const WorkloadQuestion& question) { return check_unique_ids(question.history); }},
+      {"kafka", "logs", "kafka", "offsets, delivery and order", speaks_of_logs,
+       [](const WorkloadQuestion& question) {
+         return check_logs(log_operations(question.history));
+       }},
+      {"etcd", "an etcd store", "linearizable", "linearizability", speaks_of_etcd, judge_etcd},
+  };
+  for (const ServiceModel& model : service_models())
+    checkers.push_back(service_checker(model, options));
+  return checkers;
+}
 
 void expect_options_of(const WorkloadChecker& checker, const HistoryCheckOptions& options) {
   const std::pair<std::string_view, bool> given[] = {
@@ -155,7 +205,7 @@ std::optional<WorkloadOpinion> judge_workload(const History& history, const Hist
                                               const HistoryCheckOptions& options,
                                               const Terminal& terminal) {
   const WorkloadQuestion question{history, file, options, terminal};
-  for (const WorkloadChecker& checker : kWorkloadCheckers) {
+  for (const WorkloadChecker& checker : workload_checkers(options)) {
     if (!checker.fits(history)) {
       if (options.model != checker.name) continue;
       throw ConfigError(

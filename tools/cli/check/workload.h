@@ -1,5 +1,5 @@
 // seedbed check of the workloads that have a checker of their own instead of a model: unique ids,
-// Kafka's logs, and etcd.
+// Kafka's logs, etcd, feeds, leases and job queues.
 #pragma once
 
 #include <cstdint>

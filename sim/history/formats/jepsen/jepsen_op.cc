@@ -15,6 +15,7 @@
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/etcd_words.h"
 #include "sim/history/formats/log_words.h"
+#include "sim/history/formats/service_words.h"
 #include "sim/history/formats/steps.h"
 #include "sim/history/formats/time_order.h"
 #include "sim/history/formats/whole_number.h"
@@ -80,7 +81,7 @@ bool is_keyed_cas(const JepsenOp& op) {
 // Of a workload that has a checker of its own instead of a model.
 bool has_own_checker(std::string_view function, const Datum& value) {
   return function == "generate" || function.starts_with(kEtcdPrefix) ||
-         is_log_operation(function, value);
+         is_log_operation(function, value) || service_of(function).has_value();
 }
 
 // Looks for a value that is no pair of key and value.
