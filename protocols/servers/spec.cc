@@ -29,6 +29,7 @@
 #include "sim/run/branch/program_control.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/unsimulated_use.h"
 
 namespace seedbed::servers {
 namespace {
@@ -60,6 +61,7 @@ std::vector<OptionSpec> option_specs() {
       {"lost_writes", "a documented loss of acknowledged writes: see docs/reference/servers.md"},
       {"service", "a role's start order, aliases and restarts: see docs/reference/servers.md"},
       {"check_health", "every server must run and be ready again after the faults"},
+      {"ignore_shared_mounts", "failures count although nodes use a shared mount or a host socket"},
       {"data", "the file system under /data: see docs/reference/data_directory.md"},
       {"exec", "set by `seedbed exec`: see docs/reference/exec.md"},
       {"never_logged", "a pattern that no log may contain: see docs/reference/invariants.md"},
@@ -179,6 +181,11 @@ std::vector<ProbeSpec> probes_of_services() {
            "These commands of faults failed, and may have had no effect:", true},
           {programs::kHostProgramProbe,
            "Programs of this host, whose versions may differ, stood in for images:", true},
+          {programs::kNotSimulatedProbe, "Unlike in a container, this was not simulated:", true},
+          {kUnsimulatedUseProbe,
+           "Nodes share no files and have no socket of the host, so a failure is inconclusive "
+           "unless options.ignore_shared_mounts is set:",
+           true},
           {programs::kOnlyHealthProbe,
            "No client ran, so a pass shows only that the servers became healthy again. It says "
            "nothing about their answers or their data.",

@@ -7,11 +7,13 @@
 #include "sim/guest/data/storage.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/disk/node_disk.h"
+#include "sim/run/plan/service_fields.h"
 
 namespace seedbed::servers {
 
 std::string complaint_about_image(const wire::Service& service) {
-  if (service.image().empty()) {
+  if (service.has_build() && !service.image().empty()) return "give either image or build";
+  if (!runs_in_image(service)) {
     const bool has_none = service.entrypoint().empty() && service.working_dir().empty() &&
                           service.user().empty() && service.mount().empty();
     return has_none ? "" : "entrypoint, working_dir, user and mount need an image";
@@ -29,9 +31,9 @@ std::string complaint_about_image(const wire::Service& service) {
 }
 
 std::shared_ptr<programs::RoleImage> role_image_of(const wire::Service& service) {
-  if (service.image().empty()) return nullptr;
+  if (!runs_in_image(service)) return nullptr;
   programs::RoleImage::Options options{
-      .name = service.image(),
+      .name = container::image_name_of(service, ""),
       .entry_point = {service.entrypoint().begin(), service.entrypoint().end()},
       .directory = service.working_dir(),
       .user = service.user()};

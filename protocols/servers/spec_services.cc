@@ -64,6 +64,8 @@ std::string complaint_about_dependency(const wire::Dependency& dependency,
 
 std::string complaint_about_service(const wire::Service& service, const run::Scenario& data,
                                     std::set<std::string>& host_names) {
+  if (!service.database().empty()) return "only a scenario's own file can name a database";
+  if (!service.schema().empty()) return "a schema needs a database";
   const run::Role* const role = role_named(data, service.role());
   if (role == nullptr || is_composer(data, *role)) return "there is no such role with a command";
   if (!restart_named(service.restart()))
@@ -76,6 +78,13 @@ std::string complaint_about_service(const wire::Service& service, const run::Sce
   for (const wire::Dependency& dependency : service.depends_on()) {
     if (std::string complaint = complaint_about_dependency(dependency, data); !complaint.empty())
       return complaint;
+  }
+  for (const wire::Mount& mount : service.shared_mount()) {
+    if (mount.source().empty() || !mount.target().starts_with('/'))
+      return "a shared_mount needs a source, and an absolute path as its target";
+  }
+  for (const std::string& path : service.host_socket()) {
+    if (!path.starts_with('/')) return "a host_socket is an absolute path";
   }
   return complaint_about_image(service);
 }
@@ -133,6 +142,11 @@ std::map<std::string, ServiceOptions> services_by_role(const wire::Options& opti
     service.stands_in_for = wanted.stands_in_for();
     service.stop_signal = stop_signal_named(wanted.stop_signal()).value();
     if (wanted.has_stop_grace_ms()) service.stop_grace = wanted.stop_grace_ms() * 1ms;
+    service.not_simulated.assign(wanted.not_simulated().begin(), wanted.not_simulated().end());
+    if (options.ignore_shared_mounts()) continue;
+    for (const wire::Mount& mount : wanted.shared_mount())
+      service.shared_mounts[mount.target()] = mount.source();
+    service.host_sockets.assign(wanted.host_socket().begin(), wanted.host_socket().end());
   }
   return services;
 }

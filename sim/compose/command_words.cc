@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "sim/child/quoted_word.h"
+
 namespace seedbed::compose_file {
 namespace {
 
@@ -69,13 +71,7 @@ std::string command_line(const Words& words) {
   std::string line;
   for (const std::string& word : words) {
     if (!line.empty()) line += ' ';
-    if (!word.empty() && word.find_first_of(" \t\n'\"") == std::string::npos) {
-      line += word;
-      continue;
-    }
-    line += '\'';
-    for (const char c : word) line += c == '\'' ? std::string(R"('"'"')") : std::string(1, c);
-    line += '\'';
+    line += as_one_word(word);
   }
   return without_placeholders(line);
 }

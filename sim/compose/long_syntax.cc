@@ -27,9 +27,9 @@ void rebuild(Tree& service, const std::string& key, Tree::Kind kind,
   service.set(key, std::move(rebuilt));
 }
 
-void expand_environment(Tree& service) {
-  if (!service["environment"].is_mapping()) {
-    rebuild(service, "environment", Tree::Kind::kMapping, [](Tree& variables, const Tree& item) {
+void expand_variables(Tree& owner, const std::string& key) {
+  if (!owner[key].is_mapping()) {
+    rebuild(owner, key, Tree::Kind::kMapping, [](Tree& variables, const Tree& item) {
       const size_t equals = item.text().find('=');
       variables.set(item.text().substr(0, equals),
                     equals == std::string::npos ? Tree(Tree::Kind::kNull, item.place)
@@ -37,7 +37,7 @@ void expand_environment(Tree& service) {
     });
     return;
   }
-  for (Tree& variable : service.entry("environment").children()) {
+  for (Tree& variable : owner.entry(key).children()) {
     if (variable.is_plain) variable.set_text(reprinted(variable.text()));
   }
 }
@@ -109,6 +109,7 @@ void expand_paths(Tree& service, const PathBase& base) {
             [](Tree& build, const Tree& context) { build.set("context", context); });
   }
   if (!service["build"].is_mapping()) return;
+  expand_variables(service.entry("build"), "args");
   const std::string context = service["build"]["context"].text();
   const bool is_remote = context.find("://") != std::string::npos || context.starts_with("git@") ||
                          context.starts_with("github.com/");
@@ -138,7 +139,7 @@ void expand_short_syntax(Tree& document, const PathBase& base) {
   }
   if (document["services"].entries().empty()) return;
   for (Tree& service : document.entry("services").children()) {
-    expand_environment(service);
+    expand_variables(service, "environment");
     expand_lists_of_names(service);
     expand_mounts(service, base);
     expand_paths(service, base);

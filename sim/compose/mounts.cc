@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "sim/compose/service_keys.h"
 
@@ -108,6 +109,43 @@ void add_mount(RoleDraft& role, const Mount& mount, Warnings& warnings) {
   }
 }
 
+struct SourceUse {
+  int64_t nodes = 0;
+  bool is_written = false;
+  const Mount* last = nullptr;
+  const Service* last_service = nullptr;
+};
+using SourceUses = std::map<fs::path, SourceUse>;  // only the source of a bind mount is absolute
+
+// The shortest key of `uses` at or above `source`; empty if there is none.
+fs::path outermost_source(const SourceUses& uses, const fs::path& source) {
+  fs::path outer;
+  for (const fs::path& name : source) {
+    if (uses.contains(outer /= name)) return outer;
+  }
+  return {};
+}
+
+// A source below another one counts as a use of that one.
+SourceUses uses_of_sources(const std::vector<Service>& services) {
+  SourceUses uses;
+  std::vector<std::pair<const Service*, const Mount*>> mounts;
+  for (const Service& service : services) {
+    for (const Mount& mount : service.mounts) {
+      if (mount.source.empty() || is_socket(mount)) continue;
+      uses.try_emplace(mount.source);
+      mounts.emplace_back(&service, &mount);
+    }
+  }
+  for (const auto& [service, mount] : mounts) {
+    SourceUse& use = uses[outermost_source(uses, mount->source)];
+    if (std::exchange(use.last_service, service) != service) use.nodes += service->replicas;
+    use.is_written |= !mount->is_read_only;
+    use.last = mount;
+  }
+  return uses;
+}
+
 }  // namespace
 
 bool is_at_or_below(const fs::path& path, const fs::path& folder) {
@@ -141,24 +179,26 @@ void add_mounts(RoleDraft& role, Warnings& warnings) {
     warn_of_difference(read_only->place, "refusing writes to a read-only volume", warnings);
 }
 
-void check_shared_mounts(const std::vector<Service>& services, Warnings& warnings) {
-  struct Use {
-    int64_t nodes = 0;
-    bool is_written = false;
-    const Mount* last = nullptr;
-  };
-  std::map<std::string, Use> uses;  // by source; only the source of a bind mount begins with '/'
-  for (const Service& service : services) {
-    for (const Mount& mount : service.mounts) {
-      if (mount.source.empty() || is_socket(mount)) continue;
-      Use& use = uses[mount.source];
-      use = {use.nodes + service.replicas, use.is_written || !mount.is_read_only, &mount};
-    }
-  }
+void add_shared_mounts(const std::vector<Service>& services, const fs::path& folder, Tree& options,
+                       Warnings& warnings) {
+  SourceUses uses = uses_of_sources(services);
+  std::erase_if(uses,
+                [](const auto& one) { return one.second.nodes < 2 || !one.second.is_written; });
   for (const auto& [source, use] : uses) {
-    if (use.nodes < 2 || !use.is_written) continue;
     warn_of_difference(use.last->place, "sharing writes to " + use.last->target + " among nodes",
                        warnings);
+  }
+  for (size_t i = 0; i < services.size(); ++i) {
+    Tree& own = options.children()[i];
+    for (const Mount& mount : services[i].mounts) {
+      if (is_socket(mount)) own.entry("host_socket").append({mount.target, mount.place});
+      const fs::path outer = outermost_source(uses, mount.source);
+      if (outer.empty() || is_socket(mount)) continue;
+      const fs::path name = outer.is_absolute() ? fs::path(".") / path_from(folder, outer) : outer;
+      Tree& fields = own.entry("shared_mount").append(Tree(Tree::Kind::kMapping, mount.place));
+      fields.set("source", name.string() + mount.source.substr(outer.native().size()));
+      fields.set("target", mount.target);
+    }
   }
 }
 

@@ -19,7 +19,10 @@ std::optional<std::filesystem::path> bound_path(const Service& service,
 // Adds the role's `data_path` and `setup`. Throws ConfigError.
 void add_mounts(RoleDraft& role, Warnings& warnings);
 
-// Nodes share no files. Warns if they have a writable volume or bind mount in common.
-void check_shared_mounts(const std::vector<Service>& services, Warnings& warnings);
+// Nodes share no files. Warns if they have a writable volume or bind mount in common, and adds
+// `shared_mount` and `host_socket` to `options`, which has an item for each of the `services`.
+// `folder` is the scenario's.
+void add_shared_mounts(const std::vector<Service>& services, const std::filesystem::path& folder,
+                       Tree& options, Warnings& warnings);
 
 }  // namespace seedbed::compose_file

@@ -93,6 +93,7 @@ class ServiceReader {
     if (!keys["build"].is_null()) {
       const Tree& context = keys["build"]["context"];
       service.build_context = context.is_null() ? files_.folder.string() : context.text();
+      service.build_arguments = variables_in(keys["build"]["args"]);
     }
     service.entrypoint = optional_words(keys["entrypoint"], reading_.warnings);
     service.command = optional_words(keys["command"], reading_.warnings);
@@ -111,15 +112,20 @@ class ServiceReader {
   }
 
  private:
-  Variables environment_in(const Tree& keys) {
+  Variables variables_in(const Tree& mapping) {
     Variables own;
-    for (const Tree& variable : keys["environment"].entries()) {
+    for (const Tree& variable : mapping.entries()) {
       if (variable.key.empty() || variable.key.ends_with('+'))
         variable.place.refuse(fmt::format("'{}' is no name for a variable", variable.key));
       const std::string* const value =
           variable.is_null() ? find_variable(variable.key, variable.place) : &variable.text();
       if (value != nullptr) own[variable.key] = *value;
     }
+    return own;
+  }
+
+  Variables environment_in(const Tree& keys) {
+    Variables own = variables_in(keys["environment"]);
     Variables variables;
     for (const Tree& file : keys["env_file"].children()) {
       file.require_keys("path required format");

@@ -36,6 +36,7 @@ struct Service {
   std::string name;
   std::string image;
   std::string build_context;  // an absolute path or a URL; empty without `build`
+  Variables build_arguments;
   std::optional<Words> entrypoint;
   std::optional<Words> command;
   Variables environment;

@@ -9,8 +9,8 @@
 namespace seedbed::compose_file {
 
 // Makes the service run in `image`, a path from the scenario's folder or "docker://NAME", in which
-// folder role.directory must be. Returns the fields that options.service needs for that. Throws
-// ConfigError.
+// folder role.directory must be. An empty `image` stands for the service's own build or image.
+// Returns the fields that options.service needs for that. Throws ConfigError.
 Tree run_in_image(RoleDraft& role, const std::string& image, Warnings& warnings);
 
 }  // namespace seedbed::compose_file

@@ -46,7 +46,7 @@ std::string ready_command(const Words& test) {
   return command_line({"sh", "-c", test[1]});
 }
 
-Tree role_fields(RoleDraft& role, const RoleFolders& folders) {
+Tree role_fields(RoleDraft& role, const RoleContext& context) {
   const Service& service = role.service;
   const Tree& keys = service.keys;
   const auto place_of = [&](const char* key) {
@@ -57,7 +57,7 @@ Tree role_fields(RoleDraft& role, const RoleFolders& folders) {
   if (service.replicas != 1) fields.set("count", std::to_string(service.replicas));
   if (!role.command.empty())
     fields.set("command", Tree(command_line(role.command), place_of("command")));
-  if (const std::string way = path_from(folders.scenario, role.directory); way != ".")
+  if (const std::string way = path_from(context.scenario, role.directory); way != ".")
     fields.set("directory", way);
   if (!service.health_test.empty())
     fields.set("ready", Tree(ready_command(service.health_test), place_of("healthcheck")));
@@ -136,18 +136,50 @@ void add_user(const RoleDraft& role, Tree& options, Warnings& warnings) {
   if (ids.size() == 2) fields.set("group", ids.back());
 }
 
-// `image` is a path from the project's folder, or "docker://NAME".
-void add_role_in_image(const Service& service, std::string image, const RoleFolders& folders,
+// `image` is a path from the project's folder, "docker://NAME", or empty for the service's own.
+void add_role_in_image(const Service& service, std::string image, const RoleContext& context,
                        Tree& scenario, Warnings& warnings) {
   if (const Tree& own = service.keys["x-seedbed"]["directory"]; !own.is_null())
     own.refuse("a service that runs in its image starts in its working_dir");
-  if (!image.starts_with("docker://")) image = path_from(folders.scenario, folders.project / image);
-  RoleDraft role{.service = service, .directory = folders.scenario};
+  if (!image.empty() && !image.starts_with("docker://"))
+    image = path_from(context.scenario, context.project / image);
+  RoleDraft role{.service = service, .directory = context.scenario};
   Tree options = service_options(service);
   merge(options, run_in_image(role, image, warnings));
   add_stop_options(role, options);
-  scenario.entry("role").append(role_fields(role, folders));
+  scenario.entry("role").append(role_fields(role, context));
   scenario.entry("options").entry("service").append(std::move(options));
+}
+
+// Adds nothing, and returns false, if only the image knows the program.
+bool add_role_of_host(const Service& service, const RoleContext& context, Tree& scenario,
+                      Warnings& warnings) {
+  const size_t earlier_warnings = warnings.size();
+  RoleDraft role{.service = service, .directory = directory_of(service, context.project, warnings)};
+  if (std::error_code ignored; !is_directory(role.directory, ignored))
+    service.keys.refuse(fmt::format("there is no folder {}", role.directory.string()));
+  role.command = service.entrypoint.value_or(Words());
+  for (const std::string& word : service.command.value_or(Words())) role.command.push_back(word);
+  if (service.keys["x-seedbed"]["command"].is_null()) {
+    stand_in_for_known_image(role, warnings);
+    if (role.command.empty() || role.command.front().starts_with('-')) {
+      warnings.resize(earlier_warnings);  // they are about a program of the host
+      return false;
+    }
+  }
+  add_mounts(role, warnings);
+  scenario.entry("role").append(role_fields(role, context));
+  Tree& options = scenario.entry("options");
+  Tree& own = options.entry("service").append(service_options(service));
+  own.set("stands_in_for", service.image.empty() ? "its build" : service.image);
+  add_stop_options(role, own);
+  add_user(role, options, warnings);
+  if (role.data_image.empty()) return true;
+  Tree& image =
+      options.entry("data").entry("image").append(Tree(Tree::Kind::kMapping, service.keys.place));
+  image.set("role", role_name(service.name));
+  image.set("command", role.data_image);
+  return true;
 }
 
 }  // namespace
@@ -161,42 +193,19 @@ std::string role_name(const std::string& service) {
   return name.substr(0, kMaxRoleName);
 }
 
-void add_role(const Service& service, const RoleFolders& folders, Tree& scenario,
+void add_role(const Service& service, const RoleContext& context, Tree& scenario,
               Warnings& warnings) {
-  check_service_keys(service.keys, warnings);
-  if (const std::string& image = service.keys["x-seedbed"]["image"].text(); !image.empty())
-    return add_role_in_image(service, image, folders, scenario, warnings);
-  const size_t earlier_warnings = warnings.size();
-  RoleDraft role{.service = service, .directory = directory_of(service, folders.project, warnings)};
-  if (std::error_code ignored; !is_directory(role.directory, ignored))
-    service.keys.refuse(fmt::format("there is no folder {}", role.directory.string()));
-  role.command = service.entrypoint.value_or(Words());
-  for (const std::string& word : service.command.value_or(Words())) role.command.push_back(word);
-  if (service.keys["x-seedbed"]["command"].is_null()) {
-    stand_in_for_known_image(role, warnings);
-    if (role.command.empty() || role.command.front().starts_with('-')) {
-      if (service.image.empty() || !service.build_context.empty()) {
-        service.keys.refuse(
-            "only the image knows the program of this service, and Seedbed builds no image: name "
-            "a program of the host in `x-seedbed: {command: PROGRAM ARGUMENTS}`, or the built "
-            "image in `x-seedbed: {image: PATH}`");
-      }
-      warnings.resize(earlier_warnings);  // they are about a program of the host
-      return add_role_in_image(service, "docker://" + service.image, folders, scenario, warnings);
-    }
-  }
-  add_mounts(role, warnings);
-  scenario.entry("role").append(role_fields(role, folders));
-  Tree& options = scenario.entry("options");
-  Tree& own = options.entry("service").append(service_options(service));
-  own.set("stands_in_for", service.image.empty() ? "its build" : service.image);
-  add_stop_options(role, own);
-  add_user(role, options, warnings);
-  if (role.data_image.empty()) return;
-  Tree& image =
-      options.entry("data").entry("image").append(Tree(Tree::Kind::kMapping, service.keys.place));
-  image.set("role", role_name(service.name));
-  image.set("command", role.data_image);
+  Warnings own;
+  check_service_keys(service.keys, own);
+  const Tree& extension = service.keys["x-seedbed"];
+  const bool wants_image = !extension["image"].text().empty() ||
+                           (context.prefers_images && extension["command"].is_null());
+  if (wants_image || !add_role_of_host(service, context, scenario, own))
+    add_role_in_image(service, extension["image"].text(), context, scenario, own);
+  Tree& options = scenario.entry("options").entry("service").children().back();
+  for (const std::string& warning : own)
+    options.entry("not_simulated").append({difference_in(warning), options.place});
+  warnings.insert(warnings.end(), own.begin(), own.end());
 }
 
 }  // namespace seedbed::compose_file

@@ -11,13 +11,14 @@ namespace seedbed::compose_file {
 // The name of a service, with what a role's name cannot have replaced.
 std::string role_name(const std::string& service);
 
-struct RoleFolders {
+struct RoleContext {
   std::filesystem::path project;
   std::filesystem::path scenario;  // from which the paths in the scenario count
+  bool prefers_images = false;     // to the programs of the host
 };
 
 // Adds to `role` and `options` in `scenario`. Throws ConfigError.
-void add_role(const Service& service, const RoleFolders& folders, Tree& scenario,
+void add_role(const Service& service, const RoleContext& context, Tree& scenario,
               Warnings& warnings);
 
 }  // namespace seedbed::compose_file

@@ -49,11 +49,23 @@ void add_defaults(Tree& scenario, std::string_view yaml) {
   merge(scenario, std::move(defaults));
 }
 
+// A service may name the image that another one builds.
+void inherit_build(Service& service, const Project& project) {
+  for (const Service& other : project.services) {
+    if (service.image.empty() || !service.build_context.empty()) return;
+    if (other.image != service.image || other.build_context.empty()) continue;
+    service.build_context = other.build_context;
+    service.build_arguments = other.build_arguments;
+    service.keys.set("build", other.keys["build"]);
+  }
+}
+
 // The services that have nodes, without their dependencies on the others.
 std::vector<Service> running_services(const Project& project) {
   std::vector<Service> services = project.services;
   std::erase_if(services, [](const Service& service) { return service.replicas == 0; });
   for (Service& service : services) {
+    inherit_build(service, project);
     std::erase_if(service.depends_on, [&](const Dependency& dependency) {
       const auto other = std::ranges::find(services, dependency.service, &Service::name);
       if (other != services.end() && dependency.condition == "service_healthy" &&
@@ -122,7 +134,7 @@ Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
       for (const Tree& item : entry.as_list()) part.entry(entry.key).append(item);
     } else if (entry.key == "protocol" || entry.key == "component" || entry.key == "directory") {
       entry.refuse("the Compose file decides this field");
-    } else {
+    } else if (entry.key != "images") {
       part.set(entry.key, entry);
     }
     merge(fields, std::move(part));
@@ -148,9 +160,11 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   if (services.empty()) project.keys["services"].refuse("none has a replica");
   Tree scenario(Tree::Kind::kMapping, project.keys["services"].place);
   scenario.set("protocol", "servers");
-  for (const Service& service : services)
-    add_role(service, {.project = project.folder, .scenario = folder}, scenario, warnings);
-  check_shared_mounts(services, warnings);
+  const RoleContext context{.project = project.folder,
+                            .scenario = folder,
+                            .prefers_images = project.keys["x-seedbed"]["images"].boolean(false)};
+  for (const Service& service : services) add_role(service, context, scenario, warnings);
+  add_shared_mounts(services, folder, scenario.entry("options").entry("service"), warnings);
   check_networks(services, warnings);
   check_volume_declarations(project, warnings);
 

@@ -107,6 +107,9 @@ struct PathWalker {
   std::function<void(const Location& directory)> require_search;
 };
 
+// What a program does with a path. kList includes watching a directory.
+enum class PathUse { kLookUp, kList, kChange };
+
 class FileTree {
  public:
   // Changes at or below the `shared` paths, which are absolute, go to the host's files. The nodes
@@ -175,6 +178,11 @@ class FileTree {
   void copy_to(const std::string& folder, const std::string& start) const;
 
   std::vector<std::weak_ptr<Inotify>> watchers;
+  // Gets the absolute paths that programs use, also those of absent files. May be empty.
+  std::function<void(const std::string& path, PathUse use)> on_use;
+  void note_use(const std::string& path, PathUse use) const {
+    if (on_use) on_use(path, use);
+  }
 
  private:
   std::shared_ptr<Inode> inode_at(const std::string& path) const;

@@ -21,34 +21,28 @@ fs::path cache_of_user() {
   throw ConfigError("images need a cache: set XDG_CACHE_HOME or HOME");
 }
 
-class UnfinishedFolder {
- public:
-  explicit UnfinishedFolder(const fs::path& cache) : path_(cache / "unfinished-XXXXXX") {
-    if (mkdtemp(path_.data()) != nullptr) return;
-    throw ConfigError(fmt::format("the cache {} cannot be written ({}): set XDG_CACHE_HOME",
-                                  cache.string(), std::strerror(errno)));
-  }
-  ~UnfinishedFolder() {
-    std::error_code ignored;
-    fs::remove_all(path_, ignored);
-  }
-  UnfinishedFolder(const UnfinishedFolder&) = delete;
-  UnfinishedFolder& operator=(const UnfinishedFolder&) = delete;
-
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-};
+fs::path image_cache() { return cache_of_user() / "seedbed/images"; }
 
 }  // namespace
 
+UnfinishedFolder::UnfinishedFolder() : path_(image_cache() / "unfinished-XXXXXX") {
+  std::error_code ignored;
+  create_directories(image_cache(), ignored);
+  if (mkdtemp(path_.data()) != nullptr) return;
+  throw ConfigError(fmt::format("the cache {} cannot be written ({}): set XDG_CACHE_HOME",
+                                image_cache().string(), std::strerror(errno)));
+}
+
+UnfinishedFolder::~UnfinishedFolder() {
+  std::error_code ignored;
+  fs::remove_all(path_, ignored);
+}
+
 fs::path cached_folder(const std::string& name, const std::function<void(const fs::path&)>& fill) {
-  const fs::path cache = cache_of_user() / "seedbed/images";
+  const fs::path cache = image_cache();
   std::error_code error;
   if (!is_directory(cache / name, error)) {
-    create_directories(cache, error);
-    const UnfinishedFolder folder(cache);
+    const UnfinishedFolder folder;
     fill(folder.path());
     fs::rename(folder.path(), cache / name, error);  // fails if another process was faster
   }

@@ -8,6 +8,20 @@
 
 namespace seedbed::container {
 
+// A new folder in the cache, which is removed with this object. Throws ConfigError.
+class UnfinishedFolder {
+ public:
+  UnfinishedFolder();
+  ~UnfinishedFolder();
+  UnfinishedFolder(const UnfinishedFolder&) = delete;
+  UnfinishedFolder& operator=(const UnfinishedFolder&) = delete;
+
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
 // The canonical path of the cache's folder `name`. If that is absent, `fill` gets an empty folder,
 // which takes the name unless `fill` throws.
 std::filesystem::path cached_folder(const std::string& name,

@@ -8,8 +8,11 @@
 #include <array>
 #include <cctype>
 #include <cstdio>
+#include <fstream>
+#include <functional>
 #include <system_error>
 
+#include "sim/child/quoted_word.h"
 #include "sim/child/spawned.h"
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
@@ -30,14 +33,15 @@ bool is_image_name(std::string_view name) {
   });
 }
 
-// Runs `line` in `folder`. Returns nothing if it succeeds, and else how it ended.
-std::string failure_of(const std::string& line, const fs::path& folder) {
-  constexpr size_t kKeptBytes = 300;
+// Runs `line` in `folder`. Throws ConfigError unless it succeeds.
+void run_tool(const std::string& line, const fs::path& folder) {
+  constexpr size_t kKeptBytes = 1000;
   constexpr int kPauseMs = 20;
   std::string output;
   std::optional<std::string> end;
   try {
-    Spawned tool({.line = line, .directory = folder});
+    // An attestation has the time of the build, so it would give each build another id.
+    Spawned tool({.line = line, .directory = folder}, "BUILDX_NO_DEFAULT_ATTESTATIONS=1");
     tool.close_input();
     while (!end) {
       poll(nullptr, 0, kPauseMs);
@@ -53,51 +57,96 @@ std::string failure_of(const std::string& line, const fs::path& folder) {
   } catch (const std::system_error& error) {
     end = error.what();
   }
-  if (end == "exited with status 0") return "";
+  if (end == "exited with status 0") return;
   output.erase(output.find_last_not_of('\n') + 1);
-  return fmt::format("`{}` {}: {:?}", line, *end, output);
+  throw ConfigError(fmt::format("`{}` {}: {:?}", line, *end, output));
 }
 
-std::string failure_to_fetch(std::string_view tool, const std::string& name,
-                             const fs::path& folder) {
-  if (tool == "skopeo") {
-    return failure_of(fmt::format("skopeo copy docker://{} docker-archive:{}", name, kArchiveName),
-                      folder);
-  }
-  // An image that was built here cannot be pulled.
-  if (!failure_of(fmt::format("{} image inspect {}", tool, name), folder).empty()) {
-    std::string failure = failure_of(fmt::format("{} pull {}", tool, name), folder);
-    if (!failure.empty()) return failure;
-  }
-  return failure_of(fmt::format("{} save -o {} {}", tool, kArchiveName, name), folder);
+// The archive in the cache's folder `entry`. If that is absent, `write` must create the archive in
+// the folder that it gets.
+fs::path cached_archive(const std::string& entry,
+                        const std::function<void(const fs::path&)>& write) {
+  const auto fill = [&](const fs::path& folder) {
+    write(folder);
+    if (std::error_code ignored; !exists(folder / kArchiveName, ignored))
+      throw ConfigError("the tool wrote no archive");
+  };
+  return cached_folder(entry, fill) / kArchiveName;
 }
 
-void fetch(const std::string& name, const fs::path& folder) {
+// Calls `attempt` with each of the `tools` on the PATH, until one call does not throw ConfigError.
+// `need` says what is missing if there is no tool.
+void with_first_working(const std::vector<std::string>& tools, std::string_view need,
+                        const std::function<void(const std::string& tool)>& attempt) {
   std::string failures;
-  for (const std::string tool : {"docker", "podman", "skopeo"}) {
+  for (const std::string& tool : tools) {
     if (find_on_path(tool, "", {}) == tool) continue;
-    fmt::print(stderr, "getting the image {} with {}\n", name, tool);
-    std::error_code ignored;
-    fs::remove(folder / kArchiveName, ignored);
-    const std::string failure = failure_to_fetch(tool, name, folder);
-    if (failure.empty() && exists(folder / kArchiveName, ignored)) return;
-    failures += failures.empty() ? "" : "; ";
-    failures += failure.empty() ? tool + " wrote no archive" : failure;
+    try {
+      return attempt(tool);
+    } catch (const ConfigError& error) {
+      failures += fmt::format("{}{}", failures.empty() ? "" : "; ", error.what());
+    }
   }
-  if (!failures.empty()) throw ConfigError(failures);
-  throw ConfigError(
-      "getting it takes docker, podman or skopeo on the PATH. A Compose service can instead name "
-      "an archive in `x-seedbed: {image: PATH}`, or a program of the host in `x-seedbed: {command: "
-      "PROGRAM ARGUMENTS}`");
+  throw ConfigError(fmt::format(
+      "{}. A Compose service can instead name an archive in `x-seedbed: {{image: PATH}}`, or a "
+      "program of the host in `x-seedbed: {{command: PROGRAM ARGUMENTS}}`",
+      failures.empty() ? need : failures));
+}
+
+void fetch(std::string_view tool, const std::string& name, const fs::path& folder) {
+  fmt::print(stderr, "getting the image {} with {}\n", name, tool);
+  std::error_code ignored;
+  fs::remove(folder / kArchiveName, ignored);
+  if (tool == "skopeo")
+    return run_tool(fmt::format("skopeo copy docker://{} docker-archive:{}", name, kArchiveName),
+                    folder);
+  try {
+    run_tool(fmt::format("{} image inspect {}", tool, name), folder);  // it may exist only here
+  } catch (const ConfigError&) {
+    run_tool(fmt::format("{} pull {}", tool, name), folder);
+  }
+  run_tool(fmt::format("{} save -o {} {}", tool, kArchiveName, name), folder);
+}
+
+// Returns the id of the image.
+std::string build(const std::string& tool, const BuildRecipe& recipe) {
+  fmt::print(stderr, "building the image of {} with {}\n", recipe.context, tool);
+  std::string line = tool + " build --iidfile=id";
+  if (!recipe.dockerfile.empty())
+    line += " --file=" + as_one_word(fs::path(recipe.context) / recipe.dockerfile);
+  if (!recipe.target.empty()) line += " --target=" + as_one_word(recipe.target);
+  for (const std::string& argument : recipe.arguments)
+    line += " --build-arg=" + as_one_word(argument);
+  const UnfinishedFolder folder;
+  run_tool(line + " " + as_one_word(recipe.context), folder.path());
+  std::string id;
+  std::ifstream(folder.path() + "/id") >> id;
+  if (!is_image_name(id)) throw ConfigError(tool + " wrote no id of an image");
+  return id;
 }
 
 }  // namespace
 
 fs::path fetched_archive(const std::string& name) {
   if (!is_image_name(name)) throw ConfigError("that is no name of an image");
-  return cached_folder("fetched-" + digits_of(digest_of(name)),
-                       [&](const fs::path& folder) { fetch(name, folder); }) /
-         kArchiveName;
+  return cached_archive("fetched-" + digits_of(digest_of(name)), [&](const fs::path& folder) {
+    with_first_working({"docker", "podman", "skopeo"},
+                       "getting it takes docker, podman or skopeo on the PATH",
+                       [&](const std::string& tool) { fetch(tool, name, folder); });
+  });
+}
+
+fs::path built_archive(const BuildRecipe& recipe) {
+  fs::path archive;
+  const auto build_and_save = [&](const std::string& tool) {
+    const std::string id = build(tool, recipe);
+    archive = cached_archive("built-" + digits_of(digest_of(id)), [&](const fs::path& folder) {
+      run_tool(fmt::format("{} save -o {} {}", tool, kArchiveName, id), folder);
+    });
+  };
+  with_first_working({"docker", "podman"}, "building it takes docker or podman on the PATH",
+                     build_and_save);
+  return archive;
 }
 
 }  // namespace seedbed::container

@@ -29,17 +29,28 @@ Image read_image(const std::filesystem::path& path) {
   return image;
 }
 
+std::filesystem::path path_of_image(const ImageName& wanted) {
+  if (wanted.name.starts_with(kFetchedPrefix))
+    return fetched_archive(wanted.name.substr(kFetchedPrefix.size()));
+  std::error_code error;
+  std::filesystem::path path = canonical(std::filesystem::path(".") / wanted.directory /
+                                             (wanted.build ? wanted.build->context : wanted.name),
+                                         error);
+  if (error) throw ConfigError(error.message());
+  if (!wanted.build) return path;
+  static std::map<BuildRecipe, std::filesystem::path> built;
+  BuildRecipe recipe = *wanted.build;
+  recipe.context = path;
+  if (!built.contains(recipe)) built.emplace(recipe, built_archive(recipe));
+  return built[recipe];
+}
+
 }  // namespace
 
 std::shared_ptr<const Image> load_image(const ImageName& wanted) {
   static std::map<std::string, std::shared_ptr<const Image>> loaded;
   try {
-    std::error_code error;
-    const std::filesystem::path path =
-        wanted.name.starts_with(kFetchedPrefix)
-            ? fetched_archive(wanted.name.substr(kFetchedPrefix.size()))
-            : canonical(std::filesystem::path(wanted.directory) / wanted.name, error);
-    if (error) throw ConfigError(error.message());
+    const std::filesystem::path path = path_of_image(wanted);
     std::shared_ptr<const Image>& image = loaded[path.native()];
     if (image == nullptr) image = std::make_shared<Image>(read_image(path));
     return image;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,13 +26,36 @@ struct Image {
   std::shared_ptr<const guest::PackedFiles> files;
 };
 
-struct ImageName {
-  std::string name;       // a path, or "docker://NAME"
-  std::string directory;  // from which a path counts
+// What Docker or Podman needs to build an image.
+struct BuildRecipe {
+  std::string context;                 // a folder
+  std::string dockerfile;              // from the context; may be empty
+  std::string target;                  // may be empty
+  std::vector<std::string> arguments;  // "NAME=VALUE" or "NAME"
+
+  auto operator<=>(const BuildRecipe&) const = default;
 };
 
-// Blocks in real time while it fetches and unpacks what the cache lacks. A process reads each image
-// once. Throws ConfigError. Within a run, the caller must hold a ChildDoor.
+struct ImageName {
+  std::string name;                       // a path, or "docker://NAME"
+  std::string directory;                  // from which a path counts
+  std::optional<BuildRecipe> build = {};  // replaces `name`
+};
+
+// The image of a servers::wire::Service, whose type this layer does not know.
+template <class Service>
+ImageName image_name_of(const Service& service, const std::string& directory) {
+  if (!service.has_build()) return {service.image(), directory};
+  const auto& build = service.build();
+  return {"built in " + (build.context().empty() ? "." : build.context()), directory,
+          BuildRecipe{build.context(),
+                      build.dockerfile(),
+                      build.target(),
+                      {build.arg().begin(), build.arg().end()}}};
+}
+
+// Blocks in real time while it builds, fetches and unpacks what the cache lacks. A process reads each
+// image once. Throws ConfigError. Within a run, the caller must hold a ChildDoor.
 std::shared_ptr<const Image> load_image(const ImageName& wanted);
 
 }  // namespace seedbed::container

@@ -16,6 +16,7 @@
 #include "sim/run/text/options_text.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text/unknown_protocol.h"
+#include "sim/run/text/unvalidated_scenario.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {
@@ -236,8 +237,9 @@ std::string component_blocks(const Scenario& scenario) {
 
 }  // namespace
 
-Scenario parse_scenario(std::string_view text, std::string_view name, std::string_view place,
-                        std::span<const ProtocolSpec> protocols) {
+Scenario parse_unvalidated_scenario(std::string_view text, std::string_view name,
+                                    std::string_view place,
+                                    std::span<const ProtocolSpec> protocols) {
   const ScenarioSource source{.text = text, .place = place};
   Scenario scenario{.name = std::string(name)};
   run::Scenario& data = scenario.data;
@@ -266,6 +268,12 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
   }
   scenario.options = read_options(*scenario.protocol, {"options", data.options(), option_fields},
                                   source, option_fields ? data.mutable_options() : nullptr);
+  return scenario;
+}
+
+void finish_scenario(Scenario& scenario, std::string_view text, std::string_view place) {
+  const ScenarioSource source{.text = text, .place = place};
+  run::Scenario& data = scenario.data;
   const int written_draws = data.draw_size();
   try {
     imply_settings(scenario, Templates::kSkipped);
@@ -278,6 +286,12 @@ Scenario parse_scenario(std::string_view text, std::string_view name, std::strin
   written.data.mutable_draw()->DeleteSubrange(0, data.draw_size() - written_draws);
   validate(written, [&](std::string_view field) { return source.place_of(field); });
   if (data.draw_size() > written_draws) validate(scenario, place);
+}
+
+Scenario parse_scenario(std::string_view text, std::string_view name, std::string_view place,
+                        std::span<const ProtocolSpec> protocols) {
+  Scenario scenario = parse_unvalidated_scenario(text, name, place, protocols);
+  finish_scenario(scenario, text, place);
   return scenario;
 }
 

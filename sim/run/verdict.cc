@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/run/plan/unsimulated_use.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed {
@@ -53,6 +54,79 @@ bool conclude(RunResult& result, CheckStatus status, Verdict verdict) {
       check->weakness.empty() ? check->message : check->weakness + ": " + check->message;
   result.reason_check = check->name;
   return true;
+}
+
+void choose_verdict(RunResult& result) {
+  // A check tells more than an assertion, and was first if both broke.
+  if (conclude(result, CheckStatus::kViolation, Verdict::kViolation)) return;
+  // Whatever the world was like: the code did not stay in it.
+  if (result.run_end == RunEnd::kRefused) {
+    result.verdict = Verdict::kViolation;
+    result.reason = result.end_message;
+    result.reason_check = "guard";
+    return;
+  }
+  // An assertion in the code rests on all assumptions.
+  const bool stopped = ended_itself(result);
+  if (stopped && !result.broken_assumptions.empty()) {
+    const std::string& weakness = result.broken_assumptions.front().weakness;
+    result.verdict = Verdict::kAssumptionBroken;
+    result.reason = weakness.empty() ? result.end_message : weakness + ": " + result.end_message;
+    result.reason_check = "assertion";
+    return;
+  }
+  if (stopped) {
+    result.verdict = Verdict::kViolation;
+    result.reason = result.end_message;
+    result.reason_check = result.run_end == RunEnd::kInvariant ? "assertion" : "exception";
+    return;
+  }
+  if (result.run_end == RunEnd::kStepLimit) {
+    result.verdict = Verdict::kLiveness;
+    result.reason = "virtual time stands still: " + result.end_message;
+    return;
+  }
+  if (is_resource_limit(result.run_end)) {
+    result.verdict = Verdict::kInconclusive;
+    result.reason = fmt::format("the run was cut off at its {}: {}", to_string(result.run_end),
+                                result.end_message);
+    return;
+  }
+  if (conclude(result, CheckStatus::kLiveness, Verdict::kLiveness)) return;
+  if (clients_wait(result) && !waiting_is_explained(result)) {
+    result.verdict = Verdict::kLiveness;
+    result.reason = "the clients had not finished when the time was over";
+    return;
+  }
+  if (conclude(result, CheckStatus::kAssumptionBroken, Verdict::kAssumptionBroken)) return;
+  if (conclude(result, CheckStatus::kExpectedWeakness, Verdict::kExpectedWeakness)) return;
+  if (conclude(result, CheckStatus::kInconclusive, Verdict::kInconclusive)) return;
+  if (result.checks.empty()) {
+    result.verdict = Verdict::kInconclusive;
+    result.reason =
+        "nothing was checked: the protocol has no check for this workload; add one to "
+        "ProtocolSpec::checks";
+    return;
+  }
+  result.verdict = Verdict::kPass;
+}
+
+void withdraw_after_unsimulated_use(RunResult& result) {
+  if (result.verdict != Verdict::kViolation && result.verdict != Verdict::kLiveness) return;
+  const std::string prefix = fmt::format("{}: ", kUnsimulatedUseProbe);
+  const auto use = std::ranges::find_if(
+      result.probes, [&](const auto& probe) { return probe.first.starts_with(prefix); });
+  if (use == result.probes.end()) return;
+  const std::string preface =
+      fmt::format("{}. Seedbed does not simulate that, which may explain this: ",
+                  use->first.substr(prefix.size()));
+  result.verdict = Verdict::kInconclusive;
+  result.reason.insert(0, preface);
+  for (CheckResult& check : result.checks) {
+    if (check.status != CheckStatus::kViolation && check.status != CheckStatus::kLiveness) continue;
+    check.status = CheckStatus::kInconclusive;
+    check.message.insert(0, preface);
+  }
 }
 
 }  // namespace
@@ -116,58 +190,8 @@ void count_weaknesses(RunResult& result, const ProtocolSpec& protocol) {
 }
 
 void decide_by_checks(RunResult& result) {
-  // A check tells more than an assertion, and was first if both broke.
-  if (conclude(result, CheckStatus::kViolation, Verdict::kViolation)) return;
-  // Whatever the world was like: the code did not stay in it.
-  if (result.run_end == RunEnd::kRefused) {
-    result.verdict = Verdict::kViolation;
-    result.reason = result.end_message;
-    result.reason_check = "guard";
-    return;
-  }
-  // An assertion in the code rests on all assumptions.
-  const bool stopped = ended_itself(result);
-  if (stopped && !result.broken_assumptions.empty()) {
-    const std::string& weakness = result.broken_assumptions.front().weakness;
-    result.verdict = Verdict::kAssumptionBroken;
-    result.reason = weakness.empty() ? result.end_message : weakness + ": " + result.end_message;
-    result.reason_check = "assertion";
-    return;
-  }
-  if (stopped) {
-    result.verdict = Verdict::kViolation;
-    result.reason = result.end_message;
-    result.reason_check = result.run_end == RunEnd::kInvariant ? "assertion" : "exception";
-    return;
-  }
-  if (result.run_end == RunEnd::kStepLimit) {
-    result.verdict = Verdict::kLiveness;
-    result.reason = "virtual time stands still: " + result.end_message;
-    return;
-  }
-  if (is_resource_limit(result.run_end)) {
-    result.verdict = Verdict::kInconclusive;
-    result.reason = fmt::format("the run was cut off at its {}: {}", to_string(result.run_end),
-                                result.end_message);
-    return;
-  }
-  if (conclude(result, CheckStatus::kLiveness, Verdict::kLiveness)) return;
-  if (clients_wait(result) && !waiting_is_explained(result)) {
-    result.verdict = Verdict::kLiveness;
-    result.reason = "the clients had not finished when the time was over";
-    return;
-  }
-  if (conclude(result, CheckStatus::kAssumptionBroken, Verdict::kAssumptionBroken)) return;
-  if (conclude(result, CheckStatus::kExpectedWeakness, Verdict::kExpectedWeakness)) return;
-  if (conclude(result, CheckStatus::kInconclusive, Verdict::kInconclusive)) return;
-  if (result.checks.empty()) {
-    result.verdict = Verdict::kInconclusive;
-    result.reason =
-        "nothing was checked: the protocol has no check for this workload; add one to "
-        "ProtocolSpec::checks";
-    return;
-  }
-  result.verdict = Verdict::kPass;
+  choose_verdict(result);
+  withdraw_after_unsimulated_use(result);
 }
 
 void decide(RunResult& result, uint64_t minimum_ok) {

@@ -1,7 +1,7 @@
 seedbed_test(compose DEPENDS seedbed::compose seedbed::servers)
 
 # Compose files through the command line. A suite exits with 77 if it can run none of its tests.
-foreach(suite IN ITEMS Reading Refusals Runs Images)
+foreach(suite IN ITEMS Reading Refusals Runs SharedMounts Images)
   add_test(NAME Compose.${suite}
     COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/compose_test.py ${suite})
   set_tests_properties(Compose.${suite} PROPERTIES

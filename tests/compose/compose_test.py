@@ -17,7 +17,7 @@ import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SHOP = pathlib.Path(__file__).resolve().parents[1] / "known_bugs/shop"
-PASS, FOUND, REFUSED, SKIPPED = 0, 1, 4, 77
+PASS, FOUND, INCONCLUSIVE, REFUSED, SKIPPED = 0, 1, 2, 4, 77
 NO_FAULTS = "x-seedbed: {faults: {end_ms: 600, dose: []}}\n"
 ONE_KILL = "x-seedbed: {faults: {end_ms: 3000, dose: {fault: kill, odds_percent: 100}}}\n"
 
@@ -176,7 +176,7 @@ class Reading(Case):
                              ":10: sharing writes to /media among nodes is not")
         self.assertEqual(self.log.count("warning"), 5)
         self.assertIn('data_path: "/media"', scenario)
-        self.assertNotIn("docker.sock", scenario)
+        self.assertIn('host_socket: "/run/docker.sock"', scenario)
 
     def test_numbers_and_dates_without_quotes_are_printed_anew(self):
         values = {"1_000": "1000", "+5": "5", "-010": "-8", "089": "89", "0o17": "15", "0b11": "3",
@@ -277,7 +277,8 @@ class Refusals(Case):
         self.refuse("services:\n\ta: {command: env}", 2, "indent with spaces, not tabs")
 
     def test_a_service_needs_a_program(self):
-        self.refuse("services:\n  web: {build: .}", 2, "web: ", "x-seedbed: {command:")
+        self.refuse("services:\n  web: {user: root}", 2, "web: ", "needs an image, a build or")
+        self.refuse("services:\n  web: {build: {ssh: [default]}}", 2, "ssh: Seedbed cannot build")
         self.refuse("services:\n  db: {image: postgres}", 2, "POSTGRES_PASSWORD")
 
     def test_a_cycle_of_dependencies_is_refused(self):
@@ -409,10 +410,106 @@ class Runs(Case):
         self.assertGreater(sum(first["faults"].values()), 0)
 
 
+class SharedMounts(Case):
+    def write_project(self, reader, mount="files:/in", writer_mount="files:/out"):
+        self.write("compose.yaml", f"""
+            services:
+              writer:
+                command: sh -c 'mkdir -p /out/sub /out/__pycache__; echo >/out/sub/a'
+                volumes: ["{writer_mount}"]
+              reader:
+                command: sh -c 'sleep 0.3; {reader}'
+                volumes: ["{mount}"]
+            volumes: {{files: }}
+            """, NO_FAULTS)
+
+    def test_a_failure_is_inconclusive_if_a_node_uses_what_another_one_wrote(self):
+        self.write("tree/sub/old", "")
+        for path, *project in (("/in/sub", "cat /in/sub/a"), ("/in/", "ls /in | grep sub"),
+                               ("/in/a", "cat /in/a", "./tree/sub:/in:ro", "./tree:/out")):
+            with self.subTest(path):
+                self.write_project(*project)
+                self.assertRegex(self.run_project(INCONCLUSIVE),
+                                 rf"reader used {path}\S*, which another node \(writer\) changed")
+        self.run_project(FOUND, "--set", "options.ignore_shared_mounts=true")
+
+    def test_a_failure_counts_if_the_nodes_use_different_files(self):
+        self.write_project("echo >/in/b; cat /in/b /in/c /in/__pycache__/d")
+        self.assertNotIn("which another node", self.run_project(FOUND))
+
+    def test_a_run_that_passes_mentions_the_shared_file(self):
+        self.write_project("ls /in")
+        self.assertIn("reader used /in/", self.run_project(PASS))
+
+    def test_a_socket_explains_a_failure_only_if_a_program_has_looked_for_it(self):
+        self.write_project("test -S /srv/none/a.sock", "./a.sock:/srv/none/a.sock")
+        self.assertIn("reader looked for the host's socket", self.run_project(INCONCLUSIVE))
+        self.write_project("false", "./a.sock:/srv/none/a.sock")
+        self.assertIn("was not simulated: the host's socket", self.run_project(FOUND))
+
+
 class Images(Case):
-    def test_postgres_has_its_user_password_database_and_schema(self):
+    def require_postgres(self):
         if not shutil.which("initdb") and not glob.glob("/usr/lib/postgresql/*/bin/initdb"):
             self.skipTest("needs the package postgresql-15")
+
+    def require_redis(self):
+        if not shutil.which("redis-check-rdb"):
+            self.skipTest("needs the package redis-tools")
+        # The package redis-server would start a service. Its program is this link.
+        (self.folder / "redis-server").symlink_to(shutil.which("redis-check-rdb"))
+        self.variables["PATH"] += f":{self.folder}"
+
+    def run_database(self, code, options, command="true", rest=""):
+        self.write("in/s.textproto", f"""\
+            protocol: "servers" role {{ name: "app" command: "{command}" }} {rest}
+            options {{ check_health: true show_stderr: true {options} }}
+            faults {{ after_setup: true end_ms: 600 }} limits {{ settle_ms: 2000 }}
+            """)
+        return self.seedbed(code, "run", "in/s.textproto", "--seed", "1", "--record", "s.repro")
+
+    def check_sql_database(self, kind, client, variable):
+        self.write("in/z.sql", "CREATE TABLE t (n int);")
+        self.write("in/a.sql", "INSERT INTO t VALUES (4710);")
+        options = f"""service {{ role: "db" database: "{kind}" schema: ["z.sql", "a.sql"] }}
+                      no_rows {{ sql: "SELECT n FROM t" }}"""
+        report = self.run_database(FOUND, options, f"{client} 'UPDATE t SET n = n + 1'",
+                                   f'role {{ name: "db" env: "{variable}=shop" }}')
+        self.assertIn("4711", report)
+
+    def test_a_scenario_gets_postgres_and_its_schema_from_one_line(self):
+        self.require_postgres()
+        self.check_sql_database("postgres", "psql postgresql://postgres@db/shop -c", "POSTGRES_DB")
+
+    def test_a_scenario_gets_mariadb_and_its_schema_from_one_line(self):
+        if not shutil.which("mariadb-install-db"):
+            self.skipTest("needs the package mariadb-server")
+        self.check_sql_database("mariadb", "mariadb -h db -uroot shop -e", "MARIADB_DATABASE")
+
+    def test_the_role_of_a_database_adds_options_and_a_reproducer_has_all_of_it(self):
+        self.require_redis()
+        self.run_database(PASS, 'service { role: "cache" database: "redis" }',
+                          "redis-cli -h cache config get maxmemory",
+                          'role { name: "cache" command: "--maxmemory 1234567{number}" }')
+        self.assertIn("n1  12345672", self.log)
+        self.seedbed(PASS, "replay", "s.repro")
+
+    def test_a_mistake_in_a_database_is_refused(self):
+        for fields, message in {
+            'role: "db" database: "oracle"': "none of postgres, mariadb and redis",
+            'database: "redis"': "needs a `role`",
+            'role: "app" database: "redis"': "has only options",
+            'role: "app" schema: "a.sql"': "a schema needs a database",
+            'role: "db" database: "redis" schema: "a.sql"': "Redis has no schema",
+            'role: "db" database: "postgres" schema: "a.sql"': "schema: there is no file",
+            'role: "db" database: "postgres" schema: "s.textproto"': "no .sql or .sh file",
+        }.items():
+            with self.subTest(fields):
+                self.run_database(REFUSED, f"service {{ {fields} }}")
+                self.assert_in_order("in/s.textproto:2:", message)
+
+    def test_postgres_has_its_user_password_database_and_schema(self):
+        self.require_postgres()
         self.write("init/1.sql", "CREATE TABLE t (n int);\nCOPY t FROM stdin;\n41\n\\.\n")
         self.write("init/2.sh", 'psql -U "$POSTGRES_USER" "$POSTGRES_DB" -c "UPDATE t SET n = n+1"')
         self.write("query.sh", """
@@ -437,11 +534,7 @@ class Images(Case):
         self.assert_in_order("password authentication failed", "found|42|17")
 
     def test_redis_takes_its_arguments_and_keeps_its_data_on_the_disk(self):
-        if not shutil.which("redis-check-rdb"):
-            self.skipTest("needs the package redis-tools")
-        # The package redis-server would start a service. Its program is this link.
-        (self.folder / "redis-server").symlink_to(shutil.which("redis-check-rdb"))
-        self.variables["PATH"] += f":{self.folder}"
+        self.require_redis()
         self.write("compose.yaml", """
             services:
               cache:

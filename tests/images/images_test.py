@@ -396,6 +396,43 @@ class Compose(Case):
             self.assertEqual((self.folder / "calls").read_text().splitlines()[2:],
                              [f"{tool} {call}" for call in calls])
 
+    def write_engine(self, name, image_id):
+        copy = f"{shutil.which('cp')} {self.folder}/image image.tar"
+        self.write_tool(name, f"build) echo sha256:{image_id} >id;; save) {copy};;")
+
+    def test_an_image_is_built_by_the_first_engine_that_works_and_saved_if_it_changed(self):
+        self.write("my app/Own", "")
+        self.write(".env", "B=it is")
+        self.write("compose.yaml", self.NO_FAULTS + textwrap.dedent("""
+            services:
+              app:
+                image: own
+                build: {context: my app, dockerfile: Own, target: last, args: [A=1, B, UNSET]}
+              worker: {image: own}
+            """))
+        self.assert_refused("building it takes docker or podman", "compose.yaml")
+        self.write_tool("docker", "*) echo no daemon >&2; exit 1;;")
+        self.assert_refused('exited with status 1: "no daemon"', "compose.yaml")
+        build = (f"podman build --iidfile=id --file={self.folder}/my app/Own --target=last "
+                 f"--build-arg=A=1 --build-arg=B=it is {self.folder}/my app")
+        for version, saves in (("1", 1), ("1", 0), ("2", 1)):
+            (self.folder / "calls").unlink()
+            self.write_image(base(), Cmd=["sh", "-c", f"echo {version}"])
+            self.write_engine("podman", version)
+            self.assertEqual(self.log("compose.yaml"), [version])
+            self.assertEqual((self.folder / "calls").read_text().splitlines()[1:],
+                             [build] + saves * [f"podman save -o image.tar sha256:{version}"])
+
+    def test_a_hunt_builds_once_if_the_file_prefers_images_to_the_programs_of_the_host(self):
+        self.write_image(base())
+        self.write_engine("docker", "1")
+        self.write("compose.yaml", """
+            services: {app: {build: ., command: sleep 99}}
+            x-seedbed: {images: true, faults: {end_ms: 600, dose: []}}
+            """)
+        self.seedbed(PASS, "hunt", "compose.yaml", "--seeds", "1..4", "--workers", "2")
+        self.assertEqual((self.folder / "calls").read_text().count("docker build"), 1)
+
     def test_a_name_cannot_be_an_option_of_the_tool(self):
         self.write("compose.yaml", "services: {app: {image: '--all x'}}")
         self.assert_refused("no name of an image", "compose.yaml")

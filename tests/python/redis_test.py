@@ -71,3 +71,19 @@ def test_the_explorer_auto_finds_the_loss_and_a_single_seed_stays_ordinary(proje
     options = ["--seedbed-explorer=auto", "--seedbed-workers=1", "--seedbed-shrink-time=1ms"]
     assert "trial 1: Linearizable" in project.pytest(*options, code=1)
     assert "seed 1: Linearizable" in project.pytest(*options, "--seedbed-seed=1", code=1)
+
+
+def test_a_database_takes_one_line_and_its_options_may_have_words_in_capitals(project):
+    project.write("""
+        from pytest_seedbed import Database, Role
+
+        def test_it(hunt):
+            hunt(
+                Database("redis", name="cache", service={"stop_signal": "SIGINT"}),
+                Role("redis-cli -h cache ping", name="app"),
+                options={"check_health": True, "never_logged": {"pattern": "PONG"}},
+                seeds=1,
+            )
+        """)
+    report = project.pytest("--seedbed-shrink-time=1ms", code=1)
+    assert "n2 (app) logged" in report

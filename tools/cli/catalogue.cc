@@ -22,6 +22,7 @@
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_source.h"
 
 namespace seedbed {
 namespace {
@@ -109,7 +110,7 @@ std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::stri
 Json scenario_row(const ScenarioFile& file, const Context& context) {
   const std::string text = plain_text(read_file(file.path));
   if (std::optional<Json> row = other_scenario_row(file, text, context)) return *row;
-  const Scenario scenario = parse_scenario(text, file.name, file.path.string(), context.protocols);
+  const Scenario scenario = load_scenario_file(file, file.path.string(), context).scenario;
   const Setup setup = make_setup(scenario);
   return {{"scenario", file.name},
           {"protocol", scenario.protocol->name},

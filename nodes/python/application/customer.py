@@ -21,8 +21,8 @@ def request(account: str, body: bytes | None = None) -> object:
 
 node = seedbed.Node()
 for turn in node.turns():
-    account = random.choice(["ann", "bob"])
-    if turn.final or random.random() < 0.3:
+    account = node.workload.key()
+    if turn.final or node.workload.choose({"deposit": 7, "balance": 3}) == "balance":
         with node.invoke("balance", key=account) as operation:
             operation.ok(request(account))
     else:

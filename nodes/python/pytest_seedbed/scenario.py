@@ -27,6 +27,8 @@ DEFAULT_NETWORK: dict[str, object] = {
     "duplicate_permille": (0, 30),
     "reorder_permille": (0, 100),
 }
+# In these, a word in capitals such as "SIGINT" is no name of a constant.
+_OPTIONS_WITH_TEXTS = {"service", "never_logged", "no_rows", "lost_writes"}
 _FAULT_OF_FIELD = {
     "loss_permille": "message_loss",
     "duplicate_permille": "message_duplicate",
@@ -66,7 +68,7 @@ class Scenario:
 
 
 def from_file(file: str | os.PathLike[str], assignments: Sequence[str], folder: Path) -> Scenario:
-    """The scenario of a .textproto file. Its path stays relative, as do those in reproducers."""
+    """The scenario of a file. Its path stays relative, as do those in reproducers."""
     try:
         content = (folder / file).read_bytes()
     except OSError as error:
@@ -94,6 +96,7 @@ def from_fields(
         if isinstance(variables := role_fields.get("env"), Mapping):
             role_fields["env"] = [f"{name}={value}" for name, value in variables.items()]
         role_fields["name"] = role_fields.get("name") or default_name(role_fields.get("command"))
+    _move_services_to_options(fields)
     if fields["role"] or "command" in fields:
         has_placeholders = fields.get("protocol") == "servers"
         _locate(fields, "node", folder, folder, has_placeholders)
@@ -126,6 +129,18 @@ def _messages(value: object) -> list[dict[str, Any]]:
     return [dict(item) if isinstance(item, Mapping) else {"command": item} for item in items]
 
 
+def _move_services_to_options(fields: dict[str, Any]) -> None:
+    for role in fields["role"]:
+        if (service := role.pop("service", None)) is None:
+            continue
+        options = fields.get("options", {})
+        if not isinstance(service, Mapping) or not isinstance(options, Mapping):
+            raise Failure("`options` and the `service` of a role are dicts")
+        services = [*_messages(options.get("service", [])), {"role": role["name"], **service}]
+        fields["options"] = {**options, "service": services}
+        fields.setdefault("protocol", "servers")
+
+
 def _locate(
     message: dict[str, Any],
     kind: Literal["node", "checker"],
@@ -145,6 +160,8 @@ def _locate(
 def _default_times(fields: Mapping[str, Any]) -> dict[str, object]:
     """They count from the end of a set-up, unless the test names a time of its own."""
     has_setup = any(part.get("setup") or part.get("ready") for part in (fields, *fields["role"]))
+    if isinstance(options := fields.get("options"), Mapping):
+        has_setup |= any("database" in one for one in _messages(options.get("service", [])))
     faults = fields.get("faults") or {}
     has_times = "begin_ms" in faults or "end_ms" in faults
     after_setup = {"after_setup": True} if has_setup and not has_times else {}
@@ -187,6 +204,7 @@ def _lines(message: Mapping[str, object], path: tuple[str, ...] = ()) -> Iterato
                 yield f"{indent}}}"
             elif item is not None:
                 may_be_enum = "options" in path and not isinstance(value, list)
+                may_be_enum &= _OPTIONS_WITH_TEXTS.isdisjoint(path)
                 yield f"{indent}{name}: {_scalar(item, may_be_enum, '.'.join((*path, name)))}"
 
 

@@ -36,6 +36,7 @@ Outcome sys_getdents64(const Call& call) {
   if (location.is_unlinked()) return -ENOENT;
   if (directory->position == 0 || directory->entries.empty()) {
     if (location.is_virtual) location = locate_text(call, AT_FDCWD, location.path, Follow::kNo);
+    call.files().note_use(location.path, PathUse::kList);
     directory->entries = {{".", S_IFDIR}, {"..", S_IFDIR}};
     for (const auto& entry : call.files().list(location)) directory->entries.emplace_back(entry);
   }

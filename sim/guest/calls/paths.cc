@@ -38,12 +38,14 @@ Location locate_text(const Call& call, int directory, std::string text, Follow f
   const std::string base = text.starts_with('/') ? "" : base_directory(call, directory);
   if (!base.empty()) text = base + "/" + text;
   call.log_file(text, 0);
+  call.files().note_use(text, PathUse::kLookUp);  // the walk ends at an absent folder
   // The walk begins at the root, but the way to `base` needs no permission.
   bool has_reached_base = base.empty();
   const PathWalker walker{.find_virtual =
                               [&](const std::string& path) {
                                 if (call.kernel.observer != nullptr)
                                   call.kernel.observer->before_lookup(call, path);
+                                call.files().note_use(path, PathUse::kLookUp);
                                 return virtual_file(call, path);
                               },
                           .require_search =

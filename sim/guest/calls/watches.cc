@@ -32,6 +32,7 @@ Outcome sys_inotify_add_watch(const Call& call) {
   require_access(call, file, R_OK);
   // The watch would miss the changes of other nodes.
   if (call.files().is_shared(file.path)) return call.unsupported("in a shared path", ENOSPC);
+  call.files().note_use(file.path, PathUse::kList);
   return inotify.add_watch(file.id(), mask);
 }
 

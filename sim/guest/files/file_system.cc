@@ -30,6 +30,8 @@ const FileSystem& file_system_over(const Call& call, const Location& location) {
 }
 
 const FileSystem& file_system_for_change(const Call& call, Location& location, Copy copy) {
+  // A directory also comes here for each change of an entry.
+  if (!S_ISDIR(location.mode)) call.files().note_use(location.path, PathUse::kChange);
   const FileSystem& system = file_system_over(call, location);
   if (&system == &file_system_of(location)) return system;
   if (CallLog* const log = call.kernel.options.log.get();

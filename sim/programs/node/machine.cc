@@ -26,6 +26,7 @@
 #include "sim/run/attempts.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/unsimulated_use.h"
 
 namespace seedbed::programs {
 namespace {
@@ -341,6 +342,8 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
 // Returns true if a job has changed its status.
 bool Machine::update_jobs() {
   if (after_slice) after_slice();
+  for (const std::string& use : run_->mounts.take_findings())
+    reach_with_detail(env_, kUnsimulatedUseProbe, use);
   bool has_changed = false;
   for (const std::shared_ptr<Job>& job : jobs_) {
     const guest::Command& command = *job->command;

@@ -45,8 +45,11 @@ struct ServiceOptions {
   std::vector<Dependency> depends_on;
   std::vector<std::string> aliases;
   Restart restart = Restart::kNo;
-  uint32_t max_restarts = 0;  // in one incarnation; 0: no limit
-  std::string stands_in_for;  // the name of an image
+  uint32_t max_restarts = 0;                         // in one incarnation; 0: no limit
+  std::string stands_in_for;                         // the name of an image
+  std::map<std::string, std::string> shared_mounts;  // sources, by target; see mount_watch.h
+  std::vector<std::string> host_sockets;
+  std::vector<std::string> not_simulated;
   int stop_signal = SIGTERM;
   std::chrono::nanoseconds stop_grace = std::chrono::seconds(10);
 };

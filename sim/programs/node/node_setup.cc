@@ -59,6 +59,21 @@ void write_role_file(Machine& machine, const run::RoleFile& file) {
                               .input = std::move(text)});
 }
 
+void run_own_setup(Machine& machine) {
+  const run::Role& role = machine.role();
+  if (!has_own_setup(role)) return;
+  SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
+  if (node.is_set_up && !(node.setup_wrote_data && machine.data_directory_is_empty())) return;
+  node.is_set_up = false;
+  for (const run::RoleFile& file : role.file()) write_role_file(machine, file);
+  for (const std::string& command : role.setup())
+    run_setup_command(machine, job_of_role(machine, command));
+  node.setup_wrote_data = !machine.data_directory_is_empty();
+  if (node.setup_wrote_data) run_setup_command(machine, {.line = "sync", .directory = "/"});
+  machine.files().outside_data().forget_writes();
+  node.is_set_up = true;
+}
+
 void await_readiness(Machine& machine, const Job* program) {
   JobOptions test = job_of_role(machine, machine.role().ready());
   test.is_logged = false;
@@ -140,18 +155,11 @@ JobOptions job_of_role(const Machine& machine, std::string_view command) {
 }
 
 void prepare_node(Machine& machine) {
-  const run::Role& role = machine.role();
-  if (!has_own_setup(role)) return;
-  SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
-  if (node.is_set_up && !(node.setup_wrote_data && machine.data_directory_is_empty())) return;
-  node.is_set_up = false;
-  for (const run::RoleFile& file : role.file()) write_role_file(machine, file);
-  for (const std::string& command : role.setup())
-    run_setup_command(machine, job_of_role(machine, command));
-  node.setup_wrote_data = !machine.data_directory_is_empty();
-  if (node.setup_wrote_data) run_setup_command(machine, {.line = "sync", .directory = "/"});
-  machine.files().outside_data().forget_writes();
-  node.is_set_up = true;
+  run_own_setup(machine);
+  SharedRun& shared = machine.shared();
+  const std::string& role = machine.role().name();
+  if (const auto found = shared.options.services.find(role); found != shared.options.services.end())
+    shared.mounts.add(machine.env().self(), role, found->second, machine.files());
 }
 
 void announce_when_ready(Machine& machine, const Job* program) {

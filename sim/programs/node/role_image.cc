@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
@@ -15,21 +16,14 @@ namespace {
 constexpr const char* kPathOfContainers =
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-// What words_of() reads as `word`.
-std::string as_one_word(const std::string& word) {
-  if (!word.empty() && word.find_first_of(" \t'\"") == std::string::npos) return word;
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string(R"('"'"')") : std::string(1, c);
-  return quoted + "'";
-}
-
 }  // namespace
 
 void RoleImage::install(const Machine& machine, guest::GuestOptions& guest) {
   const ChildDoor door;
   container::Account account;
   try {
-    if (image_ == nullptr) image_ = container::load_image({options_.name, guest.command.directory});
+    options_.name.directory = guest.command.directory;
+    if (image_ == nullptr) image_ = container::load_image(options_.name);
     account =
         container::account_of(options_.user.empty() ? image_->user : options_.user, *image_->files);
   } catch (const ConfigError& error) {

@@ -17,7 +17,7 @@ class Machine;
 class RoleImage {
  public:
   struct Options {
-    std::string name;                           // as in container::ImageName
+    container::ImageName name;                  // install() sets its directory
     std::vector<std::string> entry_point;       // empty: the image's; one empty word: none
     std::string directory;                      // empty: the image's
     std::string user;                           // empty: the image's

@@ -91,6 +91,10 @@ void announce_start(Machine& machine) {
     reach_with_detail(machine.env(), kHostProgramProbe,
                       fmt::format("{} for {}", machine.role().name(), image));
   }
+  for (const std::string& difference : service_of(machine).not_simulated) {
+    reach_with_detail(machine.env(), kNotSimulatedProbe,
+                      fmt::format("{} for {}", difference, machine.role().name()));
+  }
 }
 
 bool has_completed(const Machine& machine) { return state_of(machine).has_completed; }

@@ -11,6 +11,7 @@ namespace seedbed::programs {
 
 // Probes. The first has a detail for each role whose program replaces an image.
 inline constexpr char kHostProgramProbe[] = "servers.host_program";
+inline constexpr char kNotSimulatedProbe[] = "servers.not_simulated";
 inline constexpr char kRestartProbe[] = "servers.restart";
 inline constexpr char kOnlyHealthProbe[] = "servers.only_health";
 // A `choice` event of a server after the faults. Its bytes are a verb phrase that says what is

@@ -13,6 +13,7 @@
 #include "sim/guest/run_state.h"
 #include "sim/programs/channels/latest_turns.h"
 #include "sim/programs/network/orphaned_connections.h"
+#include "sim/programs/node/mount_watch.h"
 #include "sim/programs/node/node_options.h"
 #include "sim/run/attempts.h"
 #include "sim/run/plan/setup_phase.h"
@@ -53,6 +54,7 @@ class SharedRun final : public EventSink {
   std::shared_ptr<LatestTurns> turns = std::make_shared<LatestTurns>();
   std::map<NodeId, NodeState> nodes;
   OrphanedConnections orphans;
+  MountWatch mounts;
   bool nodes_are_set_up = false;  // and the scenario's set-up commands have run
   Signal node_got_ready;          // also when one starts or completes, or all are set up
 

@@ -1,7 +1,6 @@
 #include "tools/cli/common/named_images.h"
 
 #include <fmt/format.h>
-#include <google/protobuf/message.h>
 
 #include <filesystem>
 #include <sstream>
@@ -12,43 +11,29 @@
 #include "sim/image/image.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/service_fields.h"
 
 namespace seedbed {
 namespace {
 
 constexpr std::string_view kImageLine = "# image ";
 
-// The command line does not link the protocol, so it reads the options by reflection.
-std::vector<const google::protobuf::Message*> messages_in(const google::protobuf::Message& message,
-                                                          const std::string& name) {
-  std::vector<const google::protobuf::Message*> items;
-  const auto* const field = message.GetDescriptor()->FindFieldByName(name);
-  for (int i = 0; field != nullptr && i < message.GetReflection()->FieldSize(message, field); ++i)
-    items.push_back(&message.GetReflection()->GetRepeatedMessage(message, field, i));
-  return items;
-}
-
-std::string bytes_in(const google::protobuf::Message& message, const std::string& name) {
-  return message.GetReflection()->GetString(message,
-                                            message.GetDescriptor()->FindFieldByName(name));
-}
-
 struct ImageOfRole {
   int index = 0;  // of the role
   const run::Role* role = nullptr;
-  const google::protobuf::Message* service = nullptr;
+  servers::wire::Service service;
   container::ImageName name;
 };
 
 std::vector<ImageOfRole> images_of_roles(const Scenario& scenario) {
   std::vector<ImageOfRole> images;
-  if (!scenario.protocol->runs_real_servers) return images;
-  for (const google::protobuf::Message* service : messages_in(*scenario.options, "service")) {
-    const std::string name = bytes_in(*service, "image");
+  const servers::wire::ServiceFields options = service_fields_of(scenario);
+  for (const servers::wire::Service& service : options.service()) {
     for (int i = 0; i < scenario.data.role_size(); ++i) {
       const run::Role& role = scenario.data.role(i);
-      if (!name.empty() && role.name() == bytes_in(*service, "role"))
-        images.push_back({i, &role, service, {name, command_of(scenario.data, &role).directory}});
+      if (!runs_in_image(service) || role.name() != service.role()) continue;
+      const std::string directory = command_of(scenario.data, &role).directory;
+      images.push_back({i, &role, service, container::image_name_of(service, directory)});
     }
   }
   return images;
@@ -56,17 +41,15 @@ std::vector<ImageOfRole> images_of_roles(const Scenario& scenario) {
 
 void require_usable_image(const ImageOfRole& named, const run::Scenario& data) {
   const auto image = container::load_image(named.name);
-  const std::string user = bytes_in(*named.service, "user");
+  const std::string& user = named.service.user();
   container::account_of(user.empty() ? image->user : user, *image->files);
-  for (const google::protobuf::Message* mount : messages_in(*named.service, "mount")) {
-    const auto source = std::filesystem::path(named.name.directory) / bytes_in(*mount, "source");
+  for (const servers::wire::Mount& mount : named.service.mount()) {
+    const auto source = std::filesystem::path(named.name.directory) / mount.source();
     if (std::error_code ignored; !exists(source, ignored))
       throw ConfigError(fmt::format("there is no file {} to mount", source.string()));
   }
-  const auto* const own_entry = named.service->GetDescriptor()->FindFieldByName("entrypoint");
   if (image->entry_point.empty() && image->command.empty() &&
-      command_of(data, named.role).line.empty() &&
-      named.service->GetReflection()->FieldSize(*named.service, own_entry) == 0)
+      command_of(data, named.role).line.empty() && named.service.entrypoint().empty())
     throw ConfigError("neither the role nor its image has a command");
 }
 

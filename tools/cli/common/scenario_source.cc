@@ -5,10 +5,12 @@
 
 #include <algorithm>
 
+#include "sim/compose/host_databases.h"
 #include "sim/compose/translation.h"
 #include "sim/history/printable.h"
 #include "sim/run/field_place.h"
 #include "sim/run/text/unknown_protocol.h"
+#include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed {
 namespace {
@@ -28,8 +30,14 @@ LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& p
             [text](std::string_view field) { return text.place_of(field); }};
   }
   const std::string text = plain_text(read_file(file.path));
-  return {parse_scenario(text, file.name, place, context.protocols),
-          [text, place](std::string_view field) { return place_of_field(text, place, field); }};
+  LoadedScenario loaded{
+      parse_unvalidated_scenario(text, file.name, place, context.protocols),
+      [text, place](std::string_view field) { return place_of_field(text, place, field); }};
+  const size_t line = std::stoul(place_of_field(text, "", "options").substr(1));  // ":LINE:COLUMN"
+  compose_file::add_host_databases(loaded.scenario, absolute(file.path).parent_path(),
+                                   {std::make_shared<const std::string>(place), line});
+  finish_scenario(loaded.scenario, text, place);
+  return loaded;
 }
 
 compose_file::Project read_compose_project(const std::vector<std::filesystem::path>& files,

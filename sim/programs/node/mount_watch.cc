@@ -1,0 +1,72 @@
+#include "sim/programs/node/mount_watch.h"
+
+#include <fmt/format.h>
+
+#include "sim/core/guard.h"
+#include "sim/guest/call.h"
+#include "sim/programs/records/values.h"
+
+namespace seedbed::programs {
+namespace {
+
+constexpr size_t kMaxReportedPathBytes = 200;
+
+std::string without_links(const guest::FileTree& files, const std::string& path) {
+  const ChildDoor door;
+  try {
+    return files.resolve(path, guest::Follow::kYes, {}).path;
+  } catch (const guest::CallError&) {
+    return path;
+  }
+}
+
+}  // namespace
+
+void MountWatch::add(NodeId node, const std::string& role, const ServiceOptions& service,
+                     guest::FileTree& files) {
+  std::vector<Mount>& mounts = mounts_[node];
+  if (mounts.empty()) {
+    for (const auto& [target, source] : service.shared_mounts)
+      mounts.push_back({node, role, source, target, without_links(files, target)});
+    for (const std::string& target : service.host_sockets)
+      mounts.push_back({node, role, "", target, without_links(files, target)});
+  }
+  if (mounts.empty()) return;
+  files.on_use = [this, &mounts](const std::string& path, guest::PathUse use) {
+    for (const Mount& mount : mounts) note(mount, path, use);
+  };
+}
+
+void MountWatch::note(const Mount& mount, const std::string& path, guest::PathUse use) {
+  if (!guest::is_within(path, mount.resolved_target)) return;
+  if (mount.source.empty())
+    return report(mount,
+                  fmt::format("{} looked for the host's socket {}", mount.role, mount.target));
+  const std::string rest = path.substr(mount.resolved_target.size());
+  // Python writes this cache beside mounted sources, and works without it.
+  if (rest.ends_with('/') || rest.find("/__pycache__") != std::string::npos) return;
+  const bool writes = use == guest::PathUse::kChange;
+  note_user(mount, use == guest::PathUse::kList ? rest + "/" : rest, writes);
+  if (writes) note_user(mount, rest.substr(0, rest.rfind('/') + 1), writes);
+}
+
+// The order does not matter, because a reader may keep its file open or wait for a change.
+void MountWatch::note_user(const Mount& mount, const std::string& rest_of_path, bool writes) {
+  const std::string file = mount.source + rest_of_path;
+  Users& users = users_[file];
+  (writes ? users.writers : users.readers).try_emplace(mount.node, &mount);
+  for (const auto& [node, other] : writes ? users.readers : users.writers) {
+    if (node == mount.node) continue;
+    const Mount& reader = writes ? *other : mount;
+    const std::string path = reader.target + file.substr(reader.source.size());
+    report(reader,
+           fmt::format("{} used {}, which another node ({}) changed in a shared mount", reader.role,
+                       one_line(path, kMaxReportedPathBytes), writes ? mount.role : other->role));
+  }
+}
+
+void MountWatch::report(const Mount& mount, std::string sentence) {
+  if (reported_.emplace(mount.role, mount.target).second) findings_.push_back(std::move(sentence));
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,10 @@
+// The probe by which a run says that a program has relied on something that is not simulated. Any
+// failure may follow from that, so such a run is inconclusive unless it passes.
+#pragma once
+
+namespace seedbed {
+
+// Its detail says what the program did.
+inline constexpr const char* kUnsimulatedUseProbe = "servers.unsimulated_use";
+
+}  // namespace seedbed
