@@ -16,9 +16,10 @@ namespace seedbed::compose_file {
 namespace {
 
 constexpr std::string_view kDefaultFields = R"(
-faults: {after_setup: true, end_ms: 8000}
+faults: {after_setup: true, end_ms: 12000}
 limits: {progress_ms: 30000}
 )";
+// A long outage interrupts few requests, because the clients wait. The last dose interrupts many.
 constexpr std::string_view kDefaultFaults = R"(
 faults:
   dose:
@@ -29,8 +30,11 @@ faults:
     - {fault: lost_reply, slots: 3}
     - {fault: graceful_stop}
     - {fault: rolling_restart, odds_percent: 25}
+    - {fault: lost_reply, slots: 16, odds_percent: 75, duration_ms: 50..250, magnitude: 100..300}
 )";
-constexpr std::string_view kFieldsWithClients = "workload: {operations: 60}";
+// A turn costs little beside the start of the services. Races need turns that begin together.
+constexpr std::string_view kFieldsWithClients = "workload: {operations: 500}";
+constexpr std::string_view kSimultaneousTurns = "workload: {at_once_percent: 50}";
 constexpr std::string_view kFieldsWithTestsAlone = "workload: {operations: 8, final_operations: 1}";
 constexpr std::string_view kFieldsWithoutClients = R"(
 options: {check_health: true}
@@ -174,8 +178,11 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   add_defaults(scenario, has_clients(scenario) || has_clients(own) ? kFieldsWithClients
                                                                    : kFieldsWithoutClients);
   if (!project.keys["x-seedbed"]["tests"].is_null() &&
-      project.keys["x-seedbed"]["clients"].is_null())
+      project.keys["x-seedbed"]["clients"].is_null()) {
     add_defaults(scenario, kFieldsWithTestsAlone);
+  } else if (!scenario["workload"].is_null() && !own["workload"]["vary"].boolean(false)) {
+    add_defaults(scenario, kSimultaneousTurns);
+  }
   // Without any set-up, the faults would not wait for the services that depend on others.
   if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
   merge(scenario, std::move(own));

@@ -23,7 +23,7 @@ volumes:
 x-seedbed:
   clients:
     customer: {command: python3 customer.py, count: 2}
-  workload: {vary: true, operations: 30, keys: 4, final_operations: 1}
+  workload: {vary: true, operations: 60, keys: 4, final_operations: 1}
   never_logged: [Traceback]
   no_rows:
     booked once: SELECT id, count(*) FROM deposits GROUP BY id HAVING count(*) > 1
