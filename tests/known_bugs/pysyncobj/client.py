@@ -1,0 +1,49 @@
+"""Reads, writes and compares-and-sets registers through any member."""
+
+import json
+import random
+import socket
+
+import seedbed
+
+node = seedbed.Node()
+workload = node.workload
+connections = {}
+seen = {}  # the latest digest that this client saw in each register
+
+
+def call(address, request):
+    if not (connection := connections.pop(address, None)):
+        connection = socket.create_connection((address, 8000), 0.5)
+    connection.sendall(json.dumps(request).encode() + b"\n")
+    reply = json.loads(connection.makefile().readline())
+    connections[address] = connection
+    return reply
+
+
+def perform(address, function, key, new=None):
+    old, digest = seen.get(key), seedbed.digest(new)
+    with node.invoke(function, [old, digest] if function == "cas" else digest, key) as operation:
+        outcome, found = call(address, [function, key, old, new])
+        if outcome != "ok":
+            getattr(operation, outcome)(found)
+        elif function == "read":
+            seen[key] = found
+            operation.ok(found)
+        elif function == "cas" and found != old:
+            seen[key] = found
+            operation.fail("another value")
+        else:
+            seen[key] = digest
+
+
+for turn in node.turns():
+    members = node.addresses("member")
+    if turn.final:
+        connections.clear()
+        for key in workload.keys:
+            perform(random.choice(members), "read", key)
+        continue
+    function = workload.choose({"write": 4, "read": 3, "cas": 2})
+    value = workload.value(turn.unique_text) if function in ("write", "cas") else None
+    perform(random.choice(members), function, workload.key(), value)
