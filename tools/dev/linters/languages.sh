@@ -133,7 +133,7 @@ lint_python() {
   # One file at a time: scripts in different folders may have the same module name.
   for file in "$@"; do
     if [[ /$file == */tests/* || $file == *_test.py || /$file == */test_*.py ]]; then continue; fi
-    MYPYPATH=$root/nodes/python:$root/tools/dev \
+    MYPYPATH=$root/nodes/python:$root/nodes/python/store:$root/tools/dev \
       "$bin/mypy" --strict --follow-imports=silent --no-error-summary \
       --config-file "$settings/mypy.ini" --cache-dir "$installed/mypy" "$file" || status=1
   done
