@@ -7,12 +7,12 @@
 
 #include "sim/child/child.h"
 #include "sim/core/guard.h"
+#include "sim/core/hash.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/root/root_files.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
-#include "sim/programs/node/world_port.h"
 
 namespace seedbed::programs {
 namespace {
@@ -117,7 +117,10 @@ void NodeDisk::complete(const guest::FileOperation& operation, const Result<Noth
 }
 
 void NodeDisk::evict_clean_pages() {
-  reach(env_, kEvictionProbe);
+  env_.scheduler().stream().emit({.kind = EventKind::kReached,
+                                  .node = env_.self(),
+                                  .id = hash_bytes(kEvictionProbe),
+                                  .name = kEvictionProbe});
   for (const auto& [path, file] : file_system_->cached_files()) {
     // A file with a copy on the host may be mapped, and its pages are then in use.
     if (S_ISREG(file->mode) && data_->inode_of(file)->content.empty()) FileSystem::evict(*file);
