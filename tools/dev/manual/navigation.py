@@ -19,7 +19,7 @@ CHILDREN = {
     "docs/guide/exercises": "/exercises/*/README",
     "docs/guide/teaching": "/docs/examples/seats/*",
     "docs/reference/systems": "/protocols/**",
-    "results/README": "/results/*",
+    "results/README": "/results/**",
 }
 
 
