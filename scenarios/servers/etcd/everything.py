@@ -1,5 +1,6 @@
-"""A client and operator of etcd. Each turn starts one action at some member, and does not wait.
+"""everything.py SNAPSHOT_COUNT: a client and operator of etcd.
 
+Each turn starts one action at some member, and does not wait for it.
 A change is recorded twice: for the register of its key, and for the feed that watches deliver.
 """
 
@@ -8,6 +9,7 @@ import collections
 import contextlib
 import hashlib
 import random
+import sys
 from collections.abc import Awaitable, Callable, Mapping
 
 import seedbed
@@ -22,6 +24,9 @@ LEASE_SECONDS = 1
 PROMISED_LEASE_MS = 950  # allows for the drift of clocks
 RENEWAL_SECONDS = 0.2
 CATCH_UP_SECONDS = 10
+SNAPSHOT_COUNT = int(sys.argv[1])
+RETAINED_ENTRIES = 5000  # of the log before a snapshot; not every version can lower that
+BURST_ENTRIES = 900
 
 node = seedbed.Node()
 workload = node.workload
@@ -140,12 +145,16 @@ async def request_progress(member: Member, _: Turn) -> None:
     streams[member].request_progress()
 
 
-async def lock(member: Member, turn: Turn) -> None:
-    """Takes the lock if it is free. The lock is a key that is attached to a lease."""
+async def finds_lock_free(member: Member) -> bool:
     with node.invoke("inspect") as inspection:
         row = (await member.range("lock")).get("lock")
         inspection.ok({"holder": row.value if row else None})
-    if inspection.error is not None or row:
+    return inspection.error is None and not row
+
+
+async def lock(member: Member, turn: Turn) -> None:
+    """Takes the lock if it is free. The lock is a key that is attached to a lease."""
+    if not await finds_lock_free(member):
         return
     holder = turn.unique_text
     with node.invoke("grant", {"holder": holder, "ttl_ms": PROMISED_LEASE_MS}) as grant:
@@ -164,6 +173,7 @@ async def hold(holder: str, lease: int) -> None:
         with node.invoke("renew", {"holder": holder, "ttl_ms": PROMISED_LEASE_MS}) as renewal:
             if not await member.renew(lease):
                 renewal.fail("the lease has expired")
+                await finds_lock_free(member)
 
     for _ in range(random.choice([0, 3, 30, 30])):
         await asyncio.sleep(RENEWAL_SECONDS)
@@ -228,12 +238,14 @@ async def compare_members(*_: object) -> None:
 
 WEIGHTS: dict[Action, int] = {
     put: 20, delete: 6, put_several: 4, compare_and_set: 6, read_one: 12, read_all: 4,
-    read_the_past: 2, watch: 8, watch_slowly: 1, cancel_watch: 3, resume_watches: 1,
-    request_progress: 2, lock: 6, compact: 8, defragment: 4, back_up: 1, change_members: 1,
+    read_the_past: 2, watch: 8, watch_slowly: 2, cancel_watch: 3, resume_watches: 1,
+    request_progress: 2, lock: 8, compact: 8, defragment: 4, back_up: 1, change_members: 1,
     move_leader: 1, compare_members: 1}
 ACTIONS = {action.__name__: action for action in WEIGHTS}
-# In each run some actions are rare, and others are frequent.
-mix = {name: WEIGHTS[action] * random.choice([1, 4, 4, 12]) for name, action in ACTIONS.items()}
+mix = {name: WEIGHTS[action] for name, action in ACTIONS.items()}
+# These two end watches or move them on, so half of the runs leave watches alone.
+if random.random() < 0.5:
+    del mix["compact"], mix["request_progress"]
 
 
 async def perform(action: Action, member: Member, turn: Turn) -> None:
@@ -243,6 +255,22 @@ async def perform(action: Action, member: Member, turn: Turn) -> None:
         await member.channel()
         await action(member, turn)
     running[member] -= 1
+
+
+async def outrun_a_stuck_member() -> None:
+    """Once one member is stuck, makes the log so long that it needs a snapshot to catch up."""
+    while not is_ending.is_set():
+        await asyncio.sleep(0.1)
+        idle = [member for member in cluster.members if running[member] == 0]
+        if MAX_ACTIONS_PER_MEMBER not in running.values():
+            continue
+        for member in idle:
+            with contextlib.suppress(*ERRORS):
+                if await member.is_leader():
+                    node.log(f"a burst of requests at {member.name}")
+                    for _ in range(0, RETAINED_ENTRIES + SNAPSHOT_COUNT, BURST_ENTRIES):
+                        await member.fill_log(BURST_ENTRIES)
+                    return
 
 
 async def check_watches_catch_up(revision: int) -> None:
@@ -262,6 +290,7 @@ async def finish(turn: Turn) -> None:
     for member in cluster.members:
         member.disconnect()
         await read_all(member, turn)
+    await finds_lock_free(cluster.members[0])
     key, value = workload.key(), turn.unique_text
     revision = await change({key: value}, cluster.members[0].put(key, value))
     await compare_members()
@@ -279,4 +308,6 @@ async def take_turn(turn: Turn) -> None:
         node.spawn(perform(ACTIONS[workload.choose(mix)], random.choice(free), turn))
 
 
+if SNAPSHOT_COUNT < RETAINED_ENTRIES:
+    node.spawn(outrun_a_stuck_member())
 node.run()

@@ -98,6 +98,12 @@ class Member:
         response = await self._ask_store("Txn", {1: comparisons, 2: requests})
         return revision_of(response) if response.number(2) else None
 
+    async def fill_log(self, entries: int) -> None:
+        """Appends entries that change nothing to the log of Raft."""
+        channel = await self.channel()
+        for call in channel.call_many("/etcdserverpb.KV/DeleteRange", {1: "absent"}, entries):
+            await call.receive()
+
     async def grant(self, seconds: int) -> int:
         return (await self._ask("Lease/LeaseGrant", {1: seconds})).number(2)
 

@@ -47,6 +47,11 @@ def encode(fields: Fields) -> bytes:
     return data
 
 
+def with_length(request: Fields) -> bytes:
+    body = encode(request)
+    return len(body).to_bytes(5, "big") + body
+
+
 class Message:
     """A received protobuf message without fixed-width fields. Numbers are unsigned."""
 
@@ -92,8 +97,7 @@ class Call:
         self._unacknowledged = 0
 
     def send(self, request: Fields) -> None:
-        body = encode(request)
-        self.unsent += len(body).to_bytes(5, "big") + body
+        self.unsent += with_length(request)
         self.channel.flush()
 
     async def receive(self) -> Message:
@@ -127,6 +131,19 @@ class Channel(asyncio.Protocol):
 
     def call(self, path: str, only_request: Fields | None = None) -> Call:
         """Begins a call. Without `only_request`, the caller sends any number of requests."""
+        if only_request is None:
+            return self._open(path)
+        return self.call_many(path, only_request, 1)[0]
+
+    def call_many(self, path: str, request: Fields, count: int) -> list[Call]:
+        """Begins `count` equal calls with one write."""
+        calls, data = [self._open(path) for _ in range(count)], with_length(request)
+        for call in calls:
+            call.unsent, call.is_last = data, True
+        self.flush()
+        return calls
+
+    def _open(self, path: str) -> Call:
         call = self._calls[self._next_stream] = Call(self, self._next_stream)
         self._next_stream += 2
         headers = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "server",
@@ -134,9 +151,6 @@ class Channel(asyncio.Protocol):
         block = "".join(f"\0{len(name):c}{name}{len(text):c}{text}"
                         for name, text in headers.items())
         self._queue(HEADERS, END_HEADERS, call.stream, block.encode())
-        if only_request is not None:
-            call.is_last = True
-            call.send(only_request)
         return call
 
     def widen(self, stream: int, size: int) -> None:

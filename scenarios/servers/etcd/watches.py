@@ -28,6 +28,7 @@ class Watch:
         self.node = node
         self.cursor = after  # the highest revision that was delivered; None: begin anywhere
         self.is_created = False  # on the current connection
+        self.start = 0  # the revision that it asked for there
         self._recorded = after  # the cursor before `_events`
         self._events: list[object] = []
 
@@ -42,6 +43,8 @@ class Watch:
             message = message_of((row.text(1), None if deleted else row.text(5))
                                  for row, deleted in changes)
             self._events.append([revision, message])
+            if revision < self.start:
+                self.node.unreachable("an event precedes its watch", [revision, self.start])
             jumps = revision - 1 != self.cursor
             self.cursor = max(self.cursor or 0, revision)
             # A jump may be a finding, whose report should show this moment.
@@ -102,7 +105,7 @@ class WatchStream:
     def _create(self, watch_id: int) -> None:
         watch = self._watches[watch_id]
         watch.is_created = False
-        start = 0 if watch.cursor is None else watch.cursor + 1
+        start = watch.start = 0 if watch.cursor is None else watch.cursor + 1
         if self._call:
             self.node.log(f"watch {watch_id} at {self.member.name} starts at revision {start}")
             self._call.send({1: {**WORKLOAD_RANGE, 3: start, 4: True, 7: watch_id}})
