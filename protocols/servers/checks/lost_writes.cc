@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "protocols/servers/servers.pb.h"
+#include "sim/history/formats/service_words.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/values.h"
@@ -75,7 +76,9 @@ class WrittenValues {
   void add(const RecordedOperation& operation) {
     if (operation.outcome == Outcome::kFail) return;
     const Json value = programs::value_from(operation.value);
-    if (operation.function == "txn") {
+    if (service_of(operation.function)) {
+      for (const Json& subject : subjects_in(value)) values_[operation.key].insert(subject);
+    } else if (operation.function == "txn") {
       for (const Json& step : value) {
         if (is_step(step) && step[0] != "r") values_[programs::text_of(step[1])].insert(step[2]);
       }
@@ -89,9 +92,16 @@ class WrittenValues {
 
   // True if all that the ok `operation` saw has been added.
   bool explain(const RecordedOperation& operation) {
+    const auto& ignored = settings_.ignore();
+    if (std::count(ignored.begin(), ignored.end(), operation.function) > 0) return true;
     const Json value = programs::value_from(operation.value);
     if (is_cas(operation, value)) return has(operation.key, value[0]);
     const Json result = programs::value_from(operation.result.value_or(""));
+    if (service_of(operation.function)) {
+      const std::vector<Json> seen = subjects_in(result);
+      return std::all_of(seen.begin(), seen.end(),
+                         [&](const Json& subject) { return has(operation.key, subject); });
+    }
     if (operation.function != "txn") return has(operation.key, result);
     return std::all_of(result.begin(), result.end(), [&](const Json& step) {
       return is_step(step) && has(programs::text_of(step[1]), step[2]);
@@ -99,6 +109,19 @@ class WrittenValues {
   }
 
  private:
+  // The messages, holders and jobs in a value or result of a service model.
+  static std::vector<Json> subjects_in(const Json& fields) {
+    std::vector<Json> subjects;
+    if (!fields.is_object()) return subjects;
+    for (const char* name : {"message", "holder", "job"})
+      subjects.push_back(fields.value(name, Json()));
+    for (const Json& job : fields.value("jobs", Json())) subjects.push_back(job);
+    for (const Json& event : fields.value("events", Json())) {
+      if (event.is_array() && event.size() == 2) subjects.push_back(event[1]);
+    }
+    return subjects;
+  }
+
   static bool is_step(const Json& step) { return step.is_array() && step.size() == 3; }
   static bool is_cas(const RecordedOperation& operation, const Json& value) {
     return operation.function == "cas" && value.is_array() && value.size() == 2;
@@ -153,6 +176,8 @@ class HistoryWithLosses final : public programs::RecordsCheck {
     found.name = strict_->results().front().name;
     return {std::move(found)};
   }
+
+  std::vector<std::pair<std::string, uint64_t>> goals() const override { return strict_->goals(); }
 
  private:
   void open_windows(const TraceEvent& event) {
