@@ -17,23 +17,23 @@ STREAM = "numbers"
 SERVERS = [f"nats://{address}:4222" for address in sim.addresses("nats")]
 
 
-async def connect(timeout_seconds: float) -> Any:
+async def connect(**credentials: str) -> Any:
     async def ignore(_: Exception) -> None:
         pass
 
-    connection = await nats.connect(
+    return await nats.connect(
         SERVERS,
         error_cb=ignore,
         connect_timeout=1,
         reconnect_time_wait=0.3,
         max_reconnect_attempts=-1,
         ping_interval=1,
+        **credentials,
     )
-    return connection.jetstream(timeout=timeout_seconds)
 
 
 async def create() -> None:
-    jetstream = await connect(0.5)
+    jetstream = (await connect()).jetstream(timeout=0.5)
     while True:  # until the servers have elected a leader
         with contextlib.suppress(nats.errors.Error, asyncio.TimeoutError):
             await jetstream.add_stream(name=STREAM, num_replicas=min(3, len(SERVERS)))
@@ -55,7 +55,7 @@ async def read_all(jetstream: Any) -> list[int]:
 
 
 async def take_turns() -> None:
-    jetstream = await connect(1)
+    jetstream = (await connect()).jetstream(timeout=1)
     turns = sim.turns()
     # A thread waits for each turn, so that the event loop can answer the server's pings.
     while turn := await asyncio.to_thread(next, turns, None):
@@ -67,4 +67,5 @@ async def take_turns() -> None:
                 await jetstream.publish(STREAM, str(turn.unique).encode())
 
 
-asyncio.run(create() if "--create" in sys.argv else take_turns())
+if __name__ == "__main__":
+    asyncio.run(create() if "--create" in sys.argv else take_turns())

@@ -19,11 +19,11 @@ APPEND = (
 )
 
 
-def wait_with_timeout(connection: Any) -> None:
+def wait_with_timeout(connection: Any, seconds: float = TIMEOUT_SECONDS) -> None:
     while (state := connection.poll()) != psycopg2.extensions.POLL_OK:
         reads = state == psycopg2.extensions.POLL_READ
         readers, writers = ([connection], []) if reads else ([], [connection])
-        if not any(select.select(readers, writers, [], TIMEOUT_SECONDS)):
+        if not any(select.select(readers, writers, [], seconds)):
             raise TimeoutError("no answer")
 
 
