@@ -123,6 +123,8 @@ def servers(options: Options) -> None:
     rows = []
     for server in SERVERS:
         for name in scenarios(f"servers/{server.lower()}*"):
+            if name.endswith("_everything"):  # tools/dev/known_bugs installs their versions
+                continue
             result = hunt(name, seeds, "--twice", 0)
             verdicts = ", ".join(f"{count} {verdict}"
                                  for verdict, count in result.json["verdicts"].items() if count)
