@@ -54,8 +54,8 @@ ImageName image_name_of(const Service& service, const std::string& directory) {
                       {build.arg().begin(), build.arg().end()}}};
 }
 
-// Blocks in real time while it builds, fetches and unpacks what the cache lacks. A process reads each
-// image once. Throws ConfigError. Within a run, the caller must hold a ChildDoor.
+// Blocks in real time while it builds, fetches and unpacks what the cache lacks. A process reads
+// each image once. Throws ConfigError. Within a run, the caller must hold a ChildDoor.
 std::shared_ptr<const Image> load_image(const ImageName& wanted);
 
 }  // namespace seedbed::container

@@ -6,7 +6,8 @@ foreach(suite IN ITEMS Calls Syncs Crashes Faults Images CrashPoints Sqlite Redi
   set_tests_properties(DataDirectory.${suite} PROPERTIES
     TIMEOUT 900 LABELS slow SKIP_RETURN_CODE 77 ENVIRONMENT SEEDBED=$<TARGET_FILE:seedbed>)
 endforeach()
-foreach(suite IN ITEMS GroupCommit FileSystems Space Errors Tears Eviction Panics Reports RealImages)
+foreach(suite IN ITEMS GroupCommit FileSystems Space Errors Tears Eviction Panics Reports
+                       RealImages)
   add_test(NAME DataDirectory.${suite}
     COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/losses_test.py ${suite})
   set_tests_properties(DataDirectory.${suite} PROPERTIES
