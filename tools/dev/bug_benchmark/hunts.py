@@ -77,11 +77,13 @@ class Hunt:
             "--fail-fast", "--workers", "1", "--twice", "0", "--store", "none",
             "--run-timeout", "10m", "--record", str(folder), "--json",
         )
-        self.seconds += processor_seconds() - before
         result: dict[str, Any] = json.loads(ran.stdout) if ran.stdout.startswith("{") else {}
         if not result.get("runs") or result.get("failure"):
             why = result.get("failure") or f"it exited with {ran.returncode}, and ran nothing"
             raise BenchmarkError(f"the hunt of {self.title} failed: {why}")
+        # The kernel's sum lacks the children of snapshots that were killed, and the hunt's own sum
+        # lacks its start and its reproducers.
+        self.seconds += max(processor_seconds() - before, result["cumulative"]["core_ns"] / 1e9)
         folder.mkdir(parents=True, exist_ok=True)
         (folder / "hunt.json").write_text(ran.stdout)
         return result
