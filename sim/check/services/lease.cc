@@ -121,8 +121,8 @@ class LeaseRules {
   }
 
   void check_expiry(std::string_view name, const LeaseHolder& holder) {
-    // By the invocation of each term: the last to return of the terms so far. It is null from the
-    // first term on that may take effect at any time, or may last for ever.
+    // By the invocation of each term: the last to return of the terms so far. It is null once a
+    // term has an unknown outcome or no time to live.
     std::map<EventIndex, const Entry*> latest_terms;
     const Entry* latest = holder.terms.front()->entry;
     Duration ttl{};
