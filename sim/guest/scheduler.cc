@@ -120,24 +120,40 @@ void wake_threads(Kernel& kernel) {
   }
 }
 
+void unpark(Kernel& kernel, Thread& thread) {
+  thread.state = State::kReady;
+  thread.ticket = ++kernel.next_ticket;
+}
+
+// The thread will be parked before the next atomic instruction of its loop.
+void turn_spin(Kernel& kernel, Thread& thread, size_t turns_left) {
+  thread.spin_turns_left = turns_left;
+  ++thread.spin_turns;
+  ++kernel.spin_turns;
+}
+
 // Lets parked threads look at memory again, if another thread has run since they did. A loop may
 // hold a lock that another one spins for, so it is parked before each atomic instruction in turn.
+// Without progress only one loop turns at a time, or the others could miss the free lock.
 void unpark_threads(Kernel& kernel) {
-  const auto is_parked = [](const auto& thread) { return thread->state == State::kParked; };
-  const bool several_spin =
-      std::count_if(kernel.threads.begin(), kernel.threads.end(), is_parked) > 1;
+  std::vector<Thread*> unchanged;
+  bool has_unparked = false;
   for (const auto& thread : kernel.threads) {
-    if (!is_parked(thread)) continue;
+    if (thread->state != State::kParked) continue;
     const bool has_news = thread->parked_progress != kernel.progress;
-    const bool turns = has_news || (several_spin && thread->spin_turns_left > 0);
-    if (!turns && thread->parked_turns == kernel.spin_turns) continue;
-    if (turns && thread->spin_atomics > 0) {
-      thread->spin_turns_left = has_news ? thread->spin_atomics : thread->spin_turns_left - 1;
-      ++thread->spin_turns;
-      ++kernel.spin_turns;
+    if (!has_news && thread->parked_turns == kernel.spin_turns) {
+      unchanged.push_back(thread.get());
+      continue;
     }
-    thread->state = State::kReady;
-    thread->ticket = ++kernel.next_ticket;
+    if (has_news && thread->spin_atomics > 0) turn_spin(kernel, *thread, thread->spin_atomics);
+    unpark(kernel, *thread);
+    has_unparked = true;
+  }
+  if (has_unparked || unchanged.size() < 2) return;
+  for (Thread* thread : unchanged) {
+    if (thread->spin_turns_left == 0 || thread->process.is_stopped) continue;
+    turn_spin(kernel, *thread, thread->spin_turns_left - 1);
+    return unpark(kernel, *thread);
   }
 }
 

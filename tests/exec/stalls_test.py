@@ -115,6 +115,9 @@ class Spins(WithProgram):
                 self.assertIn("were parked", first["notes"][0])
                 self.assertEqual(first, self.report(*words))
 
+    def test_a_loop_frees_its_spin_lock_wherever_it_was_parked(self):
+        self.exec("--seeds", "30", *option("stall_percent", 0), "./stalls", "spin_lock")
+
     def test_a_loop_that_no_thread_ends_still_hangs(self):
         done = self.exec("--step-limit", "1s", "./stalls", "endless", code=124)
         self.assertIn("hung for 1000 ms", done.stderr)
