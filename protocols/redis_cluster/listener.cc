@@ -16,6 +16,7 @@ namespace seedbed::redis_cluster {
 namespace {
 
 constexpr Duration kServerTimeout = 3 * kMaxBlocking;
+constexpr Duration kFirstRecoveryTimeout = 20ms;
 // Replies to a pipeline are written together, up to this size or that of a command.
 constexpr size_t kFlushBytes = 64 << 10;
 
@@ -45,6 +46,7 @@ class RespSession {
       : env_(env), servers_(servers), limits_(limits), client_(client) {}
 
   void run() {
+    await_recovery();
     RespParser parser(limits_);
     std::string out;
     while (is_open_) {
@@ -65,6 +67,13 @@ class RespSession {
   }
 
  private:
+  // Blocks. The server drops all requests until it has recovered its log.
+  void await_recovery() {
+    for (Duration timeout = kFirstRecoveryTimeout; timeout < kServerTimeout; timeout *= 2) {
+      if (env_.call<wire::Topology>(env_.self(), wire::Topology::Request(), timeout)) return;
+    }
+  }
+
   void flush(std::string& out) {
     if (!out.empty() && !client_.write(out)) is_open_ = false;
     out.clear();

@@ -239,7 +239,7 @@ class RedisListener : public RedisRuns {
     const ProtocolSpec original = spec();
     protocols[0].make_process = [&](Env& env, const seedbed::Setup& setup) {
       env.spawn("listener", [&] {
-        env.sleep(100ms);
+        env.sleep(connects_after);
         for (size_t i = 0; i < inputs.size() && env.self() == NodeId{1}; ++i) {
           outputs[i].clear();  // A runner repeats its first run.
           FakeClient client(inputs[i], piece, outputs[i]);
@@ -252,7 +252,14 @@ class RedisListener : public RedisRuns {
     EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
     return outputs;
   }
+
+  Duration connects_after = 100ms;
 };
+
+TEST_F(RedisListener, AnswersACommandThatArrivesDuringRecovery) {
+  connects_after = 0ms;
+  EXPECT_EQ(converse({"dbsize\r\n"}, 100)[0], ":0\r\n");
+}
 
 TEST_F(RedisListener, AnswersAPipelineHoweverItIsSplit) {
   using std::string_literals::operator""s;
