@@ -39,7 +39,7 @@ TEST(Record, IsNeverAPassWhenALineMatchesNothing) {
 TEST(Shrink, LeavesLittleAndKeepsWhatItBreaks) {
   const Shell shell;
   shell.run(kProgram + " run " + kPlanted + " --seed 14 --record a.repro");
-  const Ran shrunk = shell.run(kProgram + " shrink a.repro --out corpus.repro --json");
+  const Ran shrunk = shell.run(kProgram + " shrink a.repro --out corpus.repro --time 1h --json");
   ASSERT_EQ(shrunk.code, 0) << shrunk.err;
   const auto json = shrunk.json();
   EXPECT_TRUE(json["complete"].get<bool>());

@@ -71,15 +71,11 @@ class StallBeforeUnmap final : public EventSink {
 
 class Snapshots : public ::testing::Test {
  protected:
-  static constexpr char kBuildPrograms[] =
-      "cc $TESTS/servers/programs/observe.c -o observe && "
-      "cc -O1 -pthread -D_GNU_SOURCE $TESTS/servers/programs/stateful.c -o stateful -lm";
-
   void SetUp() override {
     if (sanitizers::kAddress || !guest::support().obstacle.empty()) GTEST_SKIP();
     folder_ = temporary_ + "/snapshots-XXXXXX";
     ASSERT_NE(mkdtemp(folder_.data()), nullptr);
-    ASSERT_TRUE(shell(fmt::format("mkdir -m 777 tmp && {}", kBuildPrograms)));
+    ASSERT_TRUE(shell("mkdir -m 777 tmp && cc $TESTS/servers/programs/observe.c -o observe"));
     setenv("TMPDIR", (folder_ + "/tmp").c_str(), 1);
   }
 
@@ -98,11 +94,20 @@ class Snapshots : public ::testing::Test {
         .succeeded;
   }
 
+  void build_if_needed(const std::string& command) const {
+    if (command.find("stateful") == std::string::npos ||
+        std::filesystem::exists(folder_ + "/stateful"))
+      return;
+    ASSERT_TRUE(
+        shell("cc -O1 -pthread -D_GNU_SOURCE $TESTS/servers/programs/stateful.c -o stateful -lm"));
+  }
+
   int64_t snapshots_on_disk() const {
     return std::distance(std::filesystem::directory_iterator(folder_ + "/tmp"), {});
   }
 
   void use(const std::string& command, const std::string& more = "", uint64_t seed = 1) {
+    build_if_needed(command);
     const std::string text = fmt::format(
         R"(protocol: "servers" role {{ name: "node" command: "./observe {}" directory: "{}" }}
            {}
@@ -144,6 +149,7 @@ class Snapshots : public ::testing::Test {
 
   // Runs `command` with and without stalls, and without the privileges of root.
   void expect_unprivileged_replays(const std::string& command) {
+    build_if_needed(command);
     Forked test([&] {
       constexpr uid_t kNobody = 65534;
       if (geteuid() == 0) {
@@ -401,17 +407,22 @@ TEST_F(Snapshots, ServeVariantsWithoutAnyLineOrWithAShorterFault) {
     scripts.emplace_back(whole).mutable_kept(0)->mutable_number()->ExtractSubrange(i, 1, nullptr);
   const DatedScript dated = VariantRunner().run(scenario, 1, {.script = &whole}).lines;
   const DatedScript misdated{.script = whole, .first_fault_or_turn = kStart + 590ms};
-  for (const DatedScript* base : {&dated, &misdated}) {
-    VariantRunner variants;
-    for (const run::Script& script : scripts) {
-      const VariantRun run = variants.run(scenario, 1, {.script = &script}, *base);
-      const RunResult replayed = runner.run(scenario, 1, {.script = &script, .log_choices = true});
+  VariantRunner variants;
+  VariantRunner misled;  // falls back to whole runs, which are slow
+  const size_t stride = is_full_suite() ? 1 : 5;
+  for (size_t i = 0; i < scripts.size(); ++i) {
+    const RunResult replayed =
+        runner.run(scenario, 1, {.script = &scripts[i], .log_choices = true});
+    const auto expect_same = [&](const VariantRun& run) {
       EXPECT_EQ(run.result.trace_hash, replayed.trace_hash);
       EXPECT_EQ(run.result.stale, replayed.stale);
       EXPECT_EQ(run.script.DebugString(), runner.script().DebugString());
-    }
-    EXPECT_EQ(variants.runs_from_snapshots() > scripts.size() * 3 / 4, base == &dated);
+    };
+    expect_same(variants.run(scenario, 1, {.script = &scripts[i]}, dated));
+    if (i % stride == 0) expect_same(misled.run(scenario, 1, {.script = &scripts[i]}, misdated));
   }
+  EXPECT_GT(variants.runs_from_snapshots(), scripts.size() * 3 / 4);
+  EXPECT_LE(misled.runs_from_snapshots(), scripts.size() / stride * 3 / 4);
 }
 
 TEST_F(Snapshots, AreLimitedInNumber) {
