@@ -80,7 +80,8 @@ def transact(_: int, text: str) -> None:
         for operation, result in zip(operations, results, strict=True):
             operation.ok(result) if commits else operation.fail("aborted")
     if transaction.error and transactional_producer.cache_info().currsize:
-        transactional_producer().close(timeout=0)
+        with contextlib.suppress(KafkaError):  # it still has unsent records
+            transactional_producer().close(timeout=0)
         transactional_producer.cache_clear()
 
 

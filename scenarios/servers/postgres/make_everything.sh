@@ -21,7 +21,7 @@ INSERT INTO accounts SELECT id, id, 0, repeat('x', 400) FROM generate_series(0, 
 CREATE FUNCTION costly(value int) RETURNS int IMMUTABLE LANGUAGE sql AS
   $$ SELECT value FROM pg_sleep(current_setting('seedbed.pause', true)::float) $$;
 CREATE FUNCTION costly_order(int, int) RETURNS int IMMUTABLE LANGUAGE sql AS
-  $$ SELECT costly(btint4cmp($1, $2)) $$;
+  $$ SELECT public.costly(btint4cmp($1, $2)) $$;
 CREATE OPERATOR CLASS costly_ops FOR TYPE int USING btree AS
   OPERATOR 1 <, OPERATOR 2 <=, OPERATOR 3 =, OPERATOR 4 >=, OPERATOR 5 >,
   FUNCTION 1 costly_order(int, int);

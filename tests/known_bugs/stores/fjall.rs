@@ -15,7 +15,8 @@ impl Fjall {
 
 impl Store for Fjall {
     fn open(settings: &Settings) -> Result<Self> {
-        let database = Database::builder(&settings.directory).worker_threads(2).open()?;
+        // With more workers, the first spins while a compaction waits, which is slow to simulate.
+        let database = Database::builder(&settings.directory).worker_threads(1).open()?;
         let options = || {
             KeyspaceCreateOptions::default()
                 .max_memtable_size(settings.buffer_bytes as u64)

@@ -1,4 +1,4 @@
-//! The adapter of redb 2 to 4.
+//! The adapter of redb 2 to 5.
 mod seedbed_store;
 
 use redb::*;
@@ -6,6 +6,25 @@ use seedbed_store::{Change, Result, Settings, Store};
 use std::sync::RwLock;
 
 const TABLE: TableDefinition<&[u8], &[u8]> = TableDefinition::new("values");
+
+type Compacted = std::result::Result<bool, CompactionError>;
+
+/// `Database::compact`, which takes a mode since redb 5.
+trait Compact<Arguments> {
+    fn apply(self, database: &mut Database) -> Compacted;
+}
+
+impl<F: Fn(&mut Database) -> Compacted> Compact<()> for F {
+    fn apply(self, database: &mut Database) -> Compacted {
+        self(database)
+    }
+}
+
+impl<Mode: Default, F: Fn(&mut Database, Mode) -> Compacted> Compact<(Mode,)> for F {
+    fn apply(self, database: &mut Database) -> Compacted {
+        self(database, Mode::default())
+    }
+}
 
 struct Redb(RwLock<Database>);
 
@@ -43,7 +62,7 @@ impl Store for Redb {
     }
 
     fn compact(&self) -> Result<()> {
-        self.0.write().unwrap().compact()?;
+        Database::compact.apply(&mut self.0.write().unwrap())?;
         Ok(())
     }
 }

@@ -13,7 +13,7 @@ language_of() {
     tests/released/*) ;;                        # kept as users wrote them
     tests/consumer/*.cc | tests/consumer/*.h) ;;  # projects of their own, with their own flags
     tests/data_directory/programs/*.h) ;;       # C, linted with the files that include it
-    tests/known_bugs/stores/*.go | tests/known_bugs/stores/*.rs) ;;  # need the stores to compile
+    tests/known_bugs/*.go | tests/known_bugs/*.rs) ;;  # compile only with the library under test
     *.cc | *.h) echo cpp ;;
     *.c) echo c ;;
     *.java) echo java ;;

@@ -1,6 +1,6 @@
 """A member of a PySyncObj cluster, which serves replicated registers to client.py.
 
-    member.py [SETTING=VALUE...]     settings of SyncObjConf, with values in JSON
+    pysyncobj_member.py [SETTING=VALUE...]     settings of SyncObjConf, with values in JSON
 
 After each tick the member asserts the rules of Raft that one node can check. It records
 observations for the others, which check.py judges.
@@ -52,6 +52,8 @@ class Registers(SyncObj):
 
 
 def answer(registers, *command):
+    if command[0] == "peek":
+        return "ok", registers.values.get(command[1])
     try:
         return "ok", registers.execute(*command, sync=True, timeout=1)
     except SyncObjException as error:

@@ -1,10 +1,14 @@
 """Reads, writes and compares-and-sets registers through any member."""
 
+import contextlib
 import json
 import random
 import socket
+import time
 
 import seedbed
+
+CATCH_UP_SECONDS = 30
 
 node = seedbed.Node()
 workload = node.workload
@@ -25,7 +29,11 @@ def perform(address, function, key, new=None):
     old, digest = seen.get(key), seedbed.digest(new)
     with node.invoke(function, [old, digest] if function == "cas" else digest, key) as operation:
         outcome, found = call(address, [function, key, old, new])
-        if outcome != "ok":
+        if outcome == "redirect" and found:
+            outcome, found = call(found, [function, key, old, new])
+        if outcome == "redirect":
+            operation.fail("no leader")
+        elif outcome != "ok":
             getattr(operation, outcome)(found)
         elif function == "read":
             seen[key] = found
@@ -37,12 +45,27 @@ def perform(address, function, key, new=None):
             seen[key] = digest
 
 
+def catches_up(address, key):
+    """Polls the member's own copy of the register, until it has this client's last write."""
+    deadline = time.monotonic() + CATCH_UP_SECONDS
+    while time.monotonic() < deadline:
+        with contextlib.suppress(OSError, ValueError):
+            if call(address, ["peek", key, None, None])[1] == seen[key]:
+                return True
+        time.sleep(0.2)
+    return False
+
+
 for turn in node.turns():
     members = node.addresses("member")
     if turn.final:
         connections.clear()
         for key in workload.keys:
             perform(random.choice(members), "read", key)
+        perform(random.choice(members), "write", marker := turn.unique_text, marker)
+        if marker in seen:
+            for member in members:
+                node.always(catches_up(member, marker), "every member catches up", member)
         continue
     function = workload.choose({"write": 4, "read": 3, "cas": 2})
     value = workload.value(turn.unique_text) if function in ("write", "cas") else None
