@@ -99,8 +99,11 @@ def cursor_on(address: str) -> Iterator[Any]:
         yield cursor
     except psycopg2.Error as error:
         # The classes of internal errors, corruption, missing files and broken constraints.
-        is_damage = (error.pgcode or "").startswith(("XX", "58", "23"))
-        node.always(not is_damage, "the database is intact", str(error))
+        is_severe = (error.pgcode or "").startswith(("XX", "58", "23"))
+        # Two sessions that change one row of the catalog also get an internal error. They can,
+        # because the server goes on with the statement of a crashed operator.
+        is_conflict = IS_OPERATOR and error.diag.message_primary == "tuple concurrently updated"
+        node.always(is_conflict or not is_severe, "the database is intact", str(error))
         if not cursor.connection.closed:
             cursor.execute("ROLLBACK")
         raise
