@@ -234,6 +234,11 @@ Response Response::balances_are(std::vector<Balance> balances) {
 }
 
 Response Response::fail(std::string reason) { return {Outcome::kFail, std::move(reason)}; }
+Response Response::refused(std::string reason) {
+  Response response = fail(std::move(reason));
+  response.was_refused = true;
+  return response;
+}
 Response Response::info(std::string reason) { return {Outcome::kInfo, std::move(reason)}; }
 
 Response Response::after(Error error) {
@@ -313,6 +318,7 @@ void store(const Operation& operation, history::Operation* payload) {
 void store(const Response& response, history::Operation* payload) {
   if (response.output) payload->set_output(*response.output);
   if (response.is_number) payload->set_number(response.number);
+  payload->set_refused(response.was_refused);
   store(response.steps, payload);
   for (const Balance& balance : response.balances) {
     history::Balance& stored = *payload->add_balances();
@@ -337,6 +343,7 @@ Response response_from(Outcome outcome, const history::Operation& payload) {
                                            : Response(outcome, std::nullopt);
   response.outcome = outcome;
   if (payload.has_output()) response.output = payload.output();
+  response.was_refused = payload.refused();
   response.steps = steps_from(payload);
   response.balances.reserve(static_cast<size_t>(payload.balances_size()));
   for (const history::Balance& stored : payload.balances()) {

@@ -171,6 +171,9 @@ struct Response {
   static Response balances_are(std::vector<Balance> balances);  // read_all: of those asked
   // Only if the operation can never take effect, not even by a message still on its way.
   static Response fail(std::string reason);
+  // A failure that the system's specification requires, such as that of a value that is too long.
+  // The check Progress counts it as an answer. An abort or a temporary error is a plain fail().
+  static Response refused(std::string reason);
   static Response info(std::string reason);
   // After a single attempt ended with `error`: a refusal before any effect is fail, all else is
   // info. Of several attempts, all must have been refused for a fail.
@@ -179,6 +182,8 @@ struct Response {
   bool operator==(const Response& other) const = default;
 
   bool ok() const { return outcome == Outcome::kOk; }
+  // Whether the system has served the request, even if it had to refuse it.
+  bool is_answer() const { return ok() || was_refused; }
   // Of a cas only: it found another value.
   bool is_mismatch() const { return ok() && output == kMismatch; }
   // Of a transfer or a withdrawal only: there was too little.
@@ -188,6 +193,7 @@ struct Response {
   std::optional<std::string> output;   // ok: the value, if there was one; fail, info: the reason
   int64_t number = 0;                  // read: the value of the counter
   bool is_number = false;              // read: it was a number
+  bool was_refused = false;            // fail, info: the last attempt ended as refused()
   std::vector<TransactionStep> steps;  // txn
   std::vector<Balance> balances;       // read_all
 

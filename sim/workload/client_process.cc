@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/history/history.pb.h"
 #include "sim/workload/sites.h"
@@ -21,6 +22,8 @@ constexpr Site kLostAnswer("client.lost_answer", ChoiceClass::kFault);
 // How much later a request comes a second time, at most: so many steps.
 constexpr uint64_t kLatest = 64;
 constexpr Duration kStep = 8ms;
+// Between two operations of a client that has had no answer since the faults.
+constexpr Duration kPauseInVain = 250ms;
 
 }  // namespace
 
@@ -44,17 +47,37 @@ void ClientProcess::start() {
   uint64_t& number = progress_.last;
   while (number < plan_.operations && env_.now() < plan_.faults_end) {
     if (!workload_->follows_at_once(number + 1)) think();
-    perform(++number);
+    perform_if_kept(++number);
   }
   const Duration left = plan_.faults_end - env_.now();
   if (left > Duration::zero()) env_.sleep(left);
   // Outages may have kept it from its work: it makes up for that, and does not think in between.
-  while (progress_.ok < plan_.needed && number < plan_.operations) perform(++number);
+  while (progress_.ok < plan_.needed && number < plan_.operations) perform_if_kept(++number);
   number = std::max(number, plan_.operations);
   if (plan_.quiet > Duration::zero()) env_.sleep(plan_.quiet);
-  while (number < plan_.operations + plan_.final_operations) perform(++number);
-  progress_.done = true;
-  done_();
+  while (number < plan_.operations + plan_.final_operations) perform_if_kept(++number);
+  if (progress_.asked_after_faults && !progress_.answered_after_faults) ask_until_answered();
+  finish();
+}
+
+// Only a client that asks for the whole time can show that the system makes no progress. These
+// operations are no part of the plan, so a shrunk run has them too.
+void ClientProcess::ask_until_answered() {
+  const NodeTime deadline = plan_.faults_end + plan_.patience;
+  if (env_.now() >= deadline) return;
+  // The run does not wait for an operation that is still open at the deadline.
+  env_.spawn("patience", [this, deadline] {
+    env_.sleep(deadline - env_.now());
+    finish();
+  });
+  while (!progress_.answered_after_faults && env_.now() < deadline) {
+    env_.sleep(std::min<Duration>(kPauseInVain, deadline - env_.now()));
+    perform(++progress_.last);
+  }
+}
+
+void ClientProcess::finish() {
+  if (!std::exchange(progress_.done, true)) done_();
 }
 
 void ClientProcess::think() {
@@ -62,11 +85,13 @@ void ClientProcess::think() {
   env_.sleep(plan_.think_min + Duration(static_cast<int64_t>(env_.random(sites::kThink, spread))));
 }
 
+void ClientProcess::perform_if_kept(uint64_t number) {
+  if (!plan_.kept || std::ranges::find(*plan_.kept, number) != plan_.kept->end()) perform(number);
+}
+
 void ClientProcess::perform(uint64_t number) {
-  if (plan_.kept &&
-      std::find(plan_.kept->begin(), plan_.kept->end(), number) == plan_.kept->end()) {
-    return;
-  }
+  const bool is_after_faults = env_.now() >= plan_.faults_end;
+  progress_.asked_after_faults |= is_after_faults;
   const Operation operation = workload_->next(number);
   EventStream& stream = env_.scheduler().stream();
   std::string prefixed;
@@ -84,6 +109,7 @@ void ClientProcess::perform(uint64_t number) {
   INVARIANT(answered == 0 || answered == operation.steps.size(),
             "a transaction of {} steps was answered with {}", operation.steps.size(), answered);
   if (response.ok()) ++progress_.ok;
+  progress_.answered_after_faults |= is_after_faults && response.is_answer();
   payload.Clear();
   store(response, &payload);
   stream.emit({.kind = EventKind::kReturn,
@@ -111,7 +137,9 @@ Response ClientProcess::attempt_until_known(const Operation& operation, uint64_t
     if (attempt >= attempts) {
       // What was refused here may be on its way in the other request.
       if (!unknown && duplicated_ == number) unknown = Response::info("asked twice");
-      return unknown ? *unknown : response;
+      if (!unknown) return response;
+      unknown->was_refused = response.was_refused;
+      return *unknown;
     }
     env_.sleep(5ms + Duration(static_cast<int64_t>(env_.random(kBackoff, 45'000'000))));
   }

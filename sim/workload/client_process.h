@@ -23,6 +23,8 @@ struct ClientProgress {
   bool done = false;
   uint64_t asked_as = 0;  // the last number under which it asked, if it always takes a new one
   std::vector<uint64_t> withdrawn = {};  // internal: turns removed from the plan during the run
+  bool asked_after_faults = false;       // internal
+  bool answered_after_faults = false;    // internal
 };
 
 struct ClientPlan {
@@ -48,6 +50,8 @@ struct ClientPlan {
   Duration quiet{};               // before the final operations
   std::string event_prefix = {};  // of the operations' names in events: "left:" in a component
   uint64_t burst = 1;             // of a program: how many turns follow each other without a pause
+  // How long after the faults it goes on asking, if none of its final operations got an answer.
+  Duration patience{};
 };
 
 class ClientProcess final : public Process {
@@ -61,6 +65,9 @@ class ClientProcess final : public Process {
   void start() override;
 
  private:
+  void ask_until_answered();
+  void finish();
+  void perform_if_kept(uint64_t number);
   void perform(uint64_t number);
   Response attempt_until_known(const Operation& operation, uint64_t number);
   uint32_t attempts_for(uint64_t number);

@@ -156,6 +156,13 @@ TEST_F(RaftScenario, TheLackOfAGuardExcusesNothingInSingleCommands) {
             CheckStatus::kViolation);
 }
 
+// Version 1 lacks the steps of a payment, so only the reads of all accounts end ok.
+TEST_F(RaftScenario, CountsRefusedPaymentsAsAnswers) {
+  expect_passes(storm({"start_version=1", "options.guard=GUARD_COMMAND", "workload.kind=bank",
+                       "workload.attempts=2", "workload.minimum_ok_percent=1", "faults={}"}),
+                30);
+}
+
 TEST_F(RaftScenario, EveryMutantNamesAnExistingCheck) {
   for (const MutantSpec& mutant : protocols[0].mutants) {
     uint64_t found = 0;

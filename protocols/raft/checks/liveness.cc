@@ -68,7 +68,10 @@ class ProgressCheck final : public Checker {
                          .decided = first_that_waits()};
     }
     evaluated(result.evaluated);
-    if (result.status != CheckStatus::kLiveness) return;
+    if (result.status == CheckStatus::kPass) return;
+    if (result.status == CheckStatus::kInconclusive) {
+      return conclude(result.status, result.message, result.facts, result.event);
+    }
     if (const auto reason = standstill_.reason()) {
       excuse_by(std::string(kWeakness), CheckStatus::kLiveness, *reason, result.facts,
                 result.event);

@@ -104,10 +104,10 @@ Response response_to(const Operation& what, const wire::ClientCommand::Response&
     // Not executed now; but an earlier attempt may have been, before the session was forgotten.
     case KvStatus::kExpiredSession: return Response::info("session expired");
     case KvStatus::kForgotten: return Response::info("operation forgotten");
-    case KvStatus::kTooLong: return Response::fail("a value would be too long");
+    case KvStatus::kTooLong: return Response::refused("a value would be too long");
     case KvStatus::kBadCommand: break;
   }
-  return Response::fail("bad command");
+  return Response::refused("bad command");  // the version in force lacks one of its steps
 }
 
 }  // namespace

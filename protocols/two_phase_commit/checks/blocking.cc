@@ -62,6 +62,10 @@ class Progress final : public Checker {
       progress.finish();
       const CheckResult result = progress.result();
       evaluated(result.evaluated);
+      // A client without facts asked for nothing after the faults, and is not judged.
+      if (result.status == CheckStatus::kInconclusive && !result.facts.empty()) {
+        conclude(result.status, result.message, result.facts, result.event);
+      }
       if (result.status != CheckStatus::kLiveness) continue;
       if (!blocked) blocked = blocked_clients();
       if (blocked->contains(client)) {

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include "sim/check/text.h"
+#include "sim/core/limits.h"
+#include "sim/history/history.h"
 #include "sim/history/operation.h"
 
 namespace seedbed {
@@ -13,6 +15,11 @@ constexpr size_t kFactsPerClient = 6;
 std::string seconds(Duration duration) {
   return fmt::format("{}.{:03} s", duration.count() / 1'000'000'000,
                      duration.count() / 1'000'000 % 1000);
+}
+
+bool is_answer(const TraceEvent& returned) {
+  if (outcome_from(returned.value) == Outcome::kOk) return true;
+  return returned.payload != nullptr && response_from(returned).is_answer();
 }
 
 }  // namespace
@@ -28,7 +35,10 @@ void ProgressChecker::on_event(const TraceEvent& event) {
     healed_at_ = event.time;
   }
   last_ = event.index;
-  if (event.kind == EventKind::kEnd) ended_at_ = event.time;
+  if (event.kind == EventKind::kEnd) {
+    ended_at_ = event.time;
+    ended_idle_ = event.value == static_cast<uint64_t>(RunEnd::kIdle);
+  }
   follow_before(event);
   if (!healed_) return;
   if (event.kind == EventKind::kOutside && clients_.erase(event.node)) {
@@ -45,7 +55,7 @@ void ProgressChecker::on_event(const TraceEvent& event) {
   } else if (event.kind == EventKind::kReturn && waiting.invocations.erase(event.id) != 0) {
     const Outcome outcome = outcome_from(event.value);
     waiting.last_return = event.time;
-    if (outcome == Outcome::kOk) {
+    if (is_answer(event)) {
       evaluated();
       waiting.served = waiting.served || event.time <= healed_at_ + bound_;
     }
@@ -85,28 +95,34 @@ void ProgressChecker::conclude_waiting(NodeId client, const Asked& asked) {
             .expected = fmt::format("an answer within {} after the faults", seconds(bound_))});
 }
 
+void ProgressChecker::conclude_unserved(NodeId client, const Waiting& waiting) {
+  const bool still_waits = !waiting.invocations.empty();
+  const Time asked_until = still_waits ? ended_at_ : waiting.last_return;
+  const bool waits_for_ever = still_waits && ended_idle_;
+  if (asked_until < healed_at_ + bound_ && !waits_for_ever) {
+    return conclude(CheckStatus::kInconclusive,
+                    fmt::format("c{} got no answer after the faults were over, but asked for only "
+                                "{} of the {} that the system may take",
+                                number(client), seconds(asked_until - healed_at_), seconds(bound_)),
+                    waiting.facts, waiting.facts.back().event);
+  }
+  conclude(CheckStatus::kLiveness,
+           fmt::format("c{} got no operation done within {} after the faults were over",
+                       number(client), seconds(bound_)),
+           waiting.facts, waiting.facts.back().event,
+           {.actual = "no operation ended ok",
+            .expected = fmt::format("one that does, within {} after the faults", seconds(bound_))});
+}
+
 void ProgressChecker::finish() {
   if (!healed_) return;
   for (const auto* entry : clients_.in_order()) {
     const auto& [client, waiting] = *entry;
     if (waiting.before.event != kNoEvent && ended_at_ >= healed_at_ + bound_) {
-      return conclude_waiting(client, waiting.before);
+      conclude_waiting(client, waiting.before);
+    } else if (!waiting.served && !waiting.facts.empty()) {
+      conclude_unserved(client, waiting);
     }
-    if (waiting.served || waiting.facts.empty()) continue;
-    std::string actual = "no operation ended ok";
-    if (waiting.invocations.empty() && waiting.last_return < healed_at_ + bound_) {
-      actual += fmt::format(
-          ", but the client stopped asking after {}; raise workload.final_operations to ask longer",
-          seconds(waiting.last_return - healed_at_));
-    }
-    conclude(
-        CheckStatus::kLiveness,
-        fmt::format("c{} got no operation done within {} after the faults were over",
-                    number(client), seconds(bound_)),
-        waiting.facts, waiting.facts.back().event,
-        {.actual = std::move(actual),
-         .expected = fmt::format("one that does, within {} after the faults", seconds(bound_))});
-    return;
   }
 }
 

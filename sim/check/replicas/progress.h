@@ -1,9 +1,11 @@
 // ProgressChecker: once the faults are over, the system must serve its clients again.
 //
 // Every client that is still there must have an operation, invoked after the `heal` event, that
-// ends ok within the bound of virtual time. A client that got none is a liveness failure, which is
-// not a violation: nothing wrong was said, only too little. So is one that asked before the `heal`
-// event and still waits when the bound is over: it never came to ask again.
+// is answered within the bound of virtual time. An answer is the outcome ok, or a refusal that the
+// specification requires (Response::refused). A client that asked in vain until the bound was over
+// is a liveness failure, which is not a violation: nothing wrong was said, only too little. So is
+// one that asked before the `heal` event and still waits when the bound is over. A client that
+// stopped asking earlier without an answer leaves the check inconclusive.
 #pragma once
 
 #include <map>
@@ -45,12 +47,14 @@ class ProgressChecker final : public Checker {
 
   void follow_before(const TraceEvent& event);
   void conclude_waiting(NodeId client, const Asked& asked);
+  void conclude_unserved(NodeId client, const Waiting& waiting);
 
   HashMap<NodeId, Waiting> clients_;
   Duration bound_;
   bool healed_ = false;
   Time healed_at_{};
   Time ended_at_{};
+  bool ended_idle_ = false;     // nothing could have happened any more
   EventIndex last_ = kNoEvent;  // that was seen
 };
 

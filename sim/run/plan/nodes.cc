@@ -127,6 +127,7 @@ ClientPlan plan_of_client(const Scenario& scenario, const ClientRole& role) {
   plan.attempts = static_cast<uint32_t>(VALUE_OR_DEFAULT(workload, attempts));
   plan.impatient_percent = static_cast<uint64_t>(workload.impatient_percent());
   plan.faults_end = NodeTime(faults_end(data));
+  plan.patience = progress_bound(data);
   plan.first_id = number(role.id) * kOperationsOfAClient;
   plan.rates = rates_of(data, FaultGroup::kClient);
   plan.new_identities = sabotage_of(own_scenario) == Sabotage::kNewIdentity;

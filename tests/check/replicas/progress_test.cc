@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/core/limits.h"
+#include "sim/history/history.pb.h"
 #include "sim/history/operation.h"
 
 namespace seedbed {
@@ -19,6 +21,24 @@ class ProgressTest : public ::testing::Test {
                       .id = id,
                       .value = kind == EventKind::kReturn ? static_cast<uint64_t>(outcome) : 0,
                       .name = "get"});
+  }
+  void returns(Duration time, uint64_t id, const Response& response) {
+    history::Operation payload;
+    store(response, &payload);
+    checker.on_event({.index = EventIndex{++index},
+                      .time = kStart + time,
+                      .kind = EventKind::kReturn,
+                      .node = kClient,
+                      .id = id,
+                      .value = static_cast<uint64_t>(response.outcome),
+                      .name = "get",
+                      .payload = &payload});
+  }
+  void ends(Duration time, RunEnd end) {
+    checker.on_event({.index = EventIndex{++index},
+                      .time = kStart + time,
+                      .kind = EventKind::kEnd,
+                      .value = static_cast<uint64_t>(end)});
   }
   CheckStatus finish() {
     checker.finish();
@@ -38,17 +58,46 @@ TEST_F(ProgressTest, HoldsWhenAnOperationEndsOkInTime) {
 TEST_F(ProgressTest, FailsWhenNothingIsAnswered) {
   at(1s, EventKind::kHeal);
   at(2s, EventKind::kInvoke, 1);
-  at(9s, EventKind::kReturn, 1, Outcome::kInfo);
+  at(11s, EventKind::kReturn, 1, Outcome::kInfo);
   EXPECT_EQ(finish(), CheckStatus::kLiveness);
 }
 
-TEST_F(ProgressTest, SaysWhenTheClientStoppedAskingBeforeTheBound) {
+TEST_F(ProgressTest, CountsARefusalThatTheSpecificationRequires) {
+  at(1s, EventKind::kHeal);
+  at(2s, EventKind::kInvoke, 1);
+  returns(3s, 1, Response::refused("too long"));
+  EXPECT_EQ(finish(), CheckStatus::kPass);
+}
+
+TEST_F(ProgressTest, DoesNotCountAborts) {
+  at(1s, EventKind::kHeal);
+  at(2s, EventKind::kInvoke, 1);
+  returns(3s, 1, Response::fail("aborted"));
+  at(10s, EventKind::kInvoke, 2);
+  returns(11s, 2, Response::fail("aborted"));
+  EXPECT_EQ(finish(), CheckStatus::kLiveness);
+}
+
+TEST_F(ProgressTest, IsInconclusiveWhenTheRunEndsBeforeTheBoundWithAnOpenOperation) {
+  at(1s, EventKind::kHeal);
+  at(2s, EventKind::kInvoke, 1);
+  ends(9s, RunEnd::kCompleted);
+  EXPECT_EQ(finish(), CheckStatus::kInconclusive);
+}
+
+TEST_F(ProgressTest, FailsWhenAnOperationIsOpenAndNothingCanHappenAnyMore) {
+  at(1s, EventKind::kHeal);
+  at(2s, EventKind::kInvoke, 1);
+  ends(3s, RunEnd::kIdle);
+  EXPECT_EQ(finish(), CheckStatus::kLiveness);
+}
+
+TEST_F(ProgressTest, IsInconclusiveWhenTheClientStoppedAskingBeforeTheBound) {
   at(1s, EventKind::kHeal);
   at(2s, EventKind::kInvoke, 1);
   at(3s, EventKind::kReturn, 1, Outcome::kInfo);
-  EXPECT_EQ(finish(), CheckStatus::kLiveness);
-  EXPECT_NE(checker.result().contrast.actual.find("stopped asking after 2.000 s"),
-            std::string::npos);
+  EXPECT_EQ(finish(), CheckStatus::kInconclusive);
+  EXPECT_NE(checker.result().message.find("only 2.000 s of the 10.000 s"), std::string::npos);
 }
 
 TEST_F(ProgressTest, FailsWhenTheAnswerComesTooLate) {
@@ -63,6 +112,7 @@ TEST_F(ProgressTest, DoesNotCountWhatWasAskedBeforeHealing) {
   at(1s, EventKind::kHeal);
   at(2s, EventKind::kReturn, 1);
   at(3s, EventKind::kInvoke, 2);
+  ends(11s, RunEnd::kTimeLimit);
   EXPECT_EQ(finish(), CheckStatus::kLiveness);
 }
 
