@@ -1,13 +1,12 @@
-# The files of integrations/, run as their users run them. Exit code 77: a tool is missing.
+# The files of integrations/, run as their users run them.
 function(integration_test name tests)
-  add_test(NAME Integrations.${name}
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:seedbed> ${tests})
-  set_tests_properties(Integrations.${name} PROPERTIES TIMEOUT 900 LABELS slow SKIP_RETURN_CODE 77)
+  seedbed_script_test(Integrations.${name}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:seedbed> ${tests} ${ARGN})
 endfunction()
 
-integration_test(Reports reports_test)
-integration_test(GitHub ci_test.GitHub)
-integration_test(GitLab ci_test.GitLab)
-integration_test(Slurm clusters_test.Slurm)
-integration_test(Parallel clusters_test.Parallel)
-integration_test(Kubernetes clusters_test.Kubernetes)
+integration_test(Reports reports_test LABELS slow)
+integration_test(GitHub ci_test.GitHub LABELS slow)
+integration_test(GitLab ci_test.GitLab LABELS slow)
+integration_test(Slurm clusters_test.Slurm LABELS slow)
+integration_test(Parallel clusters_test.Parallel LABELS slow)
+integration_test(Kubernetes clusters_test.Kubernetes LABELS slow)

@@ -1,3 +1,2 @@
 seedbed_test(mutants DEPENDS seedbed::registry seedbed::explore
   SLOW Pinned/Mutants.AreSeenByClientsAlike*)
-add_subdirectory(fresh)

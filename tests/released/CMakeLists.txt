@@ -6,8 +6,7 @@
 seedbed_test(released LABELS slow)
 add_dependencies(released_test seedbed)
 foreach(language IN ITEMS python go)
-  add_test(NAME ProjectsOfbda2e7a5.${language} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/projects
-    $<TARGET_FILE:seedbed> ${language} ${CMAKE_CURRENT_BINARY_DIR}/venv)
-  set_tests_properties(ProjectsOfbda2e7a5.${language} PROPERTIES
-    TIMEOUT 900 LABELS slow SKIP_RETURN_CODE 77)
+  seedbed_script_test(ProjectsOfbda2e7a5.${language} LABELS slow
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/projects $<TARGET_FILE:seedbed> ${language}
+      ${CMAKE_CURRENT_BINARY_DIR}/venv)
 endforeach()

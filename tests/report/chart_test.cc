@@ -82,8 +82,8 @@ TEST(ChartScale, AShareBelowTheWholeNeverReadsAsTheWhole) {
 
 TEST(ChartText, LongTextsKeepBothEndsAndWholeCharacters) {
   EXPECT_EQ(shortened_to("größenordnung=übergroß", 9 * kSvgColumnWidth), "größ…groß");
-  EXPECT_EQ(wrapped_to("raft/partial_partitions", 14 * kSvgColumnWidth),
-            (Labels{"raft/partial_", "partitions"}));
+  EXPECT_EQ(wrapped_to("some/partial_partitions", 14 * kSvgColumnWidth),
+            (Labels{"some/partial_", "partitions"}));
 }
 
 TEST(Chart, EscapesEveryTextOfTheUser) {

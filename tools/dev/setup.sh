@@ -155,10 +155,11 @@ clang_tool() {
 # newest_clang: the compiler for the presets that ask for Clang.
 newest_clang() { clang_tool clang++; }
 
-# configure PRESET: runs cmake if there is no build directory yet; ninja does it from then on.
+# configure PRESET [-DNAME=VALUE...]: runs cmake if there is no build directory yet, or if a value
+# is given; ninja does it from then on.
 configure() {
   local directory=$root/build/$1 compiler=()
-  [[ ! -f $directory/build.ninja ]] || return 0
+  [[ ! -f $directory/build.ninja || $# -gt 1 ]] || return 0
   case $1 in
     clang* | fuzz)
       compiler=("-DCMAKE_CXX_COMPILER=$(newest_clang)") ||
@@ -167,14 +168,8 @@ configure() {
   esac
   mkdir -p "$directory"
   say "configuring build/$1"
-  (cd "$root" && cmake --preset "$1" "${compiler[@]}") >"$directory/configure.log" 2>&1 ||
+  (cd "$root" && cmake --preset "$1" "${compiler[@]}" "${@:2}") >"$directory/configure.log" 2>&1 ||
     { tail -n 40 "$directory/configure.log" >&2; return 1; }
-}
-
-# configure_tests [OFF]: adds the tests to build/release, and the benchmarks unless OFF is given.
-configure_tests() {
-  (cd "$root" && cmake --preset release -DSEEDBED_TESTS=ON "-DSEEDBED_BENCHMARKS=${1:-ON}" \
-    >build/release/configure.log 2>&1)
 }
 
 # default_jobs: one compiler for each processor, but at most one for each 2 GB of memory that the

@@ -135,32 +135,3 @@ function(seedbed_library name)
   endif()
   set_property(GLOBAL APPEND PROPERTY SEEDBED_LIBRARIES seedbed_${name})
 endfunction()
-
-# seedbed_test(NAME DEPENDS targets... [LABELS labels...] [SLOW filters...]): every .cc and .proto
-# of the folder and its parts, in one binary. What takes more than a few seconds gets the label
-# `slow`, which --fast leaves out: all of it, by LABELS, or what a filter names (as --gtest_filter
-# takes them).
-function(seedbed_test name)
-  cmake_parse_arguments(ARG "" "" "DEPENDS;LABELS;SLOW" ${ARGN})
-  seedbed_files(sources *.cc)
-  seedbed_files(protos *.proto)
-  add_executable(${name}_test ${sources})
-  seedbed_combine_tests(${name}_test ${sources})
-  seedbed_protobuf(${name}_test ${protos})
-  target_link_libraries(${name}_test PRIVATE
-    ${ARG_DEPENDS} test_listener test_pattern processor_time places GTest::gtest_main)
-  # GCC 12 is wrong about strings of the standard library, and forgets in a precompiled header that
-  # it keeps what it thinks of system headers to itself.
-  target_compile_options(${name}_test PRIVATE $<$<CXX_COMPILER_ID:GNU>:
-    -Wno-array-bounds;-Wno-restrict;-Wno-stringop-overflow;-Wno-stringop-overread>)
-  seedbed_compile_as(test ${name}_test)
-  set(fast "")
-  if(ARG_SLOW)
-    list(JOIN ARG_SLOW ":" slow)
-    gtest_discover_tests(${name}_test DISCOVERY_TIMEOUT 60 TEST_LIST ${name}_slow_tests
-      TEST_FILTER "${slow}" PROPERTIES TIMEOUT 600 LABELS slow)
-    set(fast TEST_FILTER "-${slow}")
-  endif()
-  gtest_discover_tests(${name}_test DISCOVERY_TIMEOUT 60 ${fast}
-    PROPERTIES TIMEOUT 600 LABELS "${ARG_LABELS}")
-endfunction()

@@ -1,0 +1,150 @@
+"""One short run of each system, of each way to run a program, and of the main commands.
+
+    SEEDBED=build/release/bin/seedbed python3 tests/smoke/smoke_test.py [SUITE]
+"""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "tests/images"))
+
+from builder import archive, host_programs, saved  # noqa: E402
+
+SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+PASS, FOUND, SKIPPED = 0, 1, 77
+PYTHON = "/usr/bin/python3 -S"
+SHORT = ("--seed", "1", "--set", "faults.end_ms=2000", "--set", "workload.operations=20")
+COMPOSE = """
+services:
+  app:
+    {service}
+x-seedbed: {{faults: {{end_ms: 600, dose: []}}}}
+"""
+RACE = """
+import threading
+count = 0
+def add():
+    global count
+    seen = count
+    threading.Event().wait(0.001)
+    count = seen + 1
+threads = [threading.Thread(target=add) for _ in range(2)]
+[thread.start() for thread in threads]
+[thread.join() for thread in threads]
+assert count == 2, "an update was lost"
+"""
+STALE_READ = """
+{:process 0, :type :invoke, :f :write, :value 1}
+{:process 0, :type :ok, :f :write, :value 1}
+{:process 0, :type :invoke, :f :write, :value 2}
+{:process 0, :type :ok, :f :write, :value 2}
+{:process 1, :type :invoke, :f :read, :value nil}
+{:process 1, :type :ok, :f :read, :value 1}
+"""
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def seedbed(self, code, text, *words):
+        """Expects the exit code, and the text in what the command prints."""
+        variables = {**os.environ, "XDG_CACHE_HOME": str(self.folder / "cache")}
+        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, env=variables, text=True,
+                             capture_output=True, stdin=subprocess.DEVNULL, check=False)
+        if "need the supervisor" in ran.stderr:
+            self.skipTest("the supervisor cannot run here")
+        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
+        self.assertIn(text, ran.stdout + ran.stderr)
+
+    def copy(self, *files):
+        for file in files:
+            shutil.copy(ROOT / file, self.folder)
+
+
+class Systems(Case):
+    def test_a_scenario_of_each_system_runs_as_it_should(self):
+        files = sorted(ROOT.glob("scenarios/*/*.textproto"), key=lambda file: file.stem != "calm")
+        systems = re.findall(r"^\w+", (ROOT / "protocols/list.txt").read_text(), re.MULTILINE)
+        for system in sorted(set(systems) - {"servers"}):
+            with self.subTest(system):
+                file = next(file for file in files if f'protocol: "{system}"' in file.read_text())
+                self.seedbed(PASS, "seed 1", "run", file, "--seed", "1")
+
+
+class Programs(Case):
+    def test_a_node_with_a_library(self):
+        self.copy("nodes/python/echo.py", "nodes/python/seedbed.py")
+        self.seedbed(PASS, "PASS", "run", "maelstrom/echo", *SHORT, "--command",
+                     f"{PYTHON} echo.py")
+
+    def test_a_node_with_the_flags_of_maelstrom(self):
+        self.copy("nodes/python/echo.py", "nodes/python/seedbed.py")
+        (self.folder / "node").write_text(f"#!/bin/sh\nexec {PYTHON} {self.folder}/echo.py\n")
+        (self.folder / "node").chmod(0o755)
+        self.seedbed(PASS, "Everything looks good", "maelstrom", "test", "-w", "echo", "--bin",
+                     "./node", "--node-count", "1", "--time-limit", "2")
+
+    def test_a_real_server(self):
+        self.seedbed(PASS, "PASS", "run", "servers/example", *SHORT)
+
+    def test_an_embedded_store(self):
+        self.copy("tests/stores/log_store.py", "nodes/python/store/seedbed_store.py")
+        self.seedbed(PASS, "PASS", "run", "servers/store", *SHORT, "--command",
+                     f"{PYTHON} log_store.py", "--set", "workload.max_value_bytes=2000")
+
+    def test_a_test_template(self):
+        if not shutil.which("redis-server"):
+            self.skipTest("package redis-server is not installed")
+        self.seedbed(PASS, "PASS", "run", "servers/test_template", "--seed", "1")
+
+    def test_a_command_that_passes(self):
+        self.seedbed(PASS, "hello", "exec", "--seed", "1", "--", "echo", "hello")
+
+    def test_a_command_with_a_race(self):
+        (self.folder / "race.py").write_text(RACE)
+        self.seedbed(FOUND, "an update was lost", "exec", "--seeds", "5", "--", *PYTHON.split(),
+                     "race.py")
+
+    def test_a_compose_file_whose_service_fails(self):
+        service = "command: sh -c 'echo broken; exit 3'"
+        (self.folder / "compose.yaml").write_text(COMPOSE.format(service=service))
+        self.seedbed(FOUND, "broken", "run", "compose.yaml", "--seed", "1")
+
+    def test_a_container_image(self):
+        image = saved([host_programs("sh", "sleep")], Cmd=["sh", "-c", "echo inside; sleep 1000"])
+        (self.folder / "image").write_bytes(archive(image))
+        (self.folder / "image.textproto").write_text("""
+            protocol: "servers"
+            role { name: "app" }
+            options { show_stderr: true check_health: true service { role: "app" image: "image" } }
+            faults { end_ms: 500 }""")
+        self.seedbed(PASS, "inside", "run", "image.textproto", "--seed", "1")
+
+
+class Commands(Case):
+    def test_a_planted_bug_is_reported_recorded_and_replayed(self):
+        self.seedbed(FOUND, "CommitTermRule", "run", "raft/crashes", "--seed", "14", "--mutant",
+                     "raft.b01-commit-old-term", "--trace", "run.seedtrace", "--html", "run.html")
+        self.seedbed(FOUND, "CommitTermRule", "replay", "run.seedtrace")
+
+    def test_a_hunt_of_correct_code_passes(self):
+        self.seedbed(PASS, "raft/calm", "hunt", "raft/calm", "--seeds", "2", "--store", "store")
+
+    def test_a_history_with_a_stale_read_is_refuted(self):
+        (self.folder / "history.edn").write_text(STALE_READ)
+        self.seedbed(FOUND, "history.edn", "check", "history.edn", "--model", "register")
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    if not result.wasSuccessful():
+        sys.exit(1)
+    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)

@@ -1,0 +1,62 @@
+"""The built-in systems, their scenarios, and which of them a change has touched."""
+
+import re
+import subprocess
+from functools import cache
+
+from suite.groups import CASE_OF_A_PROGRAM
+from suite.tree import ROOT, git_paths
+
+
+@cache
+def protocols() -> list[str]:
+    return re.findall(r"^\w+", (ROOT / "protocols/list.txt").read_text(), re.MULTILINE)
+
+
+def built_in_systems() -> list[str]:
+    return [name for name in protocols() if not CASE_OF_A_PROGRAM.fullmatch(name)]
+
+
+def scenario_names() -> list[str]:
+    """Those of the baseline. The hashes of real servers depend on the machine's programs."""
+    files = sorted(ROOT.glob("scenarios/*/*.textproto"))
+    return [f"{file.parent.name}/{file.stem}" for file in files if file.parent.name != "servers"]
+
+
+@cache
+def protocols_of(scenario: str) -> frozenset[str]:
+    """The protocols that a scenario or one of its components names."""
+    text = (ROOT / f"scenarios/{scenario}.textproto").read_text()
+    return frozenset(re.findall(r"\bprotocol *[:=] *\W*(\w+)", text)) & frozenset(protocols())
+
+
+def own_folders(system: str) -> set[str]:
+    """The system's folder, and those of the shared parts that it includes, directly or not."""
+    found, unread = set(), {f"protocols/{system}/"}
+    while unread:
+        found.add(folder := unread.pop())
+        for file in (ROOT / folder).rglob("*.[ch]*"):
+            unread |= set(re.findall(r'#include "(protocols/parts/\w+/)', file.read_text())) - found
+    return found
+
+
+def changed_files() -> list[str] | None:
+    """Since the base revision of the linters (docs/STYLE.md). None if git cannot tell."""
+    script = "source tools/dev/linters/files.sh && default_base"
+    base = subprocess.run(["bash", "-c", script], cwd=ROOT, capture_output=True, text=True,
+                          check=False).stdout.strip()
+    changed = git_paths("diff", "-z", "--name-only", "--no-renames", base, "--")
+    untracked = git_paths("ls-files", "-z", "--others", "--exclude-standard")
+    return None if changed is None or untracked is None else changed + untracked
+
+
+def scenarios_to_sanitize() -> list[str]:
+    """Those of Raft and maelstrom, those of each system that changed, and each that changed."""
+    files = changed_files()
+    if files is None:
+        return scenario_names()
+    changed = {system for system in built_in_systems() if system != "raft"
+               and any(file.startswith(folder) for folder in own_folders(system) for file in files)}
+    return [name for name in scenario_names()
+            if protocols_of(name) in ({"raft"}, {"maelstrom"}) or protocols_of(name) & changed
+            or f"scenarios/{name}.textproto" in files]
