@@ -8,6 +8,7 @@
 #include "protocols/raft/spec.h"
 #include "protocols/registry.h"
 #include "sim/run/run.h"
+#include "tests/parameter_name.h"
 #include "tests/regressions/repository.h"
 
 namespace seedbed {
@@ -66,7 +67,8 @@ TEST_P(EmbeddedGroups, ShowABugOfRaftUnderTheCheckThatNamesIt) {
 INSTANTIATE_TEST_SUITE_P(Protocols, EmbeddedGroups,
                          ::testing::Values("primary_backup/calm", "two_phase_commit/groups",
                                            "saga/orchestrators", "calvin/calm", "sharding/calm",
-                                           "migration/calm"));
+                                           "migration/calm"),
+                         [](const auto& info) { return parameter_name(info.param); });
 
 TEST(ProtocolsWithoutGroups, LeaveOutTheChecksOfRaft) {
   for (const char* name : {"two_phase_commit/calm", "saga/calm"}) {

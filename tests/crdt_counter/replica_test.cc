@@ -11,6 +11,7 @@
 #include "sim/trace/recorder.h"
 #include "sim/trace/summary.h"
 #include "tests/crdt_counter/cluster.h"
+#include "tests/parameter_name.h"
 
 namespace seedbed::crdt_counter {
 namespace {
@@ -98,7 +99,10 @@ INSTANTIATE_TEST_SUITE_P(
                       MutantCase{"crdt_counter.b07-memory-only", "OwnEntriesAreGreatest", true},
                       MutantCase{"crdt_counter.b07-memory-only", "NoIncrementLost", true},
                       MutantCase{"crdt_counter.b01-merge-by-sum", "ReadsArePossible", false},
-                      MutantCase{"crdt_counter.b14-count-twice", "NothingCountedTwice", false}));
+                      MutantCase{"crdt_counter.b14-count-twice", "NothingCountedTwice", false}),
+    [](const auto& info) {
+      return parameter_name(info.param.mutant) + "_by_" + info.param.caught_by;
+    });
 
 // A run with its trace file and both hashes.
 struct Recorded {

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "protocols/raft/kv/kv.h"
+#include "tests/parameter_name.h"
 
 namespace seedbed::raft {
 namespace {
@@ -109,7 +110,10 @@ INSTANTIATE_TEST_SUITE_P(AllMutantsOfTheCore, RandomClusterHunt,
                          testing::Values(Hunt{Mutant::kB01, 200}, Hunt{Mutant::kB04, 200},
                                          Hunt{Mutant::kB05, 8000}, Hunt{Mutant::kB07, 4000},
                                          Hunt{Mutant::kB06, 4000}, Hunt{Mutant::kB10, 50},
-                                         Hunt{Mutant::kB14, 200}, Hunt{Mutant::kB18, 400}));
+                                         Hunt{Mutant::kB14, 200}, Hunt{Mutant::kB18, 400}),
+                         [](const auto& info) {
+                           return parameter_name(describe(info.param.mutant)->name);
+                         });
 
 }  // namespace
 }  // namespace seedbed::raft

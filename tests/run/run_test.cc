@@ -7,6 +7,7 @@
 
 #include "sim/check/history_checker.h"
 #include "sim/run/simulation.h"
+#include "tests/parameter_name.h"
 #include "tests/run/memory_store.h"
 
 namespace seedbed {
@@ -185,7 +186,8 @@ INSTANTIATE_TEST_SUITE_P(
                       Ending{"store.hangs", Verdict::kInconclusive, RunEnd::kCompleted},
                       Ending{"store.spins", Verdict::kLiveness, RunEnd::kStepLimit},
                       Ending{"store.leaks", Verdict::kInconclusive, RunEnd::kMemoryLimit},
-                      Ending{"store.asserts", Verdict::kViolation, RunEnd::kInvariant}));
+                      Ending{"store.asserts", Verdict::kViolation, RunEnd::kInvariant}),
+    [](const auto& info) { return parameter_name(info.param.mutant); });
 
 TEST(Run, LeavesNothingBehindAfterAnUnfinishedRun) {
   Runner runner;

@@ -264,9 +264,21 @@ TEST_P(LinearFuzz, ShowsFactsThatContradictEachOther) {
   });
 }
 
+std::string name_of_mix(const testing::TestParamInfo<Mix>& info) {
+  switch (info.param) {
+    case Mix::kRegister: return "Register";
+    case Mix::kCas: return "Cas";
+    case Mix::kAppend: return "Append";
+    case Mix::kAll: return "All";
+    case Mix::kCounter: return "Counter";
+  }
+  return "";
+}
+
 INSTANTIATE_TEST_SUITE_P(Mixes, LinearFuzz,
                          testing::Values(Mix::kRegister, Mix::kCas, Mix::kAppend, Mix::kAll,
-                                         Mix::kCounter));
+                                         Mix::kCounter),
+                         name_of_mix);
 
 }  // namespace
 }  // namespace seedbed

@@ -82,7 +82,8 @@ TEST_P(LiveLinearizability, SaysOfARunWhatIsSaidOfItsHistory) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Kept, LiveLinearizability, testing::Values(1, 2, 4, 1000));
+INSTANTIATE_TEST_SUITE_P(Kept, LiveLinearizability, testing::Values(1, 2, 4, 1000),
+                         [](const auto& info) { return "Keeps" + std::to_string(info.param); });
 
 // Clients of one register that write and read for a long time; at most so many at the same time.
 struct LongRun {

@@ -4,6 +4,7 @@
 
 #include "sim/check/model/bank.h"
 #include "tests/check/toy.h"
+#include "tests/parameter_name.h"
 
 namespace seedbed {
 namespace {
@@ -207,7 +208,8 @@ TEST_P(ModelPromises, AreKept) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Models, ModelPromises,
-                         testing::Values(&key_value_model(), &counter_model()));
+                         testing::Values(&key_value_model(), &counter_model()),
+                         [](const auto& info) { return parameter_name(info.param->name); });
 
 // The same for all models, with the operations and states of random histories.
 TEST(Models, KeepTheirPromises) {

@@ -7,6 +7,7 @@
 #include "sim/check/isolation/isolation.h"
 #include "sim/check/isolation/proof/isolation_certificate.h"
 #include "tests/check/transactions/all_orders.h"
+#include "tests/parameter_name.h"
 
 namespace seedbed {
 namespace {
@@ -118,7 +119,10 @@ TEST_P(EachAnomaly, IsNotFoundByAJudgeWhoIsBlindToIt) {
   EXPECT_EQ(find(judge_isolation(history, options), param.kind), nullptr) << param.bad;
 }
 
-INSTANTIATE_TEST_SUITE_P(Isolation, EachAnomaly, ::testing::ValuesIn(kAnomalies));
+INSTANTIATE_TEST_SUITE_P(Isolation, EachAnomaly, ::testing::ValuesIn(kAnomalies),
+                         [](const auto& info) {
+                           return parameter_name(info_of(info.param.kind).gloss);
+                         });
 
 // --- The commit order that the store reports ---
 
