@@ -259,7 +259,7 @@ class Findings(Case):
         run = self.project.run(1, "--record", "whole.repro")
         self.expect(run, "violation", "finally_check", "exited with status 3; its stderr: marked")
         self.assertGreater(len(run.executions), 5)
-        self.project.seedbed("shrink", "whole.repro", "--out", "small.repro")
+        self.project.seedbed("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
         self.assertEqual([one.name for one in executions_in(self.project.events("small.repro"))],
                          ["first_a", "parallel_driver_mark", "finally_check"])
         report = self.project.seedbed("replay", "small.repro").stdout

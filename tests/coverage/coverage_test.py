@@ -154,7 +154,10 @@ class Hunts(Case):
 
     def test_a_worker_that_is_killed_keeps_its_coverage(self):
         self.serve("./journal hang")
-        uncovered = self.uncovered("--run-timeout", "500ms")
+        # The limit grows until the program reaches its loop within it, however slow the machine is.
+        for limit in "500ms", "5s", "50s":
+            if "hang" not in (uncovered := self.uncovered("--run-timeout", limit)):
+                break
         self.assertEqual(self.report["verdicts"]["hang"], 1)
         self.assertEqual(uncovered & {"main", "hang", "append"}, {"append"})
 

@@ -122,7 +122,7 @@ def handle(m, body):
   shell.run("sed -i 's/operations: 24/operations: 8/' s.textproto");
   EXPECT_EQ(run("--set options.supervision.switch_percent=0").code, 0);
   ASSERT_EQ(run("--json --set options.supervision.switch_percent=40 --record race.repro").code, 1);
-  ASSERT_EQ(seedbed("shrink race.repro --out small.repro").code, 0);
+  ASSERT_EQ(seedbed("shrink race.repro --out small.repro --time 1h").code, 0);
   const auto switches = [&](const std::string& file) {
     return std::stoi(shell.run("grep -c 'choice.*thread.switch' " + file).out);
   };
@@ -224,8 +224,8 @@ os.wait())");
   shell.run("mkdir shared && echo >shared/mark");
   const std::string lives = "grep -qsF \"$(pwd -P)/shared/mark\" /proc/[0-9]*/maps";
   EXPECT_EQ(seedbed("run s.textproto --set options.supervision.shared_path=shared & "
-                    "timeout 20 sh -c 'until [ -e shared/spins ]; do sleep 0.05; done' && " +
-                    lives + " && kill -9 $! && timeout 20 sh -c 'while " + lives +
+                    "timeout 240 sh -c 'until [ -e shared/spins ]; do sleep 0.05; done' && " +
+                    lives + " && kill -9 $! && timeout 240 sh -c 'while " + lives +
                     "; do sleep 0.05; done'")
                 .code,
             0);

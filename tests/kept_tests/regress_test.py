@@ -112,7 +112,7 @@ class Places(ProjectTest):
         self.assertNotIn(self.place.name, kept.read_text().split("# What goes")[1])
         self.assertIn("the same run", self.seedbed(1, "replay", kept, folder=earlier))
         self.seedbed(0, "show", kept, folder=earlier)
-        self.assertIn("counts once", self.seedbed(0, "explain", kept, "--time", "1s", folder="/"))
+        self.assertIn("counts once", self.seedbed(0, "explain", kept, "--time", "1h", folder="/"))
         small = self.project / "regs/deeper/small.repro"
         small.parent.mkdir()
         self.seedbed(0, "shrink", kept, "--out", small, folder=earlier)

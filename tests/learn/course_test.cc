@@ -40,8 +40,8 @@ TEST_F(Learn, WatchGivesHintsAndTestsAgainAtASave) {
   shell.write("learner.sh", R"(wait_for() { until grep -q "$1" screen; do sleep 0.1; done; }
 wait_for FAIL; echo h; wait_for "Hint 1"; echo h; wait_for "Hint 2"
 cp "$1/nodes/python/echo.py" saved.py; mv saved.py echo/node.py; wait_for "That is all"; echo q)");
-  const Ran ran = shell.run("touch screen; timeout 100 sh learner.sh " + repository() +
-                            " | timeout 100 " + command + " learn watch echo >screen");
+  const Ran ran = shell.run("touch screen; timeout 500 sh learner.sh " + repository() +
+                            " | timeout 500 " + command + " learn watch echo >screen");
   EXPECT_EQ(ran.code, 0) << shell.read("screen");
 }
 

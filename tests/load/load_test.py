@@ -263,6 +263,9 @@ class Memory(Case):
 
 
 class Costs(Case):
+    """Each test compares two accounts of the same work. The work is a fixed number of additions, so
+    its share of the whole is the same on a slow machine."""
+
     def expect_agrees_with_rusage(self, *words):
         def seconds_of_children():
             usage = resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -276,29 +279,29 @@ class Costs(Case):
         return reported
 
     def test_the_speed_of_each_explorer_agrees_with_rusage(self):
-        self.scenario("supervised", f"sum(range({additions_in(0.1)}))")
+        self.scenario("supervised", "sum(range(6_000_000))")
         for explorer in ("uniform", "dense", "auto"):
             with self.subTest(explorer):
                 self.expect_agrees_with_rusage("--explorer", explorer, "--twice", "1000")
 
     def test_checkers_count(self):
-        self.scenario("checker", f"sum(range({additions_in(0.15)}))")
+        self.scenario("checker", "sum(range(9_000_000))")
         self.expect_agrees_with_rusage()
 
     def test_real_servers_count(self):
         self.scenario("supervised", "pass")
-        (self.folder / "s.textproto").write_text(f"""protocol: "servers" faults {{ end_ms: 1000 }}
-            role {{ name: "s" command: "sh -c '/usr/bin/python3 -S -c \\"$0\\"; sleep 1000' "
-                                       "sum(range({additions_in(0.15)}))" }}""")
+        (self.folder / "s.textproto").write_text("""protocol: "servers" faults { end_ms: 1000 }
+            role { name: "s" command: "sh -c '/usr/bin/python3 -S -c \\"$0\\"; sleep 1000' "
+                                       "sum(range(9_000_000))" }""")
         self.expect_agrees_with_rusage()
 
     def test_grandchildren_and_kept_processes_count(self):
         """Nobody waits for these, so the node notes its own time as the reference."""
         self.scenario("cooperative", "pass")
         self.write("s.py", NODE.replace('{"sim": {}}', '{"sim": {"restart": "kept" in sys.argv}}')
-                   .replace("first(); first = lambda: None", "first()"), f"""
+                   .replace("first(); first = lambda: None", "first()"), """
             before = time.process_time()
-            sum(range({additions_in(0.015)}))
+            sum(range(900_000))
             with open("times", "a") as file: print(time.process_time() - before, file=file)""")
         for kept in ("", "kept"):
             with self.subTest(kept):

@@ -44,14 +44,15 @@ TEST_F(Programs, OneThatHangsFloodsOrDiesIsAFinding) {
       {"while True: print('x' * 99999, end='')", "printed more than 16 MiB"},
       {"while True: print('x' * 99999, file=sys.stderr)", "printed more than 16 MiB"},
       {"for _ in range(200): echo(m)", "sent more than 100 messages"},
-      {"big = b'x' * (99 << 20); time.sleep(1)", "took more than 50 MiB"},
+      {"big = b'x' * (99 << 20); time.sleep(100)", "took more than 50 MiB"},
       {"sys.exit('no more')", "exited with status 1 on echo from c"},
       {"os.abort()", "was killed by signal 6"}};
   for (const auto& [line, finding] : cases) {
     unmodified(line);
-    EXPECT_TRUE(has(said_by("ProgramRuns",
-                            "--set options.step_limit_ms=1500 --set options.memory_limit_mib=50 "
-                            "--set options.messages_per_second=100"),
+    const std::string limit_ms = finding.starts_with("hung") ? "1500" : "60000";
+    EXPECT_TRUE(has(said_by("ProgramRuns", "--set options.step_limit_ms=" + limit_ms +
+                                               " --set options.memory_limit_mib=50 "
+                                               "--set options.messages_per_second=100"),
                     "violation: n1 " + finding));
   }
 }

@@ -39,7 +39,7 @@ def turn(turn):
 TEST_F(Assertions, TheShrinkerKeepsTheAssertionWithOneTurnAndOneLostMessage) {
   write(kCountsTwice, std::string(kTwoRoles) + "network { loss_permille: 300 }");
   EXPECT_TRUE(ends(run("--record r.repro --trace t.seedtrace"), "violation", "counted once"));
-  ASSERT_EQ(seedbed("shrink r.repro --out small.repro").code, 0);
+  ASSERT_EQ(seedbed("shrink r.repro --out small.repro --time 1h").code, 0);
   const std::string small = shell.read("small.repro");
   EXPECT_EQ(small.find("choice {"), small.rfind("choice {")) << small;
   const std::string report = seedbed("replay small.repro").out;

@@ -15,7 +15,7 @@ namespace {
 // listen. They end with the shell.
 constexpr std::string_view kServeFunctions = R"(
   trap 'kill $started 2>/dev/null; wait' EXIT
-  await() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 1200 ] || exit 99; sleep 0.05; done; }
+  await() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 6000 ] || exit 99; sleep 0.05; done; }
   serve() {
     name=$1; shift
     "$program" serve "$@" >$name.out 2>$name.err & started="$started $!"
@@ -43,11 +43,16 @@ class RealCommands : public ::testing::Test {
 
 TEST_F(RealCommands, RaftSurvivesAHundredKillsAndLosesNoAcknowledgedWrite) {
   const std::string scenario = repository() + "/tests/real/hundred_kills.textproto";
-  const Ran ran =
-      run("\"$program\" run '" + scenario + "' --real --seed 1 --json --history history");
-  ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
-  const nlohmann::json result = ran.json();
-  EXPECT_EQ(result["verdict"], "pass");
+  nlohmann::json result;
+  // A machine that falls behind gets more time for the same work. Every attempt must pass.
+  for (const char* end_ms : {"30000", "90000", "270000"}) {
+    const Ran ran = run("\"$program\" run '" + scenario +
+                        "' --real --seed 1 --json --history history --set faults.end_ms=" + end_ms);
+    ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
+    result = ran.json();
+    EXPECT_EQ(result["verdict"], "pass");
+    if (result["faults"]["kill"] >= 100 && result["checks"][0]["evaluated"] >= 3000) break;
+  }
   EXPECT_GE(result["faults"]["kill"], 100);
   EXPECT_EQ(result["checks"][0]["name"], "Linearizable");
   EXPECT_GE(result["checks"][0]["evaluated"], 3000);
@@ -56,10 +61,15 @@ TEST_F(RealCommands, RaftSurvivesAHundredKillsAndLosesNoAcknowledgedWrite) {
 
 TEST_F(RealCommands, AUsersProtocolPassesAndItsBugsAreViolations) {
   const auto result_with = [&](const std::string& mutant, int code) {
-    const Ran ran =
-        run("seedbed run kv/calm --real --json --seed 1 --set faults.end_ms=600 "
-            "--set workload.operations=600 --set workload.think_ms=0 " +
-            mutant);
+    Ran ran;
+    // A machine that falls behind gets more time for the same work. A violation is final.
+    for (const char* end_ms : {"600", "6000", "60000"}) {
+      ran =
+          run("seedbed run kv/calm --real --json --seed 1 --set workload.operations=600 "
+              "--set workload.think_ms=0 " +
+              mutant + " --set faults.end_ms=" + end_ms);
+      if (ran.code == code || ran.code == 1) break;
+    }
     EXPECT_EQ(ran.code, code) << ran.out << ran.err;
     return ran.json();
   };

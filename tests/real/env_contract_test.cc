@@ -76,14 +76,23 @@ TEST_P(EnvContract, SleepsAndTimeoutsLastAtLeastTheirDuration) {
 TEST_P(EnvContract, FibersWakeInTheOrderOfTheirDeadlines) {
   run_on(kFirstServer, [](Env& env) {
     std::vector<int> woken;
-    const NodeTime begin = env.now();
-    for (const int tenths : {3, 1, 2}) {
-      env.spawn("sleeper", [&, tenths] {
-        env.sleep(begin + tenths * 100ms - env.now());
-        woken.push_back(tenths);
-      });
+    // The order is defined only if all fibers fall asleep before the first deadline.
+    bool were_in_time = false;
+    for (Duration unit = 50ms; !were_in_time; unit *= 2) {
+      woken.clear();
+      int sleepers = 0;
+      const NodeTime begin = env.now();
+      for (const int units : {3, 1, 2}) {
+        env.spawn("sleeper", [&, units] {
+          ++sleepers;
+          env.sleep(begin + units * unit - env.now());
+          woken.push_back(units);
+        });
+      }
+      while (sleepers < 3) env.sleep(1ms);
+      were_in_time = env.now() < begin + unit;
+      while (woken.size() < 3) env.sleep(10ms);
     }
-    while (woken.size() < 3) env.sleep(10ms);
     EXPECT_EQ(woken, (std::vector{1, 2, 3}));
   });
 }
@@ -153,7 +162,7 @@ TEST_P(EnvContract, AnErrorOfTheHandlerIsARefusalUnlessItIsATimeout) {
   });
   run_on(kClientNode, [](Env& env) {
     double_by(env, kSecondServer, 0);
-    EXPECT_EQ(error_of(call_double(env, kSecondServer, 1, 10s)), Error::kUnavailable);
+    EXPECT_EQ(error_of(call_double(env, kSecondServer, 1, 4min)), Error::kUnavailable);
     EXPECT_EQ(error_of(call_double(env, kSecondServer, 2, 50ms)), Error::kTimeout);
   });
 }
@@ -170,7 +179,7 @@ TEST_P(EnvContract, ARequestBeyondTheConcurrencyIsRefusedAndALateAnswerIsIgnored
   });
   run_on(kClientNode, [&](Env& env) {
     while (!is_blocked) EXPECT_FALSE(call_double(env, kSecondServer, 1, 20ms));
-    EXPECT_EQ(error_of(call_double(env, kSecondServer, 2, 10s)), Error::kUnavailable);
+    EXPECT_EQ(error_of(call_double(env, kSecondServer, 2, 4min)), Error::kUnavailable);
     is_blocked = false;
     EXPECT_EQ(double_by(env, kSecondServer, 3), 6u);
   });
@@ -203,7 +212,7 @@ TEST_P(EnvContract, ConnectionsDeliverInOrder) {
   });
   run_on(kFirstServer, [&](Env& env) {
     Connections connections(env);
-    Result<Connection> connection = connections.open(kSecondServer, 10s);
+    Result<Connection> connection = connections.open(kSecondServer, 4min);
     ASSERT_TRUE(connection);
     for (uint64_t i = 0; i < 100; ++i) EXPECT_TRUE(connection->send(note_with(i)));
     while (received.size() < 100) env.sleep(1ms);

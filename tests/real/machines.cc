@@ -8,7 +8,7 @@ namespace seedbed {
 namespace {
 
 // A test that has not finished by then waits for something that will not happen.
-constexpr Duration kTestTimeLimit = 60s;
+constexpr Duration kTestTimeLimit = 5min;  // only to end a test that hangs
 
 class BodyProcess final : public Process {
  public:

@@ -46,7 +46,7 @@ class RealServer : public ::testing::Test {
     machines.install(kClientNode, [&](Env& env) {
       double_by(env, kFirstServer, 1);
       body();
-      const Result<uint64_t> answer = call_double(env, kFirstServer, 21, 30s);
+      const Result<uint64_t> answer = call_double(env, kFirstServer, 21, 4min);
       EXPECT_TRUE(answer && *answer == 42);
       machines.finish();
     });

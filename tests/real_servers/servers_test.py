@@ -281,7 +281,7 @@ class Records(Case):
 
     def test_a_reproducer_shrinks_replays_and_notices_another_program(self):
         self.start(self.SCENARIO, "--record", "whole.repro")
-        self.seedbed("shrink", "whole.repro", "--out", "small.repro")
+        self.seedbed("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
         small = (self.folder / "small.repro").read_text()
         self.assertEqual(small.count("  fault {"), 1, small)
         self.assertRegex(small, r"# program \w{16} s\.sh\n")

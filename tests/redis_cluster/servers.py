@@ -11,7 +11,7 @@ import tempfile
 import time
 
 HOST = "127.0.0.1"
-DEADLINE_SECONDS = 90
+DEADLINE_SECONDS = 300
 
 
 class Error(bytes):

@@ -11,12 +11,12 @@ Reproducer flapping_b05(Runner& runner) {
   return record(runner, load("raft/flapping", "raft.b05-commit-unverified"), 2, "test");
 }
 
-TEST(Shrink, KeepsTheBrokenPromiseAndLittleElse) {
+TEST(Shrink, KeepsLittleButTheBrokenPromiseAndNamesTheLineWithoutWhichTheRunPasses) {
   Runner runner;
   const Reproducer original = flapping_b05(runner);
   ASSERT_EQ(original.check, "CommitQuorumDurable");
   ASSERT_GT(size_of(original).faults, 100u);
-  const Shrunk shrunk = shrink(runner, original, {});
+  const Shrunk shrunk = shrink(runner, original, {.budget = std::chrono::hours(1)});
   ASSERT_EQ(shrunk.failure, "");
   EXPECT_TRUE(shrunk.complete);
   EXPECT_LE(size_of(shrunk.best).faults, 5u);
@@ -25,11 +25,7 @@ TEST(Shrink, KeepsTheBrokenPromiseAndLittleElse) {
   EXPECT_EQ(again.trace_hash, shrunk.best.trace_hash);
   EXPECT_EQ(again.reason_check, "CommitQuorumDurable");
   EXPECT_TRUE(again.stale.empty());
-}
 
-TEST(Shrink, NamesTheLineWithoutWhichTheRunPasses) {
-  Runner runner;
-  const Shrunk shrunk = shrink(runner, flapping_b05(runner), {});
   ASSERT_NE(shrunk.best.passes_without, "");
   Reproducer variant = shrunk.best;
   ASSERT_EQ(variant.script.fault_size() + variant.script.choice_size(), 1);

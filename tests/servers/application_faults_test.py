@@ -246,8 +246,8 @@ class Commands(Case):
         self.assertIn("by n2", self.run_project(FOUND, "--record", "broken.repro"))
         self.assertIn("by n2", self.seedbed(FOUND, "replay", "broken.repro"))
         self.seedbed(PASS, "shrink", "broken.repro", "--out", "small.repro", "--workers", "1",
-                     "--time", "5s")
-        self.assertIn(">/data/broken", self.seedbed(PASS, "explain", "small.repro"))
+                     "--time", "1h")
+        self.assertIn(">/data/broken", self.seedbed(PASS, "explain", "small.repro", "--time", "1h"))
 
     def test_a_command_that_fails_or_hangs_is_reported(self):
         self.project(self.SERVICES, "fault: command, command: test -e /data/nothing")

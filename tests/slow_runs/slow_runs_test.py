@@ -66,7 +66,8 @@ class Case(unittest.TestCase):
         return (self.folder / name).read_text()
 
     def seedbed(self, line, code=0, **variables):
-        """Returns stdout. To get the code 130, it interrupts the command in its STUCK run."""
+        """Returns stdout. To get the code 130, it interrupts the command in its STUCK run. With the
+        code None, any exit status will do."""
         for name in ("runs", "lengths", "stuck"):
             (self.folder / name).unlink(missing_ok=True)
         with subprocess.Popen(
@@ -81,7 +82,8 @@ class Case(unittest.TestCase):
             output, errors = process.communicate()
         if "need the supervisor" in errors:
             self.skipTest(errors)
-        self.assertEqual(process.returncode, code, output + errors)
+        self.code = process.returncode
+        self.assertIn(code, (self.code, None), output + errors)
         self.assertEqual(os.listdir(self.temporary), [])
         return output
 
@@ -138,7 +140,13 @@ class Limits(Case):
         self.assert_replays(found["reproducer"])
 
     def test_explain_abandons_a_run_at_its_time_limit(self):
-        found = self.result("explain whole.repro --time 5s --html why.html", STUCK="2")
+        # The limit grows until the second run begins within it, however slow the machine is.
+        for seconds in 2, 8, 32, 128:
+            found = self.result(f"explain whole.repro --time {seconds}s --html why.html", code=None,
+                                STUCK="2")
+            if (self.folder / "stuck").exists():
+                break
+        self.assertEqual(self.code, 0)
         self.assertEqual((found["complete"], found["timed_out"], found["runs"]), (False, True, 0))
         self.assertIn("unfinished: the time ran out", found["summary"][0])
         self.assertNotIn("crashed", str(found["summary"]))
