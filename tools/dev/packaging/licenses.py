@@ -13,8 +13,8 @@ from typing import Any
 Package = dict[str, Any]  # a record of the toolchain's conda-meta
 
 WEB = Path(__file__).resolve().parents[3] / "web"
-# Libraries of headers, and the start-up code of glibc.
-COMPILED_IN = {"cli11", "libboost-headers", "nlohmann_json", "sysroot_linux-64"}
+# Libraries of headers, the static libarchive, and the start-up code of glibc.
+COMPILED_IN = {"cli11", "libarchive", "libboost-headers", "nlohmann_json", "sysroot_linux-64"}
 
 
 def declared_licenses(package: Package) -> Path:
