@@ -50,10 +50,11 @@ may_install() {
 }
 
 # follow FUNCTION STATE: gives FUNCTION each line that is read. FUNCTION sets `state` where a line
-# says how far things are. On a terminal the state is a line that is written again and again;
-# elsewhere it is said every 15 seconds, also while nothing happens.
+# says how far things are, and may set `due` to the value of SECONDS at which it expects the end. On
+# a terminal the state is a line that is written again and again; elsewhere it is said every 15
+# seconds, also while nothing happens.
 follow() {
-  local state=$2 live='' line='' part begun=$SECONDS said=$SECONDS status=0
+  local state=$2 due='' live='' line='' part begun=$SECONDS said=$SECONDS status=0 progress
   if [[ -t 2 ]]; then live=$'\r\e[K'; fi
   while ((status == 0 || status > 128)); do  # above 128: a second has passed, perhaps within a line
     IFS= read -r -t 1 part
@@ -62,10 +63,16 @@ follow() {
       "$1" "$line"
       line=''
     fi
+    progress="$state, $((SECONDS - begun)) s"
+    if [[ $due ]] && ((due - SECONDS >= 60)); then
+      progress+=", about $(((due - SECONDS + 30) / 60)) min left"
+    elif [[ $due ]]; then
+      progress+=", less than a minute left"
+    fi
     if [[ $live ]]; then
-      printf '%sseedbed: %s, %d s' "$live" "$state" $((SECONDS - begun)) >&2
+      printf '%sseedbed: %s' "$live" "$progress" >&2
     elif ((SECONDS - said >= 15)); then
-      say "$state, $((SECONDS - begun)) s"
+      say "$progress"
       said=$SECONDS
     fi
   done
@@ -83,11 +90,55 @@ follow_apt() {
   esac
 }
 
-# For follow(): a line of ninja. What does not say how far it is went wrong, or is a warning.
+# step_cost DIRECTORY STEP: sets `cost` for a step that ninja describes as STEP. The unit is the
+# time that a compiler takes for one byte of our sources; the constants are fitted to a cold build.
+step_cost() {
+  local object=${2##* } files=() sizes
+  case $2 in
+    'Building '*.gch) cost=60000 && return ;;
+    'Building '*) cost=10000 ;;  # for the headers
+    'Linking '*' executable '*) cost=10000 && return ;;
+    *) cost=1000 && return ;;
+  esac
+  # FOLDER/CMakeFiles/TARGET.dir/SOURCE.o, where SOURCE has __ for each ..
+  local folder=${object%%CMakeFiles/*} source=${object#*.dir/}
+  source=${source//__\//..\/} source=$folder${source%.o}
+  case $source in
+    */combined/*) mapfile -t files < <(sed -n 's/^#include "\(.*\)"$/\1/p' "$1/$source") ;;
+    *_test_[0-9]*.cc) files=("$root/$folder"*.cc) ;;  # the build has yet to combine these
+    *) files=("$source") ;;
+  esac
+  sizes=$(cd "$root" && cat "${files[@]}" </dev/null 2>/dev/null | wc -c) || true
+  cost=$((cost + sizes))
+}
+
+# plan_build DIRECTORY TARGET...: fills the table `step_costs` with the steps that ninja is going to
+# run, and sets `total_cost`.
+plan_build() {
+  local step cost
+  total_cost=0
+  # With its absolute path, the manifest is no target. Otherwise a dry run would end at its check.
+  while IFS= read -r step; do
+    [[ $step == '> '* ]] || continue
+    step_cost "$1" "${step#> }"
+    step_costs[${step#> }]=$cost
+    total_cost=$((total_cost + cost))
+  done < <(NINJA_STATUS='> ' ninja -C "$1" -f "$1/build.ninja" -n "${@:2}" </dev/null 2>/dev/null)
+}
+
+# For follow(): a line of ninja, after plan_build(). What does not say how far it is went wrong, or
+# is a warning. The estimate assumes that the rest of the cost is worked off at the same speed.
 follow_ninja() {
   case $1 in
     '-- '* | 'ninja: Entering directory'* | 'ninja: no work to do.') ;;
-    '['*/*'] '*) state="building, ${1%%]*}" state=${state/[/} state="${state/\// of } steps" ;;
+    '['*/*'] '?*)
+      state="building, ${1%%]*}" state=${state/[/} state="${state/\// of } steps"
+      local step=${1#*] }
+      finished_cost=$((finished_cost + ${step_costs[$step]:-0}))
+      if ((finished_cost > total_cost / 20)); then  # the first few steps say too little
+        due=$((begun + (SECONDS - begun) * total_cost / finished_cost))
+      fi
+      ;;
     *) printf '%s%s\n' "$live" "$1" >&2 ;;
   esac
 }
@@ -190,11 +241,14 @@ default_jobs() {
   echo $((count > 0 ? count : 1))
 }
 
-# build PRESET TARGET...: configures and builds, and shows how far it is and what went wrong.
+# build PRESET TARGET...: configures and builds, and shows how far it is, an estimate of the time
+# that is left, and what went wrong.
 build() {
-  local directory=$root/build/$1 preset=$1
+  local directory=$root/build/$1 preset=$1 total_cost finished_cost=0
+  local -A step_costs=()
   shift
   configure "$preset" || return
+  plan_build "$directory" "$@"
   NINJA_STATUS='[%f/%t] ' ninja -C "$directory" -j "${SEEDBED_JOBS:-$(default_jobs)}" -k 0 "$@" \
     </dev/null 2>&1 | tee "$directory/build.log" |
     follow follow_ninja "building $preset"
