@@ -234,10 +234,6 @@ class ServiceReader {
 
 }  // namespace
 
-bool is_compose_file(const std::filesystem::path& path) {
-  return path.extension() == ".yaml" || path.extension() == ".yml";
-}
-
 Project read_project(const std::vector<std::filesystem::path>& files,
                      const Variables& environment) {
   Reading reading;

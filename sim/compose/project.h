@@ -58,7 +58,9 @@ struct Project {
 };
 
 // True if the name ends in .yaml or .yml.
-bool is_compose_file(const std::filesystem::path& path);
+inline bool is_compose_file(const std::filesystem::path& path) {
+  return path.extension() == ".yaml" || path.extension() == ".yml";
+}
 
 // `files` is as for merge_files(). Throws ConfigError.
 Project read_project(const std::vector<std::filesystem::path>& files, const Variables& environment);

@@ -28,7 +28,39 @@ TEST_F(PartialProgram, ListsWhatTheFullOneDoes) {
                             "list faults", "list formats", "list models", "list levels", "help"}) {
     const std::string full = output_of("seedbed", words);
     EXPECT_EQ(output_of("seedbed_without_protocols", words), full) << words;
+    EXPECT_EQ(output_of("seedbed_without_protocols_lean", words), full) << words;
     EXPECT_EQ(output_of("seedbed_with_isolation", words), full) << words;
+  }
+}
+
+TEST_F(PartialProgram, HasTheWholeHelpAndCompletionWithoutTheOptionalParts) {
+  for (const char* words :
+       {"help run", "help hunt", "help check", "help replay", "help serve", "help compose",
+        "help exec", "help learn", "learn grade --help", "completion bash",
+        "completion --words run --r", "completion --words check --format j"}) {
+    EXPECT_EQ(output_of("seedbed_without_protocols_lean", words), output_of("seedbed", words))
+        << words;
+  }
+}
+
+TEST_F(PartialProgram, RecordsTheSameRunWithoutTheOptionalParts) {
+  output_of("seedbed_with_raft_lean", "run raft/partitions --seed 1 --twice --trace lean.trace");
+  output_of("seedbed", "replay lean.trace");
+}
+
+TEST_F(PartialProgram, SaysHowToGetTheOptionalPartsBeforeItPrints) {
+  shell.write("history.edn", "{:process 0, :type :invoke, :f :read, :value nil}");
+  for (const char* words :
+       {" run raft/calm --real", " serve raft/calm", " check history.edn", " list syscalls",
+        " analyze access history.edn", " compose compose.yaml", " exec -- true", " learn",
+        " replay any.trace --debug-at failure", " hunt raft/calm --seeds 1 --coverage"}) {
+    const Ran ran = shell.run(program("seedbed_with_raft_lean") + words);
+    EXPECT_EQ(ran.code, 4) << words;
+    EXPECT_EQ(ran.out, "") << words;
+    EXPECT_EQ(ran.err,
+              "seedbed: error: this command needs parts that a lean build leaves out: use "
+              "tools/seedbed\n")
+        << words;
   }
 }
 

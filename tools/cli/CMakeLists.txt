@@ -9,27 +9,40 @@ add_custom_target(seedbed_revision
   COMMENT "Asking for the revision"
   VERBATIM)
 
+# The code of the commands that need the optional parts, which a lean program leaves out (see
+# common/partial_program.h). Their options stay in seedbed::cli, so that help is always complete.
+file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} common/optional_parts.cc
+  check/*.cc compose/*.cc coverage/*.cc exec/*.cc learn/*.cc real/*.cc run/debug/*.cc)
+list(REMOVE_ITEM optional learn/course.cc)  # `init` uses it
+
 # The files that use CLI11 share a unit, so that it is compiled once.
 seedbed_files(sources *.cc */*/*.cc)
 foreach(source IN LISTS sources)
   file(STRINGS ${source} uses_cli11 REGEX "^#include \"tools/cli/common/verb.h\"")
   if(uses_cli11)
-    file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
-    list(APPEND verbs ${path})
+    file(RELATIVE_PATH path ${CMAKE_CURRENT_SOURCE_DIR} ${source})
+    list(APPEND verbs tools/cli/${path})
+    list(REMOVE_ITEM optional ${path})
   endif()
 endforeach()
 list(JOIN verbs "|" verbs)
 
 seedbed_library(cli DEPENDS
   seedbed::core seedbed::trace seedbed::formats seedbed::check seedbed::run seedbed::explore
-  seedbed::report seedbed::child seedbed::guest seedbed::image seedbed::real seedbed::compose
-  COLD GROUPS ${verbs})
+  seedbed::report seedbed::child
+  COLD GROUPS ${verbs} EXCEPT ${optional})
+seedbed_library(cli_optional DEPENDS
+  seedbed::cli seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
+  COLD ONLY ${optional})
+seedbed_link_optional(seedbed_cli seedbed::cli_optional)
 target_sources(seedbed_cli PRIVATE ${revision})
 add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.
 target_link_libraries(seedbed_cli PRIVATE
   $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+target_link_libraries(seedbed_cli_optional PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 if(SEEDBED_PROGRAM OR SEEDBED_TESTS)
+  add_subdirectory(lean)
   add_subdirectory(maelstrom)
   add_subdirectory(program)
 endif()

@@ -261,6 +261,8 @@ int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protoc
     });
   } catch (const ProtocolNotLinked& missing) {
     return relaunch.with(missing);
+  } catch (const PartsNotLinked&) {
+    return relaunch.with_optional_parts();
   }
 }
 

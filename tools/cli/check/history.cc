@@ -226,7 +226,7 @@ Json history_page_data(const HistoryFile& file, const Reading& reading, const We
   return data;
 }
 
-Reading read(const HistoryFile& file, const HistoryCheckOptions& options) {
+Reading reading_of(const HistoryFile& file, const HistoryCheckOptions& options) {
   Reading reading;
   if (file.is_trace() && !options.format) {
     reading.format = kTraceFormat;
@@ -480,7 +480,7 @@ WeakOpinion answer_with_doubts(const HistoryFile& file, Reading& reading,
 int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
                   const Context& context) {
   expect_that_they_go_together(options, consistency_asked(options));
-  Reading reading = read(file, options);
+  Reading reading = reading_of(file, options);
   if (!reading.content.history) {
     for (const Finding& finding : reading.content.findings) {
       fmt::print(stderr, "{}: {}: {}\n", context.program.name,

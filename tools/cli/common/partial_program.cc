@@ -20,8 +20,9 @@
 namespace seedbed {
 namespace {
 
-// Tells tools/seedbed which protocol to build.
+// These tell tools/seedbed which protocol to build, and that a lean program will not do.
 constexpr const char* kNeedsVariable = "SEEDBED_NEEDS";
+constexpr const char* kNeedsPartsVariable = "SEEDBED_NEEDS_PARTS";
 
 // The descriptor that an argument names: "-", or what a shell makes of <(command).
 std::optional<int> descriptor_named_by(std::string_view argument) {
@@ -97,8 +98,11 @@ std::string message_with_all_protocols(const UnknownProtocol& error, const Conte
 
 Relaunch::Relaunch(std::span<char*> arguments, const Program& program)
     : arguments_(arguments), program_(program), input_offset_(lseek(STDIN_FILENO, 0, SEEK_CUR)) {
-  if (const char* requested = std::getenv(kNeedsVariable)) requested_ = requested;
-  unsetenv(kNeedsVariable);  // a child that calls tools/seedbed has needs of its own
+  if (const char* protocol = std::getenv(kNeedsVariable)) requested_.protocol = protocol;
+  if (const char* parts = std::getenv(kNeedsPartsVariable)) requested_.optional_parts = *parts != 0;
+  // A child that calls tools/seedbed has needs of its own.
+  unsetenv(kNeedsVariable);
+  unsetenv(kNeedsPartsVariable);
 }
 
 void Relaunch::keep_input() {
@@ -116,13 +120,30 @@ void Relaunch::keep_input() {
 }
 
 int Relaunch::with(const ProtocolNotLinked& missing) const {
-  if (!can_build_protocols(program_) || requested_ == kAllProtocols) {
+  if (!can_build_protocols(program_) || requested_.protocol == kAllProtocols) {
     fmt::print(stderr, "{}: error: {}\n", program_.name,
                not_linked_message(missing.name, program_));
     return kExitUsage;
   }
   // A command that needs a second protocol gets all of them.
-  setenv(kNeedsVariable, requested_.empty() ? missing.name.c_str() : kAllProtocols.data(), 1);
+  return start_script({requested_.protocol.empty() ? missing.name : std::string(kAllProtocols),
+                       requested_.optional_parts});
+}
+
+int Relaunch::with_optional_parts() const {
+  if (!can_build_protocols(program_) || requested_.optional_parts) {
+    fmt::print(stderr,
+               "{}: error: this command needs parts that a lean build leaves out: use "
+               "tools/seedbed\n",
+               program_.name);
+    return kExitUsage;
+  }
+  return start_script({requested_.protocol, true});
+}
+
+int Relaunch::start_script(const Needs& needs) const {
+  if (!needs.protocol.empty()) setenv(kNeedsVariable, needs.protocol.c_str(), 1);
+  if (needs.optional_parts) setenv(kNeedsPartsVariable, "1", 1);
   if (input_offset_ >= 0) lseek(STDIN_FILENO, input_offset_, SEEK_SET);
   std::string command = program_.command;
   std::vector<char*> words{command.data()};

@@ -4,6 +4,10 @@
 // builds the protocol. An installed program says how to get the protocol instead.
 //
 //   require_linked("maelstrom", context.program);
+//
+// A lean program is a partial one that also lacks the optional parts: the supervisor, images,
+// Compose, real sockets, the readers of histories, and the commands that rest on them. The
+// stand-ins of tools/cli/lean take their place, and throw PartsNotLinked, with the same effect.
 #pragma once
 
 #include <span>
@@ -22,6 +26,13 @@ struct ProtocolNotLinked {
   std::string name;  // or kAllProtocols
 };
 
+// Thrown by a lean program. Not a std::exception either.
+struct PartsNotLinked {};
+
+// Throws PartsNotLinked in a lean program. A command calls it if it could otherwise print or write
+// something before it reaches a stand-in.
+void require_optional_parts();
+
 // True if `program` is partial, and was started by a script that builds the other protocols.
 bool can_build_protocols(const Program& program);
 
@@ -35,7 +46,7 @@ void require_linked(const ConfigError& error, const Program& program);
 // protocols that are not linked, too.
 std::string message_with_all_protocols(const UnknownProtocol& error, const Context& context);
 
-// Starts a command line again, with more protocols.
+// Starts a command line again, with more protocols or with the optional parts.
 class Relaunch {
  public:
   // `arguments` excludes the program's name. Both parameters must outlive the object.
@@ -45,14 +56,23 @@ class Relaunch {
   // ProtocolNotLinked for a named pipe, which cannot be replaced.
   void keep_input();
 
-  // Replaces this process. If it cannot, prints why and returns an exit code.
+  // These replace this process. If they cannot, they print why and return an exit code.
   int with(const ProtocolNotLinked& missing) const;
+  int with_optional_parts() const;
 
  private:
+  // What tools/seedbed is asked to build.
+  struct Needs {
+    std::string protocol;  // empty, a name, or kAllProtocols
+    bool optional_parts = false;
+  };
+
+  int start_script(const Needs& needs) const;
+
   std::span<char*> arguments_;
   const Program& program_;
-  std::string requested_;  // what an earlier start of this command asked for
-  long input_offset_;      // of the standard input; negative unless it is a file
+  Needs requested_;    // by earlier starts of this command
+  long input_offset_;  // of the standard input; negative unless it is a file
 };
 
 }  // namespace seedbed

@@ -80,7 +80,7 @@ CodeCoverage::CodeCoverage(CoverageArguments arguments, const std::vector<Scenar
 }
 
 void CodeCoverage::start() {
-  if (is_wanted()) collector_ = std::make_unique<guest::BlockCollector>(patterns_);
+  if (is_wanted()) collector_ = std::make_shared<guest::BlockCollector>(patterns_);
 }
 
 void CodeCoverage::finish(uint64_t stored_runs) {

@@ -43,8 +43,9 @@ class CodeCoverage {
 
   CoverageArguments arguments_;
   std::vector<guest::BinaryPattern> patterns_;
-  // It stays after finish(), because programs that are kept for reuse refer to it.
-  std::unique_ptr<guest::BlockCollector> collector_;
+  // It stays after finish(), because programs that are kept for reuse refer to it. Unlike a
+  // unique_ptr, this pointer can be destroyed in a lean program, which lacks the destructor.
+  std::shared_ptr<guest::BlockCollector> collector_;
   std::vector<guest::BinaryCoverage> binaries_;
   std::vector<std::string> notes_;  // sentences on what the figures leave out
   bool writes_lcov_ = false;

@@ -17,7 +17,6 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/text.h"
-#include "tools/cli/common/verb.h"
 #include "tools/cli/real/local_cluster.h"
 
 namespace seedbed {
@@ -114,24 +113,6 @@ int real_exit_code(Verdict verdict) {
 }
 
 }  // namespace
-
-void RealRunArguments::add_to(CLI::App& verb) {
-  CLI::Option* real =
-      verb.add_flag("--real", wanted, "Run the servers as processes, on real sockets and files");
-  for (const char* name :
-       {"--trace", "--record", "--twice", "--keep-files", "--strace", "--real-time"}) {
-    real->excludes(name);
-  }
-  verb.add_option("--addresses", addresses, "Use servers that `serve` runs at these addresses")
-      ->type_name("LIST")
-      ->needs(real);
-  verb.add_option("--data", data, "Keep the files of a real run there")
-      ->type_name("DIR")
-      ->needs(real);
-  verb.add_option("--history", history, "Write what the clients of a real run saw, for check")
-      ->type_name("FILE")
-      ->needs(real);
-}
 
 int run_real(const RealRunArguments& arguments, const Selection& selection, uint64_t seed,
              bool as_json, const Context& context) {

@@ -1,4 +1,5 @@
-// seedbed serve: the servers of a scenario, on real sockets and files.
+#include "tools/cli/real/serve.h"
+
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -13,7 +14,6 @@
 #include "sim/run/plan/nodes.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/verb.h"
 #include "tools/cli/real/local_cluster.h"
 
 namespace seedbed {
@@ -21,18 +21,6 @@ namespace {
 
 constexpr uint64_t kDefaultBasePort = 7000;
 constexpr Duration kServePollInterval = 20ms;
-
-struct ServeArguments {
-  std::string scenario;
-  std::string seed = "1";
-  std::optional<std::string> port;
-  std::optional<std::string> data;
-  std::optional<std::string> node;
-  std::optional<std::string> addresses;
-  std::string bind;
-  bool verbose = false;
-  SelectionArguments selection;
-};
 
 std::vector<Address> addresses_to_serve(const ServeArguments& arguments, const Scenario& resolved) {
   if (arguments.addresses) return addresses_of_servers(*arguments.addresses, resolved);
@@ -116,6 +104,8 @@ int serve_all(const ServeArguments& arguments, const Selection& selection,
   return kExitExpected;
 }
 
+}  // namespace
+
 int serve_scenario(const ServeArguments& arguments, const Context& context) {
   const Selection selection = select(context, arguments.selection, arguments.scenario);
   const uint64_t seed = parse_seed(arguments.seed);
@@ -127,47 +117,6 @@ int serve_scenario(const ServeArguments& arguments, const Context& context) {
       .seed = seed, .addresses = addresses, .data = data.path(), .verbose = arguments.verbose};
   return arguments.node ? serve_one(arguments, resolved, cluster)
                         : serve_all(arguments, selection, cluster, context);
-}
-
-}  // namespace
-
-void add_serve(CLI::App& app, const Context& context, Command* chosen) {
-  auto arguments = std::make_shared<ServeArguments>();
-  CLI::App& verb =
-      add_verb(app, "serve", "Run the servers of a scenario on real sockets and files",
-               "  seedbed serve redis_cluster/calm\n"
-               "  seedbed serve raft/calm --port 9000 --data raft-data\n"
-               "  seedbed serve raft/calm --set servers=3 --node 2 --data raft-data \\\n"
-               "    --addresses db1:7001,db2:7001,db3:7001\n\n"
-               "There is no authentication and no encryption.");
-  verb.add_option("SCENARIO", arguments->scenario, "A path, or a name of `seedbed list scenarios`")
-      ->required();
-  CLI::Option* port =
-      verb.add_option("--port", arguments->port, "Server K listens on 127.0.0.1:BASE+K [7000]")
-          ->type_name("BASE");
-  verb.add_option("--addresses", arguments->addresses, "HOST:PORT of each server, with commas")
-      ->type_name("LIST")
-      ->excludes(port);
-  CLI::Option* data =
-      verb.add_option("--data", arguments->data, "Keep the servers' files there [temporary]")
-          ->type_name("DIR");
-  CLI::Option* node =
-      verb.add_option("--node", arguments->node, "Run only server K, in this process")
-          ->type_name("K")
-          ->needs(data);
-  verb.add_option("--bind", arguments->bind, "Listen there instead of on the server's own host")
-      ->type_name("HOST")
-      ->needs(node);
-  verb.add_option("--seed", arguments->seed, "For what the scenario draws, such as options [1]")
-      ->type_name("N");
-  arguments->selection.add_to(verb);
-  // These select programs, which cannot be served.
-  for (const char* name : {"--command", "--level", "--real-time"}) {
-    verb.remove_option(verb.get_option(name));
-  }
-  verb.add_flag("--verbose", arguments->verbose, "Log what the servers do, such as elections");
-  verb.callback(
-      [=, &context] { *chosen = [=, &context] { return serve_scenario(*arguments, context); }; });
 }
 
 }  // namespace seedbed

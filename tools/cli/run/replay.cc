@@ -347,8 +347,9 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
   debug->add_to(verb);
   verb.callback([=, &context] {
     *chosen = [=, &context] {
-      return debug->is_wanted() ? debug_replay(arguments->trace, *debug, context)
-                                : replay_file(*arguments, context);
+      if (!debug->is_wanted()) return replay_file(*arguments, context);
+      debug->validate();
+      return debug_replay(arguments->trace, *debug, context);
     };
   });
 }

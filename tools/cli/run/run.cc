@@ -20,6 +20,7 @@
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/page_file.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
@@ -166,6 +167,7 @@ std::string as_called(const Context& context, const Selection& selection, uint64
 }
 
 int run_once(const RunArguments& arguments, const Context& context) {
+  if (arguments.real.wanted) require_optional_parts();  // select() may print warnings
   const Selection selection = select(context, arguments.selection, arguments.scenario);
   const uint64_t seed = arguments.seed ? parse_seed(*arguments.seed) : fresh_seed();
   if (arguments.real.wanted && arguments.html) {

@@ -13,6 +13,7 @@
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/history_file.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/safe_output.h"
 #include "tools/cli/common/trace_file.h"
@@ -111,6 +112,7 @@ int export_history(const ExportArguments& arguments, const Context& context) {
         "whole history",
         arguments.to));
   }
+  if (format.name != "seedbed") require_optional_parts();  // a note may precede the writer
   std::optional<History> history = history_to_export(arguments, context);
   if (!history) return kExitUsage;
   if (arguments.key) {

@@ -88,17 +88,39 @@ function(seedbed_files result pattern)
   set(${result} ${files} PARENT_SCOPE)
 endfunction()
 
+# seedbed_link_optional(TARGET libraries...): every program that links TARGET gets the libraries,
+# unless it has the property SEEDBED_LEAN (tools/cli/common/partial_program.h). Static and object
+# libraries are not linked, so they do not get them either, and can be built without them.
+function(seedbed_link_optional target)
+  set(type $<TARGET_PROPERTY:TYPE>)
+  set(is_not_linked $<STREQUAL:${type},STATIC_LIBRARY>,$<STREQUAL:${type},OBJECT_LIBRARY>)
+  set(is_wanted $<NOT:$<OR:${is_not_linked},$<BOOL:$<TARGET_PROPERTY:SEEDBED_LEAN>>>>)
+  foreach(library IN LISTS ARGN)
+    target_link_libraries(${target} INTERFACE
+      $<BUILD_INTERFACE:$<${is_wanted}:${library}>> $<INSTALL_INTERFACE:${library}>)
+  endforeach()
+endfunction()
+
 # seedbed_library(NAME DEPENDS targets... [COLD|HOT|OPTIMISED] ...): every .cc and .proto of the
 # current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the
 # named targets. In a COLD library no run spends its time; a HOT one handles every message. An
 # OPTIMISED protocol is compiled like the kernel. For ALONE, GROUPS and COLD_GROUP see
-# seedbed_combine().
+# seedbed_combine(). Two libraries can share a folder: one has ONLY some sources, and the other
+# everything EXCEPT those.
 function(seedbed_library name)
-  cmake_parse_arguments(ARG "COLD;HOT;OPTIMISED" "COLD_GROUP" "DEPENDS;ALONE;GROUPS" ${ARGN})
+  cmake_parse_arguments(ARG "COLD;HOT;OPTIMISED" "COLD_GROUP" "DEPENDS;ALONE;GROUPS;ONLY;EXCEPT"
+    ${ARGN})
   seedbed_files(sources *.cc */*/*.cc)
   seedbed_files(headers *.h */*/*.h)
   seedbed_files(protos *.proto)
-  list(TRANSFORM ARG_ALONE PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+  foreach(files ARG_ALONE ARG_ONLY ARG_EXCEPT)
+    list(TRANSFORM ${files} PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+  endforeach()
+  list(REMOVE_ITEM sources ${ARG_EXCEPT})
+  if(ARG_ONLY)
+    set(sources ${ARG_ONLY})
+    set(protos "")
+  endif()
   add_library(seedbed_${name} STATIC ${sources} ${headers})
   add_library(seedbed::${name} ALIAS seedbed_${name})
   set_target_properties(seedbed_${name} PROPERTIES EXPORT_NAME ${name})

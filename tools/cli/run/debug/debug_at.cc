@@ -31,7 +31,6 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/trace_file.h"
-#include "tools/cli/common/verb.h"
 #include "tools/cli/run/debug/gdb_session.h"
 
 namespace seedbed {
@@ -279,32 +278,9 @@ void debug_program(GdbSession& gdb, const DebuggedRun& run, const DebugTarget& t
              context.program.name, number(target.event));
 }
 
-void require_only_debug_options(const DebugArguments& arguments) {
-  if (!arguments.event) throw ConfigError("--debug-node and --gdb need --debug-at EVENT");
-  for (const CLI::Option* option : arguments.verb->get_options()) {
-    const std::string name = option->get_name();
-    if (option->count() == 0 || option->get_positional()) continue;
-    if (name != "--debug-at" && name != "--debug-node" && name != "--gdb")
-      throw ConfigError(fmt::format("{} cannot be combined with --debug-at", name));
-  }
-}
-
 }  // namespace
 
-void DebugArguments::add_to(CLI::App& replay) {
-  verb = &replay;
-  replay
-      .add_option("--debug-at", event,
-                  "Stop there under gdb: the number of an event, as\n'show --json' gives it, or "
-                  "'failure'")
-      ->type_name("EVENT");
-  replay.add_option("--debug-node", node, "Inspect the program of this node [that of the event]")
-      ->type_name("NODE");
-  replay.add_option("--gdb", gdb, "gdb with arguments of your own [gdb]")->type_name("COMMAND");
-}
-
 int debug_replay(const std::string& file, const DebugArguments& arguments, const Context& context) {
-  require_only_debug_options(arguments);
   const std::optional<EventIndex> wanted = parse_event("--debug-at", *arguments.event);
   const DebuggedRun run = load_debugged_run(file, context);
   if (wanted && std::getenv(kUnderGdbVariable) != nullptr) return replay_under_gdb(run, *wanted);

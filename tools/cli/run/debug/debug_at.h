@@ -17,10 +17,12 @@ struct DebugArguments {
 
   void add_to(CLI::App& replay);
   bool is_wanted() const { return event || node || gdb; }
+  // Throws ConfigError if --debug-at is missing, or `replay` was given other options.
+  void validate() const;
 };
 
-// `file` is a trace, or a reproducer by path or name. Blocks until gdb has ended, and returns its
-// exit code. Throws ConfigError.
+// `file` is a trace, or a reproducer by path or name. `arguments` must be valid. Blocks until gdb
+// has ended, and returns its exit code. Throws ConfigError.
 int debug_replay(const std::string& file, const DebugArguments& arguments, const Context& context);
 
 }  // namespace seedbed

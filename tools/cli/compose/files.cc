@@ -1,0 +1,110 @@
+#include "tools/cli/compose/files.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "sim/compose/project.h"
+#include "sim/compose/scenario_text.h"
+#include "sim/compose/translation.h"
+#include "sim/history/printable.h"
+#include "sim/run/text/unknown_protocol.h"
+#include "tools/cli/common/json.h"
+
+namespace seedbed {
+namespace {
+
+void print_compose_warnings(const compose_file::Warnings& warnings, const Context& context) {
+  for (const std::string& warning : warnings)
+    fmt::print(stderr, "{}: warning: {}\n", context.program.name, printable(warning));
+}
+
+// Reads Compose files with the variables of this process.
+compose_file::Project read_compose_project(const std::vector<std::filesystem::path>& files,
+                                           const Context& context) {
+  std::vector<std::string> assignments;
+  for (char** variable = environ; *variable != nullptr; ++variable)
+    assignments.emplace_back(*variable);
+  Variables environment;
+  apply_changes(assignments, environment);
+  compose_file::Project project = compose_file::read_project(files, environment);
+  print_compose_warnings(project.warnings, context);
+  return project;
+}
+
+// The scenario's paths count from the folder of the first file.
+compose_file::ScenarioText translate_compose_files(const std::vector<std::filesystem::path>& files,
+                                                   const Context& context) {
+  const auto servers = std::ranges::find(context.protocols, "servers", &ProtocolSpec::name);
+  if (servers == context.protocols.end())
+    throw UnknownProtocol({.name = "servers", .place = files.front().native()}, {});
+  const compose_file::Project project = read_compose_project(files, context);
+  compose_file::Warnings warnings;
+  const compose_file::Tree fields = compose_file::translate(
+      project, std::filesystem::absolute(files.front()).parent_path(), warnings);
+  print_compose_warnings(warnings, context);
+  return {fields, *servers};
+}
+
+Json json_of_mount(const compose_file::Mount& mount) {
+  if (mount.key != "volumes") {
+    return {{"target", mount.target}, {"file", mount.source.empty() ? Json() : Json(mount.source)}};
+  }
+  return {{"type", mount.type},
+          {"source", mount.source},
+          {"target", mount.target},
+          {"read_only", mount.is_read_only}};
+}
+
+// The fields have the names of `docker compose config --format json`, except for `aliases`.
+Json json_of_service(const compose_file::Service& service) {
+  const auto words = [](const std::optional<compose_file::Words>& given) {
+    return given ? Json(*given) : Json();
+  };
+  Json json{{"image", service.image},
+            {"build", {{"context", service.build_context}}},
+            {"entrypoint", words(service.entrypoint)},
+            {"command", words(service.command)},
+            {"environment", service.environment},
+            {"working_dir", service.keys["working_dir"].text()},
+            {"user", service.keys["user"].text()},
+            {"healthcheck", {{"test", service.health_test}}},
+            {"restart", service.restart},
+            {"scale", service.replicas},
+            {"networks", service.networks},
+            {"aliases", service.aliases},
+            {"depends_on", Json::object()}};
+  for (const compose_file::Dependency& dependency : service.depends_on)
+    json["depends_on"][dependency.service]["condition"] = dependency.condition;
+  for (const char* const key : {"volumes", "secrets", "configs"}) json[key] = Json::array();
+  for (const compose_file::Mount& mount : service.mounts)
+    json[mount.key].push_back(json_of_mount(mount));
+  return json;
+}
+
+}  // namespace
+
+LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context) {
+  const compose_file::ScenarioText text = translate_compose_files({file.path}, context);
+  return {text.parse(file.name, context.protocols),
+          [text](std::string_view field) { return text.place_of(field); }};
+}
+
+int print_compose_project(const ComposeArguments& arguments, const Context& context) {
+  const std::vector<std::filesystem::path> files(arguments.files.begin(), arguments.files.end());
+  if (arguments.json) {
+    const compose_file::Project project = read_compose_project(files, context);
+    Json json;
+    for (const compose_file::Service& service : project.services)
+      json["services"][service.name] = json_of_service(service);
+    fmt::print("{}", dump(json));
+  } else {
+    const compose_file::ScenarioText scenario = translate_compose_files(files, context);
+    scenario.parse(arguments.files.front(), context.protocols);
+    fmt::print("{}", scenario.text());
+  }
+  return kExitExpected;
+}
+
+}  // namespace seedbed

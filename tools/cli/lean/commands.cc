@@ -1,0 +1,60 @@
+// Stand-ins for seedbed::cli_optional.
+#include <utility>
+
+#include "tools/cli/check/history.h"
+#include "tools/cli/common/partial_program.h"
+#include "tools/cli/compose/files.h"
+#include "tools/cli/coverage/code_coverage.h"
+#include "tools/cli/exec/command.h"
+#include "tools/cli/learn/command.h"
+#include "tools/cli/real/run_real.h"
+#include "tools/cli/real/serve.h"
+#include "tools/cli/run/debug/debug_at.h"
+
+namespace seedbed {
+
+void require_optional_parts() { throw PartsNotLinked(); }
+
+int check_history(const HistoryFile&, const HistoryCheckOptions&, const Context&) {
+  throw PartsNotLinked();
+}
+
+int verify_certificate(const std::string&, const std::optional<std::string>&, bool,
+                       const Context&) {
+  throw PartsNotLinked();
+}
+
+LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&) {
+  throw PartsNotLinked();
+}
+
+int print_compose_project(const ComposeArguments&, const Context&) { throw PartsNotLinked(); }
+
+int run_exec(const ExecArguments&, const Context&) { throw PartsNotLinked(); }
+
+int learn::carry_out(const std::string&, const LearnArguments&, const Context&) {
+  throw PartsNotLinked();
+}
+
+int run_real(const RealRunArguments&, const Selection&, uint64_t, bool, const Context&) {
+  throw PartsNotLinked();
+}
+
+int serve_scenario(const ServeArguments&, const Context&) { throw PartsNotLinked(); }
+
+int debug_replay(const std::string&, const DebugArguments&, const Context&) {
+  throw PartsNotLinked();
+}
+
+// Every hunt has a CodeCoverage, which does nothing unless an option asks for it.
+CodeCoverage::CodeCoverage(CoverageArguments arguments, const std::vector<Scenario>&)
+    : arguments_(std::move(arguments)) {
+  if (is_wanted()) throw PartsNotLinked();
+}
+void CodeCoverage::start() {}
+void CodeCoverage::finish(uint64_t) {}
+std::string CodeCoverage::text() const { return ""; }
+void CodeCoverage::add_to(Json&) const {}
+void CodeCoverage::write_lcov() const {}
+
+}  // namespace seedbed

@@ -1,0 +1,54 @@
+// Stand-ins for sim/guest, sim/image and sim/compose. No protocol of a lean program runs programs.
+// The functions that every scenario reaches answer as they do for such a scenario; the others throw.
+#include "sim/compose/host_databases.h"
+#include "sim/guest/catalogue/catalogue.h"
+#include "sim/guest/data/disk_callers.h"
+#include "sim/guest/environment.h"
+#include "sim/guest/file_tree.h"
+#include "sim/guest/guest.h"
+#include "sim/guest/run_state.h"
+#include "sim/guest/strace/strace.h"
+#include "sim/image/account.h"
+#include "sim/image/image.h"
+#include "tools/cli/common/partial_program.h"
+
+namespace seedbed::guest {
+
+CallLog take_last_log() { return {}; }
+std::string first_difference(const CallLog&, const CallLog&) { return ""; }
+
+DiskCallers::DiskCallers() = default;
+DiskCallers::~DiskCallers() = default;
+DiskCaller DiskCallers::take() { return {}; }
+
+KeepFiles::KeepFiles(std::string) { throw PartsNotLinked(); }
+KeepFiles::~KeepFiles() = default;
+
+Strace::Strace(std::string) { throw PartsNotLinked(); }
+void Strace::stop() {}
+
+const Support& support() { throw PartsNotLinked(); }
+std::span<const CallDeclaration> call_declarations() { throw PartsNotLinked(); }
+std::string_view name_of_support(CallSupport) { throw PartsNotLinked(); }
+bool is_within(const std::string&, const std::string&) { throw PartsNotLinked(); }
+std::string start_directory(const ChildCommand&) { throw PartsNotLinked(); }
+std::vector<std::string> program_environment(const std::string&, uint64_t,
+                                             const std::vector<std::string>&, int,
+                                             const std::vector<std::string>*) {
+  throw PartsNotLinked();
+}
+
+}  // namespace seedbed::guest
+
+namespace seedbed::container {
+
+std::shared_ptr<const Image> load_image(const ImageName&) { throw PartsNotLinked(); }
+Account account_of(const std::string&, const guest::PackedFiles&) { throw PartsNotLinked(); }
+
+}  // namespace seedbed::container
+
+namespace seedbed::compose_file {
+
+void add_host_databases(Scenario&, const std::filesystem::path&, const Place&) {}
+
+}  // namespace seedbed::compose_file
