@@ -99,7 +99,6 @@ TEST_F(Programs, ACommandThatCannotRunIsAnsweredWithItsCause) {
   EXPECT_TRUE(is_one_error(error("./my-node"), "chmod +x"));
   shell.run("chmod +x my-node");
   EXPECT_TRUE(is_one_error(error("./my-node"), "Windows line ends"));
-  EXPECT_TRUE(is_one_error(type("run raft/calm --command true").err, "run no command"));
   EXPECT_TRUE(is_one_error(run("--set options.consistency=best").err, "no isolation level"));
 }
 

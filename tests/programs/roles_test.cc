@@ -77,8 +77,6 @@ TEST_F(Roles, MistakesAreRefusedWithTheirCause) {
     EXPECT_EQ(ran.code, 4) << scenario;
     EXPECT_TRUE(has(ran.err, cause));
   }
-  shell.write("s.textproto", "protocol: 'raft' role { name: 'a' }");
-  EXPECT_TRUE(has(seedbed("run s.textproto").err, "'role' is for programs"));
 }
 
 TEST_F(Roles, FinalTurnsComeAfterTheFaultsAndAfterAllOthers) {

@@ -82,10 +82,6 @@ def test_a_hunt_that_is_not_whole_is_no_pass(project, seedbed):
     assert "a miracle" in warned["gaps"][0] and "a miracle" in warned["warnings"][0]
 
 
-def test_a_built_in_protocol_passes(seedbed):
-    assert seedbed("--seeds=2", scenario="raft/calm", code=0).startswith("PASS  raft/calm  2 runs")
-
-
 @pytest.mark.parametrize(
     "options",
     [

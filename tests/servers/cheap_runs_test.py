@@ -164,9 +164,8 @@ class EarlyFinalTurns(Case):
         self.assertIn("would excuse the final turns", ended.stderr)
         ended = self.seedbed("run s.textproto", "limits.early_final_ms=4000", code=4)
         self.assertIn("choose less than 4000", ended.stderr)
-        for scenario in "raft/calm", "maelstrom/echo --command cat":
-            ended = self.seedbed(f"run {scenario}", "limits.early_final_ms=0", code=4)
-            self.assertIn('protocol: "servers"', ended.stderr)
+        ended = self.seedbed("run maelstrom/echo --command cat", "limits.early_final_ms=0", code=4)
+        self.assertIn('protocol: "servers"', ended.stderr)
 
 
 class Sleeps(Case):

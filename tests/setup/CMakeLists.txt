@@ -1,6 +1,7 @@
 # The set-up on other systems, the version numbers, and the release.
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 seedbed_script_test(Setup.ExplainsWhatASystemLacks COMMAND ${here}/systems)
+seedbed_script_test(Setup.EstimatesTheTimeThatIsLeft COMMAND ${here}/estimate)
 seedbed_script_test(Release.ChecksVersionsBeforeItBuilds COMMAND ${here}/versions)
 seedbed_script_test(Release.RunsAsThisBuildDoes COMMAND ${here}/release $<TARGET_FILE:seedbed>
   LABELS slow full PROPERTIES TIMEOUT 14400 RUN_SERIAL ON)

@@ -18,7 +18,7 @@ sys.path.append(str(ROOT / "tests/images"))
 from builder import archive, host_programs, saved  # noqa: E402
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, SKIPPED = 0, 1, 77
+PASS, FOUND, REFUSED, SKIPPED = 0, 1, 4, 77
 PYTHON = "/usr/bin/python3 -S"
 SHORT = ("--seed", "1", "--set", "faults.end_ms=2000", "--set", "workload.operations=20")
 COMPOSE = """
@@ -137,6 +137,16 @@ class Commands(Case):
 
     def test_a_hunt_of_correct_code_passes(self):
         self.seedbed(PASS, "raft/calm", "hunt", "raft/calm", "--seeds", "2", "--store", "store")
+
+    def test_the_cycle_of_a_test_passes_on_correct_code(self):
+        self.seedbed(PASS, "PASS  raft/calm  2 runs", "test", "raft/calm", "--seeds=2")
+
+    def test_a_built_in_system_refuses_the_settings_of_programs(self):
+        (self.folder / "s.textproto").write_text("protocol: 'raft' role { name: 'a' }")
+        self.seedbed(REFUSED, "'role' is for programs", "run", "s.textproto")
+        self.seedbed(REFUSED, "run no command", "run", "raft/calm", "--command", "true")
+        self.seedbed(REFUSED, 'protocol: "servers"', "run", "raft/calm", "--set",
+                     "limits.early_final_ms=0")
 
     def test_a_history_with_a_stale_read_is_refuted(self):
         (self.folder / "history.edn").write_text(STALE_READ)

@@ -26,8 +26,10 @@ class Sources:
 
 ENGINE = Sources((
     *folders("sim", "core child world trace fault history check workload run explore report"),
-    "sim/guest/data/disk_callers.h",
-    "sim/guest/run_state.h",
+    # sim/explore reads what the supervisor has logged, through these headers.
+    *(f"sim/guest/{name}.h" for name in """
+        call_log data/content data/disk_callers data/file_system_type data/range_set data/storage
+        file_attributes files/file_id files/lock_table run_state""".split()),
     "web/dist/",
 ))
 PROGRAMS = Sources((
