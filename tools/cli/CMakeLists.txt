@@ -11,7 +11,7 @@ add_custom_target(seedbed_revision
 
 # The code of the commands that need the optional parts, which a lean program leaves out (see
 # common/partial_program.h). Their options stay in seedbed::cli, so that help is always complete.
-file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} common/optional_parts.cc
+file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} optional_parts.cc
   check/*.cc compose/*.cc coverage/*.cc exec/*.cc learn/*.cc real/*.cc run/debug/*.cc)
 list(REMOVE_ITEM optional learn/course.cc)  # `init` uses it
 
@@ -35,6 +35,8 @@ seedbed_library(cli_optional DEPENDS
   seedbed::cli seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
   COLD ONLY ${optional})
 seedbed_link_optional(seedbed_cli seedbed::cli_optional)
+# The two archives call each other. A test that enters only one command may need a third pass.
+set_target_properties(seedbed_cli PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
 target_sources(seedbed_cli PRIVATE ${revision})
 add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.

@@ -4,7 +4,6 @@
 #include "sim/compose/project.h"
 #include "sim/run/field_place.h"
 #include "sim/run/text/unvalidated_scenario.h"
-#include "tools/cli/compose/files.h"
 
 namespace seedbed {
 

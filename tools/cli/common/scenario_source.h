@@ -19,5 +19,7 @@ struct LoadedScenario {
 // `place` is how messages call the file. Prints warnings to stderr, and throws ConfigError.
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
                                   const Context& context);
+// The same for a Compose file. Defined with the optional parts, in tools/cli/compose/files.cc.
+LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context);
 
 }  // namespace seedbed

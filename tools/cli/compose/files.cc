@@ -11,6 +11,7 @@
 #include "sim/history/printable.h"
 #include "sim/run/text/unknown_protocol.h"
 #include "tools/cli/common/json.h"
+#include "tools/cli/common/scenario_source.h"
 
 namespace seedbed {
 namespace {

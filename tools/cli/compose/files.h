@@ -1,22 +1,19 @@
-// What the command line does with Compose files. Both functions print warnings to stderr, and throw
-// ConfigError.
+// seedbed compose: prints what Compose files stand for.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "tools/cli/common/scenario_source.h"
+#include "tools/cli/common/context.h"
 
 namespace seedbed {
-
-LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context);
 
 struct ComposeArguments {
   std::vector<std::string> files;
   bool json = false;
 };
 
-// Implements `seedbed compose`. Returns the exit code.
+// Returns the exit code. Prints warnings to stderr, and throws ConfigError.
 int print_compose_project(const ComposeArguments& arguments, const Context& context);
 
 }  // namespace seedbed

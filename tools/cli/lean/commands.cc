@@ -3,6 +3,7 @@
 
 #include "tools/cli/check/history.h"
 #include "tools/cli/common/partial_program.h"
+#include "tools/cli/common/scenario_source.h"
 #include "tools/cli/compose/files.h"
 #include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/exec/command.h"

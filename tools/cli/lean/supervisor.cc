@@ -1,5 +1,6 @@
 // Stand-ins for sim/guest, sim/image and sim/compose. No protocol of a lean program runs programs.
-// The functions that every scenario reaches answer as they do for such a scenario; the others throw.
+// The functions that every scenario reaches answer as they do for a scenario without programs. The
+// others throw.
 #include "sim/compose/host_databases.h"
 #include "sim/guest/catalogue/catalogue.h"
 #include "sim/guest/data/disk_callers.h"
