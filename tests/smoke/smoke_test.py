@@ -27,6 +27,14 @@ services:
     {service}
 x-seedbed: {{faults: {{end_ms: 600, dose: []}}}}
 """
+ECHO_WITHOUT_A_LIBRARY = f"""#!{PYTHON}
+import json, sys
+for line in sys.stdin:
+    request = json.loads(line)
+    body = request["body"]
+    body.update(type=body["type"] + "_ok", in_reply_to=body.pop("msg_id"))
+    print(json.dumps(dict(src=request["dest"], dest=request["src"], body=body)), flush=True)
+"""
 RACE = """
 import threading
 count = 0
@@ -64,6 +72,10 @@ class Case(unittest.TestCase):
         self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
         self.assertIn(text, ran.stdout + ran.stderr)
 
+    def write_program(self, name, text):
+        (self.folder / name).write_text(text)
+        (self.folder / name).chmod(0o755)
+
     def copy(self, *files):
         for file in files:
             shutil.copy(ROOT / file, self.folder)
@@ -86,9 +98,7 @@ class Programs(Case):
                      f"{PYTHON} echo.py")
 
     def test_a_node_with_the_flags_of_maelstrom(self):
-        self.copy("nodes/python/echo.py", "nodes/python/seedbed.py")
-        (self.folder / "node").write_text(f"#!/bin/sh\nexec {PYTHON} {self.folder}/echo.py\n")
-        (self.folder / "node").chmod(0o755)
+        self.write_program("node", ECHO_WITHOUT_A_LIBRARY)
         self.seedbed(PASS, "Everything looks good", "maelstrom", "test", "-w", "echo", "--bin",
                      "./node", "--node-count", "1", "--time-limit", "2")
 
@@ -101,9 +111,14 @@ class Programs(Case):
                      f"{PYTHON} log_store.py", "--set", "workload.max_value_bytes=2000")
 
     def test_a_test_template(self):
-        if not shutil.which("redis-server"):
-            self.skipTest("package redis-server is not installed")
-        self.seedbed(PASS, "PASS", "run", "servers/test_template", "--seed", "1")
+        (self.folder / "template").mkdir()
+        self.write_program("template/parallel_driver_work", "#!/bin/sh\ntrue\n")
+        self.write_program("template/finally_check", "#!/bin/sh\necho unbalanced; exit 1\n")
+        (self.folder / "s.textproto").write_text("""
+            protocol: "servers" test_template: "template"
+            role { name: "app" command: "sleep 1000" }""")
+        self.seedbed(FOUND, "unbalanced", "hunt", "s.textproto", "--seeds", "8", "--fail-fast",
+                     "--store", "none", *SHORT[2:])
 
     def test_a_command_that_passes(self):
         self.seedbed(PASS, "hello", "exec", "--seed", "1", "--", "echo", "hello")
