@@ -2,6 +2,7 @@
 //
 //   counted_work WORK    one of: nothing, echo, echo:faults, search, or the name of a scenario,
 //                        followed by ":unchecked" to run without checks
+//   counted_work --all WORK    the same for nothing or a scenario, with all protocols and one seed
 //
 // Prints into how many parts the work divides: messages, operations, or events. Runs at the root of
 // the repository. "nothing" is what every process costs. The scenarios are copies in
@@ -21,6 +22,7 @@
 #include "protocols/outbox/spec.h"
 #include "protocols/primary_backup/spec.h"
 #include "protocols/raft/spec.h"
+#include "protocols/registry.h"
 #include "protocols/saga/spec.h"
 #include "protocols/two_phase_commit/spec.h"
 #include "sim/check/linear/linearizability.h"
@@ -48,7 +50,7 @@ uint64_t search() {
   return history.size();
 }
 
-// Making these is part of every count in the table. A fixed list keeps the counts comparable when
+// Making these is part of each count without --all. A fixed list keeps the counts comparable when
 // protocols are added.
 std::vector<ProtocolSpec> counted_protocols() {
   return {calvin::spec(),       choreography::spec(),    crdt::spec(),
@@ -58,9 +60,7 @@ std::vector<ProtocolSpec> counted_protocols() {
 }
 
 // The first run is also the warm-up, so it is counted twice.
-uint64_t run(std::string name) {
-  constexpr uint64_t kSeeds = 4;
-  std::vector<ProtocolSpec> protocols = counted_protocols();
+uint64_t run(std::string name, std::vector<ProtocolSpec> protocols, uint64_t seeds) {
   if (const size_t colon = name.find(":unchecked"); colon != std::string::npos) {
     name.resize(colon);
     for (ProtocolSpec& protocol : protocols) protocol.checks.clear();
@@ -71,19 +71,22 @@ uint64_t run(std::string name) {
   const Scenario scenario = parse_scenario(text.str(), name, name, protocols);
   Runner runner;
   uint64_t events = 0;
-  for (uint64_t seed = 1; seed <= kSeeds; ++seed) events += runner.run(scenario, seed).events;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) events += runner.run(scenario, seed).events;
   return events;
 }
 
 uint64_t parts_of(const std::string& work) {
   if (work == "echo") return echo({});
   if (work == "echo:faults") return echo(kEchoFaults);
-  return work == "search" ? search() : run(work);
+  return work == "search" ? search() : run(work, counted_protocols(), 4);
 }
 
-int do_work(const std::string& work) {
+// With `has_all_protocols`, making them is part of "nothing", so a new protocol changes no count.
+int do_work(const std::string& work, bool has_all_protocols) {
+  std::vector<ProtocolSpec> protocols;
+  if (has_all_protocols) protocols = all_protocols();
   if (work == "nothing") return 0;
-  const uint64_t parts = parts_of(work);
+  const uint64_t parts = has_all_protocols ? run(work, std::move(protocols), 1) : parts_of(work);
   std::printf("%llu\n", static_cast<unsigned long long>(parts));
   return 0;
 }
@@ -92,6 +95,7 @@ int do_work(const std::string& work) {
 }  // namespace seedbed
 
 int main(int argc, char** argv) {
-  if (argc != 2) return 4;
-  return seedbed::do_work(argv[1]);
+  const bool has_all_protocols = argc == 3 && std::string_view(argv[1]) == "--all";
+  if (argc != 2 && !has_all_protocols) return 4;
+  return seedbed::do_work(argv[argc - 1], has_all_protocols);
 }
