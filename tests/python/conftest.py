@@ -55,10 +55,13 @@ class Project:
         return path
 
     def pytest(self, *arguments, code, cwd=None):
-        """Runs pytest, expects the exit code, and returns the output."""
+        """Runs pytest, expects the exit code, and returns the output.
+
+        Shrinking takes dozens of runs, so a test that needs it passes --seedbed-shrink-time.
+        """
         command = [sys.executable, "-m", "pytest", "-p", "pytest_seedbed.plugin", "-q"]
         command += [f"--basetemp={self.folder.parent / 'temporary'}", "--seedbed-workers=1"]
-        command += [f"--seedbed-command={os.environ['SEEDBED']}", "--seedbed-shrink-time=10m"]
+        command += [f"--seedbed-command={os.environ['SEEDBED']}", "--seedbed-shrink-time=1ms"]
         ended = subprocess.run(
             [*command, *arguments], cwd=cwd or self.folder, capture_output=True, text=True
         )

@@ -1,6 +1,7 @@
 """A correct workload passes, and none of the mistakes that users make in it passes silently.
 
-The workload is in mistakes/. It runs under `seedbed hunt`, pytest and `go test`.
+The workload is in mistakes/. It runs under `seedbed hunt`, pytest and `go test`. A front end
+that would only repeat what another one shows of a mistake runs with SEEDBED_FULL=1.
 """
 
 import json
@@ -16,6 +17,7 @@ import pytest
 HERE = Path(__file__).parent
 COMMAND, PYTEST, GO = "command", "pytest", "go"
 ALL, PYTHON, TESTS = (COMMAND, PYTEST, GO), (COMMAND, PYTEST), (PYTEST, GO)
+FULL = os.environ.get("SEEDBED_FULL") == "1"
 # With these settings each seed has a crash, and the crash loses all that was not synced.
 SETTINGS = [
     "faults.dose[0].odds_percent=100",
@@ -33,21 +35,25 @@ class Mistake(NamedTuple):
     front_ends: tuple[str, ...] = ALL
     settings: tuple[str, ...] = ()
     options: tuple[str, ...] = ()  # of `seedbed hunt`
+    only_if_full: tuple[str, ...] = ()  # among the front ends
 
 
 MISTAKES = [
     Mistake("server_never_syncs", "reads are fresh"),
-    Mistake("data_outside_the_disk", "register.log"),
-    Mistake("server_exits_at_once", "Progress"),
-    Mistake("slow_setup", "after_setup", settings=("role[register].setup=sleep 1.9",)),
-    Mistake("unknown_fault", "crush", settings=("faults.dose[0].fault=crush",)),
-    Mistake("missing_program", "absent", settings=("role[register].command=./absent",)),
-    Mistake("wrong_port", "Progress"),
-    Mistake("writes_raise", "invalid"),
-    Mistake("writes_are_refused", "HTTP 401"),
-    Mistake("operations_never_end", "inconclusive"),
-    Mistake("goal_is_never_met", "a miracle"),
-    Mistake("client_gives_up", "final turns"),
+    Mistake("data_outside_the_disk", "register.log", only_if_full=TESTS),
+    Mistake("server_exits_at_once", "Progress", only_if_full=PYTHON),
+    Mistake("slow_setup", "after_setup", settings=("role[register].setup=sleep 1.9",),
+            only_if_full=TESTS),
+    Mistake("unknown_fault", "crush", settings=("faults.dose[0].fault=crush",),
+            only_if_full=PYTHON),
+    Mistake("missing_program", "absent", settings=("role[register].command=./absent",),
+            only_if_full=PYTHON),
+    Mistake("wrong_port", "Progress", only_if_full=(PYTEST,)),
+    Mistake("writes_raise", "invalid", only_if_full=(PYTEST,)),
+    Mistake("writes_are_refused", "HTTP 401", only_if_full=(PYTEST,)),
+    Mistake("operations_never_end", "inconclusive", only_if_full=(PYTEST,)),
+    Mistake("goal_is_never_met", "a miracle", only_if_full=(PYTEST,)),
+    Mistake("client_gives_up", "final turns", only_if_full=(PYTEST,)),
     Mistake("client_takes_no_turns", "inconclusive"),
     Mistake("client_crashes", "a typo"),
     Mistake("client_crashes_in_a_thread", "a typo", (GO,)),
@@ -58,7 +64,7 @@ MISTAKES = [
     Mistake("client_swaps_arguments", "no text", PYTHON),
     Mistake("no_check", "inconclusive"),
     Mistake("no_check", "inconclusive", (COMMAND,), options=("--explorer=dense",)),
-    Mistake("checker_examines_nothing", "examined nothing"),
+    Mistake("checker_examines_nothing", "examined nothing", only_if_full=(PYTEST,)),
     Mistake("checker_crashes", "a typo"),
     Mistake("checker_crashes_in_a_thread", "a typo", (GO,)),
     Mistake("checker_exits", "printed nothing"),
@@ -131,6 +137,7 @@ def test_the_correct_workload_passes_without_a_warning(run_workload, front_end):
         pytest.param(front_end, mistake, id="-".join([front_end, mistake.name, *mistake.options]))
         for mistake in MISTAKES
         for front_end in mistake.front_ends
+        if FULL or front_end not in mistake.only_if_full
     ],
 )
 def test_a_mistake_fails_and_is_named(run_workload, front_end, mistake):

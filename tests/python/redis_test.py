@@ -57,8 +57,7 @@ def redis_server(tmp_path, monkeypatch):
 
 def test_redis_loses_writes_until_it_syncs_each_one(project):
     project.write('DURABILITY = "appendonly no"', prelude=CLIENT)
-    options = ["--seedbed-seeds=20", "--seedbed-shrink-time=1ms"]
-    assert "Linearizable" in project.pytest(*options, code=1)
+    assert "Linearizable" in project.pytest("--seedbed-seeds=20", code=1)
     (kept,) = project.kept()
     assert "after_setup: true" in kept.read_text()
 
@@ -68,7 +67,7 @@ def test_redis_loses_writes_until_it_syncs_each_one(project):
 
 def test_the_explorer_auto_finds_the_loss_and_a_single_seed_stays_ordinary(project):
     project.write('DURABILITY = "appendonly no"', prelude=CLIENT)
-    options = ["--seedbed-explorer=auto", "--seedbed-workers=1", "--seedbed-shrink-time=1ms"]
+    options = ["--seedbed-explorer=auto", "--seedbed-workers=1"]
     assert "trial 1: Linearizable" in project.pytest(*options, code=1)
     assert "seed 1: Linearizable" in project.pytest(*options, "--seedbed-seed=1", code=1)
 
@@ -85,5 +84,5 @@ def test_a_database_takes_one_line_and_its_options_may_have_words_in_capitals(pr
                 seeds=1,
             )
         """)
-    report = project.pytest("--seedbed-shrink-time=1ms", code=1)
+    report = project.pytest(code=1)
     assert "n2 (app) logged" in report

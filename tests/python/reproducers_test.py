@@ -5,18 +5,19 @@ import shlex
 
 BUGGY = "def test_it(hunt): hunt(Role(counter), USER, **SMALL, seeds=20)"
 FIXED = "def test_it(hunt): hunt(DURABLE, USER, **SMALL, seeds=2)"
+SHRINK = "--seedbed-shrink-time=10m"
 
 
 def test_a_failure_is_repeated_by_its_seed_and_by_its_reproducer_in_a_moved_folder(project):
     project.write(BUGGY)
-    output = project.pytest(code=1)
+    output = project.pytest(SHRINK, code=1)
     headline = re.search(r"^seed \d+: numbers are new: .*test_it.py:\d+.*$", output, re.M)[0]
     assert "CRASH" in output
     (kept,) = project.kept()
     assert str(project.folder.parent) not in kept.read_text()
 
     repeat = shlex.split(re.search(r"^repeat: +pytest (.*)", output, re.M)[1])
-    output = project.pytest(*repeat, code=1)
+    output = project.pytest(SHRINK, *repeat, code=1)
     assert headline in output and "seeds run: 1\n" in output
 
     kept.write_bytes(b"\xef\xbb\xbf" + kept.read_bytes().replace(b"\n", b"\r\n"))
@@ -27,7 +28,7 @@ def test_a_failure_is_repeated_by_its_seed_and_by_its_reproducer_in_a_moved_fold
 
 def test_a_kept_reproducer_runs_the_present_programs_and_hides_nothing(project):
     project.write(BUGGY)
-    project.pytest(code=1)
+    project.pytest(SHRINK, code=1)
     (kept,) = project.kept()
 
     # The fix changes the role's command, and the reproducer has become stale.

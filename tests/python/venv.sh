@@ -5,7 +5,12 @@ export PIP_DISABLE_PIP_VERSION_CHECK=1
 
 # make_venv FOLDER PIP_ARGUMENT...: a virtual environment with these packages, or a skipped test.
 make_venv() {
-  if ! python3 -m venv --clear "$1"; then
+  # The system's interpreter starts twice as fast as one that a version manager has built, and each
+  # run starts it for every node.
+  local python=/usr/bin/python3
+  "$python" -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null ||
+    python=python3
+  if ! "$python" -m venv --clear "$1"; then
     echo "package python3-venv is not installed"
     exit 77
   fi
