@@ -5,13 +5,16 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "protocols/registry.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/explore/expectation.h"
 #include "sim/run/run.h"
 #include "tests/budget/processor_time.h"
+#include "tests/full_suite.h"
 #include "tests/mutants/tables.h"
+#include "tests/parameter_name.h"
 
 namespace seedbed {
 namespace {
@@ -49,40 +52,37 @@ bool broke(const RunResult& result, const std::vector<std::string>& named) {
   });
 }
 
-class Mutants : public ::testing::TestWithParam<Reproducer> {
- protected:
-  static Scenario load() {
-    Scenario scenario = load_scenario(GetParam().scenario, protocols());
-    RecordProperty(kCountsFor, scenario.protocol->name);
-    return scenario;
-  }
-};
+Scenario load(const Reproducer& reproducer) {
+  Scenario scenario = load_scenario(reproducer.scenario, protocols());
+  ::testing::Test::RecordProperty(kCountsFor, scenario.protocol->name);
+  return scenario;
+}
 
-TEST_P(Mutants, DieOfTheCheckThatNamesThem) {
+class Mutants : public ::testing::TestWithParam<Reproducer> {};
+
+TEST_P(Mutants, DieOfTheCheckThatNamesThemInARunThatOtherwisePasses) {
   const Reproducer& reproducer = GetParam();
-  Scenario scenario = load();
+  Scenario scenario = load(reproducer);
+  Runner runner;
+  const RunResult correct = runner.run(scenario, reproducer.seed);
+  EXPECT_TRUE(is_expected(scenario, correct.verdict)) << correct.reason;
+  EXPECT_NE(correct.verdict, Verdict::kInconclusive) << correct.reason;
+
   set_mutant(scenario, reproducer.mutant);
   const std::vector<std::string> named = checks_that_name(scenario);
-  Runner runner;
   const RunResult result = runner.run(scenario, reproducer.seed);
   EXPECT_TRUE(broke(result, named))
       << "expected " << enumerate(named) << " to break, got " << to_string(result.verdict) << " ["
       << result.reason_check << "] " << result.reason;
 }
 
-TEST_P(Mutants, AreTheOnlyThingWrongWithTheirRun) {
-  const Reproducer& reproducer = GetParam();
-  const Scenario scenario = load();
-  Runner runner;
-  const RunResult result = runner.run(scenario, reproducer.seed);
-  EXPECT_TRUE(is_expected(scenario, result.verdict)) << result.reason;
-  EXPECT_NE(result.verdict, Verdict::kInconclusive) << result.reason;
-}
+INSTANTIATE_TEST_SUITE_P(Pinned, Mutants, ::testing::ValuesIn(reproducers()),
+                         [](const auto& info) { return parameter_name(info.param.mutant); });
 
 // What --clients-only stands on: to leave checks off changes neither the run nor the other checks.
-TEST_P(Mutants, AreSeenByClientsAlike) {
-  const Reproducer& reproducer = GetParam();
-  Scenario scenario = load();
+void expect_seen_by_clients_alike(const Reproducer& reproducer) {
+  SCOPED_TRACE(reproducer.mutant);
+  Scenario scenario = load(reproducer);
   set_mutant(scenario, reproducer.mutant);
   // Only the checks of the world can tell that a run has settled.
   scenario.data.mutable_limits()->set_settle_early(false);
@@ -103,13 +103,32 @@ TEST_P(Mutants, AreSeenByClientsAlike) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Pinned, Mutants, ::testing::ValuesIn(reproducers()), [](const auto& info) {
-  std::string name = info.param.mutant;
-  for (char& c : name) {
-    if (c == '.' || c == '-') c = '_';
+// The folder of the reproducer's scenario.
+std::string system_of(const Reproducer& reproducer) {
+  return reproducer.scenario.substr(0, reproducer.scenario.find('/'));
+}
+
+std::set<std::string> systems() {
+  std::set<std::string> names;
+  for (const Reproducer& reproducer : reproducers()) names.insert(system_of(reproducer));
+  return names;
+}
+
+class MutantsOfSystem : public ::testing::TestWithParam<std::string> {};
+
+// The full suite tries every mutant, and the others every fourth one.
+TEST_P(MutantsOfSystem, AreSeenByClientsAlike) {
+  const size_t stride = is_full_suite() ? 1 : 4;
+  size_t count = 0;
+  for (const Reproducer& reproducer : reproducers()) {
+    if (system_of(reproducer) == GetParam() && count++ % stride == 0) {
+      expect_seen_by_clients_alike(reproducer);
+    }
   }
-  return name;
-});
+}
+
+INSTANTIATE_TEST_SUITE_P(Pinned, MutantsOfSystem, ::testing::ValuesIn(systems()),
+                         [](const auto& info) { return info.param; });
 
 TEST(MutantTable, HasAReproducerForEveryMutant) {
   std::map<std::string, int> pinned;
