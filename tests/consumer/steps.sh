@@ -28,14 +28,22 @@ expect_text() {
   grep -q -e "$1" <<<"$output" || { echo "$output" && fail "nothing says: $1"; }
 }
 
-# build_and_test FOLDER BUILD OPTION...: as somebody outside the repository does.
+# build_and_test FOLDER BUILD OPTION...: as somebody outside the repository does. The variable
+# `common_folder` may name a folder that holds both the sources and the build.
 build_and_test() {
   local folder=$1 build=$2
   shift 2
-  export CCACHE_BASEDIR=$build
+  # Paths below it become relative, so that the compiler's cache also serves another clone.
+  export CCACHE_BASEDIR=${common_folder:-$build}
   expect 0 cmake -S "$folder" -B "$build" "$@"
   expect 0 cmake --build "$build"
   expect 0 ctest --test-dir "$build" --output-on-failure --no-tests=error
+}
+
+# expect_compiles COMPILER ARGUMENT...: checks one file, through the compiler's cache if any.
+expect_compiles() {
+  CCACHE_BASEDIR=$root expect 0 "${CMAKE_CXX_COMPILER_LAUNCHER:-env}" \
+    "$1" -std=c++20 -fsyntax-only "${@:2}"
 }
 
 # make_repository FOLDER: one with a single commit of every file that ours tracks, as it is now.
