@@ -162,10 +162,10 @@ class LostReply(Case):
         self.write("till.py", TILL)
         self.write("customer.py", CUSTOMER)
         # Each slot lasts until the faults end, and one of them begins before the request.
-        self.project("services: {till: {command: python3 -S till.py}}\n",
+        self.project("services: {till: {command: /usr/bin/python3 -S till.py}}\n",
                      "fault: lost_reply, role: customer, peer: till, slots: 5, magnitude: 1000, "
                      "duration_ms: 9000", faults="begin_ms: 100, end_ms: 2000",
-                     more=f"clients: {{customer: python3 -S customer.py {timeout}}}")
+                     more=f"clients: {{customer: /usr/bin/python3 -S customer.py {timeout}}}")
 
     def test_the_request_takes_effect_and_the_caller_times_out(self):
         self.shop(0.5)

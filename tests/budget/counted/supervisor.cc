@@ -3,8 +3,8 @@
 //   counted_supervisor WORK    supervisor/calls, /files, /threads or /processes: rounds of guest.cc
 //                              servers/requests: a client's request over TCP, which a server syncs
 //
-// Prints the supervisor's instructions and its system calls, for each round or request. The supervised
-// programs are not counted. Exits with 4 if the supervisor cannot run here.
+// Prints the supervisor's instructions and its system calls, for each round or request. The
+// supervised programs are not counted. Exits with 4 if the supervisor cannot run here.
 //
 // valgrind cannot run the supervisor, whose children install a seccomp filter. So this process
 // traces a child that does the work three times: to warm up, from one system call to the next, and
