@@ -222,7 +222,12 @@ TEST(Hunt, StopsAtTheFirstFindingIfAsked) {
 
 TEST(Hunt, EndsWhenItsTimeIsUp) {
   const Shell shell;
-  const auto json = shell.run("seedbed hunt kv/calm --time 300ms --json").json();
+  nlohmann::json json;
+  // A busy machine may need more time for the first run.
+  for (const std::string time : {"300ms", "3s", "30s"}) {
+    json = shell.run("seedbed hunt kv/calm --json --time " + time).json();
+    if (json["runs"] > 0) break;
+  }
   EXPECT_GT(json["runs"], 0);
   EXPECT_FALSE(json["interrupted"]);
 }

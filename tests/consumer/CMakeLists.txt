@@ -5,12 +5,10 @@ list(TRANSFORM programs REPLACE "/CMakeLists.txt$" "")
 set(place ${CMAKE_CURRENT_BINARY_DIR})
 set(prefix ${place}/prefix)
 
-# consumer_test(NAME COMMAND... PROPERTIES properties...)
+# consumer_test(NAME ...): takes the arguments of seedbed_script_test().
 function(consumer_test name)
-  cmake_parse_arguments(ARG "" "" "COMMAND;PROPERTIES" ${ARGN})
-  add_test(NAME Consumer.${name} COMMAND ${ARG_COMMAND})
-  set_tests_properties(Consumer.${name} PROPERTIES
-    TIMEOUT 900 LABELS slow ENVIRONMENT CXX=${CMAKE_CXX_COMPILER} ${ARG_PROPERTIES})
+  seedbed_script_test(Consumer.${name} ${ARGN})
+  set_property(TEST Consumer.${name} PROPERTY ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
 endfunction()
 
 consumer_test(Installs
@@ -20,7 +18,7 @@ consumer_test(FindsThePackageOfEveryLaterRelease
   COMMAND ${CMAKE_COMMAND} -DPACKAGE=${prefix}/${CMAKE_INSTALL_LIBDIR}/cmake/seedbed
     -DPLACE=${place}/versions -P ${CMAKE_CURRENT_SOURCE_DIR}/versions.cmake
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(IncludesHeadersByTheirEarlierPaths
+consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers ${CMAKE_CXX_COMPILER} ${prefix}
     ${PROJECT_SOURCE_DIR}/tests/released/headers.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-3b3874d2.txt
@@ -30,18 +28,22 @@ consumer_test(CompilesTheExamplesOfTheSecondRelease
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples ${CMAKE_CXX_COMPILER} ${prefix}
     ${PROJECT_SOURCE_DIR}/tests/released/examples-3b3874d2 ${place}/examples
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(BuildsAgainstTheInstalledPackage
+consumer_test(BuildsAgainstTheInstalledPackage LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed
     ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips
     ${CMAKE_CURRENT_SOURCE_DIR}/gateway ${programs}
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(BuildsFromSourceWhatItLinks
+consumer_test(BuildsFromSourceWhatItLinks LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})
-# It compiles the library a second time, so only tools/test --ci and --full run it.
-set_property(TEST Consumer.BuildsFromSourceWhatItLinks APPEND PROPERTY LABELS rebuild)
 consumer_test(CallsTheScriptOfAClone
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clone $<TARGET_FILE:seedbed> ${place}/clone)
-consumer_test(BuildsOnlyTheProtocolThatACommandUses
+consumer_test(BuildsOnlyTheProtocolThatACommandUses LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/choice $<TARGET_FILE:seedbed> ${place}/choice)
-consumer_test(RunsThePackagesWithoutTheSources
+consumer_test(RunsThePackagesWithoutTheSources LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages ${PROJECT_BINARY_DIR} ${place}/packages)
+consumer_test(InstallsFromAWheelAndAGitUrl LABELS slow
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/wheel ${PROJECT_BINARY_DIR})
+if(SEEDBED_SLOW_TESTS)
+  add_custom_target(consumer_programs ALL DEPENDS seedbed_for_programs seedbed_with_raft
+    seedbed_with_raft_lean seedbed_without_protocols seedbed_without_protocols_lean)
+endif()

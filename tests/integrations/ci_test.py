@@ -209,7 +209,7 @@ class GitLab(ProjectTest):
     def setUp(self):
         super().setUp()
         self.file = yaml.safe_load((INTEGRATIONS / "gitlab/seedbed.gitlab-ci.yml").read_text())
-        # The cache already has an installation, in the layout that tests/python/packages checks.
+        # The cache already has an installation, in the layout that tests/consumer/wheel checks.
         venv = self.place / "cache/.seedbed-ci/venv"
         (venv / "share/seedbed").mkdir(parents=True)
         (venv / "share/seedbed/integrations").symlink_to(INTEGRATIONS)

@@ -1,2 +1,2 @@
 seedbed_test(mutants DEPENDS seedbed::registry seedbed::explore
-  SLOW Pinned/Mutants.AreSeenByClientsAlike*)
+  SLOW *AreSeenByClientsAlike*)

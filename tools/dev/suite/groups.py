@@ -110,7 +110,8 @@ GROUPS = (
     Group(
         "packaging",
         folders("tests", "consumer released setup"),
-        (*PRODUCT, INTEGRATIONS, PACKAGES, Sources(("docs/guide/install.md",))),
+        (*PRODUCT, INTEGRATIONS, PACKAGES,
+         Sources(("docs/guide/install.md", "tests/python/venv.sh"))),
     ),
     Group(
         "manual",
