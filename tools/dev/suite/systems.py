@@ -50,13 +50,20 @@ def changed_files() -> list[str] | None:
     return None if changed is None or untracked is None else changed + untracked
 
 
+def scenarios_of(system: str) -> list[str]:
+    """Those that need the fewest other systems, each of which would have to be compiled."""
+    others = {name: len(protocols_of(name) - {system, "raft"})
+              for name in scenario_names() if system in protocols_of(name)}
+    return [name for name, count in others.items() if count == min(others.values())]
+
+
 def scenarios_to_sanitize() -> list[str]:
     """Those of Raft and maelstrom, those of each system that changed, and each that changed."""
     files = changed_files()
     if files is None:
         return scenario_names()
-    changed = {system for system in built_in_systems() if system != "raft"
-               and any(file.startswith(folder) for folder in own_folders(system) for file in files)}
+    changed = [system for system in built_in_systems()
+               if any(file.startswith(folder) for folder in own_folders(system) for file in files)]
+    names = {name for system in ("raft", "maelstrom", *changed) for name in scenarios_of(system)}
     return [name for name in scenario_names()
-            if protocols_of(name) in ({"raft"}, {"maelstrom"}) or protocols_of(name) & changed
-            or f"scenarios/{name}.textproto" in files]
+            if name in names or f"scenarios/{name}.textproto" in files]
