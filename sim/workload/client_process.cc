@@ -23,7 +23,7 @@ constexpr Site kLostAnswer("client.lost_answer", ChoiceClass::kFault);
 constexpr uint64_t kLatest = 64;
 constexpr Duration kStep = 8ms;
 // Between two operations of a client that has had no answer since the faults.
-constexpr Duration kPauseInVain = 250ms;
+constexpr Duration kShortestPause = 100ms;
 
 }  // namespace
 
@@ -70,9 +70,14 @@ void ClientProcess::ask_until_answered() {
     env_.sleep(deadline - env_.now());
     finish();
   });
+  // The client backs off, so that it does not sustain an overload by itself. Towards the deadline
+  // the pauses shrink again, so that it does not miss a system that recovers just in time.
+  Duration backoff = kShortestPause;
   while (!progress_.answered_after_faults && env_.now() < deadline) {
-    env_.sleep(std::min<Duration>(kPauseInVain, deadline - env_.now()));
+    const Duration left = deadline - env_.now();
+    env_.sleep(std::min({backoff, std::max(left / 2, kShortestPause), left}));
     perform(++progress_.last);
+    backoff = std::min(2 * backoff, plan_.patience);
   }
 }
 
@@ -146,6 +151,8 @@ Response ClientProcess::attempt_until_known(const Operation& operation, uint64_t
 }
 
 uint32_t ClientProcess::attempts_for(uint64_t number) {
+  // ask_until_answered() has its own backoff, and must not go on while the servers settle.
+  if (number > plan_.operations + plan_.final_operations) return 1;
   if (plan_.impatient_percent == 0) return plan_.attempts;
   const uint64_t bits = env_.scheduler().choices().ambient(kImpatient, scope_, number);
   return below(bits, 100) < plan_.impatient_percent ? 1 : plan_.attempts;

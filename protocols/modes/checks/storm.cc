@@ -121,8 +121,9 @@ class UnlessRetryStorm final : public Checker {
     progress_->finish();
     CheckResult found = progress_->result();
     evaluated(found.evaluated);
-    if (found.status != CheckStatus::kLiveness) return;
-    if (storm_.outlasted_faults() && storm_.result().status == CheckStatus::kExpectedWeakness) {
+    if (found.status == CheckStatus::kPass) return;
+    if (found.status == CheckStatus::kLiveness && storm_.outlasted_faults() &&
+        storm_.result().status == CheckStatus::kExpectedWeakness) {
       excuse_by(std::string(kRetryStorm), found.status, found.message + ", during a retry storm",
                 std::move(found.facts), found.event, std::move(found.contrast));
     } else {
