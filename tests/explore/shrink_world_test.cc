@@ -84,6 +84,8 @@ TEST(ShrinkWorld, KeepsTheServersThatProgressNeeds) {
     EXPECT_EQ(size_of(shrunk.best).servers, 2u);
     EXPECT_EQ(size_of(shrunk.best).faults, 1u) << to_text(shrunk.best);
     EXPECT_NE(shrunk.best.passes_without, "");
+    // What the client asks beyond its plan, while it gets no answer, is not listed.
+    EXPECT_EQ(size_of(shrunk.best).operations, 1u) << to_text(shrunk.best);
   }
 }
 

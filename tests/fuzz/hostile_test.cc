@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include "sim/core/hash.h"
+#include "sim/core/sanitizers.h"
 #include "tests/fuzz/read_anything.h"
 #include "tests/history/samples.h"
 
@@ -48,6 +49,7 @@ std::string mutated(std::string bytes, Draws* draws) {
 }
 
 long resident_peak() {
+  if (sanitizers::kAddress) return 0;  // it holds back hundreds of megabytes that were freed
   rusage usage{};
   getrusage(RUSAGE_SELF, &usage);
   return usage.ru_maxrss;

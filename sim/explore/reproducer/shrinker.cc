@@ -13,6 +13,12 @@
 namespace seedbed {
 namespace {
 
+bool leaves_out(const run::Script& script, const std::string& client, uint64_t operation) {
+  return std::ranges::any_of(script.kept(), [&](const run::KeptOperations& kept) {
+    return kept.client() == client && std::ranges::count(kept.number(), operation) == 0;
+  });
+}
+
 // The choice by which a server is not healed (sim/fault/liveness.cc).
 constexpr std::string_view kOutside = "liveness.outside";
 
@@ -154,14 +160,17 @@ bool Shrinker::could_work(const Reproducer& candidate) {
 void Shrinker::adopt(Reproducer candidate, explore::ShrinkOutcome outcome) {
   best_ = std::move(candidate);
   outcome_ = std::move(outcome);
-  best_.script = outcome_.script();
+  const run::Script tried = std::exchange(best_.script, outcome_.script());
   best_.script.clear_kept();
   const NodeNames names(best_.scenario);
   for (const NodeId client : make_setup(best_.scenario, &best_.script).clients) {
     run::KeptOperations& kept = *best_.script.add_kept();
     kept.set_client(names.name(client));
     for (const auto& operation : outcome_.operation()) {
-      if (operation.client() == kept.client()) kept.add_number(operation.number());
+      if (operation.client() != kept.client()) continue;
+      // A built-in client that gets no answer asks beyond its list, and no edit can prevent that.
+      if (!takes_turns() && leaves_out(tried, kept.client(), operation.number())) continue;
+      kept.add_number(operation.number());
     }
   }
   best_.revision = options_.revision;
