@@ -6,7 +6,7 @@ seedbed_protobuf(echo_messages ${CMAKE_CURRENT_SOURCE_DIR}/echo.proto)
 target_include_directories(echo_messages PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_link_libraries(echo_messages PUBLIC protobuf::libprotobuf)
 
-if(TARGET seedbed::cli)
+if(TARGET seedbed::cli AND SEEDBED_SLOW_TESTS)
   add_executable(raft_puts real/main.cc)
   target_link_libraries(raft_puts PRIVATE seedbed::cli seedbed::raft)
   seedbed_compile_as(protocol raft_puts)

@@ -1,1 +1,1 @@
-seedbed_test(cache DEPENDS seedbed::cache seedbed::raft seedbed::redis_cluster)
+seedbed_test(cache DEPENDS seedbed::cache seedbed::raft seedbed::redis_cluster LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(calvin DEPENDS seedbed::calvin SLOW ScenarioTest.*)
+seedbed_test(calvin DEPENDS seedbed::calvin LABELS slow)

@@ -1,2 +1,3 @@
-seedbed_test(choose DEPENDS seedbed::cli test_shell)
+seedbed_test(choose DEPENDS seedbed::cli test_shell
+  SLOW Choose.TheCommandOfEach* Choose.RunsShow* Choose.ALatencyBound*)
 add_dependencies(choose_test seedbed)

@@ -1,1 +1,1 @@
-seedbed_test(choreography DEPENDS seedbed::choreography SLOW ScenarioTest.*)
+seedbed_test(choreography DEPENDS seedbed::choreography LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(clocks DEPENDS seedbed::clocks)
+seedbed_test(clocks DEPENDS seedbed::clocks LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(cockroach DEPENDS seedbed::cockroach)
+seedbed_test(cockroach DEPENDS seedbed::cockroach LABELS slow)

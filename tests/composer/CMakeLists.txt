@@ -1,3 +1,3 @@
 # Test templates, through the command line. A suite whose programs are not installed exits with 77.
-seedbed_python_suites(TestTemplates composer_test.py SLOW Rules Findings Surroundings Refusals
-  Example)
+seedbed_python_suites(TestTemplates composer_test.py QUICK Surroundings Refusals
+  SLOW Rules Findings Example)

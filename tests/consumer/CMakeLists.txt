@@ -33,7 +33,7 @@ consumer_test(BuildsAgainstTheInstalledPackage LABELS slow
     ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips
     ${CMAKE_CURRENT_SOURCE_DIR}/gateway ${programs}
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(BuildsFromSourceWhatItLinks LABELS slow
+consumer_test(BuildsFromSourceWhatItLinks LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})
 consumer_test(CallsTheScriptOfAClone
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clone $<TARGET_FILE:seedbed> ${place}/clone)

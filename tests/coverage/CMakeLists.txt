@@ -1,3 +1,3 @@
 # Code coverage of programs, and the order of crash points, through the command line.
-seedbed_python_suites(CodeCoverage coverage_test.py SLOW Lines Hunts Exec Binaries Mistakes
-  CallStacks)
+seedbed_python_suites(CodeCoverage coverage_test.py QUICK Lines Mistakes
+  SLOW Hunts Exec Binaries CallStacks)

@@ -1,1 +1,1 @@
-seedbed_test(crdt DEPENDS seedbed::crdt)
+seedbed_test(crdt DEPENDS seedbed::crdt LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(crdt_counter DEPENDS seedbed::crdt_counter)
+seedbed_test(crdt_counter DEPENDS seedbed::crdt_counter LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(crypto DEPENDS seedbed::crypto)
+seedbed_test(crypto DEPENDS seedbed::crypto LABELS slow)

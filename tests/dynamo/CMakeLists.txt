@@ -1,1 +1,1 @@
-seedbed_test(dynamo DEPENDS seedbed::dynamo)
+seedbed_test(dynamo DEPENDS seedbed::dynamo LABELS slow)

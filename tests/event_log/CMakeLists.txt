@@ -1,1 +1,1 @@
-seedbed_test(event_log DEPENDS seedbed::event_log SLOW EventLogTest.*)
+seedbed_test(event_log DEPENDS seedbed::event_log LABELS slow)

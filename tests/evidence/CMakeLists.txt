@@ -1,1 +1,1 @@
-seedbed_test(evidence DEPENDS seedbed::evidence)
+seedbed_test(evidence DEPENDS seedbed::evidence LABELS slow)

@@ -1,3 +1,4 @@
 # `seedbed exec`, through the command line.
-seedbed_python_suites(Exec exec_test.py SLOW OneRun Hunts Deadlocks GoTest Cargo CTest Pytest Java)
-seedbed_python_suites(Exec stalls_test.py SLOW Races Breakpoints Spins GoRaces)
+seedbed_python_suites(Exec exec_test.py QUICK OneRun Deadlocks
+  SLOW Hunts GoTest Cargo CTest Pytest Java)
+seedbed_python_suites(Exec stalls_test.py QUICK Breakpoints Spins SLOW Races GoRaces)

@@ -1,3 +1,3 @@
 # The tests run `seedbed explain` as a user does.
-seedbed_test(explain DEPENDS test_shell LABELS slow)
+seedbed_test(explain DEPENDS test_shell)
 add_dependencies(explain_test seedbed)

@@ -1,1 +1,2 @@
-seedbed_test(explorers DEPENDS seedbed::registry seedbed::explore LABELS slow)
+seedbed_test(explorers DEPENDS seedbed::registry seedbed::explore
+  SLOW Explorers.FindNothingInCorrectCode Explorers.EveryWholeTrial*)

@@ -1,3 +1,4 @@
 # Gaps and their remedies, and the fields of roles, through the command line. A suite exits with 77
 # where the supervisor cannot run.
-seedbed_python_suites(Gaps gaps_test.py SLOW Work Faults OutsideData DataPaths AfterSetup Roles)
+seedbed_python_suites(Gaps gaps_test.py QUICK Work
+  SLOW Faults OutsideData DataPaths AfterSetup Roles)

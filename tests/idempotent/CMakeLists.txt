@@ -1,1 +1,1 @@
-seedbed_test(idempotent DEPENDS seedbed::idempotent)
+seedbed_test(idempotent DEPENDS seedbed::idempotent LABELS slow)

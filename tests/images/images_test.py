@@ -198,7 +198,8 @@ class Runs(Case):
             """)
         ran = self.seedbed(PASS, "hunt", "s.textproto", "--explorer", "auto", "--seeds", "1..6",
                            "--workers", "1", "--store", "none")
-        self.assertNotIn("no snapshot", ran.stdout)
+        if "built with a sanitizer" not in " ".join(ran.stdout.split()):  # which has no snapshots
+            self.assertNotIn("no snapshot", ran.stdout)
 
     def test_a_reproducer_names_the_digest_and_replay_notices_another(self):
         self.write_image(base(), Cmd=["sh", "-c", "exit 3"])

@@ -4,7 +4,7 @@ function(integration_test name tests)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:seedbed> ${tests} ${ARGN})
 endfunction()
 
-integration_test(Reports reports_test LABELS slow)
+integration_test(Reports reports_test)
 integration_test(GitHub ci_test.GitHub LABELS slow)
 integration_test(GitLab ci_test.GitLab LABELS slow)
 integration_test(Slurm clusters_test.Slurm LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(isolation DEPENDS seedbed::isolation SLOW ScenarioTest.* PlantedAnomalies.*)
+seedbed_test(isolation DEPENDS seedbed::isolation LABELS slow)

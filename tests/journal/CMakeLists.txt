@@ -1,1 +1,1 @@
-seedbed_test(journal DEPENDS seedbed::journal)
+seedbed_test(journal DEPENDS seedbed::journal LABELS slow)

@@ -1,5 +1,8 @@
 # The example docs/examples/libraft, where its library is installed. The glob makes an existing
 # build notice that the package has come or gone.
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
 set(example ${PROJECT_SOURCE_DIR}/docs/examples/libraft)
 file(GLOB header CONFIGURE_DEPENDS /usr/include/raft.h)
 include(${example}/libraft.cmake)
@@ -15,4 +18,4 @@ if(SEEDBED_COMBINE)
   set_target_properties(libraft_protocol PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 endif()
 seedbed_compile_as(protocol libraft_protocol libraft)
-seedbed_test(libraft DEPENDS libraft_protocol seedbed::explore)
+seedbed_test(libraft DEPENDS libraft_protocol seedbed::explore LABELS slow)

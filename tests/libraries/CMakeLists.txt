@@ -3,5 +3,6 @@ seedbed_test(libraries DEPENDS test_shell SLOW */Projects.* */Records.* GoTest.*
 add_dependencies(libraries_test seedbed)
 
 # All six libraries with real servers. A suite whose language is not installed exits with 77.
-seedbed_python_suites(LibrariesWithServers servers_test.py SLOW Python PythonStyles Go JavaScript
-  Java Rust Cpp ENVIRONMENT CARGO_TARGET_DIR=${PROJECT_BINARY_DIR}/cargo)
+seedbed_python_suites(LibrariesWithServers servers_test.py QUICK Python
+  SLOW PythonStyles Go JavaScript Java Rust Cpp
+  ENVIRONMENT CARGO_TARGET_DIR=${PROJECT_BINARY_DIR}/cargo)

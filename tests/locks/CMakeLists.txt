@@ -1,1 +1,1 @@
-seedbed_test(locks DEPENDS seedbed::locks)
+seedbed_test(locks DEPENDS seedbed::locks LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(migration DEPENDS seedbed::migration SLOW MigrationTest.*)
+seedbed_test(migration DEPENDS seedbed::migration LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(modes DEPENDS seedbed::modes seedbed::explore)
+seedbed_test(modes DEPENDS seedbed::modes seedbed::explore LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(movable DEPENDS seedbed::movable)
+seedbed_test(movable DEPENDS seedbed::movable LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(outbox DEPENDS seedbed::outbox seedbed::registry SLOW ScenarioTest.*)
+seedbed_test(outbox DEPENDS seedbed::outbox seedbed::registry LABELS slow)

@@ -1,2 +1,2 @@
 seedbed_test(parts DEPENDS seedbed::calls seedbed::mvcc seedbed::ranges seedbed::replicated
-  seedbed::ring seedbed::run)
+  seedbed::ring seedbed::run LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(primary_backup DEPENDS seedbed::primary_backup seedbed::registry SLOW ScenarioTest.*)
+seedbed_test(primary_backup DEPENDS seedbed::primary_backup seedbed::registry LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(raft DEPENDS seedbed::raft seedbed::explore SLOW Every/Weaknesses.*)
+seedbed_test(raft DEPENDS seedbed::raft seedbed::explore LABELS slow)

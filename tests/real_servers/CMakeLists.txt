@@ -1,4 +1,5 @@
 # Scenarios of the protocol `servers`, through the command line. A suite whose programs are not
 # installed exits with 77.
-seedbed_python_suites(RealServers servers_test.py SLOW Nodes Clients Refusals Losses Records Etcd)
-seedbed_python_suites(RealServers reports_test.py SLOW RefusedCalls Crashes Strace Machines)
+seedbed_python_suites(RealServers servers_test.py QUICK Clients
+  SLOW Nodes Refusals Losses Records Etcd)
+seedbed_python_suites(RealServers reports_test.py QUICK Strace SLOW RefusedCalls Crashes Machines)

@@ -1,4 +1,5 @@
-seedbed_test(redis_cluster DEPENDS seedbed::redis_cluster)
+seedbed_test(redis_cluster DEPENDS seedbed::redis_cluster LABELS slow)
 
 # Debian's python3-redis is installed for Debian's interpreter only.
-seedbed_python_suites(RedisClients real_clients_test.py SLOW RedisCli RedisPy SameRepliesAsRedis)
+seedbed_python_suites(RedisClients real_clients_test.py QUICK RedisCli
+  SLOW RedisPy SameRepliesAsRedis)

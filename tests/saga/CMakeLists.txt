@@ -1,1 +1,1 @@
-seedbed_test(saga DEPENDS seedbed::saga SLOW ScenarioTest.* CrashTest.*)
+seedbed_test(saga DEPENDS seedbed::saga LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(services DEPENDS seedbed::services)
+seedbed_test(services DEPENDS seedbed::services LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(sharding DEPENDS seedbed::sharding SLOW ShardingTest.*)
+seedbed_test(sharding DEPENDS seedbed::sharding LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(spanner DEPENDS seedbed::spanner SLOW ScenarioTest.*)
+seedbed_test(spanner DEPENDS seedbed::spanner LABELS slow)

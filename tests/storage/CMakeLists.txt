@@ -1,1 +1,1 @@
-seedbed_test(storage DEPENDS seedbed::storage)
+seedbed_test(storage DEPENDS seedbed::storage LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(text DEPENDS seedbed::text)
+seedbed_test(text DEPENDS seedbed::text LABELS slow)

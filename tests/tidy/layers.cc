@@ -110,6 +110,10 @@ std::vector<Layer> layers_above_sim() {
       {"tests/data_directory/programs/",
        {},
        {"sys/", "errno.h", "fcntl.h", "stdio.h", "stdlib.h", "string.h", "unistd.h"}},
+      // The program whose system calls the instruction counts supervise.
+      {"tests/budget/counted/guest.cc",
+       {},
+       {"arpa/", "netinet/", "sys/", "fcntl.h", "poll.h", "pthread.h", "unistd.h"}},
       {"tests/", {"sim/", "protocols/", "tools/", "tests/"}, {"fmt/",       "google/protobuf/",
                                                               "gtest/",     "gmock/",
                                                               "benchmark/", "boost/",

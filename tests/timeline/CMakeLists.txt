@@ -1,1 +1,1 @@
-seedbed_test(timeline DEPENDS seedbed::timeline SLOW TimelineTest.*)
+seedbed_test(timeline DEPENDS seedbed::timeline LABELS slow)

@@ -1,2 +1,2 @@
 seedbed_test(two_phase_commit DEPENDS seedbed::two_phase_commit seedbed::registry seedbed::explore
-  SLOW ScenarioTest.* CureTest.* LivenessTest.*)
+  LABELS slow)

@@ -22,4 +22,6 @@ program = struct.pack("HP", len(rules), ctypes.addressof(code))
 libc = ctypes.CDLL(None)
 if libc.prctl(SET_NO_NEW_PRIVS, 1, 0, 0, 0) or libc.prctl(SET_SECCOMP, MODE_FILTER, program):
     sys.exit(77)
+if sys.argv[1] == "ptrace":
+    os.environ["LSAN_OPTIONS"] = "detect_leaks=0"  # the leak sanitizer stops threads with ptrace
 os.execvp(sys.argv[2], sys.argv[2:])

@@ -7,9 +7,13 @@ set(seedbed_seconds_until_hung 1800)
 
 # seedbed_test(NAME DEPENDS targets... [LABELS labels...] [SLOW filters...]): every .cc and .proto
 # of the folder and its parts, in one binary. Its tests are called NAME:Suite.Test. All of them get
-# LABELS, and those that a filter names (as --gtest_filter takes them) get the label `slow`.
+# LABELS, and those that a filter names (as --gtest_filter takes them) get the label `slow`. If all
+# are slow, the binary exists only with SEEDBED_SLOW_TESTS.
 function(seedbed_test name)
   cmake_parse_arguments(ARG "" "" "DEPENDS;LABELS;SLOW" ${ARGN})
+  if(slow IN_LIST ARG_LABELS AND NOT SEEDBED_SLOW_TESTS)
+    return()
+  endif()
   seedbed_files(sources *.cc)
   seedbed_files(protos *.proto)
   add_executable(${name}_test ${sources})

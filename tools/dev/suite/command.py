@@ -9,7 +9,7 @@ import traceback
 from suite import builds, sanitizers
 from suite.checks import run_checks, thorough_checks
 from suite.ctest import registered_in, run_tests
-from suite.groups import group_of, groups_in
+from suite.groups import GROUPS, group_of, groups_in
 from suite.plan import Plan
 from suite.results import Outcome, Results, Test
 from suite.tree import ROOT
@@ -61,10 +61,14 @@ def run_suite(mode: str, results: Results) -> None:
     places = {*folders, *(check.test.place.removeprefix("release/") for check in checks)} - {""}
     if not builds.build("release", ["seedbed", *sorted(f"{p}all" for p in places)], results):
         return
-    if is_thorough:
-        builds.expect_no_warnings("release", results)
     tests = tests_in(folders, mode, plan)
-    expect_real_names(tests, results)
+    with plan.blaming(*(group.name for group in GROUPS)):
+        expect_real_names(tests, results)
+        if is_thorough:
+            builds.expect_no_warnings("release", results)
+    if is_thorough and builds.is_absent("libbenchmark-dev"):
+        results.add(Test("benchmarks"), Outcome.SKIPPED,
+                    "package libbenchmark-dev is not installed")
     PROCESSOR_TIME.unlink(missing_ok=True)
     os.environ["SEEDBED_PROCESSOR_TIME"] = str(PROCESSOR_TIME)
     if results.expect(Test("build/release has tests"), bool(tests)):
@@ -73,13 +77,13 @@ def run_suite(mode: str, results: Results) -> None:
     report_processor_time(results)
     if is_thorough:
         run_checks("linters, counts and other checks", checks, results)
-        sanitizers.run_under_both_sanitizers(is_full, plan, results)
-        sanitizers.run_snapshots_under_one_sanitizer(plan, results)
+        with plan.blaming("programs", "systems"):
+            sanitizers.run_under_both_sanitizers(is_full, plan, results)
+        with plan.blaming("programs"):
+            sanitizers.run_snapshots_under_one_sanitizer(plan, results)
     if is_full:
         sanitizers.run_rest_of_matrix(results)
-    # Nobody can tell to which group a warning, a failed build or a sanitizer's report belongs.
-    if not results.has_failures_outside_groups():
-        plan.record_passes()
+    plan.record_passes()
     plan.tell_left_out()
 
 
@@ -92,7 +96,7 @@ def main() -> int:
     except Exception:  # the closing line must say that the suite failed, whatever went wrong
         results.add(Test("the suite broke down"), Outcome.FAILED, traceback.format_exc())
     results.close()
-    return 1 if results.has_failures() else 0
+    return 1 if results.failures() else 0
 
 
 if __name__ == "__main__":

@@ -1,5 +1,8 @@
 """Decides which groups run, and records those that pass."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+
 from suite.groups import GROUPS
 from suite.machine import digest_of_machine
 from suite.record import Pass, Record, files_of
@@ -13,6 +16,7 @@ class Plan:
         self._results = results
         self._tree = None if mode == "full" else read_tree()
         self._left_out: dict[str, Pass] = {}
+        self._blamed: set[str] = set()
         if self._tree is None:
             results.say("groups", "all run")
             return
@@ -22,7 +26,7 @@ class Plan:
             if earlier := self._record.find(group, files):
                 self._left_out[group.name] = earlier
                 results.say("left out", f"{group.name}: unchanged since it last passed")
-            else:
+            elif group.tests or mode != "quick":
                 results.say("runs", f"{group.name}: {self._record.why_it_runs(group, files)}")
 
     def needs(self, group: str | None, place: str) -> bool:
@@ -33,6 +37,14 @@ class Plan:
         """A test that was skipped has not passed, so it runs even if its group is left out."""
         return (test.group not in self._left_out
                 or test.name in self._left_out[test.group].skipped.get(test.place, []))
+
+    @contextmanager
+    def blaming(self, *groups: str) -> Iterator[None]:
+        """A failure in the block, such as a warning, keeps all these groups from being recorded."""
+        before = self._results.failures()
+        yield
+        if self._results.failures() > before:
+            self._blamed.update(groups)
 
     def tell_left_out(self) -> None:
         if self._left_out:
@@ -51,7 +63,7 @@ class Plan:
         for group in GROUPS:
             files = files_of(group, before)
             outcomes = self._results.of_group(group.name)
-            if not outcomes or files != files_of(group, now):
+            if not outcomes or group.name in self._blamed or files != files_of(group, now):
                 continue
             passed = sum(outcome is Outcome.PASSED for _, outcome in outcomes)
             if earlier := self._left_out.get(group.name):

@@ -69,11 +69,8 @@ class Results:
     def of_group(self, group: str) -> list[tuple[Test, Outcome]]:
         return [(test, outcome) for test, outcome in self._outcomes if test.group == group]
 
-    def has_failures(self) -> bool:
-        return self._counts[Outcome.FAILED] > 0
-
-    def has_failures_outside_groups(self) -> bool:
-        return any(t.group is None and outcome is Outcome.FAILED for t, outcome in self._outcomes)
+    def failures(self) -> int:
+        return self._counts[Outcome.FAILED]
 
     @contextmanager
     def stage(self, what: str) -> Iterator[None]:
