@@ -1,12 +1,16 @@
 # One binary for everything that is measured. It is not part of the test suite, for a test must not
 # depend on the clock; a tiny run of it is, so that it does not rot.
+if(NOT SEEDBED_SLOW_TESTS AND NOT SEEDBED_BENCHMARKS)
+  return()
+endif()
+
 # What nodes say to each other here; tests/budget counts it, too.
 add_library(echo_messages STATIC)
 seedbed_protobuf(echo_messages ${CMAKE_CURRENT_SOURCE_DIR}/echo.proto)
 target_include_directories(echo_messages PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_link_libraries(echo_messages PUBLIC protobuf::libprotobuf)
 
-if(TARGET seedbed::cli AND SEEDBED_SLOW_TESTS)
+if(TARGET seedbed::cli)
   add_executable(raft_puts real/main.cc)
   target_link_libraries(raft_puts PRIVATE seedbed::cli seedbed::raft)
   seedbed_compile_as(protocol raft_puts)

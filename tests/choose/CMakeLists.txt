@@ -1,3 +1,5 @@
-seedbed_test(choose DEPENDS seedbed::cli test_shell
-  SLOW Choose.TheCommandOfEach* Choose.RunsShow* Choose.ALatencyBound*)
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
+seedbed_test(choose DEPENDS seedbed::cli test_shell LABELS slow)
 add_dependencies(choose_test seedbed)

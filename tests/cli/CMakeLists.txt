@@ -7,3 +7,5 @@ seedbed_test(cli DEPENDS seedbed::cli test_shell
 add_dependencies(cli_test cli_program dice_program mover_program mistakes_program seedbed
   seedbed_with_isolation seedbed_without_protocols seedbed_for_programs seedbed_with_raft_lean
   seedbed_without_protocols_lean)
+
+seedbed_python_test(Commands.EachFeatureWorks features_test.py)

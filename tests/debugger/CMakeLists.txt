@@ -1,2 +1,5 @@
-seedbed_test(debugger DEPENDS seedbed::guest test_shell)
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
+seedbed_test(debugger DEPENDS seedbed::guest test_shell LABELS slow)
 add_dependencies(debugger_test seedbed)

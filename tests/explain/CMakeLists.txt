@@ -1,3 +1,6 @@
 # The tests run `seedbed explain` as a user does.
-seedbed_test(explain DEPENDS test_shell)
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
+seedbed_test(explain DEPENDS test_shell LABELS slow)
 add_dependencies(explain_test seedbed)

@@ -1,2 +1,5 @@
-seedbed_test(exports DEPENDS seedbed::formats seedbed::report test_shell)
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
+seedbed_test(exports DEPENDS seedbed::formats seedbed::report test_shell LABELS slow)
 add_dependencies(exports_test seedbed)

@@ -1,3 +1,6 @@
 # The tests use the command as a learner does. solutions/ is data: `learn` builds it.
-seedbed_test(learn DEPENDS seedbed::cli test_shell SLOW */Solutions.* */Languages.* Teaching.*)
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
+seedbed_test(learn DEPENDS seedbed::cli test_shell LABELS slow)
 add_dependencies(learn_test seedbed)

@@ -1,2 +1,5 @@
-seedbed_test(real DEPENDS seedbed::real seedbed::world test_shell SLOW RealCommands.Raft*)
+if(NOT SEEDBED_SLOW_TESTS)
+  return()
+endif()
+seedbed_test(real DEPENDS seedbed::real seedbed::world test_shell LABELS slow)
 add_dependencies(real_test seedbed cli_program)
