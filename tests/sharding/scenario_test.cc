@@ -96,10 +96,11 @@ TEST_F(ShardingTest, ACoordinatorThatCannotReachAShardHandsOver) {
   EXPECT_GT(rescued, 0U);
 }
 
+// There is one key, because an answer about another key would count as progress.
 TEST_F(ShardingTest, TheWeaknessDoesNotAbsorbARouterThatIsStuck) {
   Scenario scenario = with(
       "sharding.router-waits-for-redirect",
-      storm({"options.interval_ms=600", "workload.operations=12", "workload.keys=40",
+      storm({"options.interval_ms=600", "workload.operations=12", "workload.keys=1",
              "workload.think_ms=0..1", "options.changes=remove", "workload.final_operations=1"}));
   for (const char* field : kBridge) set_field(scenario, field);
   EXPECT_GT(broken(scenario, "Progress", 30), 0U);

@@ -444,23 +444,42 @@ TEST(Progress, AsksForClientsThatHaveWaitedSinceBeforeTheFaultsWereOver) {
   EXPECT_EQ(story.progress().message, "c6 still had no answer 10.000 s after the faults were over");
 }
 
+// Only n1 reaches the others, and its log is behind. A client asks.
+Story standstill_with_a_client() {
+  Story story;
+  story.heal();
+  story.star(1);
+  for (const uint32_t ahead : {2, 3, 4}) story.write(ahead, 1);
+  story.at(1s);
+  story.ask(6);
+  return story;
+}
+
+CheckResult progress_at_the_end(Story story, Duration end) {
+  story.at(end);
+  story.end();
+  return story.progress();
+}
+
 TEST(Progress, ExcusesAStandstillAndNothingElse) {
-  Story served;
-  served.heal();
-  served.star(1);
-  for (const uint32_t ahead : {2, 3, 4}) served.write(ahead, 1);
-  Story waiting = std::move(served);
-  waiting.at(1s);
-  waiting.ask(6);
-  const CheckResult excused = waiting.progress();
+  const CheckResult excused = progress_at_the_end(standstill_with_a_client(), 12s);
   EXPECT_EQ(excused.status, CheckStatus::kExpectedWeakness);
   EXPECT_EQ(excused.weakness, "RAFT-L1");
-  waiting.write(1, 1);  // now it could be elected, and is not
-  EXPECT_EQ(waiting.progress().status, CheckStatus::kLiveness);
-  EXPECT_EQ(waiting.progress().weakness, "");
-  waiting.at(2s);
-  waiting.answer(6);
-  EXPECT_EQ(waiting.progress().status, CheckStatus::kPass);
+
+  Story electable = standstill_with_a_client();
+  electable.write(1, 1);  // now it could be elected, and is not
+  const CheckResult blamed = progress_at_the_end(std::move(electable), 12s);
+  EXPECT_EQ(blamed.status, CheckStatus::kLiveness);
+  EXPECT_EQ(blamed.weakness, "");
+
+  Story served = standstill_with_a_client();
+  served.at(2s);
+  served.answer(6);
+  EXPECT_EQ(progress_at_the_end(std::move(served), 12s).status, CheckStatus::kPass);
+}
+
+TEST(Progress, IsInconclusiveIfTheRunEndsBeforeTheBound) {
+  EXPECT_EQ(progress_at_the_end(standstill_with_a_client(), 9s).status, CheckStatus::kInconclusive);
 }
 
 TEST(StableLeader, ExcusesAStandstillAndNothingElse) {
