@@ -327,8 +327,10 @@ void FileTree::make_private(Location& file, bool keeps_content) {
   file.inode->shows_host = S_ISDIR(file.mode);
   if (!copies) return;
   std::error_code error;
-  fs::copy_file(original, file.inode->content, fs::copy_options::overwrite_existing, error);
-  chmod(file.inode->content.c_str(), 0700);
+  do {  // the Ticker's signal interrupts sendfile(2), even on a local disk
+    fs::copy_file(original, file.inode->content, fs::copy_options::overwrite_existing, error);
+    chmod(file.inode->content.c_str(), 0700);
+  } while (error == std::errc::interrupted);
   if (error) throw CallError{error.value()};
 }
 

@@ -14,8 +14,12 @@
 namespace seedbed::guest {
 namespace {
 
-// Returns `result` of a call on the host, or throws its error. A shortage of the host is reported.
-int64_t require_on_host(const Call& call, int64_t result) {
+// Makes a call on the host and returns its result, or throws its error. A shortage of the host is
+// reported. The call is repeated if the Ticker's signal interrupts it, as it can on NFS or FUSE.
+template <class HostCall>
+int64_t require_on_host(const Call& call, const HostCall& host_call) {
+  int64_t result = host_call();
+  while (result < 0 && errno == EINTR) result = host_call();
   if (result >= 0) return result;
   const int error = errno;
   if (error == EMFILE || error == ENFILE) call.refuse("the host's limit of open files", ENFILE);
@@ -25,8 +29,9 @@ int64_t require_on_host(const Call& call, int64_t result) {
 
 // The same for a new descriptor. The supervisor holds the files of all nodes, so it raises its own
 // limit well before it gets there.
-int require_descriptor(const Call& call, int descriptor) {
-  require_on_host(call, descriptor);
+template <class HostCall>
+int require_descriptor(const Call& call, const HostCall& host_call) {
+  const auto descriptor = static_cast<int>(require_on_host(call, host_call));
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
       static_cast<rlim_t>(descriptor) > limit.rlim_cur / 2) {
@@ -57,23 +62,26 @@ class HostHandle final : public FileHandle {
     note_read(call);
     if (range.size > kSmallRead) range.size = std::min(range.size, size());
     std::string bytes(range.size, '\0');
-    bytes.resize(require_on_host(
-        call, pread(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(range.offset))));
+    bytes.resize(require_on_host(call, [&] {
+      return pread(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(range.offset));
+    }));
     return bytes;
   }
 
   Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
     // Other processes of the host may append to a shared file at the same time.
     // The flag does not stay, because the branches of a snapshot share the descriptor.
-    if (write.appends) fcntl(descriptor_, F_SETFL, O_APPEND);
-    const ssize_t written = pwrite(descriptor_, write.bytes.data(), write.bytes.size(),
-                                   static_cast<off_t>(write.offset));
-    if (write.appends) fcntl(descriptor_, F_SETFL, 0);
-    return finish(require_on_host(call, written));
+    return finish(require_on_host(call, [&] {
+      if (write.appends) fcntl(descriptor_, F_SETFL, O_APPEND);
+      const ssize_t written = pwrite(descriptor_, write.bytes.data(), write.bytes.size(),
+                                     static_cast<off_t>(write.offset));
+      if (write.appends) fcntl(descriptor_, F_SETFL, 0);
+      return written;
+    }));
   }
 
   Outcome resize(const Call& call, uint64_t size, const Finish& finish) override {
-    require_on_host(call, ftruncate(descriptor_, static_cast<off_t>(size)));
+    require_on_host(call, [&] { return ftruncate(descriptor_, static_cast<off_t>(size)); });
     if (size == 0) call.files().outside_data().note_truncation(file_);
     return finish();
   }
@@ -81,9 +89,10 @@ class HostHandle final : public FileHandle {
   // Only holes are asked of the host, because its file systems differ in the other modes.
   Outcome allocate(const Call& call, int mode, ByteRange range, const Finish& finish) override {
     if ((mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0) {
-      require_on_host(call,
-                      fallocate(descriptor_, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
-                                static_cast<off_t>(range.offset), static_cast<off_t>(range.size)));
+      require_on_host(call, [&] {
+        return fallocate(descriptor_, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                         static_cast<off_t>(range.offset), static_cast<off_t>(range.size));
+      });
     }
     const uint64_t end = range.offset + range.size;
     return (mode & FALLOC_FL_KEEP_SIZE) == 0 && end > size() ? resize(call, end, finish) : finish();
@@ -115,7 +124,7 @@ std::shared_ptr<FileHandle> open_on_host(const Call& call, const Location& file,
   if (S_ISDIR(file.mode)) return std::make_shared<FileHandle>();
   const int access = flags & O_ACCMODE;
   const int descriptor =
-      require_descriptor(call, open(file.host_path().c_str(), access | O_CLOEXEC));
+      require_descriptor(call, [&] { return open(file.host_path().c_str(), access | O_CLOEXEC); });
   if (access != O_RDONLY && (file.inode == nullptr || file.inode->memory < 0))
     call.files().outside_data().note_write(file, call.process.id);
   return std::make_shared<HostHandle>(file, descriptor);
@@ -131,7 +140,8 @@ StoredFile measure_on_host(const Location& file) {
 }
 
 void provide_memory(const Call& call, Inode& inode, uint32_t flags) {
-  inode.memory = require_descriptor(call, memfd_create("file", flags | MFD_CLOEXEC));
+  inode.memory =
+      require_descriptor(call, [&] { return memfd_create("file", flags | MFD_CLOEXEC); });
   inode.content = path_of_descriptor(call, inode.memory);
 }
 
