@@ -7,6 +7,7 @@
 #include "protocols/cache/server.h"
 #include "protocols/cache/words.h"
 #include "protocols/parts/backing/spec_backing.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::cache {
@@ -14,35 +15,19 @@ namespace {
 
 constexpr int64_t kDayMs = 86'400'000;
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_capacity(1024);
-    options.set_ttl_ms(10'000);
-    options.set_lease_ms(200);
-    options.set_max_staleness_ms(500);
-    options.set_poll_ms(150);
-    options.set_log_keys(16);
-    options.set_max_buffered(64);
-    options.set_timeout_ms(100);
-    options.set_max_requests(64);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   return {
       {"strategy", "how writes reach the store and the cache"},
-      {"capacity", "entries of a shard; the least recently used is evicted", 1, 10'000'000},
-      {"ttl_ms", "time to live of an entry", 1, kDayMs},
-      {"lease_ms", "how long other readers wait for the one that loads a key", 10, 2000},
-      {"max_staleness_ms", "how long a replaced value may still be read", 2, kDayMs},
-      {"poll_ms", "pause between a shard's reads of its log", 10, 60'000},
-      {"log_keys", "writes that a log remembers; a shard further behind is cleared", 1, 4096},
-      {"max_buffered", "writes that a shard holds for write-behind", 1, 4096},
-      {"timeout_ms", "of a call to a shard; a client waits five times as long", 20, 60'000},
-      {"max_requests", "gets, and puts, that a front works on at once; it refuses more", 1, 4096},
+      {"capacity", "entries of a shard; the least recently used is evicted", 1, 10'000'000, 1024},
+      {"ttl_ms", "time to live of an entry", 1, kDayMs, 10'000},
+      {"lease_ms", "how long other readers wait for the one that loads a key", 10, 2000, 200},
+      {"max_staleness_ms", "how long a replaced value may still be read", 2, kDayMs, 500},
+      {"poll_ms", "pause between a shard's reads of its log", 10, 60'000, 150},
+      {"log_keys", "writes that a log remembers; a shard further behind is cleared", 1, 4096, 16},
+      {"max_buffered", "writes that a shard holds for write-behind", 1, 4096, 64},
+      {"timeout_ms", "of a call to a shard; a client waits five times as long", 20, 60'000, 100},
+      {"max_requests", "gets, and puts, that a front works on at once; it refuses more", 1, 4096,
+       64},
       {"visible_losses_only", "CACHE-W1 is reported only if a client's read shows the loss"}};
 }
 
@@ -145,8 +130,7 @@ std::vector<ProbeSpec> probes() {
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "cache", .summary = "sharded cache with leases, in front of any store"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = [](const Setup& setup) { return backing::objection_to_store(setup, "cache"); };
   spec.workloads = {"key_value", "lookup"};
   spec.own_workloads = {{.name = "key_value",

@@ -13,6 +13,7 @@
 #include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -24,42 +25,26 @@ using Checked = std::unique_ptr<Checker>;
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_replicas(3);
-    defaults.set_epoch_ms(10);
-    defaults.set_idle_epoch_ms(50);
-    defaults.set_election_timeout_ms(150);
-    defaults.set_request_timeout_ms(600);
-    defaults.set_checkpoint_every(100);
-    defaults.set_keep_epochs(600);
-    defaults.set_batches_per_reply(200);
-    defaults.set_epochs_ahead(100);
-    defaults.set_server_timeout_ms(2000);
-    return defaults;
-  }();
-  return options;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHourMs = 3'600'000;
   constexpr int64_t kMaxEpochs = 1'000'000'000;
   return {
       {"replicas", "servers of each partition; servers / replicas is the number of partitions", 1,
-       10'000},
-      {"epoch_ms", "how long a leader collects requests for one batch, in ms", 1, kHourMs},
-      {"idle_epoch_ms", "the length of an epoch without requests, in ms", 1, kHourMs},
+       10'000, 3},
+      {"epoch_ms", "how long a leader collects requests for one batch, in ms", 1, kHourMs, 10},
+      {"idle_epoch_ms", "the length of an epoch without requests, in ms", 1, kHourMs, 50},
       {"election_timeout_ms", "the election timeout of each partition's Raft group, in ms", 1,
-       kHourMs},
+       kHourMs, 150},
       {"request_timeout_ms", "how long a client waits before it asks another server, in ms", 0,
-       kHourMs},
-      {"checkpoint_every", "log entries between two checkpoints; 0: no checkpoints", 0, kMaxEpochs},
-      {"keep_epochs", "epochs for which batches and remote reads are kept at least", 0, kMaxEpochs},
-      {"batches_per_reply", "the most batches in the reply to one request", 1, kMaxEpochs},
+       kHourMs, 600},
+      {"checkpoint_every", "log entries between two checkpoints; 0: no checkpoints", 0, kMaxEpochs,
+       100},
+      {"keep_epochs", "epochs for which batches and remote reads are kept at least", 0, kMaxEpochs,
+       600},
+      {"batches_per_reply", "the most batches in the reply to one request", 1, kMaxEpochs, 200},
       {"epochs_ahead", "epochs that a leader may propose beyond its last complete one", 1,
-       kMaxEpochs},
-      {"server_timeout_ms", "how long a server holds a request, in ms", 1, kHourMs},
+       kMaxEpochs, 100},
+      {"server_timeout_ms", "how long a server holds a request, in ms", 1, kHourMs, 2000},
       {"asynchronous", "a leader's replica executes a batch and answers before it is committed"},
   };
 }
@@ -264,10 +249,9 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "calvin",
                     .summary = "deterministic transactions, ordered before they run"};
-  spec.default_options = &default_options();
+  declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};
-  spec.options = option_specs();
   spec.survives = survives;
   spec.needs_server = needs_server;
   spec.objects_to = objection_to_numbers;

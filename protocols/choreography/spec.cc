@@ -23,6 +23,7 @@
 #include "protocols/parts/shop/spec_shop.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -39,37 +40,20 @@ constexpr uint32_t kRoles = 7;
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_pieces(60);
-    defaults.set_expires_ms(1200);
-    defaults.set_stuck_after_ms(1500);
-    defaults.set_declined_percent(10);
-    defaults.set_late_percent(10);
-    defaults.set_silent_percent(5);
-    defaults.set_unconfirmed_percent(3);
-    defaults.set_undeliverable_percent(5);
-    defaults.set_request_timeout_ms(2500);
-    defaults.set_checkpoint_every(48);
-    defaults.set_batch_events(32);
-    return defaults;
-  }();
-  return options;
-}
-
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
-std::vector<OptionSpec> declared_options() {
+std::vector<OptionSpec> option_specs() {
   std::vector<OptionSpec> options = saga::options_of_shop();
   options.insert(
       options.end(),
       {
           {"expires_ms", "after this time a reservation of an undecided order expires", 1,
-           saga::kLongestTimeMs},
+           saga::kLongestTimeMs, 1200},
           {"stuck_after_ms", "after this time without events the monitor reports an order", 1,
-           saga::kLongestTimeMs},
-          {"unconfirmed_percent", "the share of charges that the customer never confirms", 0, 100},
-          {"batch_events", "the most events that a service publishes in one message", 1, 1'000'000},
+           saga::kLongestTimeMs, 1500},
+          {"unconfirmed_percent", "the share of charges that the customer never confirms", 0, 100,
+           3},
+          {"batch_events", "the most events that a service publishes in one message", 1, 1'000'000,
+           32},
       });
   return options;
 }
@@ -266,10 +250,9 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "choreography",
                     .summary = "orders across four services, driven by events"};
-  spec.default_options = &default_options();
+  declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"purchases"};
   spec.survives = saga::survives;
-  spec.options = declared_options();
   spec.objects_to = [](const Setup& setup) {
     if (auto objection = objection_to_numbers(setup)) return objection;
     return saga::too_few_servers(setup, kRoles,

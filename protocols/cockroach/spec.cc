@@ -19,6 +19,7 @@
 #include "sim/check/workloads/isolation_checker.h"
 #include "sim/core/hash.h"
 #include "sim/run/components/embedded.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::cockroach {
@@ -170,11 +171,10 @@ void set_words(ProtocolSpec& spec) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "cockroach",
                     .summary = "serializable transactions on hybrid logical clocks"};
-  spec.default_options = &default_options();
+  declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup",       "scans"};
   spec.own_workloads = {ranges::scans_workload()};
-  spec.options = option_specs();
   spec.objects_to = objects_to;
   spec.survives = survives;
   // Replicas are placed by the position of a server.

@@ -52,59 +52,45 @@ int64_t clock_fault_slots(const Setup& setup) {
 
 }  // namespace
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_ranges(3);
-    options.set_replicas(3);
-    options.set_lease_ms(400);
-    options.set_heartbeat_ms(60);
-    options.set_pipelined_writes(true);
-    options.set_parallel_commits(true);
-    options.set_closed_lag_ms(500);
-    options.set_gc_ttl_ms(2000);
-    options.set_transfer_interval_ms(500);
-    options.set_split_after_ms(1000);
-    options.set_idempotency_keys(true);
-    options.set_snapshot_entries(200);
-    options.set_statement_timeout_ms(1000);
-    options.set_idle_timeout_ms(500);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHourMs = 3'600'000;
   return {
-      {"ranges", "ranges at the start", 1, ranges::Layout::kMaxFirstRanges},
-      {"replicas", "servers in each range's Raft group", 1, 9},
+      {"ranges", "ranges at the start", 1, ranges::Layout::kMaxFirstRanges, 3},
+      {"replicas", "servers in each range's Raft group", 1, 9, 3},
       {"max_offset_ms", "the maximum clock offset, in ms; unset: as the scenario's clocks need", 0,
        kHourMs},
-      {"lease_ms", "how long a lease lasts before its stasis period, in ms", 50, kHourMs},
+      {"lease_ms", "how long a lease lasts before its stasis period, in ms", 50, kHourMs, 400},
       {"heartbeat_ms", "between a transaction's heartbeats, in ms; it expires after five", 5,
-       kHourMs},
-      {"pipelined_writes", "a write is acknowledged before it is replicated, and proven later"},
-      {"parallel_commits", "a commit stages its record in parallel with its last writes"},
+       kHourMs, 60},
+      {.name = "pipelined_writes",
+       .meaning = "a write is acknowledged before it is replicated, and proven later",
+       .default_value = true},
+      {.name = "parallel_commits",
+       .meaning = "a commit stages its record in parallel with its last writes",
+       .default_value = true},
       {"follower_reads", "read-only transactions read in the past, on the nearest replica"},
-      {"closed_lag_ms", "how far the closed timestamp trails the clock, in ms", 0, kHourMs},
-      {"gc_ttl_ms", "how long old versions and transaction records are kept, in ms", 100, kHourMs},
+      {"closed_lag_ms", "how far the closed timestamp trails the clock, in ms", 0, kHourMs, 500},
+      {"gc_ttl_ms", "how long old versions and transaction records are kept, in ms", 100, kHourMs,
+       2000},
       {"high_priority_percent", "transactions that push others instead of waiting", 0, 100},
       {"transfers", "how many of a range's leases, from the first, are transferred", 0, 1'000'000},
-      {"transfer_interval_ms", "mean time until such a lease is transferred, in ms", 100, kHourMs},
+      {"transfer_interval_ms", "mean time until such a lease is transferred, in ms", 100, kHourMs,
+       500},
       {"splits", "how many ranges are split off each of the first ones", 0, 8},
-      {"split_after_ms", "how old a range is before it splits, in ms", 0, kHourMs},
-      {"idempotency_keys", "clients record each operation, and retry after an ambiguous commit"},
-      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000'000},
+      {"split_after_ms", "how old a range is before it splits, in ms", 0, kHourMs, 1000},
+      {.name = "idempotency_keys",
+       .meaning = "clients record each operation, and retry after an ambiguous commit",
+       .default_value = true},
+      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000'000, 200},
       {"scan_page_rows", "rows after which a scan returns a resume span; 0: no limit", 0,
        1'000'000},
       {"max_restarts", "how often a transaction that cannot refresh restarts in a new epoch", 0,
        TxnMeta::kMaxEpoch},
       {"lock_wait_queues", "writers that wait for a key get it in the order of their arrival"},
-      {"statement_timeout_ms", "a gateway gives up a statement after this time, in ms", 10,
-       kHourMs},
+      {"statement_timeout_ms", "a gateway gives up a statement after this time, in ms", 10, kHourMs,
+       1000},
       {"idle_timeout_ms", "a gateway rolls back a transaction whose client is silent, in ms", 10,
-       kHourMs},
+       kHourMs, 500},
       {"ignore_unseen_reversals", "CRDB-W1 is reported only if the clients' history shows it"},
       {"check_cleanup", "RecordsEnd also demands that old transaction records are collected"},
       {"check_aborts", "enables the checks Heartbeats and AbortsJustified"},

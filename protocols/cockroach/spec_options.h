@@ -10,7 +10,6 @@
 
 namespace seedbed::cockroach {
 
-const wire::Options& default_options();
 std::vector<OptionSpec> option_specs();
 std::optional<Objection> objects_to(const Setup& setup);
 

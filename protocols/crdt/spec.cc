@@ -27,6 +27,7 @@
 #include "sim/check/replicas/convergence.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
@@ -34,16 +35,6 @@
 
 namespace seedbed::crdt {
 namespace {
-
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_gossip_interval_ms(50);
-    defaults.set_most_kept(256);
-    return defaults;
-  }();
-  return options;
-}
 
 std::unique_ptr<Process> make_process(Env& env, const Setup& setup, Version version) {
   const auto& options = setup.options_as<wire::Options>();
@@ -63,9 +54,9 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup, Version vers
 
 std::vector<OptionSpec> option_specs() {
   return {
-      {"gossip_interval_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000},
+      {"gossip_interval_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000, 50},
       {"synchronisation", "what replicas send each other"},
-      {"most_kept", "updates retained for replicas that lack them; 0: no limit", 0, 1'000'000},
+      {"most_kept", "updates retained for replicas that lack them; 0: no limit", 0, 1'000'000, 256},
       {"clocks", "messages and updates carry vector clocks"},
       {"carts", "how a cart is represented"},
       {"keeps_name", "a replica that has lost its disk keeps its name (CRDT-A1)"},
@@ -97,7 +88,8 @@ std::optional<Objection> objection_to(const Setup& setup) {
   if (setup.scenario == nullptr || setup.servers.size() < 2) return std::nullopt;
   const int interval = setup.options_as<wire::Options>().gossip_interval_ms();
   const int settle = VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms);
-  if (interval <= std::max(settle, default_options().gossip_interval_ms())) return std::nullopt;
+  const wire::Options& defaults = default_options_of<wire::Options, option_specs>();
+  if (interval <= std::max(settle, defaults.gossip_interval_ms())) return std::nullopt;
   return Objection{.field = "options.gossip_interval_ms",
                    .what = fmt::format("replicas that gossip every {} ms cannot converge within "
                                        "limits.settle_ms = {}",
@@ -354,8 +346,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "crdt",
                     .summary = "sets, maps, registers and counters that merge (CRDT)"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"objects", "editing", "carts"};
   spec.survives = [](const Setup& setup) {

@@ -22,6 +22,7 @@
 #include "sim/check/replicas/coherence.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
@@ -46,16 +47,20 @@ constexpr std::string_view kSkipsChangeFiles = "crdt_counter.skips-change-files"
 constexpr std::string_view kLendsNothing = "crdt_counter.lends-nothing";
 constexpr std::string_view kReadSkipsPeer = "crdt_counter.read-skips-peer";
 
-const Options& default_options() {
-  static const Options options = [] {
-    Options defaults;
-    defaults.set_gossip_interval_ms(50);
-    defaults.set_max_whole_counters(64);
-    defaults.set_lend_timeout_ms(60);
-    return defaults;
-  }();
-  return options;
+std::vector<OptionSpec> option_specs() {
+  return {
+      {"gossip_interval_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000, 50},
+      {"connections", "gossip goes over an ordered connection to each peer"},
+      {"escrow", "a replica spends only its own rights, so no account is overdrawn"},
+      {"final_reads", "a client reads every replica at the end, and checks judge reads by updates"},
+      {"max_whole_counters", "with more counters, a replica saves and gossips only changed ones", 0,
+       1'000'000, 64},
+      {"merged_reads", "a read of accounts merges the states of all replicas first, or fails"},
+      {"lend_timeout_ms", "timeout of a request for escrow rights, in milliseconds", 1, 60'000, 60},
+  };
 }
+
+const Options& default_options() { return default_options_of<Options, option_specs>(); }
 
 std::unique_ptr<Process> make_replica(Env& env, const Setup& setup, Version version) {
   // Traces and reproducers of earlier releases lack some of the options.
@@ -359,16 +364,7 @@ Mutant mutant_from(std::string_view name) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "crdt_counter",
                     .summary = "replicated counters that merge without conflicts (CRDT)"};
-  spec.default_options = &default_options();
-  spec.options = {
-      {"gossip_interval_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000},
-      {"connections", "gossip goes over an ordered connection to each peer"},
-      {"escrow", "a replica spends only its own rights, so no account is overdrawn"},
-      {"final_reads", "a client reads every replica at the end, and checks judge reads by updates"},
-      {"max_whole_counters", "with more counters, a replica saves and gossips only changed ones", 0,
-       1'000'000},
-      {"merged_reads", "a read of accounts merges the states of all replicas first, or fails"},
-      {"lend_timeout_ms", "timeout of a request for escrow rights, in milliseconds", 1, 60'000}};
+  declare_options<Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"counter", "bank"};
   spec.survives = [](const Setup& setup) {

@@ -12,6 +12,7 @@
 #include "protocols/dynamo/spec_workloads.h"
 #include "protocols/dynamo/words.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -19,49 +20,31 @@
 namespace seedbed::dynamo {
 namespace {
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_n(3);
-    defaults.set_r(2);
-    defaults.set_w(2);
-    defaults.set_virtual_nodes(8);
-    defaults.set_churn_ms(2000);
-    defaults.set_timeout_ms(150);
-    defaults.set_gossip_ms(200);
-    defaults.set_handoff_ms(200);
-    defaults.set_anti_entropy_ms(300);
-    defaults.set_reap_ms(250);
-    defaults.set_checkpoint_every(100);
-    defaults.set_max_fallbacks(8);
-    return defaults;
-  }();
-  return options;
-}
-
 std::vector<OptionSpec> option_specs() {
   return {
-      {"n", "N: replicas of each key", 1, 16},
-      {"r", "R: responses that a read needs", 1, 16},
-      {"w", "W: durable copies that a write needs", 1, 16},
+      {"n", "N: replicas of each key", 1, 16, 3},
+      {"r", "R: responses that a read needs", 1, 16, 2},
+      {"w", "W: durable copies that a write needs", 1, 16, 2},
       {"strict", "only a key's owners count for R and W; otherwise fallbacks stand in"},
       {"mixed_quorums", "each request has its own n, r and w, and is sloppy or strict"},
       {"conflicts", "what a replica does with concurrent writes"},
       {"carts", "how clients represent a cart"},
-      {"virtual_nodes", "tokens of each server on the ring", 1, 256},
+      {"virtual_nodes", "tokens of each server on the ring", 1, 256, 8},
       {"joining", "servers that start outside the ring, and join it", 0, 1000},
       {"leaving", "servers that leave the ring", 0, 1000},
-      {"churn_ms", "the time within which they join and leave, in milliseconds", 1, 600'000},
-      {"timeout_ms", "timeout of a call between servers, in milliseconds", 10, 60'000},
-      {"gossip_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000},
-      {"handoff_ms", "time between two attempts at handoff, in milliseconds", 1, 60'000},
-      {"anti_entropy_ms", "time between two Merkle tree exchanges, in milliseconds", 1, 60'000},
-      {"reap_ms", "time between two removals of tombstones, in milliseconds; 0: never", 0, 60'000},
-      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000},
+      {"churn_ms", "the time within which they join and leave, in milliseconds", 1, 600'000, 2000},
+      {"timeout_ms", "timeout of a call between servers, in milliseconds", 10, 60'000, 150},
+      {"gossip_ms", "time between two rounds of gossip, in milliseconds", 1, 60'000, 200},
+      {"handoff_ms", "time between two attempts at handoff, in milliseconds", 1, 60'000, 200},
+      {"anti_entropy_ms", "time between two Merkle tree exchanges, in milliseconds", 1, 60'000,
+       300},
+      {"reap_ms", "time between two removals of tombstones, in milliseconds; 0: never", 0, 60'000,
+       250},
+      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000, 100},
       {"full_transfers", "a former owner hands a key to all owners, even if it has hints for it"},
       {"depart_ms", "time between two attempts to depart for good, in milliseconds; 0: never", 0,
        60'000},
-      {"max_fallbacks", "servers after a key's owners that may stand in for them", 1, 1000},
+      {"max_fallbacks", "servers after a key's owners that may stand in for them", 1, 1000, 8},
       {"visible_losses_only", "a write lost to a timestamp is reported only if a read misses it"},
   };
 }
@@ -75,7 +58,8 @@ const run::Scenario& scenario_in(const Setup& setup) {
 Cluster cluster_of(const Setup& setup) {
   wire::Options options = options_in(setup);
   // Traces and reproducers of earlier releases lack this option.
-  if (!options.has_max_fallbacks()) options.set_max_fallbacks(default_options().max_fallbacks());
+  if (!options.has_max_fallbacks())
+    options.set_max_fallbacks(default_options_of<wire::Options, option_specs>().max_fallbacks());
   return {.servers = setup.servers,
           .options = options,
           .zones = static_cast<uint32_t>(VALUE_OR_DEFAULT(scenario_in(setup), zones))};
@@ -243,8 +227,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "dynamo",
                     .summary = "leaderless key-value store: sloppy quorums and siblings"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.own_workloads = own_workloads();
   spec.workloads = {"key_value", "lookup", "carts", "objects", "shared_cart"};

@@ -16,6 +16,7 @@
 #include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::event_log {
@@ -23,43 +24,27 @@ namespace {
 
 constexpr std::string_view kEventsWorkload = "events";
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_partitions(2);
-    options.set_replicas(3);
-    options.set_min_insync_replicas(2);
-    options.set_session_timeout_ms(600);
-    options.set_replica_lag_ms(400);
-    options.set_group_timeout_ms(1000);
-    options.set_batch_records(16);
-    options.set_compact_every(32);
-    options.set_snapshot_entries(100);
-    options.set_max_in_flight(1);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHourMs = 3'600'000;
   constexpr int64_t kBillion = 1'000'000'000;
   return {
-      {"partitions", "logs, among which the keys are divided", 1, 64},
-      {"replicas", "copies of each partition, and also the number of controllers", 1, 9},
-      {"min_insync_replicas", "acks=all is refused while the ISR is smaller", 1, 9},
+      {"partitions", "logs, among which the keys are divided", 1, 64, 2},
+      {"replicas", "copies of each partition, and also the number of controllers", 1, 9, 3},
+      {"min_insync_replicas", "acks=all is refused while the ISR is smaller", 1, 9, 2},
       {"acks", "ALL waits for the in-sync replicas; LEADER (acks=1) for the leader alone"},
       {"unclean_election", "a replica outside the ISR may lead if no other is alive"},
-      {"session_timeout_ms", "a silent broker is fenced after this time, in ms", 250, kHourMs},
-      {"replica_lag_ms", "a follower that is behind for longer leaves the ISR, in ms", 150,
-       kHourMs},
-      {"group_timeout_ms", "a consumer that does not poll leaves its group, in ms", 50, kHourMs},
-      {"batch_records", "records in the response to one fetch, at most", 1, 10'000},
-      {"compact_every", "committed records between two compactions; 0: never", 0, kBillion},
-      {"snapshot_entries", "entries between two snapshots of a controller or broker", 1, kBillion},
+      {"session_timeout_ms", "a silent broker is fenced after this time, in ms", 250, kHourMs, 600},
+      {"replica_lag_ms", "a follower that is behind for longer leaves the ISR, in ms", 150, kHourMs,
+       400},
+      {"group_timeout_ms", "a consumer that does not poll leaves its group, in ms", 50, kHourMs,
+       1000},
+      {"batch_records", "records in the response to one fetch, at most", 1, 10'000, 16},
+      {"compact_every", "committed records between two compactions; 0: never", 0, kBillion, 32},
+      {"snapshot_entries", "entries between two snapshots of a controller or broker", 1, kBillion,
+       100},
       {"flush_ms", "replicas confirm at once and sync this much later; 0: they sync first", 0,
        kHourMs},
-      {"max_in_flight", "unacknowledged records of one send_all, at most", 1, 16},
+      {"max_in_flight", "unacknowledged records of one send_all, at most", 1, 16, 1},
       {"retention_records", "events expire after this many later records; 0: never", 0, kBillion},
       {"visible_losses_only", "a weakness is reported only if the clients' history shows it"},
   };
@@ -226,8 +211,7 @@ std::optional<bool> leads_partition(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "event_log",
                     .summary = "partitioned, replicated logs with consumer groups"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {std::string(kEventsWorkload), "register", "lookup"};
   spec.own_workloads = {{.name = std::string(kEventsWorkload),

@@ -20,23 +20,23 @@
 #include "sim/check/linear/staleness_checker.h"
 #include "sim/check/payload.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::evidence {
 namespace {
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_ttl_ms(1000);
-    options.set_seal_ms(40);
-    options.set_snapshot_entries(100);
-    options.set_archived_versions(0);
-    options.set_cached_signatures(Verifier::kCachedSignatures);
-    return options;
-  }();
-  return kDefaults;
+std::vector<OptionSpec> option_specs() {
+  return {
+      {"ttl_ms", "greatest age of valid evidence, in milliseconds", 200, 3'600'000, 1000},
+      {"seal_ms", "pause between two rounds of signatures, in milliseconds", 1, 120, 40},
+      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000, 100},
+      {"archived_versions", "versions of each key that get_archived can fetch", 0, 1'000'000, 0},
+      {"cached_signatures", "valid signatures that a verifier remembers", 1, 1'000'000,
+       int64_t{Verifier::kCachedSignatures}},
+      {"leaked_keys", "for tests: verifiers trust keys with which the faulty cache forges"},
+  };
 }
 
 const wire::Options& options_in(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -219,15 +219,7 @@ std::vector<CheckSpec> checks() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "evidence",
                     .summary = "key-value store whose values carry verifiable proofs"};
-  spec.default_options = &default_options();
-  spec.options = {
-      {"ttl_ms", "greatest age of valid evidence, in milliseconds", 200, 3'600'000},
-      {"seal_ms", "pause between two rounds of signatures, in milliseconds", 1, 120},
-      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000},
-      {"archived_versions", "versions of each key that get_archived can fetch", 0, 1'000'000},
-      {"cached_signatures", "valid signatures that a verifier remembers", 1, 1'000'000},
-      {"leaked_keys", "for tests: verifiers trust keys with which the faulty cache forges"},
-  };
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"documents", "lookup"};
   spec.own_workloads = {{.name = "documents",

@@ -8,6 +8,7 @@
 #include "protocols/isolation/server.h"
 #include "protocols/isolation/weaknesses.h"
 #include "protocols/isolation/words.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -16,30 +17,19 @@ namespace {
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_level(wire::SERIALIZABLE);
-    defaults.set_lock_wait_ms(300);
-    defaults.set_idle_ms(1000);
-    defaults.set_request_timeout_ms(1500);
-    defaults.set_checkpoint_every(48);
-    return defaults;
-  }();
-  return options;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHourMs = 3'600'000;
   return {
-      {"level", "the isolation level; LEVEL_UNKNOWN is not legal"},
+      {.name = "level",
+       .meaning = "the isolation level; LEVEL_UNKNOWN is not legal",
+       .default_value = wire::SERIALIZABLE},
       {"lock_wait_ms", "how long a transaction waits for a lock, in ms; 0: it aborts at once", 0,
-       kHourMs},
+       kHourMs, 300},
       {"idle_ms", "how long a client may be silent before its transaction is aborted, in ms", 1,
-       kHourMs},
+       kHourMs, 1000},
       {"request_timeout_ms", "how long a client runs transactions for one attempt, in ms", 0,
-       kHourMs},
-      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000'000},
+       kHourMs, 1500},
+      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000'000, 48},
       {"remembered_commits", "commits whose outcome the server can repeat; 0: 256", 0, 1'000'000},
       {"check_answers", "enables the checks ReadsFresh and ConflictsReal"},
   };
@@ -182,10 +172,9 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "isolation",
                     .summary = "transactions on one server, at four isolation levels"};
-  spec.default_options = &default_options();
+  declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};
-  spec.options = option_specs();
   spec.objects_to = objects_to;
   spec.survives = survives;
   spec.needs_server = [](const Setup& setup, NodeId server) {

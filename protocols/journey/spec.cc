@@ -15,6 +15,7 @@
 #include "protocols/saga/spec_servers.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/components.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::journey {
@@ -35,15 +36,16 @@ constexpr auto kCartParts = std::to_array<Part>({{"database", "objects"},
                                                  {"cache", "key_value"},
                                                  {"log", "register"}});
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_timeout_ms(700);
-    options.set_cart_attempts(4);
-    options.set_checkpoint_every(64);
-    return options;
-  }();
-  return kDefaults;
+std::vector<OptionSpec> option_specs() {
+  return {
+      {"cart", "where the cart is kept"},
+      {"timeout_ms", "how long a customer waits for a device", 100, 60'000, 700},
+      {"stock", "units of each good; 0: unlimited", 0, 100},
+      {"desktop_only", "customers do not use the phone"},
+      {"end_to_end", "a used component's weakness counts only if a customer sees it"},
+      {"cart_attempts", "attempts to change a cart in the log", 1, 100, 4},
+      {"checkpoint_every", "records between two checkpoints of the desktop", 1, 1'000'000, 64},
+  };
 }
 
 const wire::Options& options_in(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -171,15 +173,7 @@ void add_findings(ProtocolSpec& spec) {
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "journey", .summary = "a whole shop: login, cart, payment and stock"};
-  spec.default_options = &default_options();
-  spec.options = {
-      {"cart", "where the cart is kept"},
-      {"timeout_ms", "how long a customer waits for a device", 100, 60'000},
-      {"stock", "units of each good; 0: unlimited", 0, 100},
-      {"desktop_only", "customers do not use the phone"},
-      {"end_to_end", "a used component's weakness counts only if a customer sees it"},
-      {"cart_attempts", "attempts to change a cart in the log", 1, 100},
-      {"checkpoint_every", "records between two checkpoints of the desktop", 1, 1'000'000}};
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"journey", "shopping"};
   spec.own_workloads = workloads();

@@ -19,20 +19,11 @@
 #include "protocols/raft/spec.h"
 #include "sim/core/join.h"
 #include "sim/run/components/composed_protocol.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::migration {
 namespace {
-
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    mover::set_defaults(options);
-    options.set_page_rows(static_cast<int32_t>(RaftTargetOptions().page_rows));
-    return options;
-  }();
-  return kDefaults;
-}
 
 std::vector<OptionSpec> option_specs() {
   std::vector<OptionSpec> options = mover::option_specs();
@@ -42,7 +33,8 @@ std::vector<OptionSpec> option_specs() {
   options.push_back({"shadow_reads", "clients repeat reads at the target, and report differences"});
   options.push_back({"soak_ms", "time between catch-up and verification, in ms", 0, 3'600'000});
   options.push_back({"shut_down_source", "the source is stopped after the migration"});
-  options.push_back({"page_rows", "rows in one page of a scan of raft, at most", 1, 100'000});
+  options.push_back({"page_rows", "rows in one page of a scan of raft, at most", 1, 100'000,
+                     static_cast<int64_t>(RaftTargetOptions().page_rows)});
   return options;
 }
 
@@ -222,8 +214,7 @@ void add_words(ProtocolSpec& spec) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "migration",
                     .summary = "moves a live store to another one, without downtime"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.survives = survives;
   spec.make_process = make_process;

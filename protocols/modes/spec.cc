@@ -17,6 +17,7 @@
 #include "sim/check/payload.h"
 #include "sim/check/workloads/serializability.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
@@ -25,37 +26,22 @@ namespace {
 
 constexpr Site kFinalThink("modes.final_think", ChoiceClass::kAmbient);
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_probe_ms(100);
-    options.set_contact_timeout_ms(400);
-    options.set_max_staleness_ms(500);
-    options.set_dwell_ms(200);
-    options.set_replica_timeout_ms(50);
-    options.set_service_us(0);
-    options.set_max_queue_ms(50);
-    options.set_client_timeout_ms(300);
-    options.set_retry_percent(10);
-    options.set_snapshot_entries(100);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   return {
-      {"probe_ms", "time between two probes, in milliseconds", 10, 10'000},
-      {"contact_timeout_ms", "time without a quorum before FLOOR, in milliseconds", 30, 60'000},
-      {"max_staleness_ms", "greatest staleness in DEGRADED, in milliseconds", 30, 60'000},
-      {"dwell_ms", "time of good observations before a better mode, in milliseconds", 0, 60'000},
-      {"replica_timeout_ms", "wait of a write in TARGET for all disks, in milliseconds", 1, 60'000},
-      {"service_us", "a server's work for each request, in microseconds", 0, 100'000},
-      {"max_queue_ms", "longest queue of work in TARGET, in milliseconds", 1, 60'000},
-      {"client_timeout_ms", "timeout of a client's call, in milliseconds", 10, 60'000},
-      {"retry_percent", "retries that a hundred successes earn a client", 0, 100},
+      {"probe_ms", "time between two probes, in milliseconds", 10, 10'000, 100},
+      {"contact_timeout_ms", "time without a quorum before FLOOR, in milliseconds", 30, 60'000,
+       400},
+      {"max_staleness_ms", "greatest staleness in DEGRADED, in milliseconds", 30, 60'000, 500},
+      {"dwell_ms", "time of good observations before a better mode, in milliseconds", 0, 60'000,
+       200},
+      {"replica_timeout_ms", "wait of a write in TARGET for all disks, in milliseconds", 1, 60'000,
+       50},
+      {"service_us", "a server's work for each request, in microseconds", 0, 100'000, 0},
+      {"max_queue_ms", "longest queue of work in TARGET, in milliseconds", 1, 60'000, 50},
+      {"client_timeout_ms", "timeout of a client's call, in milliseconds", 10, 60'000, 300},
+      {"retry_percent", "retries that a hundred successes earn a client", 0, 100, 10},
       {"unlimited_retries", "clients have no retry budget"},
-      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000},
+      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000, 100},
       {"report_decisions", "report the inputs of each decision about a mode or a retry"},
   };
 }
@@ -172,8 +158,7 @@ std::vector<CheckSpec> checks() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "modes",
                     .summary = "a service that degrades by modes, with stated guarantees"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"mixed", "register", "lookup", "append"};
   spec.own_workloads = {{.name = "mixed",

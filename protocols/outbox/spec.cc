@@ -17,6 +17,7 @@
 #include "sim/check/linear/staleness_checker.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -40,21 +41,6 @@ constexpr std::string_view kIgnoresForget = "outbox.cache-ignores-forget";
 constexpr int64_t kDriftPpm = 1000;
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
-
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_ttl_ms(400);
-    defaults.set_request_timeout_ms(500);
-    defaults.set_poll_ms(40);
-    defaults.set_redeliver_ms(300);
-    defaults.set_checkpoint_every(64);
-    defaults.set_batch_events(16);
-    defaults.set_permit_ms(300);
-    return defaults;
-  }();
-  return options;
-}
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
 
@@ -212,19 +198,20 @@ std::vector<CheckSpec> checks() {
   return specs;
 }
 
-std::vector<OptionSpec> declared_options() {
+std::vector<OptionSpec> option_specs() {
   constexpr int64_t kDayMs = 86'400'000;
   return {
       {"reads", "where a get is answered from"},
-      {"ttl_ms", "how long the cache may serve a value", 0, kDayMs},
-      {"request_timeout_ms", "how long a client waits for one attempt", 0, kDayMs},
-      {"poll_ms", "how often relays and the consumer look for events", 1, kDayMs},
+      {"ttl_ms", "how long the cache may serve a value", 0, kDayMs, 400},
+      {"request_timeout_ms", "how long a client waits for one attempt", 0, kDayMs, 500},
+      {"poll_ms", "how often relays and the consumer look for events", 1, kDayMs, 40},
       {"redeliver_ms", "after this time the queue delivers an unacknowledged event again", 0,
-       kDayMs},
-      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
-      {"batch_events", "the most events that a relay or the consumer fetches at once", 1,
-       1'000'000},
-      {"permit_ms", "after this time the cache gives another reader a permit to fill", 1, kDayMs},
+       kDayMs, 300},
+      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000, 64},
+      {"batch_events", "the most events that a relay or the consumer fetches at once", 1, 1'000'000,
+       16},
+      {"permit_ms", "after this time the cache gives another reader a permit to fill", 1, kDayMs,
+       300},
   };
 }
 
@@ -300,8 +287,7 @@ std::string caption(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "outbox",
                     .summary = "stateless service with transactional outbox, queue, inbox"};
-  spec.default_options = &default_options();
-  spec.options = declared_options();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.needs_server = needs_server;
   spec.workloads = {"register", "lookup", "append"};

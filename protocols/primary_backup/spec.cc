@@ -17,6 +17,7 @@
 #include "sim/check/payload.h"
 #include "sim/check/replicas/convergence.h"
 #include "sim/run/components/numbered_roles.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -285,8 +286,7 @@ std::string caption(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "primary_backup",
                     .summary = "key-value store with primary, backups and failover"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.needs_server = needs_server;
   spec.workloads = {"register", "lookup", "append"};

@@ -20,6 +20,7 @@
 #include "sim/check/payload.h"
 #include "sim/check/replicas/coherence.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -513,8 +514,7 @@ ProtocolSpec spec() {
   ProtocolSpec spec;
   spec.name = "raft";
   spec.summary = "consensus: a replicated log under a key-value store";
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.needs_server = is_needed_founder;
   spec.workloads = {"register", "lookup", "append", "list_append", "registers",

@@ -5,32 +5,23 @@
 #include <cstdint>
 
 #include "protocols/raft/spec_transactions.h"
+#include "sim/run/options.h"
 
 namespace seedbed::raft {
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_election_timeout_ms(150);
-    defaults.set_heartbeat_interval_ms(50);
-    defaults.set_request_timeout_ms(400);
-    defaults.set_max_batch_bytes(64 << 10);
-    defaults.set_max_inflight(64);
-    defaults.set_snapshot_chunk_bytes(16 << 10);
-    return defaults;
-  }();
-  return options;
-}
+const wire::Options& default_options() { return default_options_of<wire::Options, option_specs>(); }
 
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kDayMs = 86'400'000;
   constexpr int64_t kMaxSize = int64_t{1} << 30;
   return {
-      {"election_timeout_ms", "election timeouts are drawn from once to twice this", 1, kDayMs},
-      {"heartbeat_interval_ms", "time between two heartbeats of a leader", 1, kDayMs},
-      {"request_timeout_ms", "how long a client waits for one attempt", 0, kDayMs},
-      {"max_batch_bytes", "size of the entries in one message; one entry always fits", 1, kMaxSize},
-      {"max_inflight", "unanswered messages with entries to one follower", 1, kMaxSize},
+      {"election_timeout_ms", "election timeouts are drawn from once to twice this", 1, kDayMs,
+       150},
+      {"heartbeat_interval_ms", "time between two heartbeats of a leader", 1, kDayMs, 50},
+      {"request_timeout_ms", "how long a client waits for one attempt", 0, kDayMs, 400},
+      {"max_batch_bytes", "size of the entries in one message; one entry always fits", 1, kMaxSize,
+       64 << 10},
+      {"max_inflight", "unanswered messages with entries to one follower", 1, kMaxSize, 64},
       {"no_pre_vote", "candidates raise their term without a PreVote"},
       {"no_check_quorum", "a leader that no quorum answers does not step down"},
       {"unclamped_heartbeats", "heartbeats carry the commit index even beyond a follower's log"},
@@ -41,7 +32,7 @@ std::vector<OptionSpec> option_specs() {
       {"snapshot_entries", "entries between two snapshots; 0: no snapshots", 0, kMaxSize},
       {"trailing_entries", "entries that stay in the log although a snapshot covers them", 0,
        kMaxSize},
-      {"snapshot_chunk_bytes", "size of a snapshot's chunk in one message", 1, kMaxSize},
+      {"snapshot_chunk_bytes", "size of a snapshot's chunk in one message", 1, kMaxSize, 16 << 10},
       {"session_timeout_ms", "log time after which an idle session ends; 0: an hour", 0, kDayMs},
       {"max_sessions", "sessions that the state machine keeps; 0: 1024", 0, kMaxSize},
       {"twin", "each server runs a second state machine, for DeterministicApply"},

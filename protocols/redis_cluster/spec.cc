@@ -13,6 +13,7 @@
 #include "protocols/redis_cluster/spec_console.h"
 #include "protocols/redis_cluster/spec_workloads.h"
 #include "protocols/redis_cluster/words.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::redis_cluster {
@@ -20,67 +21,51 @@ namespace {
 
 constexpr size_t kMaxServers = 100;
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_masters(3);
-    defaults.set_node_timeout_ms(500);
-    defaults.set_election_delay_ms(100);
-    defaults.set_require_full_coverage(true);
-    defaults.set_backlog_bytes(4 << 20);
-    defaults.set_chunk_bytes(256 << 10);
-    defaults.set_checkpoint_every(1000);
-    defaults.set_max_redirects(5);
-    defaults.set_migration_window_ms(3000);
-    defaults.set_migration_pause_ms(50);
-    defaults.set_failover_timeout_ms(5000);
-    defaults.set_max_string_bytes(kMaxStringBytes);
-    defaults.set_max_running_commands(4096);
-    defaults.set_max_pending_messages(4096);
-    defaults.set_expiry_batches(1000);
-    return defaults;
-  }();
-  return options;
-}
-
 std::vector<OptionSpec> option_specs() {
   return {
-      {"masters", "servers that begin as masters; the others replicate them", 1, kMaxServers},
-      {"node_timeout_ms", "NODE_TIMEOUT, in milliseconds", 100, 60'000},
-      {"election_delay_ms", "least wait before an election, in milliseconds; Redis: 500", 1, 5000},
-      {"require_full_coverage", "a node refuses all keys while any slot's master is FAIL"},
+      {"masters", "servers that begin as masters; the others replicate them", 1, kMaxServers, 3},
+      {"node_timeout_ms", "NODE_TIMEOUT, in milliseconds", 100, 60'000, 500},
+      {"election_delay_ms", "least wait before an election, in milliseconds; Redis: 500", 1, 5000,
+       100},
+      {.name = "require_full_coverage",
+       .meaning = "a node refuses all keys while any slot's master is FAIL",
+       .default_value = true},
       {"appendfsync", "whether a write is synced before it is revealed"},
-      {"backlog_bytes", "replication entries that a node keeps for its replicas", 1, 1 << 30},
-      {"chunk_bytes", "size of a message with entries, keys or a snapshot", 64, 1 << 20},
-      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000},
+      {"backlog_bytes", "replication entries that a node keeps for its replicas", 1, 1 << 30,
+       4 << 20},
+      {"chunk_bytes", "size of a message with entries, keys or a snapshot", 64, 1 << 20, 256 << 10},
+      {"checkpoint_every", "log records between two checkpoints", 1, 1'000'000, 1000},
       {"wait_replicas", "clients WAIT for this many replicas after each write", 0, kMaxServers},
-      {"max_redirects", "redirects that a client follows before it backs off", 2, 100},
+      {"max_redirects", "redirects that a client follows before it backs off", 2, 100, 5},
       {"uncached_percent", "commands that clients send to a random server first", 0, 100},
       {"migrations", "slots that each master tries to move to another shard", 0, 1000},
-      {"migration_window_ms", "the time within which moves and manual failovers begin", 1, 600'000},
-      {"migration_pause_ms", "time between two steps of a move", 0, 10'000},
+      {"migration_window_ms", "the time within which moves and manual failovers begin", 1, 600'000,
+       3000},
+      {"migration_pause_ms", "time between two steps of a move", 0, 10'000, 50},
       {"slots_return", "a slot moves to any other shard, also to one that it has left"},
       {"drained_slots", "if not 0, the last master has only so many slots, and moves all away", 0,
        100},
       {"manual_failovers", "how often each server is sent CLUSTER FAILOVER", 0, 100},
       {"failover_mode", "the form of those commands"},
       {"failover_timeout_ms", "limit of a manual failover; the master pauses twice as long", 10,
-       60'000},
+       60'000, 5000},
       {"visible_losses_only", "an excused loss is reported only if it changes a command's result"},
       {"probe_values", "nodes show their values to ReplicasMatch, not only a digest"},
       {"resp_connections", "scripted RESP connections to each server after each start", 0, 100},
       {"max_string_bytes", "limit of a key or a value; a command may have four times that", 4,
-       kMaxStringBytes},
+       kMaxStringBytes, int64_t{kMaxStringBytes}},
       {"max_running_commands", "commands that a server executes at once; it refuses others", 1,
+       4096, 4096},
+      {"max_pending_messages", "messages of the cluster bus that may wait for the disk", 1, 4096,
        4096},
-      {"max_pending_messages", "messages of the cluster bus that may wait for the disk", 1, 4096},
-      {"expiry_batches", "batches of four expired keys that a master deletes in a tick", 1, 1000},
+      {"expiry_batches", "batches of four expired keys that a master deletes in a tick", 1, 1000,
+       1000},
   };
 }
 
 // Traces and reproducers of earlier releases lack some of the options.
 wire::Options options_in(const Setup& setup) {
-  wire::Options options = default_options();
+  wire::Options options = default_options_of<wire::Options, option_specs>();
   options.MergeFrom(setup.options_as<wire::Options>());
   return options;
 }
@@ -238,8 +223,7 @@ std::optional<bool> is_master_from(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "redis_cluster",
                     .summary = "hash slots, gossip, failover and asynchronous replication"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"register", "lookup", "append", "commands", "all_commands"};
   spec.own_workloads = workload_specs();

@@ -15,6 +15,7 @@
 #include "protocols/saga/words.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -22,26 +23,6 @@ namespace seedbed::saga {
 namespace {
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
-
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_orchestrators(1);
-    defaults.set_pieces(60);
-    defaults.set_deadline_ms(2000);
-    defaults.set_operator_after_ms(2500);
-    defaults.set_declined_percent(10);
-    defaults.set_late_percent(10);
-    defaults.set_silent_percent(5);
-    defaults.set_undeliverable_percent(5);
-    defaults.set_request_timeout_ms(2500);
-    defaults.set_checkpoint_every(48);
-    defaults.set_election_timeout_ms(150);
-    defaults.set_snapshot_entries(200);
-    return defaults;
-  }();
-  return options;
-}
 
 services::Rules rules_of_services(const Setup& setup) {
   switch (mutant_of(setup)) {
@@ -58,20 +39,20 @@ services::Rules rules_of_services(const Setup& setup) {
   }
 }
 
-std::vector<OptionSpec> declared_options() {
+std::vector<OptionSpec> option_specs() {
   std::vector<OptionSpec> options = options_of_shop();
   options.insert(
       options.end(),
       {
-          {"orchestrators", "more than one share the saga log through Raft", 1, 99},
+          {"orchestrators", "more than one share the saga log through Raft", 1, 99, 1},
           {"deadline_ms", "after this time a saga is aborted, if it still can be", 1,
-           kLongestTimeMs},
+           kLongestTimeMs, 2000},
           {"operator_after_ms", "after this time a request that must succeed is escalated", 0,
-           kLongestTimeMs},
+           kLongestTimeMs, 2500},
           {"election_timeout_ms", "Raft's election timeout, with several orchestrators", 1,
-           kLongestTimeMs},
+           kLongestTimeMs, 150},
           {"snapshot_entries", "entries between two snapshots of the orchestrators' Raft log", 1,
-           1'000'000'000},
+           1'000'000'000, 200},
       });
   return options;
 }
@@ -132,8 +113,7 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 
 ProtocolSpec orchestrated(std::string name, std::string summary) {
   ProtocolSpec spec{.name = std::move(name), .summary = std::move(summary)};
-  spec.default_options = &default_options();
-  spec.options = declared_options();
+  declare_options<wire::Options, option_specs>(spec);
   spec.survives = survives;
   spec.mutants = mutant_specs(mutants());
   spec.probes = probes();

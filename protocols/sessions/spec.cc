@@ -11,6 +11,7 @@
 #include "protocols/sessions/spec_workload.h"
 #include "protocols/sessions/words.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::sessions {
@@ -18,35 +19,21 @@ namespace {
 
 constexpr int64_t kTwentyDaysMs = 20 * int64_t{86'400'000};
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_idle_ms(30 * 60'000);
-    options.set_lifetime_ms(12 * 3'600'000);
-    options.set_max_skew_ms(200);
-    options.set_revocation_ms(1000);
-    options.set_rotation_ms(3'600'000);
-    options.set_max_data_bytes(3000);
-    options.set_timeout_ms(500);
-    options.set_max_requests(64);
-    options.set_max_sessions(1024);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
-  return {
-      {"form", "whether a session is in the store or in its token"},
-      {"idle_ms", "a session expires after this long without a request", 1, kTwentyDaysMs},
-      {"lifetime_ms", "a session expires this long after its login", 1, kTwentyDaysMs},
-      {"max_skew_ms", "allowance for the difference between wall clocks", 0, 3'600'000},
-      {"revocation_ms", "client-side: until a logout or a role is in force", 0, kTwentyDaysMs},
-      {"rotation_ms", "client-side: how long a key seals tokens", 50, kTwentyDaysMs},
-      {"max_data_bytes", "of the data in a session", 1, 1 << 20},
-      {"timeout_ms", "how long a client waits for one attempt", 100, 60'000},
-      {"max_requests", "requests that a server works on at once; it refuses more", 1, 4096},
-      {"max_sessions", "server-side: live sessions of one user; further logins fail", 1, 65'536}};
+  return {{"form", "whether a session is in the store or in its token"},
+          {"idle_ms", "a session expires after this long without a request", 1, kTwentyDaysMs,
+           30 * 60'000},
+          {"lifetime_ms", "a session expires this long after its login", 1, kTwentyDaysMs,
+           12 * 3'600'000},
+          {"max_skew_ms", "allowance for the difference between wall clocks", 0, 3'600'000, 200},
+          {"revocation_ms", "client-side: until a logout or a role is in force", 0, kTwentyDaysMs,
+           1000},
+          {"rotation_ms", "client-side: how long a key seals tokens", 50, kTwentyDaysMs, 3'600'000},
+          {"max_data_bytes", "of the data in a session", 1, 1 << 20, 3000},
+          {"timeout_ms", "how long a client waits for one attempt", 100, 60'000, 500},
+          {"max_requests", "requests that a server works on at once; it refuses more", 1, 4096, 64},
+          {"max_sessions", "server-side: live sessions of one user; further logins fail", 1, 65'536,
+           1024}};
 }
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -143,8 +130,7 @@ std::vector<WeaknessSpec> weaknesses() {
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "sessions", .summary = "logins, in sealed tokens or in any store"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"sessions", "revocations"};
   spec.own_workloads = workload_specs();

@@ -16,6 +16,7 @@
 #include "protocols/sharding/server.h"
 #include "protocols/sharding/shard.h"
 #include "protocols/sharding/words.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::sharding {
@@ -25,23 +26,13 @@ constexpr Site kChosenShards("sharding.chosen_shards", ChoiceClass::kAmbient);
 constexpr int64_t kMaxShards = 64;  // at the start
 constexpr size_t kMaxChanges = 32;
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    mover::set_defaults(options);
-    options.set_shards(2);
-    options.set_virtual_nodes(4);
-    options.set_changes("add split merge remove");
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   std::vector<OptionSpec> options = mover::option_specs();
-  options.push_back({"shards", "shards at the start", 1, kMaxShards});
-  options.push_back({"virtual_nodes", "tokens of each shard on the ring", 1, 256});
-  options.push_back({"changes", "what the operator does, in order: add, remove, split, merge"});
+  options.push_back({"shards", "shards at the start", 1, kMaxShards, 2});
+  options.push_back({"virtual_nodes", "tokens of each shard on the ring", 1, 256, 4});
+  options.push_back({.name = "changes",
+                     .meaning = "what the operator does, in order: add, remove, split, merge",
+                     .default_value = "add split merge remove"});
   return options;
 }
 
@@ -199,8 +190,7 @@ std::vector<Embedded> groups_of(const Setup& setup) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "sharding",
                     .summary = "key-value store on many Raft groups, resharded under load"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.survives = survives;
   spec.make_process = make_process;

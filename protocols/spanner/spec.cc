@@ -13,6 +13,7 @@
 #include "protocols/spanner/client.h"
 #include "protocols/spanner/spanserver.h"
 #include "protocols/spanner/words.h"
+#include "sim/run/options.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
@@ -21,46 +22,26 @@ namespace {
 
 using std::chrono::milliseconds;
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_groups(3);
-    options.set_replicas(3);
-    options.set_uncertainty_ms(3);
-    options.set_time_masters(3);
-    options.set_lie_ms(50);
-    options.set_poll_ms(500);
-    options.set_lease_ms(400);
-    options.set_min_next_ts_ms(250);
-    options.set_retention_ms(2000);
-    options.set_transaction_timeout_ms(800);
-    options.set_follower_reads_percent(50);
-    options.set_snapshot_entries(200);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kMinuteMs = 60'000;
   return {
-      {"groups", "Raft groups, which divide the keys", 1, ranges::Layout::kMaxFirstRanges},
-      {"replicas", "servers in each group", 1, 9},
+      {"groups", "Raft groups, which divide the keys", 1, ranges::Layout::kMaxFirstRanges, 3},
+      {"replicas", "servers in each group", 1, 9, 3},
       {"uncertainty_ms", "error of each machine's clock, beyond drift and network delay, in ms", 0,
-       100},
-      {"time_masters", "number of time masters; they run on the first servers", 1, 9},
+       100, 3},
+      {"time_masters", "number of time masters; they run on the first servers", 1, 9, 3},
       {"lying_masters", "number of time masters that lie", 0, 4},
-      {"lie_ms", "error in each answer of a lying master, at most, in ms", 1, kMinuteMs},
-      {"poll_ms", "time between two polls of the masters, in ms", 10, kMinuteMs},
-      {"lease_ms", "length of a leader lease, in ms", 100, 10'000},
-      {"min_next_ts_ms", "time between two advances of MinNextTS(), in ms", 10, kMinuteMs},
-      {"retention_ms", "how long old versions are kept, in ms", 50, 60 * kMinuteMs},
+      {"lie_ms", "error in each answer of a lying master, at most, in ms", 1, kMinuteMs, 50},
+      {"poll_ms", "time between two polls of the masters, in ms", 10, kMinuteMs, 500},
+      {"lease_ms", "length of a leader lease, in ms", 100, 10'000, 400},
+      {"min_next_ts_ms", "time between two advances of MinNextTS(), in ms", 10, kMinuteMs, 250},
+      {"retention_ms", "how long old versions are kept, in ms", 50, 60 * kMinuteMs, 2000},
       {"transaction_timeout_ms", "a leader aborts a silent or stuck transaction after it, in ms",
-       100, kMinuteMs},
-      {"follower_reads_percent", "snapshot reads that go to a random replica", 0, 100},
+       100, kMinuteMs, 800},
+      {"follower_reads_percent", "snapshot reads that go to a random replica", 0, 100, 50},
       {"past_reads_percent", "read-only transactions that are repeated at a past timestamp", 0,
        100},
-      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000'000},
+      {"snapshot_entries", "log entries between two snapshots", 1, 1'000'000'000, 200},
       {"scan_page_rows", "rows after which a scan returns a resume span; 0: no limit", 0,
        1'000'000},
       {"check_aborts", "enables the checks KeepAlives and AbortsJustified"},
@@ -256,8 +237,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "spanner",
                     .summary = "transactions ordered by TrueTime and commit wait"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup",       "scans"};

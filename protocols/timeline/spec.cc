@@ -16,34 +16,23 @@
 #include "protocols/timeline/words.h"
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
+#include "sim/run/options.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::timeline {
 namespace {
 
-const wire::Options& default_options() {
-  static const wire::Options kDefaults = [] {
-    wire::Options options;
-    options.set_celebrity_followers(3);
-    options.set_feed_length(800);
-    options.set_page_size(4);
-    options.set_edge_ttl_ms(500);
-    options.set_poll_ms(50);
-    options.set_snapshot_entries(100);
-    return options;
-  }();
-  return kDefaults;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kBillion = 1'000'000'000;
   return {
-      {"celebrity_followers", "posts of authors with this many followers are pulled", 1, kBillion},
-      {"feed_length", "posts in a stored timeline; older ones are pulled", 1, kBillion},
-      {"page_size", "posts on one page", 1, 10'000},
-      {"edge_ttl_ms", "how long an edge cache keeps a post, in ms", 0, 3'600'000},
-      {"poll_ms", "how long an idle worker waits before its next poll, in ms", 1, 10'000},
-      {"snapshot_entries", "entries between two snapshots of store, feeds or likes", 1, kBillion},
+      {"celebrity_followers", "posts of authors with this many followers are pulled", 1, kBillion,
+       3},
+      {"feed_length", "posts in a stored timeline; older ones are pulled", 1, kBillion, 800},
+      {"page_size", "posts on one page", 1, 10'000, 4},
+      {"edge_ttl_ms", "how long an edge cache keeps a post, in ms", 0, 3'600'000, 500},
+      {"poll_ms", "how long an idle worker waits before its next poll, in ms", 1, 10'000, 50},
+      {"snapshot_entries", "entries between two snapshots of store, feeds or likes", 1, kBillion,
+       100},
       {"pull_pending", "reads take from the store what the fan-out has not yet delivered"},
       {"refresh_on_write", "the store refreshes the edge caches at once, ahead of the fan-out"},
   };
@@ -162,8 +151,7 @@ std::vector<CheckSpec> checks_of_timelines() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "timeline",
                     .summary = "posts fan out to timelines, search and edge caches"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"social", "viral"};
   spec.own_workloads = {

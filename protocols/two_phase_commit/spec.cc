@@ -17,6 +17,7 @@
 #include "protocols/two_phase_commit/words.h"
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
+#include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -25,35 +26,18 @@ namespace {
 
 Duration ms(int64_t count) { return std::chrono::milliseconds(count); }
 
-const wire::Options& default_options() {
-  static const wire::Options options = [] {
-    wire::Options defaults;
-    defaults.set_coordinators(1);
-    defaults.set_lock_wait_ms(300);
-    defaults.set_vote_wait_ms(400);
-    defaults.set_idle_ms(1000);
-    defaults.set_inquire_after_ms(150);
-    defaults.set_request_timeout_ms(1500);
-    defaults.set_checkpoint_every(48);
-    defaults.set_replicas(1);
-    defaults.set_election_timeout_ms(150);
-    return defaults;
-  }();
-  return options;
-}
-
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHour = 3'600'000;
   return {
-      {"coordinators", "how many coordinators there are; they are the first servers", 1, 1000},
-      {"lock_wait_ms", "how long a transaction waits for a lock", 1, kHour},
-      {"vote_wait_ms", "how long a coordinator waits for a vote", 1, kHour},
-      {"idle_ms", "how long a participant waits for PREPARE before it aborts", 1, kHour},
-      {"inquire_after_ms", "how long a participant is in doubt before it asks", 1, kHour},
-      {"request_timeout_ms", "how long a client waits for its transaction", 0, kHour},
-      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
-      {"replicas", "servers in the Raft group of each coordinator and participant", 1, 9},
-      {"election_timeout_ms", "the shortest election timeout of a group", 1, kHour},
+      {"coordinators", "how many coordinators there are; they are the first servers", 1, 1000, 1},
+      {"lock_wait_ms", "how long a transaction waits for a lock", 1, kHour, 300},
+      {"vote_wait_ms", "how long a coordinator waits for a vote", 1, kHour, 400},
+      {"idle_ms", "how long a participant waits for PREPARE before it aborts", 1, kHour, 1000},
+      {"inquire_after_ms", "how long a participant is in doubt before it asks", 1, kHour, 150},
+      {"request_timeout_ms", "how long a client waits for its transaction", 0, kHour, 1500},
+      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000, 48},
+      {"replicas", "servers in the Raft group of each coordinator and participant", 1, 9, 1},
+      {"election_timeout_ms", "the shortest election timeout of a group", 1, kHour, 150},
       {"open_ms", "how long a client may keep a transaction open; 0: two seconds", 0, kHour},
       {"strict_liveness",
        "enables Cleanup and a stricter AC5; a weakness counts only if clients can see it"},
@@ -323,8 +307,7 @@ std::string caption(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "two_phase_commit",
                     .summary = "atomic commit across participants, with locks and logs"};
-  spec.default_options = &default_options();
-  spec.options = option_specs();
+  declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.needs_server = needs_server;
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",

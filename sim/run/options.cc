@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "sim/core/arena/arena.h"
+#include "sim/core/check.h"
 #include "sim/core/join.h"
 
 namespace seedbed {
@@ -43,7 +45,36 @@ bool is_unset(const Message& message, const FieldDescriptor& field) {
   return field.has_presence() && !reflection.HasField(message, &field);
 }
 
+void set_default_number(Message& message, const FieldDescriptor* field, int64_t value) {
+  const google::protobuf::Reflection& reflection = *message.GetReflection();
+  switch (field->cpp_type()) {
+    case FieldDescriptor::CPPTYPE_BOOL: return reflection.SetBool(&message, field, value != 0);
+    case FieldDescriptor::CPPTYPE_ENUM: return reflection.SetEnumValue(&message, field, value);
+    case FieldDescriptor::CPPTYPE_INT32: return reflection.SetInt32(&message, field, value);
+    case FieldDescriptor::CPPTYPE_UINT32: return reflection.SetUInt32(&message, field, value);
+    case FieldDescriptor::CPPTYPE_UINT64: return reflection.SetUInt64(&message, field, value);
+    default: return reflection.SetInt64(&message, field, value);  // aborts for another type
+  }
+}
+
 }  // namespace
+
+std::unique_ptr<const Message> make_default_options(const Message& prototype,
+                                                    const std::vector<OptionSpec>& options) {
+  const RunArena::Outside outside;
+  std::unique_ptr<Message> defaults(prototype.New());
+  for (const OptionSpec& option : options) {
+    if (std::holds_alternative<std::monostate>(option.default_value)) continue;
+    const FieldDescriptor* field = defaults->GetDescriptor()->FindFieldByName(option.name);
+    CHECK(field != nullptr);
+    if (const auto* text = std::get_if<std::string_view>(&option.default_value)) {
+      defaults->GetReflection()->SetString(defaults.get(), field, std::string(*text));
+    } else {
+      set_default_number(*defaults, field, std::get<int64_t>(option.default_value));
+    }
+  }
+  return defaults;
+}
 
 const OptionSpec* declared_range(const ProtocolSpec& protocol, std::string_view name) {
   const Message& defaults = options_of(protocol);

@@ -1,9 +1,15 @@
-// The legal values of a protocol's options, as ProtocolSpec::options declares them. Private to
-// Seedbed's own sources.
+// The defaults and legal values of a protocol's options, as ProtocolSpec::options declares them.
+// Private to Seedbed's own sources.
+//
+//   std::vector<OptionSpec> option_specs() {
+//     return {{"batch", "entries in a message", 1, 100, 8}};   // from 1 to 100; 8 by default
+//   }
+//   declare_options<wire::Options, option_specs>(spec);
 #pragma once
 
 #include <google/protobuf/message.h>
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +20,25 @@
 namespace seedbed {
 
 inline constexpr std::string_view kOptionsPrefix = "options.";
+
+// A new message of the type of `prototype`, with the default values of `options`. It lies outside
+// the arena of any run. Aborts if a default has no field that can hold it.
+std::unique_ptr<const google::protobuf::Message> make_default_options(
+    const google::protobuf::Message& prototype, const std::vector<OptionSpec>& options);
+
+// The defaults of the table `option_specs`. They are made once, and last as long as the process.
+template <class Options, std::vector<OptionSpec> (*option_specs)()>
+const Options& default_options_of() {
+  static const auto kDefaults = make_default_options(Options::default_instance(), option_specs());
+  return static_cast<const Options&>(*kDefaults);
+}
+
+// Sets `options` and `default_options` of `protocol` from one table.
+template <class Options, std::vector<OptionSpec> (*option_specs)()>
+void declare_options(ProtocolSpec& protocol) {
+  protocol.default_options = &default_options_of<Options, option_specs>();
+  protocol.options = option_specs();
+}
 
 // The declared range of the option, or nullptr if it is no whole number or has no declaration.
 const OptionSpec* declared_range(const ProtocolSpec& protocol, std::string_view name);

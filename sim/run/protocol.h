@@ -15,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "sim/check/checker.h"
@@ -169,6 +170,9 @@ struct OptionSpec {
   std::string meaning;  // in a phrase, with the unit
   int64_t min = 0;      // the legal values of a whole number, both ends included
   int64_t max = 0;
+  // A number, bool, enum or string literal; none: the field stays unset. The built-in systems make
+  // ProtocolSpec::default_options from these values. A run reads only that message.
+  std::variant<std::monostate, int64_t, std::string_view> default_value = {};
 };
 
 // Something that goes on for a while: a transaction is in doubt, a server waits for a leader.

@@ -110,18 +110,22 @@ EventText either(const EventText& first, const EventText& second, bool names_com
 std::vector<OptionSpec> option_specs() {
   constexpr int64_t kHourMs = 3'600'000;
   constexpr int64_t kBillion = 1'000'000'000;
+  const MoveOptions move;
   return {
-      {"replicas", "servers in each store and in the configuration group", 1, 9},
-      {"interval_ms", "how long the operator waits before each change, in ms", 0, kHourMs},
-      {"chunk_rows", "rows in one batch from the source to the target, at most", 1, 100'000},
-      {"throttle_ms", "pause after each chunk of the copy, in ms", 0, kHourMs},
-      {"max_captured", "changes that the source logs before it cancels a move", 1, kBillion},
-      {"max_pause_ms", "a cutover that takes longer is rolled back, in ms", 1, kHourMs},
+      {"replicas", "servers in each store and in the configuration group", 1, 9, 3},
+      {"interval_ms", "how long the operator waits before each change, in ms", 0, kHourMs, 1000},
+      {"chunk_rows", "rows in one batch from the source to the target, at most", 1, 100'000,
+       static_cast<int64_t>(move.chunk_rows)},
+      {"throttle_ms", "pause after each chunk of the copy, in ms", 0, kHourMs, 5},
+      {"max_captured", "changes that the source logs before it cancels a move", 1, kBillion,
+       static_cast<int64_t>(move.max_captured)},
+      {"max_pause_ms", "a cutover that takes longer is rolled back, in ms", 1, kHourMs,
+       move.max_pause / 1ms},
       {"roll_back_after", "the phase after which the operator aborts the first move"},
       {"damaged_moves", "moves up to this number damage rows, to test verification", 0, 1000},
       {"crash_after_record", "the coordinator crashes after this record of its log; 0: never", 0,
        kBillion},
-      {"snapshot_entries", "log entries between two snapshots", 1, kBillion},
+      {"snapshot_entries", "log entries between two snapshots", 1, kBillion, 100},
   };
 }
 

@@ -16,18 +16,6 @@ namespace seedbed::mover {
 // A system's Options message has a field for each of these.
 std::vector<OptionSpec> option_specs();
 
-template <class Options>
-void set_defaults(Options& options) {
-  const MoveOptions move;
-  options.set_replicas(3);
-  options.set_interval_ms(1000);
-  options.set_chunk_rows(static_cast<int32_t>(move.chunk_rows));
-  options.set_throttle_ms(5);
-  options.set_max_captured(static_cast<int32_t>(move.max_captured));
-  options.set_max_pause_ms(static_cast<int32_t>(move.max_pause / 1ms));
-  options.set_snapshot_entries(100);
-}
-
 // A group of a replicated::StateMachine.
 raft::GroupOptions group_of(const Setup& setup, std::vector<NodeId> members,
                             int32_t snapshot_entries);

@@ -152,15 +152,16 @@ std::vector<CheckSpec> on_disks_that_keep(std::vector<CheckSpec> specs) {
 
 std::vector<OptionSpec> options_of_shop() {
   return {
-      {"pieces", "the initial stock of each item", 0, 1'000'000'000},
+      {"pieces", "the initial stock of each item", 0, 1'000'000'000, 60},
       {"without_locks", "reserved goods count as sold (SAGA-W1)"},
       {"visible_refusals_only", "a refusal counts as SAGA-W1 only if it has aborted its order"},
-      {"declined_percent", "the share of charges that the provider declines", 0, 100},
-      {"late_percent", "the share of the provider's answers that are delayed", 0, 100},
-      {"silent_percent", "the share of the provider's answers that are lost", 0, 100},
-      {"undeliverable_percent", "the share of bookings and parcels that shipping refuses", 0, 100},
-      {"request_timeout_ms", "how long a client waits for one attempt", 0, kLongestTimeMs},
-      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000},
+      {"declined_percent", "the share of charges that the provider declines", 0, 100, 10},
+      {"late_percent", "the share of the provider's answers that are delayed", 0, 100, 10},
+      {"silent_percent", "the share of the provider's answers that are lost", 0, 100, 5},
+      {"undeliverable_percent", "the share of bookings and parcels that shipping refuses", 0, 100,
+       5},
+      {"request_timeout_ms", "how long a client waits for one attempt", 0, kLongestTimeMs, 2500},
+      {"checkpoint_every", "records between two checkpoints", 1, 1'000'000'000, 48},
   };
 }
 
