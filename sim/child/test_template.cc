@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 
@@ -64,14 +65,6 @@ FolderListing list_folder(const fs::path& folder) {
   std::sort(listing.files.begin(), listing.files.end());
   std::sort(listing.folders.begin(), listing.folders.end());
   return listing;
-}
-
-// A command line that words_of() reads as the single word `word`.
-std::string as_one_word(const std::string& word) {
-  if (word.find_first_of(" \t'\"") == std::string::npos) return word;
-  std::string line = "'";
-  for (const char c : word) line += c == '\'' ? R"('"'"')" : std::string(1, c);
-  return line + "'";
 }
 
 TestTemplate read_template(const fs::path& folder, bool is_one_of_several) {

@@ -61,12 +61,6 @@ Words words_in(const Tree& command, Warnings& warnings) {
   return words;
 }
 
-std::string without_placeholders(std::string_view text) {
-  std::string doubled;
-  for (const char c : text) doubled.append(c == '{' || c == '}' ? 2 : 1, c);
-  return doubled;
-}
-
 std::string command_line(const Words& words) {
   std::string line;
   for (const std::string& word : words) {

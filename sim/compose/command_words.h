@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "sim/compose/tree.h"
@@ -14,9 +13,6 @@ using Words = std::vector<std::string>;
 // The items of a list, or the words of a string as Docker splits it. A shell operator ends the
 // string, with a warning. Throws ConfigError.
 Words words_in(const Tree& command, Warnings& warnings);
-
-// `text` with doubled braces, so that a scenario finds no placeholder in it.
-std::string without_placeholders(std::string_view text);
 
 // The line from which a scenario gets exactly `words`.
 std::string command_line(const Words& words);

@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::compose_file {
 namespace {
 
 constexpr size_t kOctalEscapeSize = 5;
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
+constexpr std::string_view kEnvFileBlanks = " \t";
 
 // Removes and returns what precedes the first of `ends`.
 std::string_view take_before(std::string_view& text, std::string_view ends) {
@@ -66,7 +64,8 @@ std::string take_value(std::string_view& text, const Place& place, VariableScope
   text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
   if (!text.starts_with('"') && !text.starts_with('\'')) {
     const std::string_view line = take_before(text, "\n");
-    return interpolate(without_blanks(line.substr(0, line.find(" #"))), place, scope, reading);
+    return interpolate(without_blanks(line.substr(0, line.find(" #")), kEnvFileBlanks), place,
+                       scope, reading);
   }
   const bool is_literal = text.starts_with('\'');
   const std::string value = take_quoted(text, place);
@@ -76,14 +75,14 @@ std::string take_value(std::string_view& text, const Place& place, VariableScope
 // Removes an assignment or a comment from `text`, but not the LF after it.
 void take_assignment(std::string_view& text, const Place& place, bool is_raw, VariableScope outer,
                      Variables& variables, Reading& reading) {
-  std::string_view head = without_blanks(take_before(text, "=:\n"));
+  std::string_view head = without_blanks(take_before(text, "=:\n"), kEnvFileBlanks);
   const bool has_value = !text.empty() && text.front() != '\n';
   if (head.starts_with('#') || (head.empty() && !has_value)) {
     take_before(text, "\n");
     return;
   }
   if (head.starts_with("export ") || head.starts_with("export\t"))
-    head = without_blanks(head.substr(std::string_view("export").size()));
+    head = without_blanks(head.substr(std::string_view("export").size()), kEnvFileBlanks);
   if (head.empty() || head.find_first_of(" \t\"'$#+") != std::string_view::npos)
     place.refuse("expected NAME=VALUE");
   const std::string name(head);

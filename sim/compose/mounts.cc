@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/child/quoted_word.h"
 #include "sim/compose/service_keys.h"
 
 namespace seedbed::compose_file {

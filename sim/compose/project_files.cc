@@ -10,6 +10,7 @@
 #include "sim/compose/merge.h"
 #include "sim/compose/text_file.h"
 #include "sim/compose/yaml_reader.h"
+#include "sim/core/text/strings.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -43,8 +44,7 @@ Variables with_env_files(const Variables& outer, Paths files, const fs::path& fo
 // What Docker keeps of `text` as the name of a project.
 std::string project_name(const std::string& text) {
   std::string name;
-  for (const char c : text) {
-    if (c >= 'A' && c <= 'Z') name += static_cast<char>(c - 'A' + 'a');
+  for (const char c : ascii_lower(text)) {
     const bool is_separator = (c == '-' || c == '_') && !name.empty();
     if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || is_separator) name += c;
   }

@@ -6,20 +6,17 @@
 #include <set>
 #include <utility>
 
+#include "sim/child/quoted_word.h"
 #include "sim/compose/known_images.h"
 #include "sim/compose/merge.h"
 #include "sim/compose/mounts.h"
 #include "sim/compose/service_image.h"
 #include "sim/compose/service_keys.h"
 #include "sim/compose/stop_options.h"
+#include "sim/core/text/strings.h"
 
 namespace seedbed::compose_file {
 namespace {
-
-std::string in_small_letters(std::string text) {
-  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return text;
-}
 
 bool is_decimal(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -114,8 +111,8 @@ Tree service_options(const Service& service) {
   for (const Dependency& dependency : service.depends_on)
     options.entry("depends_on").append(dependency_fields(dependency));
   // Resolvers ignore the case.
-  std::set<std::string> aliases{in_small_letters(service.name)};
-  for (const std::string& alias : service.aliases) aliases.insert(in_small_letters(alias));
+  std::set<std::string> aliases{ascii_lower(service.name)};
+  for (const std::string& alias : service.aliases) aliases.insert(ascii_lower(alias));
   aliases.erase(role);
   for (const std::string& alias : aliases) options.entry("alias").append({alias, options.place});
   if (!service.keys["x-seedbed"]["client"].boolean(false)) add_restart_policy(service, options);
@@ -186,7 +183,7 @@ bool add_role_of_host(const Service& service, const RoleContext& context, Tree& 
 
 std::string role_name(const std::string& service) {
   constexpr size_t kMaxRoleName = 32;
-  std::string name = in_small_letters(service);
+  std::string name = ascii_lower(service);
   std::ranges::replace(name, '.', '_');
   const bool is_name_of_node = name.find_first_of("nc") == 0 && is_decimal(name.substr(1));
   if (name.empty() || name.front() < 'a' || is_name_of_node) name.insert(0, "s");

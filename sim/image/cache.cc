@@ -7,21 +7,18 @@
 #include <cstring>
 
 #include "sim/core/check.h"
+#include "sim/guest/code/user_cache.h"
 
 namespace seedbed::container {
 namespace {
 
 namespace fs = std::filesystem;
 
-fs::path cache_of_user() {
-  const char* const cache = std::getenv("XDG_CACHE_HOME");
-  if (cache != nullptr && cache[0] == '/') return cache;
-  const char* const home = std::getenv("HOME");
-  if (home != nullptr && home[0] == '/') return fs::path(home) / ".cache";
-  throw ConfigError("images need a cache: set XDG_CACHE_HOME or HOME");
+fs::path image_cache() {
+  const fs::path cache = user_cache_folder();
+  if (cache.empty()) throw ConfigError("images need a cache: set XDG_CACHE_HOME or HOME");
+  return cache / "seedbed/images";
 }
-
-fs::path image_cache() { return cache_of_user() / "seedbed/images"; }
 
 }  // namespace
 

@@ -7,15 +7,10 @@
 #include <optional>
 
 #include "sim/core/check.h"
+#include "sim/core/text/strings.h"
 
 namespace seedbed::real {
 namespace {
-
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
 
 std::optional<Address> parse_address(std::string_view text) {
   const size_t colon = text.rfind(':');

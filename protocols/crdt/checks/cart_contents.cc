@@ -4,19 +4,12 @@
 
 #include <charconv>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::crdt {
 
 std::vector<std::string> listed_articles(std::string_view list) {
-  std::vector<std::string> articles(1);
-  for (const char c : list) {
-    if (c == ' ') {
-      articles.emplace_back();
-    } else {
-      articles.back() += c;
-    }
-  }
-  if (articles.back().empty()) articles.pop_back();
-  return articles;
+  return split_terminated(list, ' ');
 }
 
 Quantities quantities_in(std::string_view cart) {

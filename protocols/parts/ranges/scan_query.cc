@@ -4,6 +4,8 @@
 
 #include <sstream>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::ranges {
 
 Operation query(const std::vector<QueryStep>& steps) {
@@ -24,8 +26,7 @@ Operation query(const std::vector<QueryStep>& steps) {
 
 std::vector<QueryStep> steps_of(const Operation& query) {
   std::vector<QueryStep> steps;
-  std::istringstream text(query.key);
-  for (std::string statement; std::getline(text, statement, ';');) {
+  for (const std::string& statement : split_terminated(query.key, ';')) {
     std::istringstream words(statement);
     QueryStep& step = steps.emplace_back();
     std::string keyword;
@@ -48,8 +49,7 @@ std::string format_answer(const std::vector<ScannedRows>& scans) {
 
 std::vector<ScannedRows> parse_answer(const std::string& answer) {
   std::vector<ScannedRows> scans;
-  std::istringstream text(answer);
-  for (std::string scan; std::getline(text, scan, ';');) {
+  for (const std::string& scan : split_terminated(answer, ';')) {
     std::istringstream words(scan);
     ScannedRows& rows = scans.emplace_back();
     for (std::string row; words >> row;) {

@@ -6,17 +6,14 @@
 #include <set>
 #include <utility>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::redis_cluster::oracle {
 namespace {
 
 __extension__ using Wide = __int128;
 
 bool fits(Wide number) { return number >= INT64_MIN && number <= INT64_MAX; }
-
-std::string upper(std::string word) {
-  for (char& c : word) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  return word;
-}
 
 bool is_any(std::string_view word, std::initializer_list<std::string_view> names) {
   return std::ranges::find(names, word) != names.end();
@@ -68,7 +65,7 @@ class Evaluation {
  public:
   Evaluation(const Words& words, int64_t now, Values& values, size_t max_string_bytes)
       : words_(words),
-        name_(upper(words[0])),
+        name_(ascii_upper(words[0])),
         now_(now),
         max_string_bytes_(max_string_bytes),
         values_(values),
@@ -112,7 +109,7 @@ class Evaluation {
     std::map<std::string, std::string> expiries;
     bool gets = false;
     for (int i = 3; i < words_.size(); ++i) {
-      const std::string option = upper(words_[i]);
+      const std::string option = ascii_upper(words_[i]);
       const bool has_argument = is_any(option, {"IFEQ", "EX", "PX", "EXAT", "PXAT"});
       if (has_argument && ++i == words_.size()) return error_reply();
       if (is_any(option, {"NX", "XX", "IFEQ"})) {
@@ -214,7 +211,7 @@ class Evaluation {
     std::set<std::string> flags;
     bool applies = first_.has_value();
     for (int i = 3; i < words_.size(); ++i) {
-      const auto flag = holds.find(upper(words_[i]));
+      const auto flag = holds.find(ascii_upper(words_[i]));
       if (flag == holds.end()) return error_reply();
       flags.insert(flag->first);
       applies = applies && flag->second;
@@ -277,7 +274,7 @@ std::optional<Value> value_of(const wire::Change& change) {
 }
 
 std::vector<std::string> keys_in(const Words& words) {
-  const std::string name = upper(words[0]);
+  const std::string name = ascii_upper(words[0]);
   const bool has_only_keys = is_any(name, {"MGET", "DEL", "UNLINK", "EXISTS"});
   std::vector<std::string> keys;
   for (int i = 1; i < words.size(); ++i) {
@@ -288,14 +285,14 @@ std::vector<std::string> keys_in(const Words& words) {
 }
 
 bool is_executable(const Words& words) {
-  return !words.empty() && has_valid_length(upper(words[0]), words.size()) &&
+  return !words.empty() && has_valid_length(ascii_upper(words[0]), words.size()) &&
          std::ranges::all_of(keys_in(words), [&](const std::string& key) {
            return slot_of(key) == slot_of(words[1]);
          });
 }
 
 wire::Reply execute(const Words& words, int64_t now, Values& values, size_t max_string_bytes) {
-  if (!has_valid_length(upper(words[0]), words.size())) return error_reply();
+  if (!has_valid_length(ascii_upper(words[0]), words.size())) return error_reply();
   return Evaluation(words, now, values, max_string_bytes).run();
 }
 

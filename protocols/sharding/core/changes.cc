@@ -4,22 +4,17 @@
 #include <array>
 #include <string>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::sharding {
 
 std::optional<std::vector<Change>> parse_changes(std::string_view text) {
   constexpr auto kNames = std::to_array<std::string_view>({"add", "remove", "split", "merge"});
-  constexpr std::string_view kSeparators = " ,\t\r\n";
   std::vector<Change> changes;
-  for (size_t begin = text.find_first_not_of(kSeparators); begin != std::string_view::npos;) {
-    const size_t end = text.find_first_of(kSeparators, begin);
-    std::string word(text.substr(begin, end - begin));
-    for (char& letter : word) {
-      if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-    }
+  for (const std::string& word : split_words(ascii_lower(text), " ,\t\r\n")) {
     const auto* name = std::find(kNames.begin(), kNames.end(), word);
     if (name == kNames.end()) return std::nullopt;
     changes.push_back(static_cast<Change>(name - kNames.begin()));
-    begin = text.find_first_not_of(kSeparators, end);
   }
   return changes;
 }

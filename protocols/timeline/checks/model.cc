@@ -1,18 +1,16 @@
 #include "protocols/timeline/checks/model.h"
 
 #include <algorithm>
-#include <sstream>
 
 #include "protocols/timeline/words.h"
+#include "sim/core/text/strings.h"
 
 namespace seedbed::timeline {
 namespace {
 
 std::set<std::string> split_at_spaces(const std::string& text) {
-  std::set<std::string> words;
-  std::istringstream in(text);
-  for (std::string word; std::getline(in, word, ' ');) words.insert(word);
-  return words;
+  const std::vector<std::string> words = split_terminated(text, ' ');
+  return {words.begin(), words.end()};
 }
 
 }  // namespace

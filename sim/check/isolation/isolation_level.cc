@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 
 #include "sim/core/check.h"
+#include "sim/core/text/strings.h"
 
 namespace seedbed {
 namespace {
@@ -84,20 +84,9 @@ constexpr std::array<LevelInfo, kIsolationLevels> kLevels = {{
      "strong-serializable PL-SS SSER strict", "Elle: strict-serializable"},
 }};
 
-bool same_name(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) {
-    return std::tolower(static_cast<unsigned char>(x)) ==
-           std::tolower(static_cast<unsigned char>(y));
-  });
-}
-
 bool among(std::string_view name, std::string_view names) {
-  while (!names.empty()) {
-    const size_t end = std::min(names.find(' '), names.size());
-    if (same_name(name, names.substr(0, end))) return true;
-    names.remove_prefix(std::min(end + 1, names.size()));
-  }
-  return false;
+  const std::vector<std::string> all = split_terminated(ascii_lower(names), ' ');
+  return std::ranges::find(all, ascii_lower(name)) != all.end();
 }
 
 }  // namespace
@@ -123,7 +112,7 @@ std::string to_string(const std::vector<IsolationLevel>& levels) {
 
 const LevelInfo* find_level(std::string_view name) {
   const auto found = std::find_if(kLevels.begin(), kLevels.end(), [&](const LevelInfo& info) {
-    return same_name(name, info.name) || among(name, info.aliases);
+    return ascii_lower(name) == ascii_lower(info.name) || among(name, info.aliases);
   });
   return found == kLevels.end() ? nullptr : &*found;
 }

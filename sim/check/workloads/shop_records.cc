@@ -7,20 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::shop {
-namespace {
-
-std::vector<std::string> words_of(std::string_view text) {
-  std::vector<std::string> words;
-  while (!text.empty()) {
-    const size_t end = std::min(text.find(' '), text.size());
-    words.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return words;
-}
-
-}  // namespace
 
 std::optional<Contradiction> Records::add(const Entry& entry) {
   const Operation& what = entry.operation;
@@ -35,7 +24,7 @@ std::optional<Contradiction> Records::add(const Entry& entry) {
     return add_payment(payment, entry);
   }
   if (what.function != kDeliver) return std::nullopt;
-  for (const std::string& key : words_of(*entry.response.output)) {
+  for (const std::string& key : split_terminated(*entry.response.output, ' ')) {
     const Known carrier{.what = fmt::format("{}", what.amount), .by = &entry};
     const auto [other, is_first] = handed_over_.emplace(key, carrier);
     if (!is_first) {

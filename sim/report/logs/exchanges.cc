@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <map>
 #include <optional>
 #include <tuple>
 #include <utility>
 
+#include "sim/core/text/strings.h"
 #include "sim/world/connection.pb.h"
 
 namespace seedbed {
@@ -17,8 +17,7 @@ constexpr size_t kMaxRepliesOfExchange = 3;
 
 bool is_sql_command(const StoredEvent& request, std::string_view upper_word) {
   return request.caption == "SQL" &&
-         std::ranges::equal(request.content.substr(0, upper_word.size()), upper_word, {},
-                            [](unsigned char c) { return std::toupper(c); });
+         ascii_upper(request.content.substr(0, upper_word.size())) == upper_word;
 }
 
 class ExchangeCollector {

@@ -1,11 +1,11 @@
 #include "sim/report/page/history_page.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 #include <vector>
 
 #include "sim/check/text.h"
+#include "sim/core/text/strings.h"
 #include "sim/history/printable.h"
 #include "sim/report/page/operations.h"
 #include "sim/report/payload_fields.h"
@@ -65,8 +65,7 @@ PageJson history_page(const History& history, const HistoryVerdict& verdict) {
     begin = std::min(begin, entry.invoked_at);
     end = std::max({end, entry.invoked_at, entry.returned_at});
   }
-  std::string headline = verdict.verdict;
-  for (char& letter : headline) letter = static_cast<char>(std::toupper(letter));
+  const std::string headline = ascii_upper(verdict.verdict);
   StringTable strings;
   PageJson data{{"kind", "history"}, {"title", printable(verdict.title)}};
   data["verdict"] = {{"name", verdict.verdict},

@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include "sim/core/check.h"
+#include "sim/core/text/strings.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed {
@@ -44,8 +44,7 @@ std::vector<std::string> settings_in(std::string_view options) {
     } else if (option == "--command") {
       settings.insert(settings.end(), {"command=" + value, "directory=."});
     } else {
-      for (char& c : value) c = static_cast<char>(std::toupper(c));
-      settings.push_back("options.supervision.level=" + value);
+      settings.push_back("options.supervision.level=" + ascii_upper(value));
     }
   }
   return settings;

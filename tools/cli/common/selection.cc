@@ -7,6 +7,7 @@
 
 #include "sim/child/command.h"
 #include "sim/core/check.h"
+#include "sim/core/text/strings.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/drawn_settings.h"
@@ -98,8 +99,7 @@ void choose_level(const SelectionArguments& arguments, Selection& selection) {
   if (selection.scenario.data.real_time())
     throw ConfigError("--level and --real-time do not go together: real time is a level");
   selection.options += " --level " + level;
-  for (char& c : level) c = static_cast<char>(std::toupper(c));
-  set_field(selection.scenario, "options.supervision.level=" + level);
+  set_field(selection.scenario, "options.supervision.level=" + ascii_upper(level));
 }
 
 void require_runnable(const run::Scenario& data, const SelectionArguments& arguments,
@@ -174,10 +174,7 @@ std::string shell_word(std::string_view word) {
     plain &= std::isalnum(static_cast<unsigned char>(c)) != 0 ||
              std::string_view("/._-+=:,@%").find(c) != std::string_view::npos;
   }
-  if (plain) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
+  return plain ? std::string(word) : in_single_quotes(word, R"('\'')");
 }
 
 }  // namespace seedbed

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
+#include "sim/core/text/strings.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/reproducer/roles.h"
 #include "sim/report/report.h"
@@ -89,14 +89,11 @@ std::vector<std::string> drawn_in(const Scenario& resolved) {
 }
 
 std::string verdict_text(std::string_view verdict, const Terminal& terminal) {
-  std::string word(verdict);
-  std::transform(word.begin(), word.end(), word.begin(),
-                 [](unsigned char c) { return std::toupper(c); });
   const bool good = verdict == "pass" || verdict == "measured";
   const Colour colour = good                        ? Colour::kGreen
                         : verdict == "inconclusive" ? Colour::kYellow
                                                     : Colour::kRed;
-  return terminal.paint(colour, word);
+  return terminal.paint(colour, ascii_upper(verdict));
 }
 
 }  // namespace seedbed

@@ -4,17 +4,16 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
-#include <sstream>
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
@@ -56,9 +55,7 @@ std::vector<std::string> languages_of(const Projects& projects) {
 std::string chosen_language(const Projects& projects, const std::optional<std::string>& typed) {
   const std::string known = join_with(languages_of(projects), ", ");
   if (!typed) throw ConfigError("--lang is required: choose one of " + known);
-  std::string name = *typed;
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return std::tolower(c); });
+  const std::string name = ascii_lower(*typed);
   for (const auto& [language, project] : projects) {
     if (name == language || std::count(project.alias().begin(), project.alias().end(), name) > 0)
       return language;
@@ -69,8 +66,7 @@ std::string chosen_language(const Projects& projects, const std::optional<std::s
 
 bool is_seedbed_on_path() {
   const char* path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
+  for (const std::string& folder : split(path == nullptr ? "" : path, ':')) {
     const fs::path file = fs::path(folder) / "seedbed";
     if (file.is_absolute() && access(file.c_str(), X_OK) == 0 && !fs::is_directory(file))
       return true;

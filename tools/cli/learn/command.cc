@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "sim/core/text/strings.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -20,7 +21,7 @@ GradeOptions grade_options(const LearnArguments& arguments) {
   std::optional<std::string>& key = marking.key;
   if (arguments.key_file) key = read_text(*arguments.key_file);
   if (key) {
-    key->erase(key->find_last_not_of(" \t\n") + 1).erase(0, key->find_first_not_of(" \t\n"));
+    key = std::string(without_blanks(*key, " \t\n"));
     if (key->empty())
       throw ConfigError("the key of the course is empty: choose a long secret text");
   }

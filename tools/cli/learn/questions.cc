@@ -6,6 +6,7 @@
 #include <cctype>
 #include <sstream>
 
+#include "sim/core/text/strings.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/marking.h"
@@ -16,9 +17,8 @@ namespace {
 // Normalises an answer: `"K3"` becomes k3, and `12,345` becomes 12345.
 std::string as_compared(std::string_view text) {
   std::string compared;
-  for (const unsigned char c : text) {
-    if (std::isalnum(c) != 0 || c == '.' || c == '-')
-      compared += static_cast<char>(std::tolower(c));
+  for (const unsigned char c : ascii_lower(text)) {
+    if (std::isalnum(c) != 0 || c == '.' || c == '-') compared += static_cast<char>(c);
   }
   return compared;
 }

@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -19,8 +19,7 @@ namespace {
 std::string language_meant(std::string typed) {
   const std::map<std::string, std::string> other_names{
       {"py", "python"}, {"js", "javascript"}, {"c++", "cpp"}, {"golang", "go"}};
-  std::transform(typed.begin(), typed.end(), typed.begin(),
-                 [](unsigned char c) { return std::tolower(c); });
+  typed = ascii_lower(typed);
   return other_names.contains(typed) ? other_names.at(typed) : typed;
 }
 

@@ -13,6 +13,7 @@
 #include "protocols/maelstrom/services/standard.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
 #include "tools/cli/common/scenario_files.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/help.h"
@@ -111,16 +112,7 @@ void add_other_flags(CLI::App& app, TestFlags& flags, TestRequest& request) {
 }
 
 // The parts of `text` between commas and white space.
-std::vector<std::string> split_list(std::string_view text) {
-  constexpr std::string_view kSeparators = ", \t\r\n";
-  std::vector<std::string> parts;
-  for (size_t at = text.find_first_not_of(kSeparators); at != std::string_view::npos;) {
-    const size_t end = text.find_first_of(kSeparators, at);
-    parts.emplace_back(text.substr(at, end - at));
-    at = text.find_first_not_of(kSeparators, end);
-  }
-  return parts;
-}
+std::vector<std::string> split_list(std::string_view text) { return split_words(text, ", \t\r\n"); }
 
 template <class Value>
 Value parse_choice(std::string_view option, std::string_view text,

@@ -129,12 +129,4 @@ void append_item(std::string& list, std::string_view separator, std::string_view
   }
 }
 
-std::string ascii_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
-}
-
 }  // namespace seedbed::programs::traffic

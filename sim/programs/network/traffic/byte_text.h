@@ -33,6 +33,4 @@ std::string hex_text(std::string_view bytes);
 void append_item(std::string& list, std::string_view separator, std::string_view item,
                  size_t limit = kMaxTextBytes);
 
-std::string ascii_lower(std::string_view text);
-
 }  // namespace seedbed::programs::traffic

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/core/text/strings.h"
 #include "sim/programs/network/traffic/byte_text.h"
 #include "sim/programs/network/traffic/decoder.h"
 
@@ -13,12 +14,6 @@ namespace seedbed::programs::traffic {
 namespace {
 
 constexpr size_t kMaxKeptBodyBytes = 4096;
-
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
 
 std::optional<uint64_t> http_number(std::string_view text, int base) {
   uint64_t value = 0;

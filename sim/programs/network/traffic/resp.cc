@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/text/strings.h"
 #include "sim/programs/network/traffic/byte_text.h"
 #include "sim/programs/network/traffic/decoder.h"
 
@@ -128,12 +129,7 @@ class RespDecoder final : public Decoder {
 
  private:
   static std::string inline_command(std::string_view line) {
-    std::vector<std::string_view> words;
-    while (!line.empty()) {
-      const size_t end = std::min(line.find(' '), line.size());
-      if (end > 0) words.push_back(line.substr(0, end));
-      line.remove_prefix(std::min(end + 1, line.size()));
-    }
+    const std::vector<std::string> words = split_words(line, " ");
     RespValue command(Side::kClient);
     if (!words.empty()) command.open('*', std::ssize(words));
     std::string text;
