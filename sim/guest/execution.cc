@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/core/check.h"
 #include "sim/guest/resource_limits.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/spin/probe.h"
@@ -51,14 +52,13 @@ class Stretch {
     kernel_.vdso.clock().reads_left = kClockReadsPerStep;
     thread_.blocked.reset();
     if (spin_sites_ != nullptr) spin_sites_->prepare(kernel_, thread_);
-    const size_t known_period = std::exchange(thread_.spin_period, 0);
-    may_hold_lock_ = (known_period > 0 && thread_.spin_atomics > 0) ||
-                     std::exchange(thread_.spin_watch.has_yielded, false);
+    const SpinState::Loop known = thread_.spin.resume();
+    may_hold_lock_ = known.atomics > 0 || std::exchange(thread_.spin_watch.has_yielded, false);
     if (instruments_ != nullptr &&
         !handle_any(with_traps([&] { return instruments_->before_stretch(thread_); })))
       return;
     // A thread that was parked most likely still spins.
-    if (known_period > 0 && !park_or_go_on(probe_within(4 * known_period))) return;
+    if (known.period > 0 && !park_or_go_on(probe_within(4 * known.period))) return;
     while (advance()) {
     }
   }
@@ -163,7 +163,7 @@ class Stretch {
     if (instruments_ != nullptr) instruments_->at_call(thread_);
     if (changes_only_memory(call) || changes_signal_mask(call)) return !thread_.held_until;
     thread_.state = Thread::State::kAtCall;
-    thread_.has_left_spin = may_hold_lock_ && call.number == SYS_futex;
+    if (may_hold_lock_ && call.number == SYS_futex) thread_.spin.leave();
     if (call.number != SYS_futex) thread_.spin_watch.yields = 0;
     return false;
   }
@@ -247,13 +247,12 @@ class Stretch {
   bool park_or_go_on(const SpinProbe& probe) {
     if (probe.period == 0) return handle_any(probe.stop);
     report_spinner();
-    thread_.parked_state = tracee_.registers().hash();
-    const size_t atomic = probe.atomics == 0 ? 0 : 1 + thread_.spin_turns % probe.atomics;
+    const SpinState::Loop loop{probe.period, probe.atomics, tracee_.registers().hash()};
+    const size_t atomic = thread_.spin.atomic_to_park_at(loop.atomics);
     if (const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, probe.period); }))
       return handle(*stop);
     thread_.state = Thread::State::kParked;
-    thread_.spin_period = probe.period;
-    thread_.spin_atomics = probe.atomics;
+    thread_.spin.park(loop);
     kernel_.longest_spin_period = std::max(kernel_.longest_spin_period, probe.period);
     return false;
   }
@@ -300,6 +299,9 @@ microseconds tick_period(const Kernel& kernel) {
   return microseconds(kernel.longest_spin_period > 0 ? 250 : 10'000);
 }
 
-void run_until_call(Kernel& kernel, Thread& thread) { Stretch(kernel, thread).run(); }
+void run_until_call(Kernel& kernel, Thread& thread) {
+  CHECK(thread.state == Thread::State::kReady && !thread.held_until);
+  Stretch(kernel, thread).run();
+}
 
 }  // namespace seedbed::guest

@@ -31,6 +31,7 @@
 #include "sim/guest/guest.h"
 #include "sim/guest/port.h"
 #include "sim/guest/spin/spin_sites.h"
+#include "sim/guest/spin/spin_state.h"
 #include "sim/guest/stream.h"
 #include "sim/guest/trace/tracee.h"
 #include "sim/guest/trace/vdso.h"
@@ -128,6 +129,7 @@ struct SignalDrivenIo {
 using ResourceLimits = std::array<rlimit, RLIM_NLIMITS>;
 ResourceLimits default_resource_limits();
 
+// A fork and a FrozenProcess copy it as one value, and then replace what the copy must not share.
 struct Process {
   int id = 0;  // as the program sees it
   pid_t host_id = 0;
@@ -182,7 +184,21 @@ struct SchedulingSettings {
   uint64_t timer_slack_ns = kDefaultTimerSlackNs;
 };
 
-struct Thread {
+// The fields of a thread that hold in any incarnation of the machine. A FrozenProcess copies them.
+struct ThreadAttributes {
+  int id = 0;  // as the program sees it
+  std::string name;
+  // "1.3.2" is the second thread or process that the third one of the node's first command has
+  // started. Unlike the id, it does not depend on the schedule.
+  std::string lineage;
+  uint32_t children = 0;      // the threads and processes that it has started
+  Address clear_on_exit = 0;  // set_tid_address(2)
+  SchedulingSettings scheduling;
+};
+
+// The fields that refer to the clock, counters or current call of one Kernel. A thread that is
+// thawed from a FrozenProcess begins with their defaults, and repeats its call.
+struct ThreadActivity {
   enum class State {
     kAtCall,    // stopped at a call that has not been looked at
     kReady,     // can execute its next instruction
@@ -191,27 +207,16 @@ struct Thread {
     kFinished,  // about to be removed
   };
 
-  Thread(Process& owner, int own_id, pid_t host_id) : process(owner), id(own_id), tracee(host_id) {}
-
-  Process& process;
-  int id;  // as the program sees it
-  Tracee tracee;
   State state = State::kReady;
   uint64_t ticket = 0;  // orders the runnable threads, and those that wait for a futex
   uint64_t steps = 0;
   uint64_t yields = 0;  // by sched_yield(2), at the end of a busy slice, or by a thread switch
-  std::string name;
   Wait wait;
   std::optional<FutexWait> futex;
-  Address clear_on_exit = 0;  // set_tid_address(2)
-  SchedulingSettings scheduling;
+  uint32_t fruitless_polls = 0;           // calls in a row that have found nothing, without waiting
   std::optional<Duration> loading_since;  // its execve(2) is still taking time
   // It is stalled, or has yielded in a spin loop. Until then it neither runs nor gets a signal.
   std::optional<Duration> held_until;
-  // "1.3.2" is the second thread or process that the third one of the node's first command has
-  // started. Unlike the id, it does not depend on the schedule.
-  std::string lineage;
-  uint32_t children = 0;
   std::string_view last_call;  // until the thread resumes after it
   Address stalled_at = 0;      // a breakpoint that it has yet to pass
   uint32_t walks = 0;          // into generated code
@@ -220,19 +225,23 @@ struct Thread {
   std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
   mutable std::optional<uint64_t> blocked;  // the signal mask, if read since the thread last ran
 
-  uint32_t fruitless_polls = 0;  // in a row
-  size_t spin_period = 0;        // in instructions; not 0 if it has not run since it was parked
-  uint64_t parked_state = 0;     // a hash of its registers
-  uint64_t parked_progress = 0;  // Kernel::progress at that time
-  size_t spin_atomics = 0;       // the atomic instructions of that period
-  size_t spin_turns = 0;         // selects the one before which it is parked
-  size_t spin_turns_left = 0;    // before it waits for progress again
-  uint64_t parked_turns = 0;     // Kernel::spin_turns when it was parked
-  bool has_left_spin = false;    // for its current call, from a loop that may hold a lock
+  SpinState spin;
   SpinWatch spin_watch;
   std::optional<CallLog::Entry> logged;  // the current call
   std::string shown_call;                // its beginning, for --strace
 };
+
+struct Thread : ThreadAttributes, ThreadActivity {
+  Thread(Process& owner, int own_id, pid_t host_id) : process(owner), tracee(host_id) {
+    id = own_id;
+  }
+
+  Process& process;
+  Tracee tracee;
+};
+static_assert(sizeof(Thread) == sizeof(ThreadAttributes) + sizeof(ThreadActivity) + sizeof(void*) +
+                                    sizeof(Tracee),
+              "a new field belongs in ThreadAttributes if a copy keeps it, else in ThreadActivity");
 
 struct Kernel {
   explicit Kernel(GuestOptions guest_options);
@@ -325,8 +334,7 @@ struct Kernel {
   uint64_t calls = 0;
   int64_t busy_slices = 0;  // in a row, also across input
   std::set<std::string> opened_host_files;
-  uint64_t progress = 0;    // counts the steps that may have changed memory
-  uint64_t spin_turns = 0;  // of all threads
+  SpinCounters spin_counters;
   size_t longest_spin_period = 0;
   std::set<int> reported_spinners;  // threads
 

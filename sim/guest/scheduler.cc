@@ -1,6 +1,8 @@
 // Invariants:
 // 1. Every thread is stopped, except the one in run_until_call().
 // 2. No decision depends on real time or processor time, except that a limit ends the program.
+// 3. A thread is parked exactly if its SpinState is, which asserts that.
+// 4. Only a runnable thread takes a step, and no finished thread is left when one is chosen.
 #include "sim/guest/scheduler.h"
 
 #include <algorithm>
@@ -8,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/check.h"
 #include "sim/guest/calls/descriptors.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
@@ -121,15 +124,9 @@ void wake_threads(Kernel& kernel) {
 }
 
 void unpark(Kernel& kernel, Thread& thread) {
+  thread.spin.unpark(kernel.spin_counters);
   thread.state = State::kReady;
   thread.ticket = ++kernel.next_ticket;
-}
-
-// The thread will be parked before the next atomic instruction of its loop.
-void turn_spin(Kernel& kernel, Thread& thread, size_t turns_left) {
-  thread.spin_turns_left = turns_left;
-  ++thread.spin_turns;
-  ++kernel.spin_turns;
 }
 
 // Lets parked threads look at memory again, if another thread has run since they did. A loop may
@@ -140,20 +137,16 @@ void unpark_threads(Kernel& kernel) {
   bool has_unparked = false;
   for (const auto& thread : kernel.threads) {
     if (thread->state != State::kParked) continue;
-    const bool has_news = thread->parked_progress != kernel.progress;
-    if (!has_news && thread->parked_turns == kernel.spin_turns) {
+    if (!thread->spin.has_news(kernel.spin_counters)) {
       unchanged.push_back(thread.get());
       continue;
     }
-    if (has_news && thread->spin_atomics > 0) turn_spin(kernel, *thread, thread->spin_atomics);
     unpark(kernel, *thread);
     has_unparked = true;
   }
   if (has_unparked || unchanged.size() < 2) return;
   for (Thread* thread : unchanged) {
-    if (thread->spin_turns_left == 0 || thread->process.is_stopped) continue;
-    turn_spin(kernel, *thread, thread->spin_turns_left - 1);
-    return unpark(kernel, *thread);
+    if (thread->spin.can_turn() && !thread->process.is_stopped) return unpark(kernel, *thread);
   }
 }
 
@@ -163,6 +156,7 @@ std::vector<Thread*> runnable_threads(Kernel& kernel) {
   if (kernel.instruments != nullptr) kernel.instruments->stalls().report_ended();
   std::vector<Thread*> runnable;
   for (const auto& thread : kernel.threads) {
+    CHECK(thread->state != State::kFinished);
     if (thread->loading_since && has_loaded(kernel, *thread)) thread->loading_since.reset();
     if (is_runnable(*thread)) runnable.push_back(thread.get());
   }
@@ -200,28 +194,23 @@ void give_way(Kernel& kernel) {
 }
 
 void take_step(Kernel& kernel, Thread& thread) {
+  CHECK(is_runnable(thread) && !thread.tracee.is_running());
   if (kernel.current != nullptr && kernel.current != &thread && !kernel.current->futex)
     kernel.current->ticket = ++kernel.next_ticket;
   kernel.current = &thread;
   ++thread.steps;
-  const bool was_parked = thread.spin_period > 0;
-  const uint64_t parked_state = thread.parked_state;
   if (kernel.instruments != nullptr) {
     kernel.instruments->stalls().note_step(thread);
     if (thread.state == State::kAtCall) Instruments::follow_memory_call(thread);
   }
   if (thread.state == State::kAtCall) handle_call(kernel, thread);
   // A loop that has left its lock only to wake a waiter would take the lock again at once.
-  const bool gives_way = std::exchange(thread.has_left_spin, false);
+  const bool gives_way = thread.spin.finish_leaving();
   if (gives_way) give_way(kernel);
   if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel) && !gives_way)
     run_until_call(kernel, thread);
-  if (thread.state != State::kParked || !was_parked || thread.parked_state != parked_state) {
-    ++kernel.progress;
-    thread.spin_turns_left = thread.spin_atomics;
-  }
-  thread.parked_progress = kernel.progress;
-  thread.parked_turns = kernel.spin_turns;
+  thread.spin.end_step(kernel.spin_counters);
+  CHECK(thread.state == State::kFinished || !thread.tracee.is_running());
 }
 
 std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {

@@ -87,7 +87,7 @@ void run_handler(Kernel& kernel, Thread& thread, const siginfo_t& info) {
   if (thread.state == Thread::State::kAtCall)
     thread.tracee.change_registers().repeat_call(thread.tracee.registers().call());
   thread.state = Thread::State::kReady;
-  thread.spin_period = 0;
+  thread.spin.interrupt();
   if ((action.flags & SA_RESETHAND) != 0) action = {};
 }
 

@@ -1,16 +1,14 @@
 // The calls that make changes durable. Only the simulated disk has anything to do for them.
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/mman.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/files/disk_work.h"
 #include "sim/guest/files/open_file.h"
+#include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest {
 namespace {
@@ -49,26 +47,17 @@ Outcome sys_syncfs(const Call& call) {
 // A sync for each shared mapping of a file on the disk, as far as an msync(2) covers it.
 std::vector<FileOperation> syncs_of_mappings(const Call& call) {
   std::vector<FileOperation> syncs;
-  std::ifstream maps(fmt::format("/proc/{}/maps", call.thread.tracee.id()));
-  for (std::string line; std::getline(maps, line);) {
-    std::istringstream fields(line);
-    Address begin = 0;
-    Address end = 0;
-    char dash = 0;
-    uint64_t offset = 0;
-    std::string permissions, device, number, path;
-    fields >> std::hex >> begin >> dash >> end >> permissions >> offset >> device >> number;
-    const Address from = std::max<Address>(begin, call[0]);
-    const Address to = std::min<Address>(end, call[0] + call[1]);
-    if (from >= to || !permissions.ends_with('s')) continue;
-    std::getline(fields >> std::ws, path);
-    std::shared_ptr<Inode> inode = call.kernel.options.data->file_copied_to(path);
+  for (const MemoryRegion& region : memory_map_of(call.thread.tracee.id())) {
+    const Address from = std::max<Address>(region.begin, call[0]);
+    const Address to = std::min<Address>(region.end, call[0] + call[1]);
+    if (from >= to || !region.allows('s')) continue;
+    std::shared_ptr<Inode> inode = call.kernel.options.data->file_copied_to(region.name);
     if (inode == nullptr) continue;
-    if (permissions[1] == 'w') call.kernel.options.data->copy_to_host(*inode, true);
+    if (region.allows('w')) call.kernel.options.data->copy_to_host(*inode, true);
     collect_stores_for_sync(call, *inode);
     syncs.push_back({.kind = FileOperation::Kind::kSync,
                      .file = inode->cached,
-                     .offset = offset + from - begin,
+                     .offset = region.offset + from - region.begin,
                      .size = to - from,
                      .is_data_only = true,
                      .seen_errors = inode->cached->seen_by_mapping});

@@ -8,6 +8,7 @@
 #include <list>
 
 #include "sim/core/arena/arena.h"
+#include "sim/core/check.h"
 #include "sim/guest/code/large_stack.h"
 
 namespace seedbed::guest::code {
@@ -64,6 +65,7 @@ std::shared_ptr<Binary> binary_at(const std::string& path) {
   auto binary = std::make_shared<Binary>(path);
   if (may_cache && binary->file.handle() != nullptr) cache.push_front({path, version, binary});
   if (cache.size() > kMaxCachedBinaries) cache.pop_back();
+  CHECK(cache.size() <= kMaxCachedBinaries);
   return binary;
 }
 

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <set>
 
+#include "sim/core/check.h"
 #include "sim/guest/code/known_names.h"
 
 namespace seedbed::guest::code {
@@ -76,6 +77,7 @@ void DwarfIndex::add_ranges(Dwarf_Die die, std::vector<Scope>& scopes) {
 
 void DwarfIndex::add_functions(Dwarf_Die parent, int depth, std::vector<Scope>& functions) {
   constexpr int kMaxDepth = 64;
+  CHECK(depth <= kMaxDepth);
   Dwarf_Die die;
   for (int status = dwarf_child(&parent, &die); status == 0; status = dwarf_siblingof(&die, &die)) {
     const int tag = dwarf_tag(&die);
@@ -104,6 +106,7 @@ DwarfPlace DwarfIndex::place_at(uint64_t address) {
     std::vector<Dwarf_Die> nested = nested_functions(outer->die, address);
     for (; nested.size() > 1 && is_library_source(place.file); nested.pop_back())
       move_to_call_site(unit, nested.back(), place);
+    CHECK(!nested.empty());
     const Dwarf_Die function = nested.back();
     place.is_inlined = function.addr != outer->die.addr;
     place.function = text_attribute(function, DW_AT_linkage_name);

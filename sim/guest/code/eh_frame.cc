@@ -5,6 +5,7 @@
 
 #include <map>
 
+#include "sim/core/check.h"
 #include "sim/guest/code/byte_reader.h"
 
 namespace seedbed::guest::code {
@@ -16,6 +17,7 @@ using namespace std::string_view_literals;
 uint64_t read_encoded(const ElfFile& file, ByteReader& reader, int encoding) {
   if (reader.rest.empty()) return 0;
   const uint64_t offset = reader.rest.data() - file.bytes().data();
+  CHECK(offset < file.bytes().size());
   uint64_t value = 0;
   switch (encoding & 0x0f) {
     case DW_EH_PE_absptr:

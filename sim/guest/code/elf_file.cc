@@ -6,6 +6,7 @@
 
 #include <cerrno>
 
+#include "sim/core/check.h"
 #include "sim/guest/code/byte_reader.h"
 
 namespace seedbed::guest::code {
@@ -88,7 +89,9 @@ std::optional<uint64_t> ElfFile::offset_of_code(const AddressRange& range) const
   if (range.begin >= range.end || range.size() > bytes.size() ||
       (segment_at(range.begin)->p_flags & (PF_X | PF_W)) != PF_X)
     return std::nullopt;
-  return bytes.data() - bytes_.data();
+  const uint64_t offset = bytes.data() - bytes_.data();
+  CHECK(offset < bytes_.size() && range.size() <= bytes_.size() - offset);
+  return offset;
 }
 
 std::optional<uint64_t> ElfFile::dynamic_entry(int64_t tag) const {

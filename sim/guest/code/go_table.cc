@@ -1,5 +1,6 @@
 #include "sim/guest/code/go_table.h"
 
+#include "sim/core/check.h"
 #include "sim/guest/code/byte_reader.h"
 
 namespace seedbed::guest::code {
@@ -31,6 +32,8 @@ class ValueCursor {
 
   // The value at `address`, which must not decrease between calls; -1 past the table's end.
   int32_t advance_to(uint64_t address) {
+    CHECK(address >= last_address_);
+    last_address_ = address;
     while (end_ <= address) {
       const uint64_t zigzag = steps_.uleb128();
       if (steps_.rest.empty() || (zigzag == 0 && end_ != entry_)) return -1;
@@ -46,6 +49,7 @@ class ValueCursor {
   ByteReader steps_;
   uint64_t entry_;
   uint64_t end_;
+  uint64_t last_address_ = 0;
   uint64_t value_ = UINT64_MAX;
 };
 
@@ -66,6 +70,7 @@ GoTable::GoTable(const ElfFile& file) : file_(file) {
 }
 
 bool GoTable::read_module(uint64_t module) {
+  CHECK(functions_.empty());
   const auto word = [&](uint64_t index) { return file_.pointer_at(module + 8 * index); };
   const std::string_view header = file_.bytes_at(word(0));
   format_ = format_of(header);
@@ -110,6 +115,7 @@ uint64_t GoTable::recovery_address(const GoFunction& function) {
 GoTable::InlinedCall GoTable::inlined_call_at(const GoFunction& function, uint64_t address) const {
   constexpr uint64_t kInlineIndex = 2;  // PCDATA_InlTreeIndex
   constexpr uint64_t kInlineTree = 3;   // FUNCDATA_InlTree
+  CHECK(format_ == 16 || format_ == 18 || format_ == 20);
   const size_t first_table = format_ == 20 ? 10 : 9;
   const uint64_t tables = field_of(function, kPcDataCount);
   const int64_t call =

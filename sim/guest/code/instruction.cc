@@ -2,6 +2,8 @@
 
 #include <Zydis/Zydis.h>
 
+#include "sim/core/check.h"
+
 namespace seedbed::guest::code {
 namespace {
 
@@ -103,6 +105,7 @@ Instruction decode_instruction(std::string_view bytes, uint64_t address) {
   if (ZYAN_FAILED(
           ZydisDecoderDecodeInstruction(&decoder, &context, bytes.data(), bytes.size(), &decoded)))
     return {};
+  CHECK(decoded.length > 0 && decoded.length <= bytes.size());
   const bool is_zeros = bytes[0] == 0 && bytes[1] == 0;
   const Instruction::Flow flow = flow_of(decoded);
   Instruction instruction{.length = decoded.length,
@@ -127,6 +130,8 @@ Instruction decode_instruction(std::string_view bytes, uint64_t address) {
                                               decoded.operand_count_visible)))
     add_operands(decoded, operands, instruction);
   if (instruction.base == Instruction::Base::kRip) instruction.displacement += next;
+  CHECK(instruction.first_register < 16);
+  CHECK(!instruction.accesses_memory || instruction.base != Instruction::Base::kNoOperand);
   return instruction;
 }
 

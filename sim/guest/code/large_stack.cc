@@ -3,6 +3,7 @@
 #include <boost/context/detail/fcontext.hpp>
 #include <exception>
 
+#include "sim/core/check.h"
 #include "sim/core/sanitizers.h"
 #include "sim/core/stack_pool.h"
 
@@ -14,6 +15,7 @@ namespace fcontext = boost::context::detail;
 struct StackJob {
   const std::function<void()>& work;
   std::exception_ptr failure;
+  bool is_done = false;
 };
 
 void run_stack_job(fcontext::transfer_t caller) {
@@ -26,6 +28,7 @@ void run_stack_job(fcontext::transfer_t caller) {
   } catch (...) {
     job.failure = std::current_exception();
   }
+  job.is_done = true;
   sanitizers::start_switch(nullptr, caller_stack, caller_bytes);
   fcontext::jump_fcontext(caller.fctx, nullptr);
 }
@@ -40,6 +43,7 @@ void call_on_large_stack(const std::function<void()>& work) {
   sanitizers::start_switch(&fake_frames, stack.low, stack.size());
   fcontext::jump_fcontext(fcontext::make_fcontext(stack.top, stack.size(), run_stack_job), &job);
   sanitizers::finish_switch(fake_frames, nullptr, nullptr);
+  CHECK(job.is_done);  // the work must not switch to another fiber
   pool.release(stack.slot);
   if (job.failure) std::rethrow_exception(job.failure);
 }

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <span>
 
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::guest {
@@ -67,6 +68,7 @@ void clear_pushed_trap_flag(const Tracee& tracee, const Registers& before) {
 }  // namespace
 
 NextInstruction next_instruction(const Tracee& tracee) {
+  CHECK(!tracee.is_running());
   const std::string code =
       tracee.read_available(tracee.registers().instruction_pointer(), ZYDIS_MAX_INSTRUCTION_LENGTH);
   ZydisDecoder decoder;
@@ -88,6 +90,7 @@ NextInstruction next_instruction(const Tracee& tracee) {
 }
 
 std::optional<Stop> step_once(Tracee& tracee) {
+  CHECK(!tracee.is_running());
   const Registers before = tracee.registers();
   for (;;) {
     tracee.step_instruction();

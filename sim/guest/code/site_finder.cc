@@ -10,6 +10,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/core/check.h"
 #include "sim/guest/code/byte_reader.h"
 #include "sim/guest/code/instruction.h"
 
@@ -54,7 +55,10 @@ class SiteFinder {
   bool has(uint64_t address, uint16_t mark) const {
     return span_.contains(address) && (marks_[address - span_.begin] & mark) != 0;
   }
-  uint16_t& marks_at(uint64_t address) { return marks_[address - span_.begin]; }
+  uint16_t& marks_at(uint64_t address) {
+    CHECK(span_.contains(address));
+    return marks_[address - span_.begin];
+  }
 
   void reject_function_at(uint64_t address) {
     if (const Function* function = find_range(functions_, address))
@@ -63,6 +67,8 @@ class SiteFinder {
 
   void decode(const Function& function) {
     const std::string_view bytes = file_.bytes_at(function.begin).substr(0, function.size());
+    CHECK(!bytes.empty() && bytes.size() == function.size());
+    CHECK(!has(function.begin, kStart));  // functions are disjoint
     const size_t tables_before = tables_.size();
     bool jumps_indirectly = false;
     loaded_from_ = {};
@@ -86,6 +92,7 @@ class SiteFinder {
       if (continues && at + instruction.length < function.end) marks |= kContinues;
       if (instruction.target != 0) {
         marks |= kJumps;
+        CHECK(jumps_.empty() || jumps_.back().first < at);
         jumps_.emplace_back(at, instruction.target);
       }
       jumps_indirectly |= flow == Flow::kJump && instruction.target == 0;
@@ -95,6 +102,7 @@ class SiteFinder {
       if (flow == Flow::kBranch || flow == Flow::kCall) inherited |= CodeSite::kBlock;
       if (flow == Flow::kCall || flow == Flow::kTrap) inherited |= kAfterCall;
       at += instruction.length;
+      CHECK(at <= function.end);
     }
     if (!jumps_indirectly) tables_.resize(tables_before);
     if (has(function.begin, kRejected)) return;
@@ -168,8 +176,9 @@ class SiteFinder {
       if (has(user, kRejected)) continue;
       const auto next = std::upper_bound(tables_.begin(), tables_.end(), Pair(table, UINT64_MAX));
       const AddressRange room{table, next == tables_.end() ? UINT64_MAX : next->first};
-      for (const size_t width : {4, 8})
-        follow_jump_table(room, width, *find_range(functions_, user));
+      const Function* const function = find_range(functions_, user);
+      CHECK(function != nullptr && function->begin == user);
+      for (const size_t width : {4, 8}) follow_jump_table(room, width, *function);
     }
   }
 
@@ -200,8 +209,11 @@ class SiteFinder {
       marks_at(at) |= kLabel | CodeSite::kBlock;
       while (!has(at, kReached)) {
         marks_at(at) |= kReached;
-        if (has(at, kJumps))
-          pending_.push_back(std::lower_bound(jumps_.begin(), jumps_.end(), Pair(at, 0))->second);
+        if (has(at, kJumps)) {
+          const auto jump = std::lower_bound(jumps_.begin(), jumps_.end(), Pair(at, 0));
+          CHECK(jump != jumps_.end() && jump->first == at);
+          pending_.push_back(jump->second);
+        }
         if (!has(at, kContinues)) break;
         ++at;
         while (!has(at, kStart)) ++at;
@@ -210,6 +222,7 @@ class SiteFinder {
   }
 
   void reject_functions_with_data() {
+    CHECK(pending_.empty());  // so every label is known
     for (const uint64_t address : taken_addresses_) {
       if (!has(address, kLabel)) reject_function_at(address);
     }
@@ -221,6 +234,7 @@ class SiteFinder {
   void end_flow_before_possible_data() {
     const auto check = [&](uint64_t pointer) {
       if (!has(pointer, kAfterCall) || find_range(functions_, pointer)->is_go) return;
+      CHECK(has(pointer, kStart) && pointer > span_.begin);
       uint64_t previous = pointer - 1;
       while (!has(previous, kStart)) --previous;
       marks_at(previous) &= ~kContinues;
@@ -252,8 +266,11 @@ class SiteFinder {
         const CodeSite site{.offset = static_cast<uint32_t>(offset + i),
                             .first_byte = static_cast<uint8_t>(bytes[i]),
                             .kinds = static_cast<uint8_t>(marks[i] & kKinds)};
-        if ((marks[i] & kReached) != 0 && site.kinds != 0 && site.first_byte != kInt3)
-          sites.push_back(site);
+        if ((marks[i] & kReached) == 0 || site.kinds == 0 || site.first_byte == kInt3) continue;
+        CHECK((marks[i] & kStart) != 0);
+        CHECK(!function.is_runtime || (site.kinds & (CodeSite::kSync | CodeSite::kMemory)) == 0);
+        CHECK(sites.empty() || sites.back().offset < site.offset);
+        sites.push_back(site);
       }
     }
     return sites;
@@ -281,6 +298,7 @@ class SiteFinder {
 
 std::vector<CodeSite> find_sites(const ElfFile& file, const std::vector<Function>& functions,
                                  const Callees& callees) {
+  CHECK(!functions.empty());
   return SiteFinder(file, functions, callees).find();
 }
 

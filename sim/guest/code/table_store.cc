@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/byte_reader.h"
 #include "sim/guest/code/instruction.h"
@@ -81,6 +82,7 @@ std::optional<CodeTable> load_table(const std::string& hash) {
 }
 
 void store_table(const CodeTable& table) {
+  CHECK(!table.hash.empty() && table.obstacle.find('\0') == std::string::npos);
   const fs::path path = path_of_table(table.hash);
   if (path.empty()) return;
   std::string content(sizeof(uint64_t), '\0');

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <span>
 
+#include "sim/core/check.h"
 #include "sim/guest/code/byte_reader.h"
 
 namespace seedbed::guest::code {
@@ -44,6 +45,7 @@ struct RuleEvaluator {
   }
 
   uint64_t saved_register(std::span<const Dwarf_Op> rule) const {
+    CHECK(!rule.empty());
     const bool is_value = rule.back().atom == DW_OP_stack_value || rule.back().atom == DW_OP_regx;
     return is_value ? value_of(rule) : word_in(tracee, value_of(rule));
   }

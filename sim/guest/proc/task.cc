@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "sim/guest/signals.h"
+#include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest::proc {
 namespace {
@@ -93,14 +94,11 @@ std::string Task::limits() const {
 
 // The real map, with the devices and inodes of files left out.
 std::string Task::maps() const {
-  std::istringstream lines(host_text("maps"));
+  if (!has_memory()) return "";
   std::string map;
-  for (std::string line; std::getline(lines, line);) {
-    std::istringstream fields(line);
-    std::string range, permissions, offset, device, inode, path;
-    std::getline(fields >> range >> permissions >> offset >> device >> inode >> std::ws, path);
-    map += fmt::format("{} {} {} 00:00 0 {}\n", range, permissions, offset,
-                       mapping_name(call.kernel, path));
+  for (const MemoryRegion& region : memory_map_of(process.host_id)) {
+    map += fmt::format("{:08x}-{:08x} {} {:08x} 00:00 0 {}\n", region.begin, region.end,
+                       region.permissions, region.offset, mapping_name(call.kernel, region.name));
   }
   return map;
 }

@@ -4,11 +4,12 @@
 
 #include <algorithm>
 
+#include "sim/core/check.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/files/open_file.h"
-#include "sim/guest/snapshot/memory_map.h"
 #include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest {
 namespace {
@@ -52,20 +53,24 @@ bool can_freeze(const Kernel& kernel, const Process& process) {
   return process.signals.empty() &&
          std::ranges::all_of(process.descriptors.entries(), can_reopen) &&
          std::ranges::all_of(kernel.threads_of(process), can_resume) &&
-         std::ranges::all_of(memory_map_of(process.host_id), is_copied);
+         std::ranges::all_of(detailed_memory_map_of(process.host_id), is_copied);
 }
 
 FrozenProcess::FrozenProcess(Kernel& kernel, const Process& process, Kernel& keeper)
     : keeper_(keeper), saved_(kernel, process), next_id_(kernel.next_id), calls_(kernel.calls) {
+  CHECK(&kernel != &keeper && process.signals.empty());
   const Tracee fork = saved_.fork_of(saved_.original());
   Process& copy = add_copy(keeper, process, fork);
   copy.descriptors.close_all();
   keeper.add_thread(copy, copy.id, fork.id()).tracee = fork;
   const std::vector<Tracee> originals = saved_.restore_originals();
   for (Thread* thread : kernel.threads_of(process)) {
+    CHECK(threads_.size() < originals.size());
+    // The fields of ThreadActivity that a copy could not do without.
+    CHECK(thread->signals.empty() && !thread->raised);
+    CHECK(!is_in_call(*thread) || thread->tracee.is_at_call_entry());
     thread->tracee = originals[threads_.size()];
-    threads_.push_back({thread->id, is_in_call(*thread), thread->name, thread->clear_on_exit,
-                        thread->scheduling, thread->lineage, thread->children});
+    threads_.push_back({static_cast<const ThreadAttributes&>(*thread), is_in_call(*thread)});
   }
   save_descriptors(process);
 }
@@ -88,6 +93,8 @@ void FrozenProcess::save_descriptors(const Process& process) {
     if (const auto* file = dynamic_cast<const OpenFile*>(&description)) {
       frozen.path = file->location()->path;
       frozen.position = file->position;
+    } else {
+      CHECK(frozen.stream != nullptr);
     }
   }
 }
@@ -109,11 +116,14 @@ std::shared_ptr<Description> FrozenProcess::reopen(const Call& call,
 
 bool FrozenProcess::fits(const Kernel& kernel) const {
   return std::ranges::none_of(threads_, [&](const FrozenThread& thread) {
-    return kernel.find_thread(thread.id) != nullptr || kernel.find_process(thread.id) != nullptr;
+    const int id = thread.attributes.id;
+    return kernel.find_thread(id) != nullptr || kernel.find_process(id) != nullptr;
   });
 }
 
 void FrozenProcess::thaw(Kernel& kernel, const std::shared_ptr<Command>& command) const {
+  CHECK(&kernel != &keeper_ && fits(kernel));
+  CHECK(!keeper_.processes.empty() && !keeper_.threads.empty());
   if (++kernel.commands_started == 1) kernel.instruments = Instruments::make(kernel);
   kernel.next_id = std::max(kernel.next_id, next_id_);
   kernel.calls += calls_;
@@ -125,16 +135,13 @@ void FrozenProcess::thaw(Kernel& kernel, const std::shared_ptr<Command>& command
   command->first_process = process.id;
   command->processes = 1;
   const std::vector<Tracee> tracees = saved_.recreate_in(fork, kernel.vdso);
+  CHECK(tracees.size() == threads_.size());
   auto tracee = tracees.begin();
   for (const FrozenThread& frozen : threads_) {
-    Thread& thread = kernel.add_thread(process, frozen.id, tracee->id());
+    Thread& thread = kernel.add_thread(process, frozen.attributes.id, tracee->id());
+    static_cast<ThreadAttributes&>(thread) = frozen.attributes;
     thread.tracee = *tracee++;
     if (frozen.is_in_call) thread.state = Thread::State::kAtCall;
-    thread.name = frozen.name;
-    thread.clear_on_exit = frozen.clear_on_exit;
-    thread.scheduling = frozen.scheduling;
-    thread.lineage = frozen.lineage;
-    thread.children = frozen.children;
   }
   const Call call(kernel, *kernel.threads.back(), {});
   for (const FrozenDescription& frozen : descriptions_) {

@@ -39,13 +39,8 @@ class FrozenProcess {
 
  private:
   struct FrozenThread {
-    int id = 0;
+    ThreadAttributes attributes;
     bool is_in_call = false;
-    std::string name;
-    Address clear_on_exit = 0;
-    SchedulingSettings scheduling;
-    std::string lineage;
-    uint32_t children = 0;
   };
   struct FrozenDescription {
     std::shared_ptr<Channel> Command::*stream = nullptr;  // null: it is a file

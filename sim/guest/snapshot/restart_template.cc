@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/guest/files/record_file.h"
 #include "sim/guest/image.h"
@@ -100,6 +101,7 @@ void RestartTemplate::start(Kernel& kernel, const ChildCommand& line,
     listed_.clear();
     return start_command(kernel, line, command);
   }
+  CHECK(keeper_.has_value());
   command->template_end = end_;
   try {
     frozen_->thaw(kernel, command);
@@ -140,6 +142,8 @@ void RestartTemplate::end_watch(const Call& call, const std::string& path) {
 
 // If the process cannot be frozen now, the earlier copy stays.
 void RestartTemplate::freeze(const Call& call, const std::string& path) {
+  CHECK(keeper_.has_value() && call.kernel.observer == this);
+  CHECK(freezes_ <= kMaxFreezes);
   try {
     if (!can_freeze(call.kernel, call.process)) return;
     frozen_.emplace(call.kernel, call.process, *keeper_);

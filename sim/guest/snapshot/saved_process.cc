@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <vector>
 
+#include "sim/core/check.h"
 #include "sim/guest/trace/launch.h"
 
 namespace seedbed::guest {
@@ -18,6 +19,7 @@ SavedProcess::SavedProcess(Kernel& kernel, Process& process)
 }
 
 void SavedProcess::fork_copy() {
+  CHECK(kernel_.supervisor == getpid());
   Tracee copy = threads_.fork_of(threads_.original());
   copy_ = copy.id();
   // Yama lets a process trace its sibling only with this. Without Yama the call fails.
@@ -29,11 +31,13 @@ void SavedProcess::fork_copy() {
 }
 
 void SavedProcess::adopt_copy() {
+  CHECK(copy_ != 0 && kernel_.supervisor == getpid());
   if (!seize(copy_)) fail_as_refused("to trace the copy of a program", errno);
   Tracee leader(copy_);
   leader.wait_for_stop();
   kill(copy_, SIGCONT);  // the next injected call discards the signal
   const std::vector<Tracee> copies = threads_.recreate_in(leader, kernel_.vdso);
+  CHECK(copies.size() == kernel_.threads_of(process_).size());
   auto copy = copies.begin();
   for (Thread* thread : kernel_.threads_of(process_)) {
     thread->tracee = *copy++;

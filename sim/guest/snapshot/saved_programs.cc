@@ -9,6 +9,8 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "sim/core/check.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -34,7 +36,7 @@ SavedPrograms::SavedPrograms(SavedFiles& files, size_t max_bytes)
       if (!process->status) processes_.emplace_back(*kernel, *process);
     }
   }
-  charge(anonymous_share_of(memory_map_of(getpid())) + files.bytes_on_host());
+  charge(anonymous_share_of(detailed_memory_map_of(getpid())) + files.bytes_on_host());
   for (SavedProcess& process : processes_) save_memory(process);
   files.save();
 }
@@ -50,29 +52,30 @@ void SavedPrograms::save_memory(SavedProcess& process) {
   // Linux lets nobody write to the file of a process that exists.
   if (is_within(std::filesystem::read_symlink(fmt::format("/proc/{}/exe", id)), files_.folder()))
     throw std::runtime_error("a program runs from a file that its node has written");
-  const std::vector<MemoryRegion> regions = memory_map_of(id);
+  const std::vector<MemoryRegion> regions = detailed_memory_map_of(id);
   charge(anonymous_share_of(regions));
   if (const size_t copied = bytes_copied_from_files(regions); copied > 0)
     copied_from_files_[id] = copied;
   for (const MemoryRegion& region : regions) {
     if (region.has("dc")) throw std::runtime_error("a program uses MADV_DONTFORK");
     if (region.has("wf")) throw std::runtime_error("a program uses MADV_WIPEONFORK");
-    if (region.has("sh") && region.path.ends_with(" (deleted)") && region.begin != kVdsoAddress)
+    if (region.has("sh") && region.is_deleted() && region.begin != kVdsoAddress)
       save_shared(process, region);
   }
 }
 
 void SavedPrograms::save_shared(SavedProcess& process, const MemoryRegion& region) {
-  const std::pair key(region.source, region.size);
+  CHECK(region.has("sh") && region.begin != kVdsoAddress);
+  const std::tuple key(region.device, region.inode, region.offset, region.size());
   if (shared_.contains(key)) return;
   if (!region.has("rd") || !region.has("wr"))
     throw std::runtime_error("a program has protected its shared memory");
-  charge(region.size);  // reading allocates every page
-  SharedMemory& memory = shared_[key] = {&process, region.begin, region.size};
+  charge(region.size());  // reading allocates every page
+  SharedMemory& memory = shared_[key] = {&process, region.begin, region.size()};
   const std::string zeros(kSharedChunkBytes, '\0');
-  for (size_t offset = 0; offset < region.size; offset += kSharedChunkBytes) {
+  for (size_t offset = 0; offset < region.size(); offset += kSharedChunkBytes) {
     std::string bytes = process.original().read_available(
-        region.begin + offset, std::min(kSharedChunkBytes, region.size - offset));
+        region.begin + offset, std::min(kSharedChunkBytes, region.size() - offset));
     if (!zeros.starts_with(bytes)) memory.chunks[region.begin + offset] = std::move(bytes);
   }
 }
@@ -82,15 +85,16 @@ void SavedPrograms::save_shared(SavedProcess& process, const MemoryRegion& regio
 size_t SavedPrograms::bytes_copied_from_files(const std::vector<MemoryRegion>& regions) const {
   size_t bytes = 0;
   for (const MemoryRegion& region : regions) {
-    if (!region.has("sh") && is_within(region.path, files_.folder()))
+    if (!region.has("sh") && is_within(region.name, files_.folder()))
       bytes += region.anonymous_bytes;
   }
   return bytes;
 }
 
 void SavedPrograms::prepare_branch() {
+  CHECK(bytes_ <= max_bytes_);
   for (const auto& [id, bytes] : copied_from_files_) {
-    if (bytes_copied_from_files(memory_map_of(id)) != bytes)
+    if (bytes_copied_from_files(detailed_memory_map_of(id)) != bytes)
       throw std::runtime_error("a program has truncated a file that it had mapped privately");
   }
   files_.restore();
@@ -104,7 +108,10 @@ void SavedPrograms::prepare_branch() {
 }
 
 void SavedPrograms::enter_branch() {
-  for (const auto& [kernel, clock] : clocks_) kernel->supervisor = getpid();
+  for (const auto& [kernel, clock] : clocks_) {
+    CHECK(kernel->supervisor != getpid());  // this is a fork of the process that has saved them
+    kernel->supervisor = getpid();
+  }
   for (SavedProcess& process : processes_) process.adopt_copy();
 }
 

@@ -9,15 +9,17 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "sim/guest/data/saved_files.h"
-#include "sim/guest/snapshot/memory_map.h"
 #include "sim/guest/snapshot/saved_process.h"
+#include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest {
 
@@ -51,8 +53,9 @@ class SavedPrograms {
   size_t bytes_ = 0;
   std::vector<std::pair<Kernel*, ClockPage>> clocks_;
   std::deque<SavedProcess> processes_;
-  std::map<std::pair<std::string, size_t>, SharedMemory> shared_;  // by source and size
-  std::map<pid_t, size_t> copied_from_files_;                      // where it is not 0
+  // By device, inode, offset and size.
+  std::map<std::tuple<std::string, uint64_t, uint64_t, size_t>, SharedMemory> shared_;
+  std::map<pid_t, size_t> copied_from_files_;  // where it is not 0
 };
 
 }  // namespace seedbed::guest

@@ -13,6 +13,8 @@
 #include <cstring>
 #include <stdexcept>
 
+#include "sim/core/check.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -31,6 +33,7 @@ std::string transfer_vector_registers(int request, const Tracee& tracee, std::st
 
 // `tracee` must be stopped after a system call.
 void move_to_call_entry(Tracee& tracee) {
+  CHECK(!tracee.is_at_call_entry());
   tracee.change_registers().repeat_call({SYS_getppid});
   while (!tracee.is_at_call_entry()) {
     tracee.resume();
@@ -49,6 +52,7 @@ SavedThreads::SavedThreads(Kernel& kernel, const Process& process) {
   if (process.address_space != process.id)
     throw std::runtime_error("two processes have the same memory, as during vfork");
   const std::vector<Thread*> threads = kernel.threads_of(process);
+  CHECK(!process.status && !threads.empty());
   const std::string_view instruction = arch::call_instruction();
   const size_t offset =
       threads.front()->tracee.read_available(kVdsoAddress, kPageBytes).find(instruction);
@@ -58,6 +62,7 @@ SavedThreads::SavedThreads(Kernel& kernel, const Process& process) {
 }
 
 int64_t SavedThreads::inject(Tracee& tracee, const SystemCall& call) const {
+  CHECK(after_call_ > kVdsoAddress);
   tracee.change_registers().set_instruction_pointer(after_call_);
   return tracee.execute(call);
 }
@@ -89,6 +94,7 @@ void SavedThreads::save(const Thread& thread, Vdso& vdso) {
   require(saved.original, {SYS_sigaltstack, {0, scratch}});
   tracee.read(scratch, &saved.signal_stack, sizeof(stack_t));
   saved.signal_stack.ss_flags &= ~SS_ONSTACK;
+  CHECK(!saved.is_leader || threads_.empty());  // recreate_in() expects the leader first
   threads_.push_back(saved);
 }
 
@@ -107,6 +113,7 @@ std::vector<Tracee> SavedThreads::recreate_in(Tracee fork, Vdso& vdso) const {
     copies.push_back(restore(saved, copy));
   }
   if (threads_.front().is_leader) copies.insert(copies.begin(), restore(threads_.front(), fork));
+  CHECK(copies.size() == threads_.size());
   return copies;
 }
 
@@ -120,6 +127,7 @@ std::vector<Tracee> SavedThreads::restore_originals() const {
 Tracee SavedThreads::restore(const SavedThread& saved, Tracee tracee) const {
   require(tracee, {SYS_set_robust_list, {saved.robust_list, sizeof(robust_list_head)}});
   if (saved.is_at_call_entry) move_to_call_entry(tracee);
+  CHECK(tracee.is_at_call_entry() == saved.is_at_call_entry);
   transfer_vector_registers(PTRACE_SETREGSET, tracee, saved.vector_registers);
   tracee.set_signal_mask(saved.signal_mask);
   tracee.change_registers() = saved.registers;

@@ -17,6 +17,7 @@
 #include "sim/child/message_socket.h"
 #include "sim/child/process_tree.h"
 #include "sim/child/temporary_root.h"
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/snapshot/saved_programs.h"
 #include "sim/guest/trace/affinity.h"
@@ -43,6 +44,7 @@ class SnapshotLink {
     const char kind = bytes.back();
     bytes.pop_back();
     if (kind == kObstacle) throw std::runtime_error(bytes);
+    CHECK(kind == kData);
     return bytes;
   }
 
@@ -171,6 +173,7 @@ void Snapshot::end() const {
 bool Snapshot::is_ours() const { return getpid() == owner_; }
 
 std::string Snapshot::branch(const std::string& request) const {
+  CHECK(is_ours());
   const SnapshotLink link(socket_);
   link.send(request);
   std::string reply = link.receive();

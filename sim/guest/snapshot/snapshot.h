@@ -8,6 +8,8 @@
 //   caller - janitor       removes all processes and files when the caller or the holder ends
 //            - holder      calls run_prefix(), and keeps the programs as they then are
 //              - branch    one for each request: calls run_branch() with copies of the programs
+//
+// docs/decisions/0029-snapshots.md says what a copy consists of.
 #pragma once
 
 #include <sys/types.h>

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/next_instruction.h"
 #include "sim/guest/trace/vdso.h"
@@ -35,6 +36,7 @@ class StateSequence {
 
   // The position in the cycle at which its least rotation begins.
   size_t canonical_phase() const {
+    CHECK(repeats());  // so every rotation lies within the sequence
     const auto rotation = [&](size_t phase) { return states_.data() + phase; };
     size_t least = 0;
     for (size_t phase = 1; phase < period(); ++phase) {
@@ -120,6 +122,7 @@ LoopSurvey survey_loop(Tracee& tracee, uint64_t pending_signals) {
   // A path that is taken only now and then would be seen by chance.
   const auto is_rare = [](const auto& entry) { return entry.second < kMinRounds; };
   if (!std::all_of(visits.begin(), visits.end(), is_rare)) std::erase_if(visits, is_rare);
+  CHECK(!visits.empty());
   const auto head = visits.begin()->first;
   LoopSurvey loop{
       .head = head.second,

@@ -3,6 +3,7 @@
 // If the thread's state repeats, it makes no progress until another thread changes memory. It is
 // then left at a point of the cycle that depends only on the cycle, not on when the stepping began.
 // A loop with a counter has no such point: see spin_sites.h.
+// docs/decisions/0027-spin-loops.md describes the whole mechanism.
 #pragma once
 
 #include <cstddef>

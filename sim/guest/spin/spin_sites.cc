@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/core/check.h"
 #include "sim/guest/kernel.h"
 #include "sim/guest/spin/probe.h"
 #include "sim/guest/trace/code_mappings.h"
@@ -70,6 +71,7 @@ void SpinSites::set_registers(const Kernel& kernel, Thread& thread) const {
       watch.sites.push_back(i);
     }
   }
+  CHECK(watch.addresses.size() <= arch::kDebugRegisters);
   if (!arch::set_debug_registers(thread.tracee.id(), watch.addresses))
     throw ChildStarved("waits in a spin loop, and this machine has no debug registers to stop it");
 }
@@ -79,6 +81,7 @@ bool SpinSites::visit(const Kernel& kernel, Thread& thread) {
   const auto found = std::find(watch.addresses.begin(), watch.addresses.end(),
                                thread.tracee.registers().instruction_pointer());
   if (found == watch.addresses.end()) return false;
+  CHECK(watch.sites.size() == watch.addresses.size());
   Site& site = sites_[watch.sites[found - watch.addresses.begin()]];
   ++site.visits;
   if (is_active(site)) return ++watch.visits >= kVisitsPerYield;
@@ -88,6 +91,7 @@ bool SpinSites::visit(const Kernel& kernel, Thread& thread) {
 }
 
 void SpinSites::add(const Kernel& kernel, const Thread& thread, const LoopSurvey& loop) {
+  CHECK(!loop.stop && sites_.size() <= kMaxSpinSites);
   // The other threads have had seconds to end the loop.
   if (!loop.waits && thread.spin_watch.yields >= kYieldsOfDoubtfulSite / 2) return;
   if (sites_.size() == kMaxSpinSites)

@@ -1,3 +1,10 @@
+// Invariants:
+// 1. Modules do not overlap. One without a table has neither stall sites nor blocks to watch.
+// 2. A module's stall sites are sorted by their index in its table.
+// 3. Each armed site holds a breakpoint: only lift() takes a single one out, and a lifted site is
+//    restored or rests before the next hit. The program can write to its own code, so this is
+//    asserted of the site's state, and not of the memory.
+// 4. Each resting site has an entry in `resting_`. An entry may outlive its module.
 #include "sim/guest/stalls/breakpoints.h"
 
 #include <fmt/format.h>
@@ -5,6 +12,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "sim/core/check.h"
 #include "sim/guest/trace/vdso.h"
 
 namespace seedbed::guest {
@@ -42,9 +50,13 @@ class PageEditor {
   }
 
  private:
+  Address page_of(const CodeSite& site) const {
+    return mapping_.begin + (site.offset - site.offset % kPageBytes) - mapping_.offset;
+  }
+
   bool load(const CodeSite& site) {
     const uint64_t offset = site.offset - site.offset % kPageBytes;
-    const Address page = mapping_.begin + offset - mapping_.offset;
+    const Address page = page_of(site);
     if (!mapping_.contains(page)) return false;
     if (page != page_) {
       flush();
@@ -58,6 +70,7 @@ class PageEditor {
   }
 
   void write(const CodeSite& site, char byte) {
+    CHECK(page_ == page_of(site) && site.offset % kPageBytes < bytes_.size());
     bytes_[site.offset % kPageBytes] = byte;
     has_changed_ = true;
   }
@@ -74,6 +87,7 @@ class PageEditor {
 };
 
 bool set_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) {
+  CHECK(!module.mapping.path.empty() && !module.mapping.may_change);
   PageEditor editor(tracee, module.mapping);
   const std::vector<CodeSite>& sites = module.table->sites;
   auto stall_site = module.stall_sites.begin();
@@ -84,6 +98,7 @@ bool set_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) {
         !module.reached.empty() && !module.reached[i] && (sites[i].kinds & CodeSite::kBlock) != 0;
     if (stalls || is_new_block) editor.set_breakpoint(sites[i]);
   }
+  CHECK(stall_site == module.stall_sites.end());
   return editor.flush();
 }
 
@@ -103,6 +118,7 @@ bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>&
     if (is_known || mapping.path.empty() || mapping.may_change) continue;
     Module& module = modules_.emplace_back(Module{.mapping = mapping});
     select(module);
+    CHECK(module.table != nullptr || (module.stall_sites.empty() && module.reached.empty()));
     if (module.stall_sites.empty() && module.reached.empty()) module.table = nullptr;
     if (module.table != nullptr) succeeds &= set_breakpoints(tracee, module);
   }
@@ -148,25 +164,34 @@ std::optional<Breakpoints::Hit> Breakpoints::hit_at(Address address) {
   if (!hit) return hit;
   const Module& module = *hit->module;
   if (!module.reached.empty()) module.reached[hit->code - module.table->sites.data()] = true;
-  if (hit->site != nullptr && !hit->site->is_armed) hit->site = nullptr;
+  if (hit->site != nullptr && hit->site->state == StallSite::kResting) hit->site = nullptr;
+  CHECK(hit->site == nullptr || (has_stall_sites && hit->site->state == StallSite::kArmed));
   return hit;
 }
 
 void Breakpoints::lift(const Tracee& tracee, const Hit& hit) {
+  if (hit.site != nullptr) {
+    CHECK(hit.site->state == StallSite::kArmed);
+    hit.site->state = StallSite::kLifted;
+  }
   tracee.write_code(hit.address, static_cast<char>(hit.code->first_byte));
 }
 
 void Breakpoints::restore(const Tracee& tracee, const Hit& hit) {
+  CHECK(hit.site != nullptr && hit.site->state != StallSite::kArmed);
+  hit.site->state = StallSite::kArmed;
   tracee.write_code(hit.address, kBreakpoint);
 }
 
 // A rest ends at a round time, which small changes to the run leave as it is.
 void Breakpoints::rest(const Hit& hit, Duration now) {
+  CHECK(hit.site != nullptr && hit.site->state == StallSite::kLifted);
   StallSite& site = *hit.site;
+  CHECK(site.rests <= kMaxRestDoublings);
   const Duration grid = kFirstRest * (1 << site.rests);
   site = {.index = site.index,
           .rests = std::min<uint8_t>(site.rests + 1, kMaxRestDoublings),
-          .is_armed = false,
+          .state = StallSite::kResting,
           .since = (now / grid + 1) * grid};
   resting_.emplace(site.since, hit.address);
 }
@@ -175,7 +200,8 @@ int64_t Breakpoints::wake(const Tracee& tracee, Duration now, int64_t count) {
   int64_t woken = 0;
   while (woken < count && !resting_.empty() && resting_.begin()->first <= now) {
     const std::optional<Hit> hit = find(resting_.extract(resting_.begin()).mapped());
-    if (!hit || hit->site == nullptr || std::exchange(hit->site->is_armed, true)) continue;
+    if (!hit || hit->site == nullptr || hit->site->state == StallSite::kArmed) continue;
+    CHECK(hit->site->state == StallSite::kResting && hit->site->visits == 0);
     restore(tracee, *hit);
     ++woken;
   }

@@ -24,10 +24,16 @@ namespace seedbed::guest {
 class Breakpoints {
  public:
   struct StallSite {
+    enum State : uint8_t {
+      kArmed,    // it holds its breakpoint
+      kLifted,   // it has its own byte, while the thread that has hit it takes one step
+      kResting,  // it has its own byte until `since`
+    };
+
     uint32_t index = 0;   // in the table
     uint16_t visits = 0;  // since it was armed
     uint8_t rests = 0;
-    bool is_armed = true;
+    State state = kArmed;
     Duration since{};  // the end of its last rest
   };
 
@@ -57,7 +63,8 @@ class Breakpoints {
   // The site at `address`, whose block has now run. The table decides, so that a breakpoint is also
   // recognised if the program has saved it and written it back.
   std::optional<Hit> hit_at(Address address);
-  // These write the site's own byte, and the breakpoint.
+  // These write the site's own byte, and the breakpoint. A stall site that is lifted must be
+  // restored or rest before any other thread runs.
   static void lift(const Tracee& tracee, const Hit& hit);
   static void restore(const Tracee& tracee, const Hit& hit);
 

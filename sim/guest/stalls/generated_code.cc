@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "sim/core/check.h"
 #include "sim/guest/code/next_instruction.h"
+#include "sim/guest/stalls/breakpoints.h"
 #include "sim/guest/trace/code_mappings.h"
 
 namespace seedbed::guest {
@@ -19,6 +21,7 @@ constexpr uint64_t kMaxInstructionsOfWalk = 1000;
 
 std::optional<Stop> stall_in_generated_code(Stalls& stalls, Thread& thread, std::string_view place,
                                             const std::function<std::optional<Stop>()>& take_step) {
+  CHECK(thread.process.breakpoints->generates_code && !thread.raised);
   // A walk costs as much as hundreds of calls, so each thread makes few.
   const uint64_t walks = thread.walks + 1;
   const std::string name = fmt::format("in generated code {}", place);

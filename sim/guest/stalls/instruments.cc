@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/next_instruction.h"
 #include "sim/guest/coverage/block_watcher.h"
@@ -28,6 +29,7 @@ constexpr uint64_t kMaxStallSitesOfFile = 1 << 15;
 
 // The limit falls with the square of the remaining credit, so the hottest sites rest first.
 int64_t visits_before_rest(const Breakpoints::StallSite& site, int64_t credit) {
+  CHECK(credit >= 0 && credit <= kMaxCredit);
   if (site.rests > 0) return kVisitsBetweenRests;
   const int64_t visits = credit * credit * 2 * kVisitsBeforeFirstRest / (kMaxCredit * kMaxCredit);
   return std::min<int64_t>(visits, kVisitsBeforeFirstRest);
@@ -70,6 +72,7 @@ void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
 }
 
 void Instruments::update_breakpoints(const Thread& thread) {
+  CHECK(!thread.tracee.is_running());
   Breakpoints& breakpoints = *thread.process.breakpoints;
   const bool stalls = breakpoints.is_shared && stalls_.applies(kStallsInCode);
   if (stalls && !std::exchange(breakpoints.has_stall_sites, true)) {
@@ -162,11 +165,13 @@ std::optional<Breakpoints::Hit> Instruments::recognise_breakpoint(Thread& thread
 }
 
 std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints::Hit& hit) {
+  CHECK(thread.tracee.registers().instruction_pointer() == hit.address);
   if (hit.site == nullptr) {
     Breakpoints::lift(thread.tracee, hit);
     return std::nullopt;
   }
   Breakpoints::StallSite& site = *hit.site;
+  CHECK(site.visits < (site.rests > 0 ? kVisitsBetweenRests : kVisitsBeforeFirstRest));
   const bool applies = stalls_.applies(kStallsInCode);
   const bool has_stalled_here = std::exchange(thread.stalled_at, 0) == hit.address;
   if (applies && !has_stalled_here) {

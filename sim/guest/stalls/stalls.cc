@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/guest/code/call_stack.h"
@@ -62,6 +63,7 @@ bool Stalls::applies(unsigned kinds) const {
 }
 
 bool Stalls::selects(uint64_t place, uint64_t thinning) const {
+  CHECK(plan_.one_place_in > 0 && thinning > 0);
   return seedbed::below(scramble(plan_.seed ^ place), plan_.one_place_in * thinning) == 0;
 }
 
@@ -75,6 +77,8 @@ Duration& Stalls::end_of_debt() {
 }
 
 Stalls::Choice Stalls::choose(const Point& point) {
+  CHECK(plan_.kinds != 0 && plan_.limit > Duration::zero());
+  CHECK(plan_.one_visit_in > 0 && point.rarity > 0);
   const std::string name = fmt::format("thread {} {}", point.thread, point.place);
   const uint64_t key = hash_bytes(name);
   const uint64_t visit = ++visits_[key];
@@ -88,6 +92,7 @@ Stalls::Choice Stalls::choose(const Point& point) {
 }
 
 void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
+  CHECK(length > Duration::zero() && !thread.held_until);
   const Duration now = kernel_.now();
   Duration& debt_ends = end_of_debt();
   thread.held_until = now + length;

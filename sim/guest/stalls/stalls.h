@@ -4,6 +4,7 @@
 //
 // A stall is named by its thread, its place, and the number of the thread's visit there. None of
 // these changes when another stall is left out, as long as the thread takes the same path.
+// docs/decisions/0028-stalls.md derives the odds, and defines debt, credit, rest and walk.
 #pragma once
 
 #include <cstdint>

@@ -1,26 +1,16 @@
 #include "sim/guest/trace/code_mappings.h"
 
-#include <fmt/format.h>
-
-#include <fstream>
-#include <sstream>
+#include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest {
 
 std::vector<CodeMapping> code_mappings_of(pid_t thread) {
   std::vector<CodeMapping> mappings;
-  std::ifstream maps(fmt::format("/proc/{}/maps", thread));
-  for (std::string line; std::getline(maps, line);) {
-    std::string permissions = line.substr(line.find(' ') + 1, 4);  // "r-xp"
-    if (permissions.find('x') == std::string::npos) continue;
-    CodeMapping& mapping = mappings.emplace_back();
-    char dash = 0;
-    std::istringstream(line) >> std::hex >> mapping.begin >> dash >> mapping.end >> permissions >>
-        mapping.offset;
-    mapping.may_change = permissions.find_first_of("ws") != std::string::npos;
-    const size_t path = line.find('/');
-    if (path != std::string::npos && !line.ends_with(" (deleted)"))
-      mapping.path = line.substr(path);
+  for (const MemoryRegion& region : memory_map_of(thread)) {
+    if (!region.allows('x')) continue;
+    const bool has_path = region.name.starts_with('/') && !region.is_deleted();
+    mappings.push_back({region.begin, region.end, region.offset, has_path ? region.name : "",
+                        region.allows('w') || region.allows('s')});
   }
   return mappings;
 }

@@ -45,6 +45,7 @@ Stop stop_from(int status) {
 void Tracee::proceed(int request, int signal) {
   if (std::exchange(registers_changed_, false)) registers_.store(id_);
   at_call_entry_ = false;
+  is_running_ = true;
   follow_supervisor(id_, &processor_);
   syscall(SYS_ptrace, request, id_, 0L, static_cast<long>(signal));
 }
@@ -64,8 +65,9 @@ void Tracee::detach_stopped(pid_t process) {
 Stop Tracee::wait_with(int options) {
   int status = 0;
   const pid_t stopped = waitpid(id_, &status, __WALL | options);
-  if (stopped < 0 && errno != EINTR) return {Stop::kEnded, SIGKILL};
-  return stopped <= 0 ? Stop{} : stop_from(status);
+  if (stopped == 0 || (stopped < 0 && errno == EINTR)) return {};
+  is_running_ = false;
+  return stopped < 0 ? Stop{Stop::kEnded, SIGKILL} : stop_from(status);
 }
 
 Stop Tracee::wait() {

@@ -62,6 +62,8 @@ class Tracee {
   // Like reap(), but does not wait. Returns true if the thread is gone.
   static bool try_reap(pid_t id);
 
+  // True from a resumption until a wait has seen the thread stop or end.
+  bool is_running() const { return is_running_; }
   // True if the kernel has yet to execute or skip the call at which the filter has stopped it.
   bool is_at_call_entry() const { return at_call_entry_; }
   const Registers& registers() const { return registers_; }
@@ -111,6 +113,7 @@ class Tracee {
   Registers registers_;
   bool registers_changed_ = false;
   bool at_call_entry_ = false;
+  bool is_running_ = false;
   int processor_ = -1;  // to which the thread is pinned
 };
 
