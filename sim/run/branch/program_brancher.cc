@@ -11,8 +11,6 @@
 namespace seedbed {
 namespace {
 
-constexpr size_t kMaxPrefixes = 128;
-
 // One attempt at a run of a trunk.
 class TrunkAttempt final : private StepWatcher {
  public:
@@ -93,51 +91,51 @@ RunResult ProgramBrancher::run(const std::shared_ptr<const Trunk>& trunk,
                                const BranchOptions& options) {
   statistics_.obstacle.clear();
   if (!trunk->scenario.protocol->runs_commands) return replay(*trunk, branches, options);
-  prefixes_.remove_if([](const Prefix& one) { return one.snapshot && !one.snapshot->is_ours(); });
+  prefixes_.trim();
   std::optional<RunResult> result;
-  if (Prefix* const prefix = choose(trunk, branches, options)) {
+  if (Entry* const prefix = choose(trunk, branches, options)) {
     if (prefix->snapshot == nullptr) save(*prefix, branches);
     if (prefix->snapshot != nullptr) result = resume(*prefix, branches, options);
+    if (!prefix->obstacle.empty()) statistics_.obstacle = prefix->obstacle;
   }
-  trim();
   return result ? std::move(*result) : replay(*trunk, branches, options);
 }
 
-ProgramBrancher::Prefix& ProgramBrancher::note(Prefix prefix) {
-  auto found = std::find_if(prefixes_.begin(), prefixes_.end(),
-                            [&](const Prefix& known) { return known.key == prefix.key; });
-  if (found == prefixes_.end()) found = prefixes_.insert(found, std::move(prefix));
-  prefixes_.splice(prefixes_.begin(), prefixes_, found);
-  ++found->runs;
-  return *found;
+ProgramBrancher::Entry& ProgramBrancher::note(Prefix prefix) {
+  const auto found = std::find_if(prefixes_.begin(), prefixes_.end(),
+                                  [&](const Prefix& known) { return known.key == prefix.key; });
+  Entry& entry =
+      found == prefixes_.end() ? prefixes_.add(std::move(prefix)) : prefixes_.use(*found);
+  ++entry.runs;
+  return entry;
 }
 
-ProgramBrancher::Prefix* ProgramBrancher::choose(const std::shared_ptr<const Trunk>& trunk,
-                                                 const std::vector<run::Branch>& branches,
-                                                 const BranchOptions& options) {
+ProgramBrancher::Entry* ProgramBrancher::choose(const std::shared_ptr<const Trunk>& trunk,
+                                                const std::vector<run::Branch>& branches,
+                                                const BranchOptions& options) {
   const std::vector<Brancher::Key> keys = Brancher::keys_of(*trunk, branches);
-  Prefix* chosen = nullptr;
+  Entry* chosen = nullptr;
   for (size_t i = 0; i < keys.size(); ++i) {
     if (std::get<Time>(keys[i]) == kStart) continue;
-    Prefix& exact = note({.key = keys[i], .trunk = trunk, .followed = i});
+    Entry& exact = note({.key = keys[i], .trunk = trunk, .followed = i});
     // A snapshot with the same branches and an earlier time serves too.
     Brancher::Key earliest = keys[i];
     std::get<Time>(earliest) = kStart;
-    for (Prefix& other : prefixes_) {
+    for (Entry& other : prefixes_) {
       if (other.snapshot == nullptr || other.key < earliest || keys[i] < other.key) continue;
       chosen = &other;
       earliest = other.key;
     }
     const bool is_due = exact.runs > 1 || (options.expects_siblings && i + 1 == keys.size());
     if (!is_due || exact.snapshot != nullptr) continue;
-    if (failures_in_a_row_ >= kMaxFailedSnapshots) exact.obstacle = last_obstacle_;
+    if (prefixes_.has_given_up()) exact.obstacle = prefixes_.last_obstacle();
     statistics_.obstacle = exact.obstacle;
     if (exact.obstacle.empty()) chosen = &exact;
   }
   return chosen == nullptr ? nullptr : &note({.key = chosen->key, .trunk = trunk});
 }
 
-void ProgramBrancher::save(Prefix& prefix, std::span<const run::Branch> branches) {
+void ProgramBrancher::save(Entry& prefix, std::span<const run::Branch> branches) {
   const ProgramControl control = control_of(prefix.trunk->scenario, stacks_);
   if (!control.pause) return;
   HeldRun held;
@@ -148,15 +146,11 @@ void ProgramBrancher::save(Prefix& prefix, std::span<const run::Branch> branches
   const auto run_branch = [&](const std::string& request) {
     return encode_reply(held.run_branch(decode_request(request)));
   };
-  try {
-    prefix.snapshot = control.pause({run_prefix, run_branch, max_bytes_});
-    ++statistics_.saved;
-  } catch (const std::runtime_error& error) {
-    give_up(prefix, error.what());
-  }
+  prefixes_.take(prefix, control, {run_prefix, run_branch});
+  if (prefix.snapshot != nullptr) ++statistics_.saved;
 }
 
-std::optional<RunResult> ProgramBrancher::resume(Prefix& prefix,
+std::optional<RunResult> ProgramBrancher::resume(Entry& prefix,
                                                  const std::vector<run::Branch>& branches,
                                                  const BranchOptions& options) {
   const auto rest = branches.begin() + static_cast<ptrdiff_t>(prefix.followed);
@@ -164,18 +158,13 @@ std::optional<RunResult> ProgramBrancher::resume(Prefix& prefix,
                                               .until = options.until,
                                               .watches_steps = options.watcher != nullptr,
                                               .more_faults = options.more_faults.faults});
-  BranchReply reply;
-  try {
-    reply = decode_reply(prefix.snapshot->branch(request));
-  } catch (const std::runtime_error& error) {
-    give_up(prefix, error.what());
-    return std::nullopt;
-  }
+  const std::optional<std::string> bytes = prefixes_.branch(prefix, request);
+  if (!bytes) return std::nullopt;
+  BranchReply reply = decode_reply(*bytes);
   if (reply.is_abandoned) {
     statistics_.obstacle = kNewSpinLoop;
     return std::nullopt;
   }
-  failures_in_a_row_ = 0;
   statistics_.obstacle.clear();
   ++statistics_.restored;
   statistics_.events_skipped += reply.events_skipped;
@@ -192,25 +181,6 @@ RunResult ProgramBrancher::replay(const Trunk& trunk, std::span<const run::Branc
     result = attempt.finish(options);
   }
   return result;
-}
-
-void ProgramBrancher::give_up(Prefix& prefix, const std::string& obstacle) {
-  prefix.snapshot.reset();
-  statistics_.obstacle = last_obstacle_ = prefix.obstacle = obstacle;
-  ++failures_in_a_row_;
-}
-
-void ProgramBrancher::trim() {
-  while (prefixes_.size() > kMaxPrefixes) prefixes_.pop_back();
-  size_t count = 0;
-  size_t bytes = 0;
-  for (Prefix& prefix : prefixes_) {
-    if (prefix.snapshot == nullptr) continue;
-    bytes += prefix.snapshot->bytes();
-    if (++count <= kMaxPausedRuns && bytes <= max_bytes_) continue;
-    prefix.snapshot.reset();
-    prefix.runs = 0;
-  }
 }
 
 }  // namespace seedbed

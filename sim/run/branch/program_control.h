@@ -16,10 +16,6 @@ struct Scenario;
 // A hunt reports each obstacle to a snapshot as a detail of this probe.
 inline constexpr char kNoSnapshotProbe[] = "servers.no_snapshot";
 inline constexpr char kNewSpinLoop[] = "a new spin loop made the run start over";
-// Each snapshot keeps all threads of its programs, and systems limit their number.
-inline constexpr size_t kMaxPausedRuns = 4;
-// A snapshot that fails has cost a prefix, so no more are tried after this many.
-inline constexpr size_t kMaxFailedSnapshots = 4;
 
 // A run that pauses in another process.
 class PausedRun {

@@ -13,8 +13,6 @@
 namespace seedbed {
 namespace {
 
-constexpr size_t kMaxBytesOfVariants = size_t{768} << 20;
-
 // One attempt at a run, which dates the lines of its script.
 class DatedAttempt final : private EventSink {
  public:
@@ -127,54 +125,50 @@ VariantRun VariantRunner::run(const Scenario& resolved, uint64_t seed, const Run
 }
 
 std::optional<VariantRun> VariantRunner::run_from_snapshot(const Request& request) {
-  if (!request.control.pause || failures_in_a_row_ >= kMaxFailedSnapshots) return std::nullopt;
+  if (!request.control.pause || snapshots_.has_given_up()) return std::nullopt;
   const run::Script& script = *request.options.script;
   const DatedScript base = request.base.starting_like(script);
   Time parting = base.shared_until(script);
   if (parting == kNever) parting = base.first_fault_or_turn;
   if (parting == kNever || parting <= kStart + base.origin) return std::nullopt;
-  try {
-    choose_snapshot(request, base, parting);
-    Snapshot& snapshot = snapshots_.front();
-    const auto begin = std::chrono::steady_clock::now();
-    const std::string reply = snapshot.paused->branch(script.SerializeAsString());
-    failures_in_a_row_ = 0;
-    if (reply.empty()) return std::nullopt;  // a line was used sooner than expected
-    ++runs_from_snapshots_;
-    VariantRun run = decode_variant(reply);
-    if (snapshot.time < parting && parting < run.result.end) {
-      const int64_t percent = 100 * (parting - snapshot.time) / (run.result.end - snapshot.time);
-      snapshot.wasted += (std::chrono::steady_clock::now() - begin) * percent / 100;
-    }
-    return run;
-  } catch (const std::runtime_error& error) {
-    if (!snapshots_.empty()) snapshots_.pop_front();
-    obstacle_ = error.what();
-    ++failures_in_a_row_;
-    return std::nullopt;
+  snapshots_.trim();
+  Entry& entry = choose_snapshot(request, base, parting);
+  if (entry.snapshot == nullptr) return std::nullopt;
+  const auto begin = std::chrono::steady_clock::now();
+  const std::optional<std::string> reply = snapshots_.branch(entry, script.SerializeAsString());
+  if (!reply || reply->empty()) return std::nullopt;  // empty: a line was used sooner than expected
+  ++runs_from_snapshots_;
+  VariantRun run = decode_variant(*reply);
+  if (entry.time < parting && parting < run.result.end) {
+    const int64_t percent = 100 * (parting - entry.time) / (run.result.end - entry.time);
+    entry.wasted += (std::chrono::steady_clock::now() - begin) * percent / 100;
   }
+  return run;
 }
 
-void VariantRunner::choose_snapshot(const Request& request, const DatedScript& base, Time parting) {
-  auto nearest = snapshots_.end();
-  for (auto one = snapshots_.begin(); one != snapshots_.end(); ++one) {
-    if (one->key != request.key() || one->lines.shared_until(*request.options.script) < one->time)
+VariantRunner::Entry& VariantRunner::choose_snapshot(const Request& request,
+                                                     const DatedScript& base, Time parting) {
+  Entry* nearest = nullptr;
+  for (Entry& one : snapshots_) {
+    if (one.snapshot == nullptr || one.key != request.key() ||
+        one.lines.shared_until(*request.options.script) < one.time)
       continue;
-    if (nearest == snapshots_.end() || nearest->time < one->time) nearest = one;
+    if (nearest == nullptr || nearest->time < one.time) nearest = &one;
   }
   // A snapshot at the end of the start saves most of the cost, and serves most variants.
-  if (nearest == snapshots_.end()) {
+  if (nearest == nullptr) {
     const Time started = std::max(base.first_fault_or_turn, kStart + base.origin + 1ns);
     return take_snapshot(request, base, std::min(parting, started));
   }
-  snapshots_.splice(snapshots_.begin(), snapshots_, nearest);
-  if (parting <= nearest->time || nearest->wasted < nearest->cost) return;
+  snapshots_.use(*nearest);
+  if (parting <= nearest->time || nearest->wasted < nearest->cost) return *nearest;
   nearest->wasted = {};
-  take_snapshot(request, base, parting);
+  return take_snapshot(request, base, parting);
 }
 
-void VariantRunner::take_snapshot(const Request& request, const DatedScript& base, Time time) {
-  Snapshot& snapshot = snapshots_.emplace_front(Snapshot{request.key(), base, time});
+VariantRunner::Entry& VariantRunner::take_snapshot(const Request& request, const DatedScript& base,
+                                                   Time time) {
+  Entry& entry = snapshots_.add({request.key(), base, time});
   RunOptions options = request.options;
   options.script = &base.script;
   Attempts attempts;
@@ -193,14 +187,9 @@ void VariantRunner::take_snapshot(const Request& request, const DatedScript& bas
     return encode_variant(std::move(run));
   };
   const auto begin = std::chrono::steady_clock::now();
-  snapshot.paused = request.control.pause({run_prefix, run_branch, kMaxBytesOfVariants});
-  snapshot.cost = std::chrono::steady_clock::now() - begin;
-  size_t count = 0;
-  size_t bytes = 0;
-  snapshots_.remove_if([&](const Snapshot& one) {
-    bytes += one.paused->bytes();
-    return ++count > kMaxPausedRuns || bytes > kMaxBytesOfVariants;
-  });
+  snapshots_.take(entry, request.control, {run_prefix, run_branch});
+  entry.cost = std::chrono::steady_clock::now() - begin;
+  return entry;
 }
 
 }  // namespace seedbed

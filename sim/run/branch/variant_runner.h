@@ -9,14 +9,13 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
-#include <list>
-#include <memory>
 #include <optional>
 #include <string>
 
 #include "sim/run/branch/branch_messages.h"
-#include "sim/run/branch/program_control.h"
+#include "sim/run/branch/snapshot_cache.h"
 #include "sim/run/run.h"
 
 namespace seedbed {
@@ -31,30 +30,31 @@ class VariantRunner {
 
   uint64_t runs_from_snapshots() const { return runs_from_snapshots_; }
   // Why the last snapshot that failed did so; as a rule empty.
-  const std::string& obstacle() const { return obstacle_; }
+  const std::string& obstacle() const { return snapshots_.last_obstacle(); }
 
  private:
-  struct Snapshot {
+  static constexpr size_t kMaxBytes = size_t{768} << 20;
+
+  struct Prefix {
     uint64_t key = 0;  // a hash of the scenario, the seed and the options
     DatedScript lines;
     Time time{};
-    std::unique_ptr<PausedRun> paused = nullptr;
-    // Real times: to take it, and what a later snapshot would have saved its runs.
+    // Real times: to take its snapshot, and what a later snapshot would have saved its runs.
     std::chrono::nanoseconds cost{};
     std::chrono::nanoseconds wasted{};
   };
+  using Entry = SnapshotCache<Prefix>::Entry;
   struct Request;
 
   std::optional<VariantRun> run_from_snapshot(const Request& request);
-  // Moves the snapshot for `request` to the front. Its run differs from `base` from `parting` on.
-  void choose_snapshot(const Request& request, const DatedScript& base, Time parting);
-  void take_snapshot(const Request& request, const DatedScript& base, Time time);
+  // The run of `request` differs from `base` from `parting` on. After a failure, the entries that
+  // these return have no snapshot.
+  Entry& choose_snapshot(const Request& request, const DatedScript& base, Time parting);
+  Entry& take_snapshot(const Request& request, const DatedScript& base, Time time);
 
   StackPool stacks_;
-  std::list<Snapshot> snapshots_;  // the most recently used first
-  size_t failures_in_a_row_ = 0;
+  SnapshotCache<Prefix> snapshots_{kMaxBytes};
   uint64_t runs_from_snapshots_ = 0;
-  std::string obstacle_;
 };
 
 }  // namespace seedbed
