@@ -57,10 +57,10 @@ class SnapshotCache {
 
   // Blocks. Gives the first entry a snapshot, or else an obstacle. Other entries may be removed.
   void take(Entry& entry, const ProgramControl& control, PausedRun::Plan plan) {
-    CHECK(&entry == &entries_.front() && entry.snapshot == nullptr);
+    SEEDBED_CHECK(&entry == &entries_.front() && entry.snapshot == nullptr);
     plan.max_bytes = max_bytes_;
     attempt(entry, [&] { entry.snapshot = control.pause(plan); });
-    CHECK(entry.snapshot == nullptr || entry.snapshot->bytes() <= max_bytes_);
+    SEEDBED_CHECK(entry.snapshot == nullptr || entry.snapshot->bytes() <= max_bytes_);
     trim();
   }
 
