@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "sim/compose/mariadb_image.h"
@@ -145,7 +146,7 @@ void stand_in_for_redis(RoleDraft& role) {
   if (command.empty() || command.front().starts_with('-') || command.front().ends_with(".conf"))
     command.insert(command.begin(), "redis-server");
   role.add("package", "redis-server", role.service.keys["image"].place);
-  if (std::filesystem::path(command.front()).filename() != "redis-server") {
+  if (!runs_program_of_image(role.service, command.front(), "redis-server")) {
     command.insert(command.begin(), {"sh", "-c", R"(cd /data && exec "$@")", "sh"});
     return;
   }
@@ -164,6 +165,12 @@ void prepare_mounts_of_mariadb(Service& service, Warnings& warnings) {
 }
 
 }  // namespace
+
+bool runs_program_of_image(const Service& service, const std::string& word, const char* name) {
+  const std::string path = fmt::format("/usr/local/bin/{}", name);
+  const auto hides_it = [&](const Mount& mount) { return is_at_or_below(path, mount.target); };
+  return (word == name || word == path) && std::ranges::none_of(service.mounts, hides_it);
+}
 
 Words sql_client_of(const Service& service) {
   const std::string image = official_name(service.image).repository;

@@ -13,4 +13,8 @@ void stand_in_for_known_image(RoleDraft& role, Warnings& warnings);
 // A command that reaches the database of such a service from its own node. Empty if it has none.
 Words sql_client_of(const Service& service);
 
+// True if `word`, as the first of a command of `service`, runs the program `name` that an official
+// image has in /usr/local/bin, and not a file of the user's.
+bool runs_program_of_image(const Service& service, const std::string& word, const char* name);
+
 }  // namespace seedbed::compose_file

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/compose/known_images.h"
+
 namespace seedbed::compose_file {
 namespace {
 
@@ -104,6 +106,23 @@ void read_variables(Service& service) {
   service.environment["MYSQL_UNIX_PORT"] = kSocket;
 }
 
+// The host lacks the image's healthcheck.sh, so a query takes its place.
+void replace_health_script(Service& service) {
+  Words& test = service.health_test;
+  if (test.empty()) return;
+  std::string program = test[1];
+  std::string rest;  // of a shell's line, after its first command
+  if (test.front() == "CMD-SHELL") {
+    program.erase(0, program.find_first_not_of(" \t\n"));
+    rest = program.substr(std::min(program.find_first_of(";&|<>\n"), program.size()));
+    program.resize(std::min(program.find_first_of(";&|<>\n \t"), program.size()));
+  }
+  if (!runs_program_of_image(service, program, "healthcheck.sh")) return;
+  const Words query{"mariadb", "--no-defaults", "-useedbed", "-e", "DO 1"};
+  test = rest.empty() ? query : Words{command_line(query) + " " + rest};
+  test.insert(test.begin(), rest.empty() ? "CMD" : "CMD-SHELL");
+}
+
 }  // namespace
 
 bool starts_mariadb(const Service& service) {
@@ -124,11 +143,7 @@ void stand_in_for_mariadb(RoleDraft& role) {
   role.data_image = command_line({"sh", "-c", kMakeDatabase});
   // Puts the version into the log, and the program's hash into reproducers.
   role.add("setup", "mariadbd --no-defaults --version", place);
-  // The image's health check is a script that the host lacks.
-  if (std::ranges::any_of(role.service.health_test, [](const std::string& word) {
-        return word.find("healthcheck.sh") != std::string::npos;
-      }))
-    role.service.health_test = {"CMD", "mariadb", "--no-defaults", "-useedbed", "-e", "DO 1"};
+  replace_health_script(role.service);
 }
 
 Words mariadb_client(const Service& service) {

@@ -177,6 +177,31 @@ class Reading(Case):
         self.assertIn('data_path: "/media"', scenario)
         self.assertIn('host_socket: "/run/docker.sock"', scenario)
 
+    def test_only_the_health_script_of_the_image_is_replaced(self):
+        query = "mariadb --no-defaults -useedbed -e"
+        self.write("healthcheck.sh", "exit 1")
+        for keys, replaced, kept in (
+            ("[CMD, healthcheck.sh, --connect]}", True, ""),
+            ("' /usr/local/bin/healthcheck.sh --connect'}", True, ""),
+            ("'healthcheck.sh --connect && ./schema'}", True, "&& ./schema"),
+            ("[CMD, sh, ./schema-healthcheck.sh]}", False, "sh ./schema-healthcheck.sh"),
+            ("[CMD, ./healthcheck.sh]}", False, "./healthcheck.sh"),
+            ("'test -e healthcheck.sh'}", False, "test -e healthcheck.sh"),
+            ("healthcheck.sh}, volumes: ['./healthcheck.sh:/usr/local/bin/healthcheck.sh']",
+             False, "healthcheck.sh"),
+        ):
+            with self.subTest(keys):
+                self.write("compose.yaml", "services: {db: {image: mariadb, environment: "
+                           f"[MARIADB_ROOT_PASSWORD=a], healthcheck: {{test: {keys}}}}}")
+                scenario = self.seedbed(PASS, "compose", "compose.yaml")
+                (ready,) = (line for line in scenario.splitlines() if " ready: " in line)
+                self.assertEqual(query in ready, replaced, ready)
+                self.assertIn(kept, ready)
+
+    def test_a_redis_server_of_the_user_is_not_replaced(self):
+        self.write("compose.yaml", "services: {a: {image: redis, command: /opt/own/redis-server}}")
+        self.assertIn("/opt/own/redis-server", self.seedbed(PASS, "compose", "compose.yaml"))
+
     def test_numbers_and_dates_without_quotes_are_printed_anew(self):
         values = {"1_000": "1000", "+5": "5", "-010": "-8", "089": "89", "0o17": "15", "0b11": "3",
                   "0X1f": "31", "1e3": "1000", ".5": "0.5", "0.00001": "1e-05", "12e45": "1.2e+46",
