@@ -5,13 +5,14 @@
 #include <set>
 #include <string_view>
 
+#include "sim/child/runtimes.h"
+
 namespace seedbed {
 namespace {
 
-constexpr std::string_view kCrashPrefixes[] = {
-    "panic: ", "Exception in thread ", "terminate called ", "Fatal ", "SIGSEGV: ", "SIGABRT: "};
-constexpr std::string_view kCrashPhrases[] = {" panicked at ",
-                                              "fatal error",
+// Of C, C++ and logging libraries. The table of runtimes has the others.
+constexpr std::string_view kCrashPrefixes[] = {"terminate called ", "Fatal "};
+constexpr std::string_view kCrashPhrases[] = {"fatal error",
                                               "Assertion `",
                                               "Assertion failed",
                                               "ASSERTION FAILED",
@@ -37,9 +38,9 @@ bool begins_with_exception(std::string_view line) {
 bool announces_crash(std::string_view line) {
   const auto begins = [&](std::string_view text) { return line.starts_with(text); };
   const auto has = [&](std::string_view text) { return line.find(text) != std::string_view::npos; };
-  return begins_with_exception(line) ||
-         std::any_of(std::begin(kCrashPrefixes), std::end(kCrashPrefixes), begins) ||
-         std::any_of(std::begin(kCrashPhrases), std::end(kCrashPhrases), has);
+  const auto panics = [&](const KnownRuntime& runtime) { return runtime.shows_panic(line); };
+  return begins_with_exception(line) || std::ranges::any_of(known_runtimes(), panics) ||
+         std::ranges::any_of(kCrashPrefixes, begins) || std::ranges::any_of(kCrashPhrases, has);
 }
 
 // The positions of the last two errors, each with its innermost cause.

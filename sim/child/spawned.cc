@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/runtimes.h"
 #include "sim/child/variables.h"
 
 // Null with glibc 2.28, the oldest that a release runs with.
@@ -33,18 +34,9 @@ namespace {
 // Higher than the descriptors that scripts use.
 constexpr int kLifelineDescriptor = 99;
 
-// Defaults that make runtimes deterministic; the user's environment overrides them. With one
-// processor, Go also goes to sleep within microseconds instead of 10 ms.
-constexpr std::array<std::pair<const char*, const char*>, 5> kSteadying{
-    {{"PYTHONHASHSEED", "0"},
-     {"PYTHONDONTWRITEBYTECODE", "1"},
-     {"GOMAXPROCS", "1"},
-     {"TOKIO_WORKER_THREADS", "1"},
-     {"TZ", "UTC"}}};
-
 std::vector<std::string> environment_of_children(const ChildCommand& command,
                                                  const std::string& added) {
-  Variables variables(kSteadying.begin(), kSteadying.end());
+  Variables variables = default_variables(ProgramLevel::kUnsupervised, 1);
   for (char** variable = environ; *variable != nullptr; ++variable) {
     const std::string_view text = *variable;
     if (const size_t equals = text.find('='); equals != std::string_view::npos)

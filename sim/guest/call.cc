@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/core/hash.h"
+#include "sim/guest/code/runtime_files.h"
 #include "sim/guest/signals.h"
 
 namespace seedbed::guest {
@@ -152,7 +153,9 @@ int64_t Call::unsupported(std::string_view variant, int error) const {
   std::string name(arch::call_name(raw.number));
   if (name.empty()) name = fmt::format("call {}", raw.number);
   if (!variant.empty()) name += fmt::format("({})", variant);
-  kernel.port->report(Limitation::kUnsupportedCall, name);
+  const auto tries = [&](const KnownRuntime& runtime) { return runtime.tries_routinely(name); };
+  const bool is_routine = may_be_routine(name) && uses_runtime(thread.tracee.id(), tries);
+  kernel.port->report(is_routine ? Limitation::kRoutineCall : Limitation::kUnsupportedCall, name);
   return -error;
 }
 

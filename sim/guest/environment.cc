@@ -2,30 +2,34 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <filesystem>
-#include <map>
 #include <string_view>
 
 #include "sim/child/record_file.h"
+#include "sim/child/runtimes.h"
 #include "sim/child/variables.h"
 #include "sim/guest/files/record_file.h"
 
 namespace seedbed::guest {
 namespace {
 
-// These differ between two shells of one user. A final '*' stands for any text.
-constexpr std::string_view kSessionVariables[] = {
-    "_",       "OLDPWD",  "SHLVL",        "TERM*",    "COLORTERM", "LS_COLORS", "COLUMNS",
-    "LINES",   "DISPLAY", "WAYLAND_*",    "WINDOWID", "SSH_*",     "TMUX*",     "STY",
-    "GPG_TTY", "SUDO_*",  "XDG_SESSION*", "DBUS_*",   "VSCODE_*",  "GNOME_*",   "GTEST_*"};
+// Shells, terminals, desktops and logins set these, so they differ between two shells of one user.
+// A shell sets COLUMNS and LINES too, but only its user exports them.
+constexpr std::string_view kSessionVariables =
+    " _ OLDPWD SHLVL LS_COLORS GPG_TTY STY TMUX TMUX_PANE TERM TERMCAP TERMINFO TERMINFO_DIRS"
+    " COLORTERM TERM_PROGRAM TERM_PROGRAM_VERSION TERM_SESSION_ID TERMINAL_EMULATOR TERMINATOR_UUID"
+    " TERMINATOR_DBUS_NAME TERMINATOR_DBUS_PATH DISPLAY WAYLAND_DISPLAY WINDOWID SSH_AGENT_LAUNCHER"
+    " SSH_AGENT_PID SSH_ASKPASS SSH_AUTH_SOCK SSH_CLIENT SSH_CONNECTION SSH_ORIGINAL_COMMAND"
+    " SSH_TTY SSH_USER_AUTH SUDO_COMMAND SUDO_GID SUDO_HOME SUDO_TTY SUDO_UID SUDO_USER"
+    " XDG_SESSION_CLASS XDG_SESSION_DESKTOP XDG_SESSION_ID XDG_SESSION_PATH XDG_SESSION_TYPE"
+    " DBUS_SESSION_BUS_ADDRESS DBUS_SESSION_BUS_PID DBUS_STARTER_ADDRESS DBUS_STARTER_BUS_TYPE"
+    " GNOME_DESKTOP_SESSION_ID GNOME_KEYRING_CONTROL GNOME_SETUP_DISPLAY GNOME_SHELL_SESSION_MODE"
+    " GNOME_TERMINAL_SCREEN GNOME_TERMINAL_SERVICE VSCODE_GIT_ASKPASS_EXTRA_ARGS"
+    " VSCODE_GIT_ASKPASS_MAIN VSCODE_GIT_ASKPASS_NODE VSCODE_GIT_IPC_HANDLE VSCODE_INJECTION"
+    " VSCODE_IPC_HOOK_CLI VSCODE_NONCE ";
 
-bool describes_session(std::string_view name) {
-  return std::any_of(
-      std::begin(kSessionVariables), std::end(kSessionVariables), [&](std::string_view pattern) {
-        return pattern.ends_with('*') ? name.starts_with(pattern.substr(0, pattern.size() - 1))
-                                      : name == pattern;
-      });
+bool describes_session(const std::string& name) {
+  return kSessionVariables.find(" " + name + " ") != std::string_view::npos;
 }
 
 }  // namespace
@@ -36,15 +40,8 @@ std::string start_directory(const ChildCommand& command) {
 
 std::vector<std::string> program_environment(const std::string& directory, uint64_t random_bits,
                                              const std::vector<std::string>& changes,
-                                             int go_processors,
-                                             const std::vector<std::string>* base) {
-  // The idle workers of OpenBLAS, which NumPy loads, would spin on rdtsc, and each read of that
-  // counter is a trap.
-  std::map<std::string, std::string> variables{{"PYTHONHASHSEED", "0"},
-                                               {"PYTHONDONTWRITEBYTECODE", "1"},
-                                               {"GOMAXPROCS", std::to_string(go_processors)},
-                                               {"OPENBLAS_NUM_THREADS", "1"},
-                                               {"TZ", "UTC"}};
+                                             int processors, const std::vector<std::string>* base) {
+  Variables variables = default_variables(ProgramLevel::kSupervised, processors);
   if (base != nullptr) apply_changes(*base, variables);
   for (char** variable = environ; base == nullptr && *variable != nullptr; ++variable) {
     const std::string_view text = *variable;

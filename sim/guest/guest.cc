@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/core/guard.h"
+#include "sim/guest/code/runtime_files.h"
 #include "sim/guest/command.h"
 #include "sim/guest/deadlock.h"
 #include "sim/guest/image.h"
@@ -67,10 +68,9 @@ std::string find_obstacle() {
 bool prints_stacks_on_quit(const Kernel& kernel, const Process& process) {
   const SignalAction& quit = process.actions[SIGQUIT];
   if (process.status || quit.handler == 0 || is_ignored_explicitly(quit)) return false;
-  // Go has one handler for all signals.
-  const bool is_go =
-      quit.handler == process.actions[SIGURG].handler && (quit.flags & SA_ONSTACK) != 0;
-  return is_go || std::ranges::count(kernel.threads_of(process), "VM Thread", &Thread::name) > 0;
+  const std::vector<Thread*> threads = kernel.threads_of(process);
+  return !threads.empty() &&
+         uses_runtime(threads.front()->tracee.id(), &KnownRuntime::prints_stacks_on_quit);
 }
 
 }  // namespace

@@ -17,6 +17,7 @@ class SpinSites;
 // A limit of the supervisor that a program has run into.
 enum class Limitation {
   kUnsupportedCall,  // the detail names the system call
+  kRoutineCall,      // an unsupported call that the program's runtime tries and does without
   kParkedLoop,       // the detail names the place of the loop
   kBreakpoints,      // the detail is a sentence
 };

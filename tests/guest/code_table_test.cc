@@ -73,9 +73,6 @@ TEST_F(CodeTables, RuntimesGetNoStalls) {
   const auto kinds = site_kinds_in(assemble("-shared -Wl,-soname,libjvm.so"));
   EXPECT_FALSE(kinds.empty());
   for (const auto& [address, letters] : kinds) EXPECT_EQ(letters[0], 'b');
-  const auto with_v8 = code_table_of(from_c("const char* name = \"V8.GCScavenger\";"));
-  EXPECT_TRUE(with_v8->sites.empty());
-  EXPECT_EQ(with_v8->obstacle, "");
 }
 
 TEST_F(CodeTables, AFileWithoutSitesSaysWhy) {
@@ -85,6 +82,7 @@ TEST_F(CodeTables, AFileWithoutSitesSaysWhy) {
   };
   expect_obstacle(from_c("asm(\".quad main\");", "-shared -Wl,-z,notext"), "text relocations");
   expect_obstacle(from_c("const char* name = \"FIPS integrity test\";"), "hash of its own code");
+  expect_obstacle(from_c("void _ZN2v82V810GetVersionEv(void) {}"), "it holds V8");
   expect_obstacle(from_c("", "-fno-asynchronous-unwind-tables"), "unwind tables");
   shell.write("empty", "");
   for (const char* name : {"a.c", "empty", "absent", "."})

@@ -23,12 +23,12 @@ class Store(ProjectTest):
         self.assertTrue(self.hunt(0, *hunt, SYNC="1", TERM="other"), "no server inherits TERM")
 
     def test_nodes_run_again_when_any_variable_that_they_inherit_has_changed(self):
-        self.write("switches.py", SWITCHES.replace("FIXED", "SSH_FIXED"))
+        self.write("switches.py", SWITCHES.replace("FIXED", "SSH_TTY"))
         for explorer in ("uniform", "dense"):
             hunt = [*BANK, "--store", "s", "--explorer", explorer]
-            self.assertFalse(self.hunt(0, *hunt, SSH_FIXED="1"))
-            self.assertFalse(self.hunt(1, *hunt, SSH_FIXED=""))
-            self.assertTrue(self.hunt(0, *hunt, SSH_FIXED="1", OLDPWD="/"))
+            self.assertFalse(self.hunt(0, *hunt, SSH_TTY="1"))
+            self.assertFalse(self.hunt(1, *hunt, SSH_TTY=""))
+            self.assertTrue(self.hunt(0, *hunt, SSH_TTY="1", OLDPWD="/"))
 
     def test_shards_with_other_environments_merge_and_then_answer_for_none(self):
         self.write("switches.py", SWITCHES)

@@ -63,11 +63,6 @@ class RefusedCalls(Programs):
         self.write("s.py", HEAD + "call(435, 0, 0); call(434, os.getpid(), 0); os._exit(1)")
         self.verdict(SERVER + CALM, "violation", "exited with status 1")
 
-    def test_io_uring_excuses_node_js_only_if_its_message_names_the_error(self):
-        for error, verdict in ("TypeError", "violation"), ("ENOSYS", "inconclusive"):
-            self.write("s.py", HEAD + REFUSED + f"print('{error}'); sys.exit('Node.js v22.1.0')")
-            self.verdict(SERVER + CALM, verdict, error)
-
     def test_a_node_on_stdin_dies_in_the_slice_of_its_refusal(self):
         for before in "", GREETS:
             self.write("s.py", HEAD + before + REFUSED + "os._exit(1)")

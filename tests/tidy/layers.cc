@@ -19,7 +19,7 @@ std::vector<Layer> layers_of_sim() {
        {"fmt/", "sys/", "dlfcn.h", "fcntl.h", "poll.h", "spawn.h", "unistd.h"}},
       // The one door to Zydis and elfutils.
       {"sim/guest/code/",
-       {"sim/core/", "sim/guest/trace/"},
+       {"sim/core/", "sim/child/runtimes.h", "sim/guest/trace/"},
        {"Zydis/", "boost/context/", "elfutils/", "fmt/", "sys/", "cxxabi.h", "dwarf.h", "fcntl.h",
         "gelf.h", "libelf.h", "unistd.h"}},
       // The supervisor of unmodified programs: it knows Linux, and neither JSON nor the world.

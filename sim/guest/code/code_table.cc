@@ -7,6 +7,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/guest/code/binary.h"
+#include "sim/guest/code/runtime_files.h"
 #include "sim/guest/code/site_finder.h"
 #include "sim/guest/code/table_store.h"
 
@@ -25,6 +26,8 @@ bool has_constant(const ElfFile& file, std::string_view text) {
 
 // Why breakpoints are not safe anywhere in the file; empty if they are.
 std::string obstacle_in(const ElfFile& file) {
+  if (const KnownRuntime* runtime = runtime_in(file, KnownRuntime::Code::kNoBreakpoints))
+    return fmt::format("it holds {}, which would copy breakpoints with its code", runtime->name);
   if (file.dynamic_entry(DT_TEXTREL) ||
       (file.dynamic_entry(DT_FLAGS).value_or(0) & DF_TEXTREL) != 0)
     return "the loader changes its code (text relocations)";
@@ -43,8 +46,6 @@ bool has_own_code(const ElfFile& file) {
 void fill_table(Binary& binary, CodeTable& table) {
   const ElfFile& file = binary.file;
   table.is_go = !binary.go().functions().empty();
-  // V8 copies its built-in functions, and would copy their breakpoints.
-  if (has_constant(file, {"V8.GCScavenger", sizeof("V8.GCScavenger")})) return;
   table.obstacle = obstacle_in(file);
   if (!table.obstacle.empty()) return;
   const std::vector<Function> functions = functions_of(file, binary.go());

@@ -28,10 +28,10 @@ struct CodeSite {
 struct CodeTable {
   std::string hash;  // of the file's content, in hexadecimal
   bool is_go = false;
-  // By offset. The C library, the loader, sanitizers and the runtimes of Go, Java and JavaScript
-  // have no sites of the kinds kSync and kMemory.
+  // By offset. The C library, the loader, sanitizers and the runtimes of Go, Java and .NET have
+  // no sites of the kinds kSync and kMemory.
   std::vector<CodeSite> sites;
-  // Why the file's code has no sites although it is no such runtime; otherwise empty.
+  // Why the file's code has no sites; otherwise empty.
   std::string obstacle;
 };
 

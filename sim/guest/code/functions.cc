@@ -1,8 +1,10 @@
 #include "sim/guest/code/functions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/guest/code/byte_reader.h"
+#include "sim/guest/code/runtime_files.h"
 
 namespace seedbed::guest::code {
 namespace {
@@ -20,9 +22,11 @@ std::vector<Function> go_functions(const GoTable& go) {
   std::vector<Function> functions;
   for (const GoFunction& entry : go.functions()) {
     const std::string_view name = go.name_of(entry);
-    // With GODEBUG=fips140=on, a program hashes the code of these packages. "go:" names markers.
-    if (name.find("crypto/internal/fips140") != std::string_view::npos ||
-        name.starts_with("go:text"))
+    const auto is_in = [&](std::string_view package) {
+      return name.find(package) != std::string_view::npos;
+    };
+    const bool is_marker = name.starts_with("go:text");
+    if (is_marker || std::ranges::any_of(go_runtime().packages_without_breakpoints, is_in))
       continue;
     Function& function = functions.emplace_back();
     function.begin = entry.begin;
@@ -39,7 +43,8 @@ std::vector<Function> go_functions(const GoTable& go) {
 
 std::vector<Function> functions_of(const ElfFile& file, const GoTable& go) {
   std::vector<Function> candidates = go_functions(go);
-  const bool is_runtime = is_runtime_library(file.soname());
+  const bool is_runtime = is_runtime_library(file.soname()) ||
+                          runtime_in(file, KnownRuntime::Code::kNoStalls) != nullptr;
   const AddressRange stubs[] = {file.section(".plt"), file.section(".plt.got"),
                                 file.section(".plt.sec")};
   for (UnwindEntry& entry : unwind_entries_of(file)) {

@@ -80,9 +80,9 @@ Role role_of_go_function(std::string_view name) {
 
 bool is_runtime_library(std::string_view soname) {
   return begins_with_any(
-      soname, {"ld-linux", "ld-musl", "libc.", "libm.", "libmvec.", "libpthread.", "libdl.",
-               "librt.", "libgcc_s.", "libasan.", "libhwasan.", "liblsan.", "libtsan.", "libubsan.",
-               "libclang_rt.", "libjvm."});
+      soname,
+      {"ld-linux", "ld-musl", "libc.", "libm.", "libmvec.", "libpthread.", "libdl.", "librt.",
+       "libgcc_s.", "libasan.", "libhwasan.", "liblsan.", "libtsan.", "libubsan.", "libclang_rt."});
 }
 
 // Sanitizers, cgo, and the parts of a static C library that its names give away.

@@ -23,7 +23,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Raise it with every change in this folder that alters the table of any file.
-constexpr int kTableVersion = 2;
+constexpr int kTableVersion = 3;
 constexpr size_t kMaxStoredTables = 1000;
 constexpr uint64_t kMaxStoredBytes = uint64_t{512} << 20;
 

@@ -1,23 +1,19 @@
 #include "sim/guest/coverage/binary_filter.h"
 
+#include <fmt/format.h>
 #include <fnmatch.h>
 
-#include <cstdint>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
+#include "sim/child/runtimes.h"
 #include "sim/child/variables.h"
 
 namespace seedbed::guest {
 namespace {
 
 // In the extended notation of fnmatch(3).
-constexpr const char* kInterpreterNames =
-    "@(@(python|pypy|ruby|perl|php|lua|luajit|tclsh)*([-0-9.])|java|node|nodejs|bun|deno|beam.smp|"
-    "dotnet|mono)";
-constexpr const char* kInterpreterParts =
-    "*/@(lib?(64)/python[0-9]*|libpython*|jvm/*|*jdk*/lib/*|lib/ruby/*|libruby*|erts-*)";
 constexpr const char* kSystemLibraryPaths = "?(/usr)/lib?(64)/*.so?(.*)";
 constexpr const char* kSystemToolPaths = "?(/usr)/?(s)bin/*";
 constexpr const char* kShellToolNames =
@@ -38,19 +34,11 @@ bool file_name_fits(const std::string& path, const char* pattern) {
 
 }  // namespace
 
-bool is_interpreter_binary(const std::string& path) {
-  // A user's own server is often called "node", but is much smaller than Node.js.
-  constexpr uintmax_t kMinNodeBytes = uintmax_t{30} << 20;
-  if (path.ends_with("/node") && !path_fits(path, kSystemToolPaths)) {
-    std::error_code error;
-    return path.ends_with("/bin/node") &&
-           std::filesystem::file_size(path, error) >= kMinNodeBytes && !error;
-  }
-  return file_name_fits(path, kInterpreterNames);
-}
-
 bool is_covered_by_default(const std::string& path) {
-  if (is_interpreter_binary(path) || path_fits(path, kInterpreterParts)) return false;
+  for (const KnownRuntime& runtime : known_runtimes()) {
+    const std::string libraries = fmt::format("*/@({})/*.so?(.*)", runtime.library_folders);
+    if (!runtime.library_folders.empty() && path_fits(path, libraries.c_str())) return false;
+  }
   if (path_fits(path, kSystemToolPaths)) return !file_name_fits(path, kShellToolNames);
   return !path_fits(path, kSystemLibraryPaths);
 }

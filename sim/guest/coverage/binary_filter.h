@@ -8,9 +8,7 @@
 
 namespace seedbed::guest {
 
-// True for the executable of a known interpreter or virtual machine, other than a shell.
-bool is_interpreter_binary(const std::string& path);
-// False for the system's libraries, shells and shell tools, and interpreters with their modules.
+// False for the system's libraries, shells and shell tools, and the libraries of interpreters.
 bool is_covered_by_default(const std::string& path);
 
 // A user's name for some binaries: a file, a program on the PATH, or a pattern with wildcards. A

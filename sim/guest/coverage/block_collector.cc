@@ -12,6 +12,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/guest/code/code_table.h"
+#include "sim/guest/code/runtime_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -19,6 +20,7 @@ namespace {
 // The first character of a record's key.
 constexpr char kIncompleteRecord = 'I';
 constexpr char kLoadedRecord = 'L';        // a path follows
+constexpr char kInterpreterRecord = 'R';   // a path follows
 constexpr char kUnsupervisedRecord = 'U';  // a command follows
 // A binary's hash follows these. Its flags are added last.
 constexpr char kPathRecord = 'P';
@@ -48,8 +50,8 @@ BlockCollector::BlockCollector(std::vector<BinaryPattern> patterns)
 
 BlockCollector::~BlockCollector() { active = nullptr; }
 
-bool BlockCollector::includes(const std::string& path) const {
-  if (patterns_.empty()) return is_covered_by_default(path);
+bool BlockCollector::includes(const std::string& path, bool is_interpreter) const {
+  if (patterns_.empty()) return !is_interpreter && is_covered_by_default(path);
   return std::any_of(patterns_.begin(), patterns_.end(),
                      [&](const BinaryPattern& pattern) { return pattern.matches(path); });
 }
@@ -57,8 +59,10 @@ bool BlockCollector::includes(const std::string& path) const {
 std::span<bool> BlockCollector::reached_sites(const std::string& path,
                                               const std::string& host_path) {
   try {
+    const bool is_interpreter = is_interpreter_binary(host_path);
     records_.find_or_add(kLoadedRecord + path, empty_record);
-    if (!includes(path)) return {};
+    if (is_interpreter) records_.find_or_add(kInterpreterRecord + path, empty_record);
+    if (!includes(path, is_interpreter)) return {};
     const std::shared_ptr<const CodeTable> table = code_table_of(host_path);
     const std::string& hash = table->hash;
     // A node's private file disappears with its run.
@@ -98,6 +102,7 @@ CollectedBlocks BlockCollector::finish() {
   for (const auto& [key, value] : records) {
     const std::string name = key.substr(1);
     if (key.front() == kLoadedRecord) collected.loaded.push_back(name);
+    if (key.front() == kInterpreterRecord) collected.interpreters.push_back(name);
     if (key.front() == kUnsupervisedRecord) collected.unsupervised.push_back(name);
     if (key.front() != kFlagsRecord) continue;
     const std::span<char> path_bytes = records.at(kPathRecord + name);

@@ -29,6 +29,7 @@ struct WatchedBinary {
 struct CollectedBlocks {
   std::vector<WatchedBinary> binaries;    // by path
   std::vector<std::string> loaded;        // the paths of all binaries, watched or not
+  std::vector<std::string> interpreters;  // a part of `loaded`
   std::vector<std::string> unsupervised;  // commands
   bool is_incomplete = false;             // some process could not record a binary
 };
@@ -47,7 +48,7 @@ class BlockCollector final : public BlockWatcher {
   CollectedBlocks finish();
 
  private:
-  bool includes(const std::string& path) const;
+  bool includes(const std::string& path, bool is_interpreter) const;
   // Returns the path of a temporary file with `content`.
   std::string restore(std::span<const char> content);
 

@@ -9,17 +9,9 @@
 namespace seedbed::programs {
 namespace {
 
-// Go and Java try this to learn whether the machine has IPv6. A node without a network refuses it.
-constexpr std::string_view kIpv6Refusal = "socket(AF_INET6)";
 // How programs print the errors of refused calls.
 constexpr std::string_view kWordsOfRefusal[] = {"not implemented", "not supported", "ENOSYS",
                                                 "NOSUPPORT"};
-
-bool starts_node_js(std::string_view command) {
-  std::string_view program = command.substr(0, command.find(' '));
-  program.remove_prefix(program.rfind('/') + 1);
-  return program == "node" || program == "nodejs" || program.ends_with(".js");
-}
 
 bool mentions_refusal(std::string_view failure) {
   return std::any_of(
@@ -27,16 +19,35 @@ bool mentions_refusal(std::string_view failure) {
       [&](std::string_view words) { return failure.find(words) != std::string_view::npos; });
 }
 
+// The rule of the releases up to 0.4.0, whose traces do not say which refusals were routine. It
+// keeps their verdicts, and applies to no new run.
+bool was_taken_as_routine(std::string_view call, const ProgramCommand& command,
+                          std::string_view failure) {
+  std::string_view program = std::string_view(command.line).substr(0, command.line.find(' '));
+  program.remove_prefix(program.rfind('/') + 1);
+  const bool is_node_js = program == "node" || program == "nodejs" || program.ends_with(".js") ||
+                          failure.find("Node.js v") != std::string_view::npos;
+  return call == "socket(AF_INET6)" || (is_node_js && call == "io_uring_setup");
+}
+
 }  // namespace
 
 Refusals::Refusals(const Setup& setup, const std::string& protocol)
-    : scenario_(*setup.scenario), prefix_(protocol + kUnsupportedCallProbe + ": ") {}
+    : scenario_(*setup.scenario),
+      unsupported_probe_(protocol + kUnsupportedCallProbe + ": "),
+      routine_probe_(protocol + kRoutineCallProbe + ": ") {}
 
 void Refusals::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) latest_.erase(event.node);
-  if (event.kind != EventKind::kReached || !event.name.starts_with(prefix_)) return;
-  const std::string call(event.name.substr(prefix_.size()));
-  latest_[event.node][call] = fact(event, call);
+  if (event.kind != EventKind::kReached) return;
+  const bool is_routine = event.name.starts_with(routine_probe_);
+  if (!is_routine && !event.name.starts_with(unsupported_probe_)) return;
+  const std::string call(
+      event.name.substr((is_routine ? routine_probe_ : unsupported_probe_).size()));
+  Refusal& refusal = latest_[event.node][call];
+  refusal.fact = fact(event, call);
+  refusal.is_routine &= is_routine;
+  refusal.is_judged |= event.bytes == kNotRoutine;
 }
 
 std::vector<Fact> Refusals::suspects(NodeId node, const Breakdown& breakdown) const {
@@ -45,15 +56,14 @@ std::vector<Fact> Refusals::suspects(NodeId node, const Breakdown& breakdown) co
                          failure.find("never answered ") != std::string::npos &&
                          breakdown.due.ends_with("_ok");
   if (breakdown.kind != Breakdown::Kind::kFailed && !is_silent) return {};
-  const std::string command = command_of(scenario_, role_of(scenario_, node)).line;
-  const bool is_node_js = starts_node_js(command) || failure.find("Node.js v") != std::string::npos;
+  const ProgramCommand command = command_of(scenario_, role_of(scenario_, node));
   std::vector<Fact> facts;
   const auto found = latest_.find(node);
   if (found == latest_.end()) return facts;
   for (const auto& [call, refusal] : found->second) {
-    // Newer versions of Node.js try io_uring at each start. Other programs may depend on it.
-    const bool is_routine = call == kIpv6Refusal || (is_node_js && call == "io_uring_setup");
-    if (!is_routine || mentions_refusal(failure)) facts.push_back(refusal);
+    const bool is_routine =
+        refusal.is_routine || (!refusal.is_judged && was_taken_as_routine(call, command, failure));
+    if (!is_routine || mentions_refusal(failure)) facts.push_back(refusal.fact);
   }
   std::sort(facts.begin(), facts.end(),
             [](const Fact& a, const Fact& b) { return a.event > b.event; });

@@ -23,9 +23,16 @@ class Refusals {
   std::vector<Fact> suspects(NodeId node, const Breakdown& breakdown) const;
 
  private:
+  struct Refusal {
+    Fact fact;               // of the latest time
+    bool is_routine = true;  // each time: the processes of a node may differ
+    bool is_judged = false;  // the supervisor has said whether it is routine
+  };
+
   const run::Scenario& scenario_;
-  std::string prefix_;  // of the events' names
-  std::map<NodeId, std::map<std::string, Fact>> latest_;
+  std::string unsupported_probe_;
+  std::string routine_probe_;
+  std::map<NodeId, std::map<std::string, Refusal>> latest_;  // by call
 };
 
 }  // namespace seedbed::programs

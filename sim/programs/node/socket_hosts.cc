@@ -8,6 +8,7 @@
 #include <csignal>
 #include <utility>
 
+#include "sim/child/runtimes.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/early_finals.h"
 #include "sim/programs/node/machine.h"
@@ -22,7 +23,7 @@
 namespace seedbed::programs {
 namespace {
 
-// True if the job has ended by an abort, a fault of the processor, or a panic of Go or Rust.
+// True if the job has ended by an abort, a fault of the processor, or a runtime's panic.
 bool has_panicked(const Job& job) {
   constexpr std::array kFatalSignals{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
   constexpr int kShellSignalBase = 128;  // a shell exits with this plus the signal of its child
@@ -30,14 +31,11 @@ bool has_panicked(const Job& job) {
   const int status = *job.status;
   const int signal =
       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - kShellSignalBase;
-  const auto shows_panic = [](const std::string& line) {
-    return line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
-           line.find(" panicked at ") != std::string::npos;
-  };
-  constexpr int kGoPanicStatus = 2;
-  constexpr int kRustPanicStatus = 101;
-  if (WEXITSTATUS(status) == kGoPanicStatus || WEXITSTATUS(status) == kRustPanicStatus)
-    return std::any_of(job.last_lines.begin(), job.last_lines.end(), shows_panic);
+  for (const KnownRuntime& runtime : known_runtimes()) {
+    if (runtime.panic_status == 0 || runtime.panic_status != WEXITSTATUS(status)) continue;
+    const auto shows_panic = [&](const std::string& line) { return runtime.shows_panic(line); };
+    if (std::ranges::any_of(job.last_lines, shows_panic)) return true;
+  }
   return std::find(kFatalSignals.begin(), kFatalSignals.end(), signal) != kFatalSignals.end();
 }
 

@@ -53,6 +53,10 @@ std::vector<ProbeSpec> supervision_probes(const std::string& protocol) {
        true},
       {protocol + kUnsupportedCallProbe,
        "These system calls are not supported, and returned an error:", true},
+      {protocol + kRoutineCallProbe,
+       "These system calls are not supported, but the program's runtime tries them routinely, so "
+       "they excuse only a failure that names their error:",
+       true},
       {protocol + kParkedLoopProbe,
        "These loops wait without a system call, and were parked:", true},
       {protocol + kBreakpointsProbe, "The breakpoints for stalls or coverage met a limit:", true},

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/child/runtimes.h"
 #include "sim/core/hash.h"
 #include "sim/core/stall_event.h"
 #include "sim/guest/file_tree.h"
@@ -55,14 +56,29 @@ size_t WorldPort::choose_thread(size_t runnable) {
 }
 
 void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
-  const bool is_call = limitation == guest::Limitation::kUnsupportedCall;
+  const bool is_call = limitation == guest::Limitation::kUnsupportedCall ||
+                       limitation == guest::Limitation::kRoutineCall;
   if (guest::Strace* const strace = guest::Strace::active(); strace != nullptr && is_call)
     strace->mark_refusal(detail);
-  const bool is_loop = limitation == guest::Limitation::kParkedLoop;
-  limitations_.emplace_back(is_call   ? kUnsupportedCallProbe
-                            : is_loop ? kParkedLoopProbe
-                                      : kBreakpointsProbe,
-                            detail);
+  limitations_.emplace_back(limitation, detail);
+}
+
+void WorldPort::emit_limitation(guest::Limitation limitation, const std::string& detail) {
+  using enum guest::Limitation;
+  if (limitation == kParkedLoop || limitation == kBreakpoints) {
+    const char* const probe = limitation == kParkedLoop ? kParkedLoopProbe : kBreakpointsProbe;
+    return reach_with_detail(env_, protocol_ + probe, detail);
+  }
+  const bool is_routine = limitation == kRoutineCall;
+  const std::string name = fmt::format(
+      "{}{}: {}", protocol_, is_routine ? kRoutineCallProbe : kUnsupportedCallProbe, detail);
+  // All refusals have one id, so that the hash of a run does not depend on what is routine.
+  env_.scheduler().stream().emit(
+      {.kind = EventKind::kReached,
+       .node = env_.self(),
+       .id = hash_bytes(protocol_ + kUnsupportedCallProbe),
+       .name = name,
+       .bytes = !is_routine && may_be_routine(detail) ? kNotRoutine : std::string_view()});
 }
 
 Duration WorldPort::choose_stall(std::string_view point, uint64_t visit, Ratio odds,
@@ -111,8 +127,7 @@ void WorldPort::emit_events() {
                                     .bytes = sentence});
     reach(env_, protocol_ + kStallProbe);
   }
-  for (const auto& [probe, detail] : limitations_)
-    reach_with_detail(env_, protocol_ + probe, detail);
+  for (const auto& [limitation, detail] : limitations_) emit_limitation(limitation, detail);
   for (const auto& read : files_->outside_data().take_old_reads()) {
     env_.scheduler().stream().emit({.kind = EventKind::kChoice,
                                     .node = env_.self(),

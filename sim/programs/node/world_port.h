@@ -24,8 +24,12 @@ namespace seedbed::programs {
 // The probes that count a limitation, after the name of the protocol. The name of each occurrence
 // is "PROTOCOL.PROBE: DETAIL".
 inline constexpr const char* kUnsupportedCallProbe = ".unsupported_call";
+inline constexpr const char* kRoutineCallProbe = ".routine_call";
 inline constexpr const char* kParkedLoopProbe = ".parked_loop";
 inline constexpr const char* kBreakpointsProbe = ".breakpoints";
+// The `bytes` of an unsupported call that is routine only for other programs. Traces up to release
+// 0.4.0 have neither this nor kRoutineCallProbe.
+inline constexpr std::string_view kNotRoutine = "not routine";
 // Counts the stalls.
 inline constexpr const char* kStallProbe = ".thread_stall";
 
@@ -82,6 +86,8 @@ class WorldPort final : public guest::Port {
     uint64_t thread = 0;
   };
 
+  void emit_limitation(guest::Limitation limitation, const std::string& detail);
+
   Env& env_;
   std::string protocol_;
   std::string scope_text_;
@@ -97,7 +103,7 @@ class WorldPort final : public guest::Port {
   std::function<bool()> is_time_for_stalls_ = [] { return false; };
   std::vector<std::pair<Duration, std::string>> stalls_;  // length and sentence
   guest::SpinSites* spin_sites_ = nullptr;
-  std::vector<std::pair<const char*, std::string>> limitations_;  // probe and detail
+  std::vector<std::pair<guest::Limitation, std::string>> limitations_;  // with their details
 };
 
 }  // namespace seedbed::programs

@@ -124,10 +124,8 @@ void CodeCoverage::note_unmeasured(const guest::CollectedBlocks& collected) {
     notes_.emplace_back("no program ran under the supervisor");
     return;
   }
-  for (const std::string& path : loaded) {
-    if (guest::is_interpreter_binary(path))
-      notes_.push_back(path + " is an interpreter: the code that it runs is not measured");
-  }
+  for (const std::string& path : collected.interpreters)
+    notes_.push_back(path + " is an interpreter: the code that it runs is not measured");
   for (const guest::BinaryPattern& pattern : patterns_) {
     const auto matches = [&](const std::string& path) { return pattern.matches(path); };
     if (std::any_of(loaded.begin(), loaded.end(), matches)) continue;

@@ -144,11 +144,6 @@ void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
 
 Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
   Scenario scenario = parse_scenario(kExecScenario, "exec", "exec", context.protocols);
-  // The supervisor drops these variables, but here they are meant for the command.
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    if (std::string_view(*variable).starts_with("GTEST_"))
-      scenario.data.mutable_role(0)->add_env(without_placeholders(*variable));
-  }
   apply_exec_arguments(scenario, arguments);
   return scenario;
 }

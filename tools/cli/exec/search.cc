@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "sim/child/runtimes.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
 #include "sim/explore/reproducer/shrink.h"
@@ -15,6 +16,7 @@
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/exec/go_test.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/write_back.h"
 #include "tools/cli/hunt/plan.h"
@@ -212,15 +214,20 @@ class FailureSearch {
     report_.notes.emplace_back("Inconclusive: a refused system call may be the cause.");
   }
 
-  // Go gets four processors in the runs that draw stalls, and one in the others.
+  // A runtime gets four processors in the runs that draw stalls, and one in the others.
   bool fails_without_breakpoints(Reproducer control) {
     control.scenario.options.reset(scenario_.options->New());
     control.scenario.options->CopyFrom(*scenario_.options);
     set_field(control.scenario, "options.supervision.stall_percent=0");
     if (shows(replay(runner_, control), control)) return true;
-    if (std::getenv("GOMAXPROCS") != nullptr) return false;
-    control.scenario.data.mutable_role(0)->add_env("GOMAXPROCS=4");
-    return shows(replay(runner_, control), control);
+    bool differs = false;
+    for (const KnownRuntime& runtime : known_runtimes()) {
+      const char* const variable = runtime.processors_variable;
+      if (variable == nullptr || std::getenv(variable) != nullptr) continue;
+      control.scenario.data.mutable_role(0)->add_env(fmt::format("{}=4", variable));
+      differs = true;
+    }
+    return differs && shows(replay(runner_, control), control);
   }
 
   // The number of seeds that were tried; 0 if one of them passes.
@@ -239,17 +246,9 @@ class FailureSearch {
   // The command line that runs the user's command with these `options` of exec.
   std::string command_with(const std::string& options) const {
     const std::string exec = fmt::format("{} exec {} --", shell_word(context_.command()), options);
-    const std::string& program = arguments_.command.front();
-    // `go test` removes its binary, and adds the flags that name its own folder.
-    const auto is_temporary = [](const std::string& word) {
-      return word.find("/go-build") != std::string::npos;
-    };
-    const bool is_go_test = is_temporary(program) && program.ends_with(".test");
-    std::string line = is_go_test ? "go test -exec " + shell_word(exec) : exec;
-    for (const std::string& word : arguments_.command) {
-      if (!is_go_test || (!is_temporary(word) && word != "-test.paniconexit0"))
-        line += " " + shell_word(word);
-    }
+    std::string line = exec;
+    for (const std::string& word : arguments_.command) line += " " + shell_word(word);
+    line = go_test_line(arguments_.command, exec).value_or(line);
     // Test runners change the directory.
     return fmt::format("cd {} && {}", shell_word(scenario_.data.directory()), line);
   }

@@ -4,29 +4,11 @@
 #include <system_error>
 
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/exec/go_test.h"
 
 namespace seedbed {
-namespace {
 
 namespace fs = std::filesystem;
-
-std::vector<fs::path> results_of_go_test(const std::vector<std::string>& command) {
-  fs::path folder;
-  std::vector<fs::path> paths;
-  for (const std::string& word : command) {
-    const size_t equals = word.find('=');
-    if (!word.starts_with("-test.") || equals >= word.size() - 1) continue;
-    const std::string flag = word.substr(0, equals);
-    if (flag == "-test.outputdir") folder = word.substr(equals + 1);
-    if (flag.ends_with("profile") || flag == "-test.testlogfile" || flag == "-test.gocoverdir" ||
-        flag == "-test.trace")
-      paths.emplace_back(word.substr(equals + 1));
-  }
-  for (fs::path& path : paths) path = folder / path;
-  return paths;
-}
-
-}  // namespace
 
 fs::path make_exec_folder() {
   std::string path = fs::temp_directory_path() / "seedbed-exec-XXXXXX";

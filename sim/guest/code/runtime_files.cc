@@ -1,0 +1,73 @@
+#include "sim/guest/code/runtime_files.h"
+
+#include <algorithm>
+
+#include "sim/guest/code/binary.h"
+#include "sim/guest/trace/code_mappings.h"
+
+namespace seedbed::guest {
+namespace {
+
+// True if the member `name` of one of the `entries` is among `names`.
+template <class Entry>
+bool has_entry_named(const std::vector<Entry>& entries, std::string_view Entry::*name,
+                     const KnownRuntime::Names& names) {
+  return std::ranges::any_of(names, [&](std::string_view wanted) {
+    return std::ranges::find(entries, wanted, name) != entries.end();
+  });
+}
+
+bool holds_runtime(const code::ElfFile& file, const KnownRuntime& runtime) {
+  const auto has_section = [&](std::string_view name) { return file.section(name).size() > 0; };
+  return std::ranges::any_of(runtime.sections, has_section) ||
+         std::ranges::count(runtime.sonames, file.soname()) > 0 ||
+         has_entry_named(file.function_symbols(), &code::Symbol::name, runtime.functions);
+}
+
+// Applies `test` to the host's file at `path`.
+bool binary_passes(const std::string& path, const std::function<bool(code::Binary&)>& test) {
+  bool passes = false;
+  code::with_binary(path, [&](code::Binary& binary) { passes = test(binary); });
+  return passes;
+}
+
+}  // namespace
+
+const KnownRuntime* code::runtime_in(const ElfFile& file, KnownRuntime::Code kind) {
+  for (const KnownRuntime& runtime : known_runtimes()) {
+    if (runtime.code == kind && holds_runtime(file, runtime)) return &runtime;
+  }
+  return nullptr;
+}
+
+bool uses_runtime(pid_t thread, const RuntimeFilter& filter) {
+  const auto holds_one = [&](const code::Binary& binary) {
+    return std::ranges::any_of(known_runtimes(), [&](const KnownRuntime& runtime) {
+      return filter(runtime) && holds_runtime(binary.file, runtime);
+    });
+  };
+  return std::ranges::any_of(code_mappings_of(thread), [&](const CodeMapping& mapping) {
+    return !mapping.path.empty() && binary_passes(mapping.path, holds_one);
+  });
+}
+
+bool is_interpreter_binary(const std::string& path) {
+  return binary_passes(path, [](const code::Binary& binary) {
+    return std::ranges::any_of(known_runtimes(), [&](const KnownRuntime& runtime) {
+      return runtime.is_interpreter &&
+             (holds_runtime(binary.file, runtime) ||
+              has_entry_named(binary.file.relocations(), &code::Relocation::symbol,
+                              runtime.entry_points));
+    });
+  });
+}
+
+bool is_go_test_binary(const std::string& path) {
+  return binary_passes(path, [](code::Binary& binary) {
+    return std::ranges::any_of(binary.go().functions(), [&](const code::GoFunction& function) {
+      return binary.go().name_of(function) == "testing.(*M).Run";
+    });
+  });
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,61 @@
+#include "tools/cli/exec/go_test.h"
+
+#include <algorithm>
+#include <span>
+#include <system_error>
+
+#include "sim/child/variables.h"
+#include "sim/guest/code/runtime_files.h"
+#include "tools/cli/common/selection.h"
+
+namespace seedbed {
+namespace {
+
+// `go test` passes it to every binary that it runs.
+constexpr std::string_view kFlagFromGoTest = "-test.paniconexit0";
+
+// The test binary and its arguments; empty if there is none. A wrapper such as env may come first.
+std::span<const std::string> go_test_words(const std::vector<std::string>& command) {
+  const auto is_test = [](const std::string& word) {
+    const std::string path = find_on_path(word, "", {});
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(path, ignored) && guest::is_go_test_binary(path);
+  };
+  return {std::ranges::find_if(command, is_test), command.end()};
+}
+
+}  // namespace
+
+std::vector<std::filesystem::path> results_of_go_test(const std::vector<std::string>& command) {
+  std::filesystem::path folder;
+  std::vector<std::filesystem::path> paths;
+  for (const std::string& word : go_test_words(command)) {
+    const size_t equals = word.find('=');
+    if (!word.starts_with("-test.") || equals >= word.size() - 1) continue;
+    const std::string flag = word.substr(0, equals);
+    if (flag == "-test.outputdir") folder = word.substr(equals + 1);
+    if (flag.ends_with("profile") || flag == "-test.testlogfile" || flag == "-test.gocoverdir" ||
+        flag == "-test.trace")
+      paths.emplace_back(word.substr(equals + 1));
+  }
+  for (std::filesystem::path& path : paths) path = folder / path;
+  return paths;
+}
+
+std::optional<std::string> go_test_line(const std::vector<std::string>& command,
+                                        std::string runner) {
+  const std::span<const std::string> test = go_test_words(command);
+  if (std::ranges::count(test, kFlagFromGoTest) == 0) return std::nullopt;
+  for (size_t i = 0; i < command.size() - test.size(); ++i) runner += " " + shell_word(command[i]);
+  std::string line = "go test -exec " + shell_word(runner);
+  // `go test` adds the flags that name files in the binary's temporary folder.
+  const std::filesystem::path folder = std::filesystem::path(test.front()).parent_path();
+  for (const std::string& word : test.subspan(1)) {
+    const std::filesystem::path value = word.substr(word.find('=') + 1);
+    if (word != kFlagFromGoTest && !(value.is_absolute() && value.parent_path() == folder))
+      line += " " + shell_word(word);
+  }
+  return line;
+}
+
+}  // namespace seedbed
