@@ -1,6 +1,6 @@
 # What users wrote and stored with earlier releases must go on working. The folders here are theirs,
 # and are never edited: where a test fails, the library is what has to change. Programs are those
-# with a CMakeLists.txt, and tests/consumer builds them; folders of files have a README.txt, which
+# with a CMakeLists.txt, and tests/consumer builds them; folders of files have a README, which
 # says what was said of them. tests/consumer also compiles, without linking, the headers in
 # headers*.txt and each folder of examples-3b3874d2.
 seedbed_test(released SLOW FilesOf*)
