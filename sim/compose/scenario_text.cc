@@ -8,6 +8,7 @@
 
 #include "sim/core/check.h"
 #include "sim/run/field_place.h"
+#include "sim/run/text/unknown_protocol.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -17,6 +18,7 @@ using google::protobuf::FieldDescriptor;
 
 // The file name in the parser's messages, which with_original_place() replaces.
 constexpr std::string_view kGeneratedFile = "x-seedbed";
+constexpr std::string_view kTextKey = "textproto";
 
 std::string string_literal(std::string_view text) {
   std::string literal = "\"";
@@ -35,20 +37,19 @@ std::string string_literal(std::string_view text) {
 
 // A number, a boolean or the name of a constant.
 std::string single_token(const Tree& value, const FieldDescriptor& field) {
-  if (field.cpp_type() == FieldDescriptor::CPPTYPE_BOOL)
-    return value.boolean(false) ? "true" : "false";
+  if (field.cpp_type() == FieldDescriptor::CPPTYPE_BOOL) return value.flag() ? "true" : "false";
   const std::string& text = value.text();
-  if (field.enum_type() != nullptr && field.enum_type()->FindValueByName(text) != nullptr)
+  const google::protobuf::EnumDescriptor* const constants = field.enum_type();
+  if (constants != nullptr && constants->FindValueByName(text) != nullptr) return text;
+  const bool is_real = field.cpp_type() == FieldDescriptor::CPPTYPE_DOUBLE ||
+                       field.cpp_type() == FieldDescriptor::CPPTYPE_FLOAT;
+  if (!text.empty() &&
+      text.find_first_not_of(is_real ? "0123456789-+.eE" : "0123456789-") == std::string::npos)
     return text;
-  if (field.enum_type() != nullptr || text.empty() ||
-      text.find_first_not_of("0123456789-.") != std::string::npos) {
-    value.place.refuse(fmt::format("{}: expected {}, and found '{}'", field.name(),
-                                   field.enum_type() == nullptr
-                                       ? "a number"
-                                       : "a name like " + field.enum_type()->value(0)->name(),
-                                   text));
-  }
-  return text;
+  const std::string number = is_real ? "a number" : "a whole number";
+  value.place.refuse(fmt::format(
+      "{}: expected {}, and found '{}'", field.name(),
+      constants == nullptr ? number : "a name like " + constants->value(0)->name(), text));
 }
 
 // "5" or "1..5", as a mapping.
@@ -62,29 +63,40 @@ Tree range_in(const Tree& value) {
 
 }  // namespace
 
-ScenarioText::ScenarioText(const Tree& fields, const ProtocolSpec& protocol)
-    : options_type_(protocol.default_options->GetDescriptor()) {
-  add_fields(fields, *run::Scenario::descriptor(), 0);
+ScenarioText::ScenarioText(const Tree& fields, const ProtocolSpec* protocol,
+                           std::string_view manual)
+    : manual_(manual) {
+  add_fields(fields, *run::Scenario::descriptor(), protocol, 0);
+  places_.push_back(fields.place);
 }
 
-void ScenarioText::add_fields(const Tree& fields, const Descriptor& type, size_t depth) {
+void ScenarioText::add_fields(const Tree& fields, const Descriptor& type,
+                              const ProtocolSpec* protocol, size_t depth) {
   for (const Tree& entry : fields.entries()) {
+    if (entry.key == kTextKey) continue;
     const FieldDescriptor* const field = type.FindFieldByName(entry.key);
     if (field == nullptr) {
       std::vector<std::string> names;
       names.reserve(static_cast<size_t>(type.field_count()));
       for (int i = 0; i < type.field_count(); ++i) names.push_back(type.field(i)->name());
-      entry.place.refuse(unknown_name("field", entry.key, names, "docs/reference/compose.md"));
+      entry.place.refuse(unknown_name("field", entry.key, names, manual_));
     }
     if (field->is_repeated()) {
-      for (const Tree& item : entry.as_list()) add_value(item, *field, depth);
+      // In options, an empty list replaces the default one.
+      if (entry.is_list() && entry.children().empty() &&
+          type.file() != run::Scenario::descriptor()->file())
+        add_line(field->name() + ": []", entry.place, depth);
+      for (const Tree& item : entry.as_list()) add_value(item, *field, protocol, depth);
     } else if (!entry.is_null()) {
-      add_value(entry, *field, depth);
+      add_value(entry, *field, protocol, depth);
     }
   }
+  for (const std::string& line : split(fields[kTextKey].text(), '\n'))
+    add_line(line, fields[kTextKey].place, depth);
 }
 
-void ScenarioText::add_value(const Tree& value, const FieldDescriptor& field, size_t depth) {
+void ScenarioText::add_value(const Tree& value, const FieldDescriptor& field,
+                             const ProtocolSpec* protocol, size_t depth) {
   const Descriptor* type = field.message_type();
   if (type == nullptr) {
     const bool is_text = field.cpp_type() == FieldDescriptor::CPPTYPE_STRING;
@@ -93,10 +105,15 @@ void ScenarioText::add_value(const Tree& value, const FieldDescriptor& field, si
              value.place, depth);
     return;
   }
-  if (type->full_name() == "google.protobuf.Any") type = options_type_;
+  if (type == google::protobuf::Any::descriptor()) {
+    if (protocol == nullptr) return;
+    type = options_of(*protocol).GetDescriptor();
+  } else if (type == run::Component::descriptor() && protocol != nullptr) {
+    protocol = protocol->components.at(components_++).protocol;
+  }
   const bool is_short_range = type == run::Range::descriptor() && value.is_scalar();
   add_line(field.name() + " {", value.place, depth);
-  add_fields(is_short_range ? range_in(value) : value, *type, depth + 1);
+  add_fields(is_short_range ? range_in(value) : value, *type, protocol, depth + 1);
   add_line("}", value.place, depth);
 }
 
@@ -116,8 +133,20 @@ std::string ScenarioText::with_original_place(std::string_view message) const {
 }
 
 Scenario ScenarioText::parse(std::string_view name, std::span<const ProtocolSpec> protocols) const {
+  return parse_with(protocols, [&](std::string_view text, std::string_view place) {
+    return parse_scenario(text, name, place, protocols);
+  });
+}
+
+Scenario ScenarioText::parse_with(std::span<const ProtocolSpec> protocols,
+                                  const Parser& parser) const {
   try {
-    return parse_scenario(text_, name, kGeneratedFile, protocols);
+    return parser(text_, kGeneratedFile);
+  } catch (const UnknownProtocol& error) {  // by its type, a partial program knows what to build
+    std::vector<std::string> names;
+    for (const ProtocolSpec& protocol : protocols) names.push_back(protocol.name);
+    const std::string place = with_original_place(error.mention().place);
+    throw UnknownProtocol({.name = error.mention().name, .place = place}, names);
   } catch (const ConfigError& error) {
     throw ConfigError(with_original_place(error.what()));
   }

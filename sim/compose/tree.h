@@ -1,4 +1,4 @@
-// Tree: a YAML value that knows its file and line.
+// Tree: a value of YAML or JSON that knows its file and line.
 //
 //   const Tree& image = document["services"]["db"]["image"];   // null if any of them is absent
 //   if (!image.is_null()) use(image.text());                   // throws if it is a list
@@ -49,6 +49,8 @@ class Tree {
   // These throw if the value has another type. Null counts as empty, and as `otherwise`.
   const std::string& text() const;
   bool boolean(bool otherwise) const;
+  // A bool of a scenario, which may also be 0 or 1.
+  bool flag() const { return text() == "1" || (text() != "0" && boolean(false)); }
   int count(int otherwise) const;
   const std::vector<Tree>& entries() const;
   // The items of a list. Any other value is a list of itself.

@@ -138,8 +138,9 @@ Remedy in_our_notation(std::string_view text, int number) {
   if (before > 0 && lines[before - 1].ends_with(':')) at = before - 1;
   Remedy remedy{.habit = habit_of(lines), .line = static_cast<int>(at) + 1};
   const std::string& line = lines[at];
-  if (line == "{" || line.starts_with("---")) {
-    remedy.advice = "leave this line out";
+  if (remedy.habit == "JSON" || line == "{" || line.starts_with("---")) {
+    remedy.advice =
+        remedy.habit == "JSON" ? "give the file a name that ends in .json" : "leave this line out";
     return remedy;
   }
   std::string better =

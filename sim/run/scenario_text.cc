@@ -53,7 +53,7 @@ std::string explain(const FirstError& error, std::string_view text, std::string_
     const std::string habit = remedy.habit.empty()
                                   ? ""
                                   : fmt::format(
-                                        " (this is {}; scenarios are protobuf texts, as in "
+                                        " (this is {}; the file is read as a protobuf text, as in "
                                         "docs/reference/scenarios.md)",
                                         remedy.habit);
     return remedy.line == error.line

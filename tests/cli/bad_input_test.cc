@@ -125,7 +125,7 @@ TEST(BadInput, YamlAndJsonAreAnsweredWithTheLineAsItShouldBe) {
                  {"seedbed run ./word.textproto", "write `protocol: \"kv\"` (this is YAML"},
                  {"seedbed run ./open.textproto", "open.textproto:2: write `workload { ... }`"},
                  {"seedbed run ./item.textproto", "write `dose { ... }`"},
-                 {"seedbed run ./json.textproto", "leave this line out (this is JSON"},
+                 {"seedbed run ./json.textproto", "a name that ends in .json (this is JSON"},
                  {"seedbed run ./quoted.textproto", "write `protocol: \"kv\"`"},
                  {"seedbed run ./unit.textproto", "write `settle_ms: 2000`"},
                  {"seedbed run ./slip.textproto", "write \"register\", in quotes"}});

@@ -42,6 +42,13 @@ class Features(unittest.TestCase):
                              "gdb -nx -batch -ex backtrace")
         self.assertRegex(stack, r"#\d+ .*seedbed::")
 
+    def test_options_in_json_are_those_of_their_own_component(self):
+        options = {"election_timeout_ms": 200}
+        components = [{"name": name, "protocol": name, "options": options}
+                      for name in ("raft", "dynamo")]
+        (self.folder / "two.json").write_text(json.dumps({"component": components}, indent=0))
+        self.assertIn("two.json:14: unknown field 'election_", self.start("run two.json").stderr)
+
     def test_choose_names_an_approach(self):
         self.assertIn("raft", self.seedbed(PASS, "choose --seeds 1").lower())
 

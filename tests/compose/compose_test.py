@@ -35,7 +35,8 @@ class Case(unittest.TestCase):
                              capture_output=True, stdin=subprocess.DEVNULL, check=False)
         if "need the supervisor" in ran.stderr:
             self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
+        if code is not None:
+            self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
         self.log = ran.stderr
         return json.loads(ran.stdout) if "--json" in words and ran.stdout else ran.stdout
 
@@ -294,7 +295,7 @@ class Refusals(Case):
     def test_a_mistake_in_a_scenario_field_is_named_with_its_line(self):
         start = "services: {a: {command: env}}\nx-seedbed:\n  faults:\n"
         self.refuse(start + "    dose: [{fault: kil}]", 4, "did you mean 'kill'")
-        self.refuse(start + "    end_ms: soon", 4, "expected a number")
+        self.refuse(start + "    end_ms: soon", 4, "expected a whole number")
         self.refuse(start + "    end_ms: 99999999999", 4, "range")
 
     def test_a_tab_in_the_indentation_is_named(self):

@@ -28,7 +28,13 @@ bool is_file(const fs::path& path) {
 
 bool looks_like_a_path(std::string_view wanted) {
   return wanted.starts_with('/') || wanted.starts_with("./") || wanted.starts_with("../") ||
-         wanted.ends_with(kScenarioSuffix) || compose_file::is_compose_file(wanted);
+         has_scenario_suffix(wanted);
+}
+
+// Of two files with one name, find() takes the text.
+bool is_found_by_name(const fs::path& path) {
+  if (path.extension() != kJsonScenarioSuffix) return path.extension() == kScenarioSuffix;
+  return !is_file(fs::path(path).replace_extension(kScenarioSuffix));
 }
 
 }  // namespace
@@ -51,7 +57,8 @@ ScenarioFiles::ScenarioFiles(const std::vector<ScenarioDirectory>& directories) 
 ScenarioFile ScenarioFiles::find(const std::string& wanted) const {
   if (is_file(wanted)) return {.name = wanted, .path = fs::absolute(wanted)};
   for (const ScenarioDirectory& directory : directories_) {
-    for (const std::string& name : {wanted + std::string(kScenarioSuffix), wanted}) {
+    for (const std::string& name : {wanted + std::string(kScenarioSuffix), wanted,
+                                    wanted + std::string(kJsonScenarioSuffix)}) {
       const fs::path path = directory.path / name;
       if (!wanted.starts_with('/') && is_file(path)) {
         return {.name = fs::path(name).replace_extension().string(),
@@ -84,7 +91,7 @@ std::vector<ScenarioFile> ScenarioFiles::all() const {
     std::error_code error;
     fs::recursive_directory_iterator entry(directory.path, error), end;
     for (; !error && entry != end; entry.increment(error)) {
-      if (entry->path().extension() != kScenarioSuffix || !is_file(entry->path())) continue;
+      if (!is_found_by_name(entry->path()) || !is_file(entry->path())) continue;
       const std::string name =
           entry->path().lexically_relative(directory.path).replace_extension().string();
       if (!seen.insert(name).second) continue;  // an earlier directory has it
@@ -96,6 +103,11 @@ std::vector<ScenarioFile> ScenarioFiles::all() const {
   std::sort(files.begin(), files.end(),
             [](const auto& a, const auto& b) { return a.name < b.name; });
   return files;
+}
+
+bool has_scenario_suffix(std::string_view path) {
+  return path.ends_with(kScenarioSuffix) || path.ends_with(kJsonScenarioSuffix) ||
+         compose_file::is_compose_file(path);
 }
 
 std::string read_file(const fs::path& path) {

@@ -13,6 +13,7 @@
 namespace seedbed {
 
 inline constexpr std::string_view kScenarioSuffix = ".textproto";
+inline constexpr std::string_view kJsonScenarioSuffix = ".json";
 
 struct ScenarioFile {
   std::string name;            // "raft/partitions", or the path as it was given
@@ -42,6 +43,9 @@ class ScenarioFiles {
 
   std::vector<ScenarioDirectory> directories_;
 };
+
+// True if `path` ends like the file of a scenario, or like a Compose file.
+bool has_scenario_suffix(std::string_view path);
 
 // The whole file. Throws ConfigError if it cannot be read.
 std::string read_file(const std::filesystem::path& path);

@@ -10,15 +10,20 @@ namespace seedbed {
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
                                   const Context& context) {
   if (compose_file::is_compose_file(file.path)) return load_compose_scenario(file, context);
+  if (file.path.extension() == kJsonScenarioSuffix) return load_json_scenario(file, place, context);
   const std::string text = plain_text(read_file(file.path));
-  LoadedScenario loaded{
-      parse_unvalidated_scenario(text, file.name, place, context.protocols),
-      [text, place](std::string_view field) { return place_of_field(text, place, field); }};
+  return {load_scenario_text(text, file, place, context),
+          [text, place](std::string_view field) { return place_of_field(text, place, field); }};
+}
+
+Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
+                            const Context& context) {
+  Scenario scenario = parse_unvalidated_scenario(text, file.name, place, context.protocols);
   const size_t line = std::stoul(place_of_field(text, "", "options").substr(1));  // ":LINE:COLUMN"
-  compose_file::add_host_databases(loaded.scenario, absolute(file.path).parent_path(),
+  compose_file::add_host_databases(scenario, absolute(file.path).parent_path(),
                                    {std::make_shared<const std::string>(place), line});
-  finish_scenario(loaded.scenario, text, place);
-  return loaded;
+  finish_scenario(scenario, text, place);
+  return scenario;
 }
 
 }  // namespace seedbed

@@ -1,9 +1,10 @@
-// Loads a scenario from its text, or from a Compose file.
+// Loads a scenario from its text, from JSON, or from a Compose file.
 #pragma once
 
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/run/scenario.h"
 #include "tools/cli/common/context.h"
@@ -14,12 +15,18 @@ struct LoadedScenario {
   Scenario scenario;
   // The file and line of a field, such as "role[1].command".
   std::function<std::string(std::string_view field)> place_of;
+  std::vector<std::string> optional_faults{};  // added by default, so they need not fire
 };
 
 // `place` is how messages call the file. Prints warnings to stderr, and throws ConfigError.
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
                                   const Context& context);
-// The same for a Compose file. Defined with the optional parts, in tools/cli/compose/files.cc.
+// The same for `text` in the text format, which stands for the content of `file`.
+Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
+                            const Context& context);
+// The same for JSON, and for a Compose file. Defined with the optional parts, in tools/cli/compose.
+LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
+                                  const Context& context);
 LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context);
 
 }  // namespace seedbed

@@ -127,7 +127,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   const std::string place =
       file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
   const LoadedScenario loaded = load_scenario_file(file, place, context);
-  Selection selection{.scenario = loaded.scenario};
+  Selection selection{.scenario = loaded.scenario, .optional_faults = loaded.optional_faults};
   selection.file = file.path.string();
   selection.settings = arguments.settings;
   const std::string& where = file.found_from_everywhere ? file.name : file.path.string();

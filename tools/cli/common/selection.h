@@ -30,13 +30,14 @@ struct SelectionArguments {
 // As found, loaded and changed.
 struct Selection {
   Scenario scenario;
-  std::string program;                  // "/path/to/seedbed"
-  std::string arguments;                // "raft/partitions --mutant ..."
-  std::string changes;                  // "--set ... --set ...": what was changed
-  std::string where{};                  // "raft/partitions": the first of the arguments
-  std::string options{};                // " --mutant ... --set ...": the others
-  std::string file{};                   // of the scenario, as an absolute path
-  std::vector<std::string> settings{};  // of --set
+  std::string program;                         // "/path/to/seedbed"
+  std::string arguments;                       // "raft/partitions --mutant ..."
+  std::string changes;                         // "--set ... --set ...": what was changed
+  std::string where{};                         // "raft/partitions": the first of the arguments
+  std::string options{};                       // " --mutant ... --set ...": the others
+  std::string file{};                          // of the scenario, as an absolute path
+  std::vector<std::string> settings{};         // of --set
+  std::vector<std::string> optional_faults{};  // that the loader added; they need not fire
 
   // The command that runs this seed again.
   std::string reproduce(uint64_t seed) const;

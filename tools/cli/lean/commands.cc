@@ -29,6 +29,10 @@ LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&) {
   throw PartsNotLinked();
 }
 
+LoadedScenario load_json_scenario(const ScenarioFile&, const std::string&, const Context&) {
+  throw PartsNotLinked();
+}
+
 int print_compose_project(const ComposeArguments&, const Context&) { throw PartsNotLinked(); }
 
 int run_exec(const ExecArguments&, const Context&) { throw PartsNotLinked(); }

@@ -1,0 +1,118 @@
+// Loads a scenario from JSON. Its values become a Tree, and then text, as a Compose file's do.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/compose/default_faults.h"
+#include "sim/compose/scenario_text.h"
+#include "sim/history/formats/bad_input.h"
+#include "sim/history/formats/jepsen/edn_parser.h"
+#include "sim/history/formats/utf8.h"
+#include "sim/run/text/unvalidated_scenario.h"
+#include "tools/cli/common/scenario_source.h"
+
+namespace seedbed {
+namespace {
+
+using compose_file::Tree;
+
+// The text that {"$hex": "00ff"} stands for. A string of JSON cannot hold bytes that are not UTF-8.
+Tree text_of_hex(const Tree& hex) {
+  const std::string& digits = hex.text();
+  if (digits.size() % 2 != 0 || digits.find_first_not_of("0123456789abcdefABCDEF") < digits.size())
+    hex.refuse("expected two hexadecimal digits for each byte");
+  std::string bytes;
+  for (size_t at = 0; at < digits.size(); at += 2)
+    bytes += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
+  return {bytes, hex.place};
+}
+
+class JsonTreeReader {
+ public:
+  // `text` must outlive the reader.
+  JsonTreeReader(std::string_view text, const std::string& file)
+      : text_(text), place_{std::make_shared<const std::string>(file)} {}
+
+  // Call it once. Throws ConfigError.
+  Tree read_object() try {
+    EdnParser parser(text_, Notation::kJson);
+    Form form;
+    if (!parser.next(&form) || !form.root().is(DatumKind::kMap))
+      place_.refuse(R"(expected an object, such as {"protocol": "raft"})");
+    Tree object = read(form.root());
+    if (move_to(parser.offset()); offset_ < text_.size()) place_.refuse("text after the object");
+    return object;
+  } catch (const BadInput& bad) {
+    move_to(bad.offset)
+        .refuse(fmt::format("malformed JSON: found {}{}{}", bad.found,
+                            bad.expected.empty() ? "" : "; expected ", bad.expected));
+  }
+
+ private:
+  // Values are visited in the order of the text. The parser would escape what is not UTF-8.
+  const compose_file::Place& move_to(size_t offset) {
+    const std::string_view passed = text_.substr(offset_, offset - offset_);
+    if (!is_utf8(passed)) place_.refuse("the file is neither UTF-8 nor UTF-16");
+    place_.line += static_cast<size_t>(std::ranges::count(passed, '\n'));
+    offset_ = offset;
+    return place_;
+  }
+
+  // The parser limits the depth.
+  Tree read(const Datum& value) {
+    move_to(value.offset());
+    switch (value.kind()) {
+      case DatumKind::kNil: return {Tree::Kind::kNull, place_};
+      case DatumKind::kString: return {std::string(value.text()), place_};
+      case DatumKind::kVector: return read_list(value);
+      case DatumKind::kMap: return read_mapping(value);
+      default: return {canonical_text(value), place_};
+    }
+  }
+
+  Tree read_list(const Datum& items) {
+    Tree list(Tree::Kind::kList, place_);
+    for (const Datum& item : items) {
+      if (list.append(read(item)).is_null()) place_.refuse("a list cannot contain null");
+    }
+    return list;
+  }
+
+  Tree read_mapping(const Datum& keys_and_values) {
+    Tree mapping(Tree::Kind::kMapping, place_);
+    for (auto part = keys_and_values.begin(); part != keys_and_values.end(); ++part) {
+      const Tree key = read(*part);
+      if (mapping.find(key.text()) != nullptr)
+        place_.refuse(fmt::format("the key '{}' appears twice", key.text()));
+      mapping.set(key.text(), read(*++part)).place = key.place;
+    }
+    const bool is_hex = mapping.children().size() == 1 && mapping.find("$hex") != nullptr;
+    return is_hex ? text_of_hex(mapping["$hex"]) : mapping;
+  }
+
+  std::string_view text_;
+  size_t offset_ = 0;
+  compose_file::Place place_;  // of offset_
+};
+
+}  // namespace
+
+LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
+                                  const Context& context) {
+  using compose_file::ScenarioText;
+  constexpr std::string_view kManual = "docs/reference/scenarios.md";
+  Tree fields = JsonTreeReader(plain_text(read_file(file.path)), place).read_object();
+  std::vector<std::string> optional_faults = compose_file::add_default_faults(fields);
+  // The other fields decide the protocol, and so the type of the options.
+  const Scenario without_options =
+      ScenarioText(fields, nullptr, kManual).parse_with(context.protocols, [&](auto text, auto at) {
+        return parse_unvalidated_scenario(text, file.name, at, context.protocols);
+      });
+  const ScenarioText whole(fields, without_options.protocol, kManual);
+  const auto load = [&](auto text, auto at) { return load_scenario_text(text, file, at, context); };
+  return {whole.parse_with(context.protocols, load),
+          [whole](std::string_view field) { return whole.place_of(field); },
+          std::move(optional_faults)};
+}
+
+}  // namespace seedbed
