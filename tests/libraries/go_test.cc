@@ -123,7 +123,8 @@ TEST_F(GoTest, AnInterruptedHuntFails) {
 }
 
 TEST_F(GoTest, BadInputIsNamed) {
-  expect(hunt("TestUnknownFault"), 1, {"the scenario is invalid", "crush", "dose { fault:"});
+  expect(hunt("TestUnknownFault"), 1,
+         {"the scenario is invalid", "scenario.json:", R"("fault": "crush")"});
   expect(hunt("TestRoleWithoutProgram"), 1, {"role \"user\" needs either Func or Command"});
   expect(hunt("TestTwoHunts"), 1, {"only once"});
   expect(hunt("TestPasses", "SEEDBED_SEED=seven"), 1, {"SEEDBED_SEED is \"seven\": expected"});

@@ -68,7 +68,7 @@ def test_invalid_arguments_name_their_cause(project):
         """
     )
     expected = {
-        "test_field": ["the scenario is invalid", "operation: 5"],
+        "test_field": ["the scenario is invalid", "did you mean 'operations'", '"operation": 5'],
         "test_fault": ["the scenario is invalid", "crush"],
         "test_value": ["workload.operations={5}"],
         "test_lambda": ["top level of a module"],
@@ -82,6 +82,22 @@ def test_invalid_arguments_name_their_cause(project):
     }
     expect_messages(project.failures(), expected)
     assert "is no seed" in project.pytest("--seedbed-seed=-1", code=4)
+
+
+def test_texts_reach_a_role_unchanged(project):
+    project.write(
+        r"""
+        TEXT = '"\\ \N{GRINNING FACE} \u2028 \udcff'
+
+        def reader(node):
+            user(node)
+            node.always(False, "seen", os.environ["TEXT"] == TEXT and os.environ["CODE"])
+
+        def test_it(hunt):
+            hunt(DURABLE, Role(reader, client=True, env={"TEXT": TEXT, "CODE": "1e3"}), **CALM)
+        """
+    )
+    expect_messages(project.failures(), {"test_it": ["seen", "1e3"]})
 
 
 def test_a_gap_fails_unless_it_is_allowed_or_fewer_seeds_are_run(project):

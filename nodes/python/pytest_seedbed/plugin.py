@@ -84,7 +84,8 @@ class _Hunt:
             options = self._options(seeds, explorer, gaps, max_inconclusive_percent)
             if file is None:
                 name = re.sub(r"\W+", "_", self._test.name.split("[")[0], flags=re.ASCII)[:80]
-                stated = scenario.from_fields(roles, fields, assignments, folder, scratch / name)
+                path = scratch / f"{name}.json"
+                stated = scenario.from_fields(roles, fields, assignments, folder, path)
             elif roles or fields:
                 raise Failure("file=... is the whole scenario: change its fields with set=[...]")
             else:

@@ -1,10 +1,11 @@
-"""Turns the arguments of hunt() into the text of a scenario."""
+"""Turns the arguments of hunt() into a scenario in JSON."""
 
 from __future__ import annotations
 
+import json
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Literal
@@ -12,28 +13,6 @@ from typing import Any, Literal
 from . import Role
 from .command import Failure
 from .programs import command_line, default_name
-
-DEFAULT_FAULTS: dict[str, object] = {
-    "end_ms": 10_000,
-    "dose": [
-        {"fault": "crash", "slots": 3},
-        {"fault": "pause", "slots": 2},
-        {"fault": "partition", "slots": 2},
-    ],
-}
-DEFAULT_NETWORK: dict[str, object] = {
-    "latency_mean_us": 5_000,
-    "loss_permille": (0, 30),
-    "duplicate_permille": (0, 30),
-    "reorder_permille": (0, 100),
-}
-# In these, a word in capitals such as "SIGINT" is no name of a constant.
-_OPTIONS_WITH_TEXTS = {"service", "never_logged", "no_rows", "lost_writes"}
-_FAULT_OF_FIELD = {
-    "loss_permille": "message_loss",
-    "duplicate_permille": "message_duplicate",
-    "reorder_permille": "message_reorder",
-}
 
 
 @dataclass(frozen=True)
@@ -44,15 +23,12 @@ class Scenario:
     text: str
     assignments: Sequence[str]
     is_generated: bool = False  # from the arguments of hunt()
-    # The faults that the plugin has added. The user has not asked that these fire.
-    default_faults: Sequence[str] = ()
 
     def arguments(self) -> list[str]:
         """The arguments of `seedbed test` that describe this scenario."""
         arguments = [f"--set={assignment}" for assignment in self.assignments]
-        arguments += [f"--optional-fault={fault}" for fault in self.default_faults]
         if self.is_generated:
-            arguments.append(f"--generated={self.path.name}")
+            arguments.append(f"--generated={self.path.stem}")
         return [*arguments, "--", str(self.path)]
 
     def explain_refusal(self, error: str) -> str:
@@ -60,7 +36,7 @@ class Scenario:
         message = f"the scenario is invalid\n{error}"
         if not self.is_generated:
             return message
-        lines = enumerate(self.text.splitlines(), 1)
+        lines = enumerate(self.text.split("\n"), 1)
         listing = "\n".join(f"{number:4}  {line}" for number, line in lines)
         file = re.escape(f"{self.path.parent.name}/{self.path.name}")
         message = re.sub(rf"\S*{file}", "scenario", message)
@@ -106,20 +82,14 @@ def from_fields(
             _locate(checker, "checker", folder, fields["directory"], False)
     elif "protocol" not in fields and "component" not in fields:
         raise Failure("hunt() needs at least one Role(...), or command=..., or file=...")
-    default_faults = _add_default_faults(fields)
-    text = "".join(line + "\n" for line in _lines(fields))
+    fields["defaults"] = "times" if fields.get("faults") is False else "faults"
+    if fields["defaults"] == "times":
+        del fields["faults"]
+    if not all(isinstance(fields.get(name, {}), Mapping) for name in ("faults", "network")):
+        raise Failure("`faults` and `network` are dicts; faults=False turns all faults off")
+    text = json.dumps(_json_value(fields), indent=2, ensure_ascii=False)
     path.write_text(text, encoding="utf-8")
-    return Scenario(path, text, assignments, is_generated=True, default_faults=default_faults)
-
-
-def quoted(text: str | bytes | os.PathLike[str]) -> str:
-    """A string in protobuf's text format."""
-    printable = range(0x20, 0x7F)
-    escaped = (
-        "\\" + chr(byte) if byte in b'"\\' else chr(byte) if byte in printable else f"\\{byte:03o}"
-        for byte in os.fsencode(text)
-    )
-    return '"' + "".join(escaped) + '"'
+    return Scenario(path, text, assignments, is_generated=True)
 
 
 def _messages(value: object) -> list[dict[str, Any]]:
@@ -157,67 +127,23 @@ def _locate(
     message["command"] = line
 
 
-def _default_times(fields: Mapping[str, Any]) -> dict[str, object]:
-    """They count from the end of a set-up, unless the test names a time of its own."""
-    has_setup = any(part.get("setup") or part.get("ready") for part in (fields, *fields["role"]))
-    if isinstance(options := fields.get("options"), Mapping):
-        has_setup |= any("database" in one for one in _messages(options.get("service", [])))
-    faults = fields.get("faults") or {}
-    has_times = "begin_ms" in faults or "end_ms" in faults
-    after_setup = {"after_setup": True} if has_setup and not has_times else {}
-    return {"end_ms": DEFAULT_FAULTS["end_ms"], **after_setup}
-
-
-def _add_default_faults(fields: dict[str, Any]) -> list[str]:
-    """Fills in what `faults` and `network` leave out. Returns the names of the added faults."""
-    if fields.get("faults") is False:
-        fields["faults"] = _default_times(fields)
-        return []
-    faults, network = fields.get("faults", {}), fields.get("network", {})
-    if not isinstance(faults, Mapping) or not isinstance(network, Mapping):
-        raise Failure("`faults` and `network` are dicts; faults=False turns all faults off")
-    if fields.get("swarm") or fields.get("swarm_all"):
-        return []
-    rates = faults.get("rate") or []
-    rated = [rate.get("fault") for rate in _messages(rates)]
-    defaults = {
-        name: value
-        for name, value in DEFAULT_NETWORK.items()
-        if name not in network and _FAULT_OF_FIELD.get(name, "") not in rated
-    }
-    fields["faults"] = {**DEFAULT_FAULTS, **_default_times(fields), **faults}
-    fields["network"] = {**defaults, **network}
-    added = [_FAULT_OF_FIELD[name] for name in defaults if name in _FAULT_OF_FIELD]
-    doses = [] if "dose" in faults else _messages(DEFAULT_FAULTS["dose"])
-    return added + [dose["fault"] for dose in doses]
-
-
-def _lines(message: Mapping[str, object], path: tuple[str, ...] = ()) -> Iterator[str]:
-    indent = "  " * len(path)
-    for name, value in message.items():
-        for item in value if isinstance(value, list) else [value]:
-            if isinstance(item, tuple) and len(item) == 2 and all(type(end) is int for end in item):
-                yield f"{indent}{name} {{ min: {item[0]} max: {item[1]} }}"
-            elif isinstance(item, Mapping):
-                yield f"{indent}{name} {{"
-                yield from _lines(item, (*path, name))
-                yield f"{indent}}}"
-            elif item is not None:
-                may_be_enum = "options" in path and not isinstance(value, list)
-                may_be_enum &= _OPTIONS_WITH_TEXTS.isdisjoint(path)
-                yield f"{indent}{name}: {_scalar(item, may_be_enum, '.'.join((*path, name)))}"
-
-
-def _scalar(value: object, may_be_enum: bool, place: str) -> str:
-    if isinstance(value, bool):
-        return str(value).lower()
-    if isinstance(value, (int, float)):
-        return str(value)
-    if isinstance(value, str) and may_be_enum and re.fullmatch(r"[A-Z][A-Z0-9_]*", value):
-        return value
+def _json_value(value: object, path: tuple[str, ...] = ()) -> object:
+    """`path` has the names of the fields that lead to `value`."""
+    if isinstance(value, Mapping):
+        return {str(name): _json_value(item, (*path, str(name))) for name, item in value.items()}
+    if isinstance(value, list):
+        items = [_json_value(item, path) for item in value if item is not None]
+        return items[0] if len(items) == 1 else items or None  # these two suit any field
+    if isinstance(value, tuple) and len(value) == 2 and all(type(end) is int for end in value):
+        return {"min": value[0], "max": value[1]}
     if isinstance(value, (str, bytes, os.PathLike)):
-        return quoted(value)
+        try:
+            return os.fsencode(value).decode()
+        except UnicodeDecodeError:
+            return {"$hex": os.fsencode(value).hex()}
+    if value is None or isinstance(value, (int, float)):
+        return value
     raise Failure(
-        f"{place}={value!r}: a field is a number, a bool, a string, a dict, a list of these, or a "
-        "range such as (10, 50)"
+        f"{'.'.join(path)}={value!r}: a field is a number, a bool, a string, a dict, a list of "
+        "these, or a range such as (10, 50)"
     )

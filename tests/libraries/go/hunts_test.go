@@ -259,7 +259,7 @@ func TestRoleFields(t *testing.T) {
 	s := scenario(func(node *seedbed.Node) {
 		written, _ := os.ReadFile("/data/copy")
 		node.OnTurn(func(turn *seedbed.Turn) {
-			if found := os.Getenv("GREETING") + " " + string(written); found != "hello c2" {
+			if found := os.Getenv("GREETING") + " " + string(written); found != "hello😀 c2\xff" {
 				t.Error(found)
 			}
 			holds(node)
@@ -270,8 +270,9 @@ func TestRoleFields(t *testing.T) {
 	})
 	s.Protocol, s.Seeds, s.ExpectedGaps = "servers", 1, []string{"never_ok:refused"}
 	s.Roles[0] = seedbedtest.Role{Name: "idle", Command: "sleep 1000", DataPaths: []string{"."}}
-	s.Roles[1].Env = []string{"GREETING=hello"}
-	s.Roles[1].Files = []seedbedtest.File{{Path: "name", Text: "{name}"}}
+	s.Roles[1].Env = []string{"GREETING=overridden"}
+	s.Roles[1].Text = `env: "GREETING=hello😀" # a comment`
+	s.Roles[1].Files = []seedbedtest.File{{Path: "name", Text: "{name}\xff"}}
 	s.Roles[1].Setup = []string{"cp /data/name /data/copy"}
 	t.Run("{braces}", func(t *testing.T) { seedbedtest.Hunt(t, s) })
 }

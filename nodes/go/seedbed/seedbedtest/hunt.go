@@ -69,7 +69,11 @@ func hunt(t *testing.T, scenario Scenario) error {
 	if err != nil {
 		return err
 	}
-	file, text := filepath.Join(scratch, "scenario"), scenario.text(t.Name(), folder)
+	text, err := scenario.file(t.Name(), folder)
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(scratch, "scenario.json")
 	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 		return err
 	}

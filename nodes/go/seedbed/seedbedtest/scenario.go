@@ -1,9 +1,12 @@
 package seedbedtest
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"seedbed"
 )
@@ -90,20 +93,6 @@ type Rate struct {
 	Permille int
 }
 
-// The defaults are the same as in the pytest plugin.
-var (
-	defaultFaults = Faults{Doses: []Dose{{"crash", 3}, {"pause", 2}, {"partition", 2}}}
-	defaultRates  = []string{"message_loss", "message_duplicate", "message_reorder"}
-)
-
-const defaultNetwork = `network {
-  latency_mean_us: 5000
-  loss_permille { min: 0 max: 30 }
-  duplicate_permille { min: 0 max: 30 }
-  reorder_permille { min: 0 max: 100 }
-}
-`
-
 func (s Scenario) validate() error {
 	if len(s.Roles) == 0 {
 		return errors.New("the scenario is invalid: it has no Roles")
@@ -138,15 +127,6 @@ func (s Scenario) hasFunc() bool {
 	return false
 }
 
-func (s Scenario) hasSetup() bool {
-	for _, role := range s.Roles {
-		if len(role.Setup) > 0 || role.Ready != "" {
-			return true
-		}
-	}
-	return len(s.Setup) > 0
-}
-
 // arguments are what `seedbed test` needs beside the scenario's file.
 func (s Scenario) arguments() []string {
 	limit := orDefault(s.MaxInconclusivePercent, 10)
@@ -162,113 +142,95 @@ func (s Scenario) arguments() []string {
 	for _, assignment := range s.Set {
 		arguments = append(arguments, "--set="+assignment)
 	}
-	if s.Faults != nil {
-		return arguments
-	}
-	optional := append([]string{}, defaultRates...)
-	for _, dose := range defaultFaults.Doses {
-		optional = append(optional, dose.Fault)
-	}
-	for _, fault := range optional {
-		if !strings.Contains(strings.Join(s.Set, " "), fault) {
-			arguments = append(arguments, "--optional-fault="+fault)
-		}
-	}
 	return arguments
 }
 
-// textBuilder collects the lines of a scenario's file.
-type textBuilder struct{ strings.Builder }
+// object holds the fields of a message in a scenario's file.
+type object map[string]any
 
-func (b *textBuilder) add(format string, values ...any) { fmt.Fprintf(b, format+"\n", values...) }
+// set adds a field, unless it is zero or empty. Seedbed then takes its default.
+func (o object) set(field string, value any) object {
+	if value != "" && value != 0 && value != false {
+		o[field] = jsonValue(value)
+	}
+	return o
+}
 
-// addStrings adds a line for each value that is not empty.
-func (b *textBuilder) addStrings(field string, values ...string) {
+// add appends to a repeated field.
+func (o object) add(field string, value any) {
+	list, _ := o[field].([]any)
+	o[field] = append(list, jsonValue(value))
+}
+
+// addStrings appends the values that are not empty.
+func (o object) addStrings(field string, values []string) object {
 	for _, value := range values {
 		if value != "" {
-			b.add("%s: %s", field, quoted(value))
+			o.add(field, value)
 		}
 	}
+	return o
 }
 
-// text is the scenario's file, for programs that start in folder.
-func (s Scenario) text(testName, folder string) string {
-	var text textBuilder
-	text.addStrings("protocol", s.Protocol)
-	text.addStrings("directory", folder)
-	for _, role := range s.Roles {
-		role.addTo(&text, testName)
+// jsonValue keeps the bytes of a string that is not UTF-8, which encoding/json would replace.
+func jsonValue(value any) any {
+	if text, isText := value.(string); isText && !utf8.ValidString(text) {
+		return object{"$hex": fmt.Sprintf("%x", text)}
 	}
-	text.addStrings("setup", s.Setup...)
+	return value
+}
+
+// file is the content of the scenario's file, for programs that start in folder.
+func (s Scenario) file(testName, folder string) (string, error) {
+	fields := object{"defaults": "faults"}.set("protocol", s.Protocol).set("directory", folder).
+		set("textproto", s.Text).addStrings("setup", s.Setup)
+	for _, role := range s.Roles {
+		fields.add("role", role.fields(testName))
+	}
 	for i, checker := range s.Checkers {
-		text.add("checker { command: %s }",
-			quoted(commandLine(checker.Command, checkerName(i), testName)))
+		command := commandLine(checker.Command, checkerName(i), testName)
+		fields.add("checker", object{}.set("command", command))
 	}
 	if s.History != nil {
-		text.add("history { model: %s consistency: %s }",
-			quoted(s.History.Model), quoted(s.History.Consistency))
+		fields["history"] = object{"model": s.History.Model, "consistency": s.History.Consistency}
 	}
-	var workload []string
-	if s.Turns != 0 {
-		workload = append(workload, fmt.Sprint("operations: ", s.Turns))
+	if s.Turns != 0 || s.Vary {
+		fields["workload"] = object{}.set("operations", s.Turns).set("vary", s.Vary)
 	}
-	if s.Vary {
-		workload = append(workload, "vary: true")
+	if s.Faults != nil {
+		fields["defaults"], fields["faults"] = "times", s.Faults.fields()
+	} else { // a default fault that Set names must fire
+		words := regexp.MustCompile(`\w+`).FindAllString(strings.Join(s.Set, " "), -1)
+		fields.addStrings("required_faults", words)
 	}
-	if workload != nil {
-		text.add("workload { %s }", strings.Join(workload, " "))
-	}
-	if s.Faults == nil {
-		defaultFaults.addTo(&text, s.hasSetup())
-		return text.String() + defaultNetwork + s.Text
-	}
-	s.Faults.addTo(&text, s.hasSetup())
-	return text.String() + s.Text
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetIndent("", "  ")
+	encoder.SetEscapeHTML(false)
+	err := encoder.Encode(fields)
+	return text.String(), err
 }
 
-func (r Role) addTo(text *textBuilder, testName string) {
-	text.add("role {\n  name: %s count: %d client: %t",
-		quoted(r.Name), orDefault(r.Count, 1), r.Client)
-	text.addStrings("  command", commandLine(r.Command, r.Name, testName))
-	text.addStrings("  env", r.Env...)
-	for _, file := range r.Files {
-		text.add("  file { path: %s text: %s template: %s }",
-			quoted(file.Path), quoted(file.Text), quoted(file.Template))
+func (r Role) fields(testName string) object {
+	fields := object{"name": r.Name, "count": orDefault(r.Count, 1), "client": r.Client}.
+		set("command", commandLine(r.Command, r.Name, testName)).
+		set("ready", r.Ready).set("textproto", r.Text).
+		addStrings("env", r.Env).addStrings("setup", r.Setup).addStrings("data_path", r.DataPaths)
+	for _, f := range r.Files {
+		fields.add("file", object{}.set("path", f.Path).set("text", f.Text).set("template", f.Template))
 	}
-	text.addStrings("  setup", r.Setup...)
-	text.addStrings("  ready", r.Ready)
-	text.addStrings("  data_path", r.DataPaths...)
-	if r.Text != "" {
-		text.add("  %s", r.Text)
-	}
-	text.add("}")
+	return fields
 }
 
-func (f Faults) addTo(text *textBuilder, hasSetup bool) {
-	text.add("faults {\n  end_ms: %d", orDefault(f.EndMs, 10000))
-	if f.AfterSetup || hasSetup && f.EndMs == 0 {
-		text.add("  after_setup: true")
-	}
+func (f Faults) fields() object {
+	fields := object{}.set("end_ms", f.EndMs).set("after_setup", f.AfterSetup)
 	for _, dose := range f.Doses {
-		text.add("  dose { fault: %s slots: %d }", quoted(dose.Fault), orDefault(dose.Slots, 1))
+		fields.add("dose", object{"fault": dose.Fault, "slots": orDefault(dose.Slots, 1)})
 	}
 	for _, rate := range f.Rates {
-		text.add("  rate { fault: %s permille: %d }", quoted(rate.Fault), rate.Permille)
+		fields.add("rate", object{"fault": rate.Fault, "permille": rate.Permille})
 	}
-	text.add("}")
-}
-
-// quoted is a string in protobuf's text format.
-func quoted(text string) string {
-	var escaped strings.Builder
-	for _, c := range []byte(text) {
-		if c < ' ' || c > '~' || c == '"' || c == '\\' {
-			fmt.Fprintf(&escaped, `\%03o`, c)
-		} else {
-			escaped.WriteByte(c)
-		}
-	}
-	return `"` + escaped.String() + `"`
+	return fields
 }
 
 func orDefault(value, fallback int) int {
