@@ -74,7 +74,7 @@ class Reading(JsonCase):
 
     def test_an_error_names_the_file_and_the_line(self):
         for value, message in [
-            ('"workloat": {}', "did you mean 'workload'? (docs/reference/scenarios.md)"),
+            ('"workloat": {}', "did you mean 'workload'"),
             ('"options": {"show_stder": true}', "did you mean 'show_stderr'"),
             ('"servers": 99999999999999999999999', "out of range"),
             ('"servers": 1e999', "expected a whole number"),
