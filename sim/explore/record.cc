@@ -1,5 +1,6 @@
 #include "sim/explore/record.h"
 
+#include "sim/explore/byte_comparison.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/recheck.h"
 #include "sim/run/simulation.h"
@@ -57,7 +58,11 @@ RunResult record_run(Runner& runner, const Scenario& scenario, uint64_t seed,
   UntilTheEnd until_the_end(recorder);
   options.watchers.push_back(&until_the_end);
   RunResult result = runner.run(scenario, seed, options);
-  recorder.finish(to_string(result.verdict), {.light = result.trace_hash});
+  const ProgramOutput output = output_of_last_run(scenario, result);
+  trace::OutputDigest digest;
+  if (output != nullptr) digest = digest_of(*output, result, /*max_checksums=*/SIZE_MAX);
+  recorder.finish(to_string(result.verdict),
+                  {.light = result.trace_hash, .output = output != nullptr ? &digest : nullptr});
   return result;
 }
 

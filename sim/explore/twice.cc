@@ -4,6 +4,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/limit_endings.h"
 #include "sim/explore/record.h"
 #include "sim/guest/run_state.h"
@@ -29,16 +30,9 @@ std::string side_text(const DivergingSide& side) {
   return side.event ? fmt::format("\"{}\"", side.event->text) : "the end of the trace";
 }
 
-}  // namespace
-
-std::string difference_when_run_again(Runner& runner, const Scenario& scenario,
-                                      const RunResult& before) {
-  if (was_starved(before)) return {};
-  const guest::CallLog calls_before = guest::take_last_log();
-  const RunResult again = runner.run(scenario, before.seed, in_memory(kOtherMemory));
-  if (again.trace_hash == before.trace_hash || was_starved(again)) return {};
-  if (exceeded_a_limit(before) && exceeded_a_limit(again)) return {};
-  const std::string calls = guest::first_difference(calls_before, guest::take_last_log());
+// `calls` says where the programs' system calls part.
+std::string difference_in_events(Runner& runner, const Scenario& scenario, const RunResult& before,
+                                 uint64_t second_hash, const std::string& calls) {
   // Where they part shows in traces only, so both once more: neither in memory as it was found,
   // for that now holds what the second run left.
   const std::string first = record(runner, scenario, before.seed, kOtherMemory);
@@ -46,11 +40,39 @@ std::string difference_when_run_again(Runner& runner, const Scenario& scenario,
   const auto split = diff_traces({first, "first run"}, {second, "second run"});
   if (!split) {
     return fmt::format("two runs gave the hashes {:016x} and {:016x}; two more did not differ{}{}",
-                       before.trace_hash, again.trace_hash, calls.empty() ? "" : "\n", calls);
+                       before.trace_hash, second_hash, calls.empty() ? "" : "\n", calls);
   }
   return fmt::format("two runs part at event {}, in: {}; one has {}, the other {}\n{}{}",
                      split->position, split->fields, side_text(split->first),
                      side_text(split->second), calls, split->text());
+}
+
+}  // namespace
+
+SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario,
+                                  const RunResult& before) {
+  if (was_starved(before)) return {};
+  const guest::CallLog calls_before = guest::take_last_log();
+  const ProgramOutput output_before = output_of_last_run(scenario, before);
+  const RunResult again = runner.run(scenario, before.seed, in_memory(kOtherMemory));
+  const auto calls = [&] { return guest::first_difference(calls_before, guest::take_last_log()); };
+  if (again.trace_hash == before.trace_hash) {
+    const ByteComparison bytes = compare_bytes(output_before, output_of_last_run(scenario, again));
+    if (!bytes.fails()) return {"", bytes};
+    return {fmt::format("two runs have the same events, but {}\n{}", bytes.difference, calls()),
+            bytes};
+  }
+  if (was_starved(again)) return {};
+  if (exceeded_a_limit(before) && exceeded_a_limit(again)) return {};
+  return {difference_in_events(runner, scenario, before, again.trace_hash, calls()), {}};
+}
+
+std::string difference_when_run_again(Runner& runner, const Scenario& scenario,
+                                      const RunResult& before) {
+  const SecondRun second = compare_with_second_run(runner, scenario, before);
+  if (!second.bytes.fails()) return second.difference;
+  // The caller may have made other runs since `before`, whose bytes were then compared instead.
+  return compare_with_second_run(runner, scenario, runner.run(scenario, before.seed)).difference;
 }
 
 bool is_run_twice(uint64_t seed, uint32_t permille) {

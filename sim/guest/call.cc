@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <netinet/in.h>
 
 #include <algorithm>
 #include <climits>
@@ -9,6 +10,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/guest/code/runtime_files.h"
+#include "sim/guest/net/socket.h"
 #include "sim/guest/signals.h"
 
 namespace seedbed::guest {
@@ -17,6 +19,37 @@ namespace {
 constexpr uint32_t kPollsWithoutSleep = 16;
 constexpr Duration kLongestPollSleep = std::chrono::milliseconds(1);
 constexpr int64_t kNanosecondsPerSecond = 1'000'000'000;
+
+OutputLog::Output new_output(const Kernel& kernel, OutputLog::Kind kind, std::string target) {
+  return {kind, kernel.options.name, std::move(target),
+          kernel.now() - kernel.options.uptime_offset};
+}
+
+// The hash covers the file's name but not its folder, so that a moved project still repeats.
+OutputLog::Output output_to_file(const Kernel& kernel, const Location& file, uint64_t offset) {
+  OutputLog::Output output = new_output(kernel, OutputLog::kWritten, file.path);
+  output.hash = quick_hash(std::string_view(file.path).substr(file.path.rfind('/') + 1), offset);
+  return output;
+}
+
+// Nothing for devices and for the pipes between a node's processes, which show no bytes to anyone.
+std::optional<OutputLog::Output> output_to(const Call& call, Description& target, uint64_t offset) {
+  if (S_ISREG(target.type()) && target.location() != nullptr)
+    return output_to_file(call.kernel, *target.location(), offset);
+  if (S_ISSOCK(target.type())) {
+    const int protocol = static_cast<const net::Socket&>(target).kind.protocol;
+    return new_output(call.kernel, OutputLog::kSent,
+                      protocol == IPPROTO_TCP   ? "a TCP socket"
+                      : protocol == IPPROTO_UDP ? "a UDP socket"
+                                                : "a local socket");
+  }
+  const Stream* const pipe = target.as_pipe();
+  const Command* const command = call.process.command.get();
+  if (pipe == nullptr || command == nullptr) return std::nullopt;
+  const bool is_stdout = pipe->channel() == command->output;
+  if (!is_stdout && pipe->channel() != command->errors) return std::nullopt;
+  return new_output(call.kernel, OutputLog::kPrinted, is_stdout ? "stdout" : "stderr");
+}
 
 }  // namespace
 
@@ -50,7 +83,7 @@ std::string Call::read_string(Address address) const {
 
 Duration Call::read_duration(Address address) const {
   const auto time = read<timespec>(address);
-  log_sent({reinterpret_cast<const char*>(&time), sizeof(time)});
+  if (thread.logged) thread.logged->sent = mix(time.tv_sec, time.tv_nsec);
   return duration_of(time.tv_sec, time.tv_nsec);
 }
 
@@ -164,8 +197,22 @@ void Call::refuse(std::string_view variant, int error) const {
   throw CallError{error};
 }
 
-void Call::log_sent(std::string_view bytes) const {
-  if (thread.logged) thread.logged->sent = quick_hash(bytes, thread.logged->sent);
+void Call::log_output(Description& target, std::string_view bytes, uint64_t offset) const {
+  if (kernel.options.log == nullptr) return;
+  const uint64_t hash = quick_hash(bytes);
+  if (thread.logged) thread.logged->sent = mix(thread.logged->sent, hash);
+  if (std::optional<OutputLog::Output> output = output_to(*this, target, offset)) {
+    output->hash ^= hash;
+    kernel.options.log->output().add(*std::move(output), bytes);
+  }
+}
+
+void Call::log_mapping(const Location& file) const {
+  // Memory without a name, from memfd_create(2), is no file.
+  if (kernel.options.log == nullptr || file.inode == nullptr || file.inode->memory >= 0 ||
+      !S_ISREG(file.mode))
+    return;
+  kernel.options.log->output().watch_mapping(output_to_file(kernel, file, 0), file.host_path());
 }
 
 void Call::log_file(const std::string& path, uint64_t hash) const {

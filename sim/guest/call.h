@@ -118,7 +118,10 @@ class Call {
 
   // --- The log ---
 
-  void log_sent(std::string_view bytes) const;
+  // Notes that the program gives `bytes` to `target`: a socket, a pipe, or a file at `offset`.
+  void log_output(Description& target, std::string_view bytes, uint64_t offset = 0) const;
+  // Notes that the program may change `file` through a mapping.
+  void log_mapping(const Location& file) const;
   // Notes that the result depends on the host's file at `path`, whose state has this `hash`.
   void log_file(const std::string& path, uint64_t hash) const;
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/core/time.h"
+#include "sim/guest/output_log.h"
 
 namespace seedbed::guest {
 
@@ -36,6 +37,7 @@ class CallLog {
   const std::set<std::string>& inputs() const { return inputs_; }
   // Forgets the calls and logs no more, because they depend on earlier runs.
   void abandon();
+  OutputLog& output() { return output_; }
 
   // Names the first call in which two logs differ, and the likely cause, in two lines. Empty if
   // neither has any calls.
@@ -53,6 +55,7 @@ class CallLog {
   std::map<std::string, TextId> ids_;
   std::set<std::string> inputs_;
   bool abandoned_ = false;
+  OutputLog output_;
 };
 
 std::string first_difference(const CallLog& first, const CallLog& second);

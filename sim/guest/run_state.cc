@@ -9,6 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
+#include "sim/guest/guest.h"
 #include "sim/guest/strace/strace.h"
 
 namespace seedbed::guest {
@@ -17,6 +18,7 @@ namespace {
 // Runs only write to these, so no run depends on them.
 struct Observers {
   CallLog last_log;
+  std::shared_ptr<OutputLog> last_output;
   std::string written_file;
   KeepFiles* keep_files = nullptr;
 };
@@ -32,6 +34,7 @@ RunState::~RunState() {
   if (is_abandoned_) return;
   const ChildDoor door;
   Strace::stop();
+  observers().last_output = std::make_shared<OutputLog>(std::move(log_->output()));
   observers().last_log = std::exchange(*log_, {});
   for (const auto& [node, files] : files_) {
     if (written_file_.empty()) written_file_ = files->any_private_file();
@@ -50,6 +53,9 @@ std::shared_ptr<FileTree> RunState::files_of(const std::string& node, const Chil
                                              const std::vector<std::string>& shared) {
   if (const auto found = files_.find(node); found != files_.end()) return found->second;
   const ChildDoor door;
+  using enum OutputLog::Doubt;
+  log_->output().note_program(shared.empty() ? kNone : kSharedPath);
+  if (!support().fixes_addresses) log_->output().note_program(kRandomAddresses);
   std::vector<std::string> absolute;
   try {
     directory_ = start_directory(command);
@@ -72,6 +78,14 @@ void RunState::discard_files(const std::string& node) {
 const std::string& file_written_in_last_run() { return observers().written_file; }
 
 CallLog take_last_log() { return std::exchange(observers().last_log, {}); }
+
+std::shared_ptr<const OutputLog> last_output() {
+  const std::shared_ptr<OutputLog>& output = observers().last_output;
+  if (output == nullptr || !output->has_programs()) return nullptr;
+  const ChildDoor door;
+  output->add_mapped_files();  // only now, because most runs are never compared
+  return output;
+}
 
 KeepFiles::KeepFiles(std::string folder) : folder_(std::move(folder)) {
   observers().keep_files = this;

@@ -18,7 +18,7 @@ class FileTree;
 class RunState {
  public:
   RunState() = default;
-  // Hands the log to take_last_log(), and the files to a KeepFiles.
+  // Hands the log to take_last_log() and last_output(), and the files to a KeepFiles.
   ~RunState();
   RunState(const RunState&) = delete;
   RunState& operator=(const RunState&) = delete;
@@ -44,6 +44,8 @@ class RunState {
 
 // The log of the run that ended last in this process, once. Empty if it supervised no program.
 CallLog take_last_log();
+// What the programs of that run put out. Null if it had none.
+std::shared_ptr<const OutputLog> last_output();
 // The path of some file that a node wrote in that run; empty if none did.
 const std::string& file_written_in_last_run();
 

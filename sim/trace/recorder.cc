@@ -165,6 +165,7 @@ void Recorder::finish(std::string_view verdict, RunHashes hashes) {
   footer.set_events(events_);
   footer.set_light_hash(hashes.light);
   footer.set_full_hash(hashes.full);
+  if (hashes.output != nullptr) *footer.mutable_output() = *hashes.output;
   footer.set_verdict(std::string(verdict));
   write_frame(static_cast<char>(FrameType::kFooter), footer.SerializeAsString());
 }

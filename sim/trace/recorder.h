@@ -27,7 +27,8 @@ namespace seedbed {
 
 namespace trace {
 class Header;  // sim/trace/trace.proto
-}
+class OutputDigest;
+}  // namespace trace
 
 struct RecorderOptions {
   bool payloads = true;  // without them a trace can be looked at, but not be checked again
@@ -37,6 +38,7 @@ struct RecorderOptions {
 struct RunHashes {
   uint64_t light = 0;  // EventStream::hash()
   uint64_t full = 0;   // FullHash::value()
+  const trace::OutputDigest* output = nullptr;
 };
 
 class Recorder final : public EventSink {

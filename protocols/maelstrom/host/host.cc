@@ -10,6 +10,7 @@
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
 #include "sim/guest/guest.h"
+#include "sim/guest/run_state.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/recorder.h"
@@ -372,6 +373,10 @@ void Host::forward_stderr() {
   // programs log wall-clock times, and runtimes print banners at startup.
   const bool is_traced = level() == Level::kCooperative && steps_ != 1;
   show(errors, is_traced);
+  if (options_.run_state != nullptr && !runner_->is_under_supervisor()) {
+    options_.run_state->log()->output().add_unsupervised(name_, env_.scheduler().now() - kStart,
+                                                         steps_ == 1 ? "" : errors);
+  }
   if (level() == Level::kSupervised) {
     recent_stderr_ += errors;
     recent_stderr_.erase(0, recent_stderr_.size() - std::min(recent_stderr_.size(), kStderrKept));

@@ -11,6 +11,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/program_paths.h"
 #include "sim/run/branch/steering.h"
@@ -26,6 +27,7 @@ namespace seedbed {
 namespace {
 
 constexpr std::string_view kFirstLine = "# A reproducer: seedbed replay runs it again.\n";
+constexpr size_t kChecksumsInReproducer = 64;  // they fill one line
 
 using google::protobuf::Message;
 using google::protobuf::TextFormat;
@@ -154,6 +156,8 @@ std::string text_with_head(const Reproducer& reproducer, explore::Reproducer hea
   head.set_passes_without(reproducer.passes_without);
   head.set_clients_only(is_clients_only(reproducer.scenario));
   write_origin(reproducer.origin, head);
+  if (reproducer.trace_hash != 0 && reproducer.output.light_hash() == reproducer.trace_hash)
+    *head.mutable_output() = reproducer.output;
   return std::string(kFirstLine) + text_of(head) +
          "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
          script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
@@ -173,9 +177,11 @@ uint64_t hash_of_scenario(const Scenario& scenario) {
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
                   std::string_view revision, RunResult* result) {
   const RunResult recorded = runner.run(scenario, seed, {.log_choices = true});
+  const ProgramOutput output = output_of_last_run(scenario, recorded);
   Reproducer reproducer{
       .scenario = resolve(scenario, seed), .seed = seed, .script = runner.script()};
   note_result(reproducer, recorded, revision);
+  if (output != nullptr) reproducer.output = digest_of(*output, recorded, kChecksumsInReproducer);
   if (runs_programs(scenario.data)) reproducer.origin.hash = hash_of_scenario(scenario);
   if (result != nullptr) *result = recorded;
   return reproducer;
@@ -199,6 +205,7 @@ bool shows(const RunResult& result, const Reproducer& reproducer) {
 void note_result(Reproducer& reproducer, const RunResult& result, std::string_view revision) {
   reproducer.revision = std::string(revision);
   reproducer.trace_hash = result.trace_hash;
+  reproducer.output.Clear();
   reproducer.verdict = std::string(to_string(result.verdict));
   reproducer.check = result.reason_check;
   reproducer.message = result.reason;
@@ -241,7 +248,8 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .check = read.check(),
       .message = read.message(),
       .passes_without = read.passes_without(),
-      .origin = read_origin(read.origin(), place)};
+      .origin = read_origin(read.origin(), place),
+      .output = read.output()};
   if (runs_programs(reproducer.scenario.data))
     start_paths_here(reproducer, read.has_folder() ? &read.folder() : nullptr, std::string(place));
   keep_recorded_level(reproducer.scenario);

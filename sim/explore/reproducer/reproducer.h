@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/run/run.h"
+#include "sim/trace/trace.pb.h"
 
 namespace seedbed {
 
@@ -41,6 +42,8 @@ struct Reproducer {
   std::string message;
   std::string passes_without;
   ScenarioOrigin origin{};
+  // Of its programs. It is valid, and is stored, only while its light_hash equals `trace_hash`.
+  trace::OutputDigest output{};
 };
 
 // Runs the seed with every choice logged. `result`, if given, receives what came out.

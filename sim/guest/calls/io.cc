@@ -48,7 +48,7 @@ Outcome write_stream(const Call& call, const Buffers& buffers) {
     Outcome partial() const { return written > 0 ? Outcome(written) : std::nullopt; }
   };
   const auto progress = std::make_shared<Progress>(Progress{gather(call, buffers)});
-  call.log_sent(progress->bytes);
+  call.log_output(*description, progress->bytes);
   const bool waits = (description->flags & O_NONBLOCK) == 0;
   const auto attempt = [=]() -> Outcome {
     const int64_t result = description->write(

@@ -36,6 +36,7 @@ Outcome sys_mmap(const Call& call) {
   const std::string path = file->handle().path_to_map(call, shares_writes && may_write);
   if (file->location()->inode != nullptr || !file->location()->source.empty())
     call.kernel.mapped_names[path] = file->location()->path;
+  if (shares_writes && may_write) call.log_mapping(*file->location());
   MappedFile& mapped = call.process.mapped_file;
   if (shares_writes || mapped.description.lock() != file || mapped.host_path != path) {
     close_mapped_file(call);

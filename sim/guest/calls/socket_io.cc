@@ -64,7 +64,7 @@ class Sending final : public Transfer {
       call.refuse("MSG_MORE with UDP", EOPNOTSUPP);
     const Credentials& ids = call.process.credentials;
     if (!envelope_.sender) envelope_.sender = ucred{call.process.id, ids.user.real, ids.group.real};
-    call.log_sent(bytes_);
+    call.log_output(*socket_, bytes_);
   }
 
   Outcome attempt() override {

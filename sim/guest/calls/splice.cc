@@ -113,6 +113,7 @@ Outcome continue_splice(const Call& call, Splice& splice) {
       return -EPIPE;
     }
     if (result <= 0) return splice.partial().value_or(result);
+    call.log_output(*sink.description, bytes);
     result = sink.pipe == nullptr ? sink.socket->send(bytes, {})
                                   : sink.description->write(call.thread, bytes);
     if (result == -EAGAIN && sink.may_wait) return std::nullopt;

@@ -122,7 +122,7 @@ Outcome write_to_file(const Call& call, const std::shared_ptr<OpenFile>& file, s
     require_file_size(call, offset + 1);
     bytes.resize(std::min(bytes.size(), max_file_size(call) - offset));
   }
-  call.log_sent(bytes);
+  call.log_output(*file, bytes, offset);
   return file->handle().write(call,
                               {offset, std::move(bytes), file->appends(write_flags),
                                sync_of_write(file->flags, write_flags)},

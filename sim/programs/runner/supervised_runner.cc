@@ -74,6 +74,9 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
   guest_ = options.is_set_up || supervision.stall_percent() > 0
                ? std::make_unique<Guest>(std::move(wanted), port_)
                : guest::start_or_reuse(std::move(wanted), port_);
+  // A reused process has the addresses and ids of its first start.
+  if (guest_->calls() > 0)
+    options.run_state->log()->output().note_program(guest::OutputLog::Doubt::kReused);
 }
 
 SupervisedRunner::~SupervisedRunner() {
@@ -98,6 +101,8 @@ void SupervisedRunner::offer_for_reuse() {
 }
 
 std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& init) {
+  guest::OutputLog& output = options_.run_state->log()->output();
+  const guest::OutputLog::Mark before_start = output.mark();
   guest_->write_input(to_line(init) + "\n");
   emitting_on_failure(port_, [&] { run_to_first_line(); });
   if (!read_greeting()) {
@@ -109,6 +114,7 @@ std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& in
   if (options_.supervision.level() != Supervision::SUPERVISED && !options_.is_set_up) {
     guest::note_as_exempt(options_.command);
     options_.run_state->discard_files(options_.name);
+    output.rewind(before_start);  // later runs do not try the supervisor again
     can_restart_ = false;
     return std::nullopt;
   }
@@ -118,6 +124,8 @@ std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& in
   guest_->skip_to(port_.monotonic_time() + 2 * kMaxStartDelay);
   std::vector<Output> outputs = emitting_on_failure(port_, [&] { return run_until_done(port_); });
   port_.emit_events();
+  // A reused program does not repeat what it has printed at its start.
+  if (can_restart_ && guest_->options().files->is_pristine()) output.rewind(before_start);
   if (!outputs.empty() && is_hello(outputs.front())) outputs.erase(outputs.begin());
   return outputs;
 }

@@ -16,6 +16,7 @@
 namespace seedbed::guest {
 
 CallLog take_last_log() { return {}; }
+std::shared_ptr<const OutputLog> last_output() { return nullptr; }
 std::string first_difference(const CallLog&, const CallLog&) { return ""; }
 
 DiskCallers::DiskCallers() = default;

@@ -10,6 +10,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
 #include "sim/report/event_log.h"
@@ -31,6 +32,7 @@
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
+#include "tools/cli/run/compared_bytes.h"
 #include "tools/cli/run/debug/debug_at.h"
 #include "tools/cli/run/strace_option.h"
 
@@ -47,9 +49,13 @@ struct ReplayArguments {
 };
 
 struct Replayed {
+  bool differs() const { return divergence || bytes.fails(); }
+
   RunResult result;
   std::string trace;  // of that run
   std::optional<Divergence> divergence;
+  ByteComparison bytes;
+  bool lacks_digest = false;  // of the original
 };
 
 void require_whole(TraceReader& reader) {
@@ -79,9 +85,22 @@ RunResult run_and_trace(const Scenario& scenario, uint64_t seed, RunOptions opti
   return record_run(runner, scenario, seed, provenance(context), write, std::move(options));
 }
 
-Replayed run_again(const RecordedRun& recorded, const TraceFile& original) {
+// Compares the bytes of a replay whose hash is the recorded one. Its events can then differ from
+// the recorded ones only in their contents.
+void compare_contents(Replayed& replayed, const Scenario& scenario, const trace::Footer& footer) {
+  ByteComparison bytes =
+      compare_bytes(footer.output(), output_of_last_run(scenario, replayed.result));
+  if (const auto& split = replayed.divergence; split && bytes.difference.empty())
+    bytes.difference = fmt::format("event {} differs, in: {}", split->position, split->fields);
+  if (!bytes.doubt.empty()) replayed.divergence.reset();
+  if (bytes.fails() || replayed.bytes.difference.empty()) replayed.bytes = std::move(bytes);
+}
+
+Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
+                   const trace::Footer& footer) {
   constexpr uint64_t kOtherMemory = 0x9e3779b9;
   Replayed replayed;
+  replayed.lacks_digest = !footer.has_output();
   Runner runner;
   for (const uint64_t salt : {uint64_t{0}, kOtherMemory}) {
     std::string& trace = replayed.trace;
@@ -92,13 +111,16 @@ Replayed run_again(const RecordedRun& recorded, const TraceFile& original) {
                    {.script = script_of(recorded), .salt = salt});
     replayed.divergence =
         diff_traces(original, {trace, salt == 0 ? "the replay" : "the replay in other memory"});
-    if (replayed.divergence) break;
+    if (replayed.result.trace_hash == footer.light_hash())
+      compare_contents(replayed, recorded.scenario, footer);
+    if (replayed.differs()) break;
   }
   return replayed;
 }
 
 std::string_view explanation(const Replayed& replayed, SameCode same) {
-  if (!replayed.divergence) return "the same, event by event";
+  if (!replayed.differs())
+    return replayed.bytes.difference.empty() ? "the same, event by event" : "the same events";
   switch (same) {
     case SameCode::kYes:
       return "NOT the same, although the code is: something in it is nondeterministic";
@@ -133,15 +155,21 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
   const bool passed = replayed.result.verdict == Verdict::kPass;
   if (!passed) replay(reader, {&log});
   // The given trace shows this run only if the two are the same.
-  const std::string trace = replayed.divergence ? "" : shell_word(arguments.trace);
+  const std::string trace = replayed.differs() ? "" : shell_word(arguments.trace);
   const ReportFacts facts{
       .events = log.events(),
       .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : trace,
       .script = script_of(recorded)};
+  const ComparedBytes compared{.scenario = recorded.scenario,
+                               .bytes = replayed.bytes,
+                               .has_payloads = true,
+                               .lacks_digest = replayed.lacks_digest};
   if (arguments.json) {
     Json json = result_json(replayed.result, revision);
     json["recorded_revision"] = recorded.revision;
     json.update(divergence_json(replayed.divergence));
+    json["same"] = !replayed.differs();
+    compared.add_to(json);
     json["explanation"] = explanation(replayed, same);
     json["stale"] = replayed.result.stale;
     if (arguments.new_trace) json["trace"] = *arguments.new_trace;
@@ -161,23 +189,52 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
     fmt::print("{}", result_text(recorded.scenario, replayed.result, facts, context));
   }
   fmt::print("{}", stale_text(replayed.result));
-  fmt::print("  replay      {}\n", explanation(replayed, same));
+  fmt::print("  replay      {}\n{}", explanation(replayed, same), compared.text());
   if (recorded.revision != revision) {
     fmt::print("  revision    {} here, {} in the trace\n", revision, recorded.revision);
   }
-  if (replayed.divergence)
-    fmt::print("{}\n{}", changed_files_text(arguments.trace), replayed.divergence->text());
+  if (!replayed.differs()) return;
+  fmt::print("{}\n{}", changed_files_text(arguments.trace),
+             replayed.divergence ? replayed.divergence->text() : replayed.bytes.difference + "\n");
+}
+
+// How the bytes of a reproducer's run compare with the recorded ones.
+struct ReplayedBytes {
+  ByteComparison bytes;
+  bool is_nondeterministic = false;  // they also differ from those of a second replay
+};
+
+// `result` must be the last run. A changed program is no nondeterminism, so only a second replay
+// can show that.
+ReplayedBytes compare_with_record(const Reproducer& reproducer, const RunResult& result) {
+  if (result.trace_hash != reproducer.trace_hash) return {};
+  const ProgramOutput output = output_of_last_run(reproducer.scenario, result);
+  const ByteComparison with_record = compare_bytes(reproducer.output, output);
+  if (!with_record.fails()) return {with_record};
+  Runner runner;
+  const RunResult again = replay(runner, reproducer);
+  const ByteComparison with_replay =
+      compare_bytes(output, output_of_last_run(reproducer.scenario, again));
+  return with_replay.fails() ? ReplayedBytes{with_replay, true} : ReplayedBytes{with_record};
 }
 
 // What the run of a reproducer says about the reproducer itself.
-std::string remarks(const Reproducer& reproducer, const RunResult& result, const Context& context) {
+std::string remarks(const Reproducer& reproducer, const RunResult& result,
+                    const ReplayedBytes& replayed, const Context& context) {
   std::string text = stale_text(result);
   if (const std::string remark = remark_on_scenario(reproducer, context); !remark.empty())
     text += fmt::format("  changed     {}\n", plain(remark));
   if (to_string(result.verdict) != reproducer.verdict) {
     text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
   }
-  if (result.trace_hash == reproducer.trace_hash) {
+  if (replayed.bytes.fails()) {
+    text += fmt::format("  replay      {}: {}\n",
+                        replayed.is_nondeterministic ? "NONDETERMINISM, as two replays differ"
+                                                     : "another run than was recorded",
+                        plain(replayed.bytes.difference));
+  } else if (!replayed.bytes.difference.empty()) {
+    text += "  replay      the same events\n";
+  } else if (result.trace_hash == reproducer.trace_hash) {
     text += "  replay      the same run, event by event\n";
   } else if (reproducer.revision == context.program.revision) {
     text += fmt::format(
@@ -244,6 +301,10 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
   }
   strace.finish();
   kept.finish();
+  const ReplayedBytes replayed = compare_with_record(reproducer, result);
+  const ComparedBytes compared{.scenario = reproducer.scenario,
+                               .bytes = replayed.bytes,
+                               .lacks_digest = reproducer.output.light_hash() == 0};
   const ReportFacts facts{.events = log.events(),
                           .reproduce = again,
                           .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : "",
@@ -258,19 +319,21 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
                         {"trace_hash", hash_text(reproducer.trace_hash)},
                         {"revision", reproducer.revision}};
     json["stale"] = result.stale;
+    compared.add_to(json);
     if (runs_real_servers(reproducer.scenario)) json["programs_changed"] = !changed.empty();
     if (arguments.new_trace) json["trace"] = *arguments.new_trace;
     if (arguments.html) json["page"] = *arguments.html;
     add_waits(json, report_input(reproducer.scenario, result, facts, context));
     fmt::print("{}", dump(json));
   } else {
-    const bool differs = result.trace_hash != reproducer.trace_hash;
-    fmt::print("{}{}{}", result_text(reproducer.scenario, result, facts, context),
-               remarks(reproducer, result, context),
+    const bool differs = result.trace_hash != reproducer.trace_hash || replayed.bytes.fails();
+    fmt::print("{}{}{}{}", result_text(reproducer.scenario, result, facts, context),
+               remarks(reproducer, result, replayed, context), compared.text(),
                differs && changed.empty() ? changed_files_text(arguments.trace) : changed);
   }
   page.write(reproducer.scenario, result, recording, context,
              {.script = &reproducer.script, .reproduce = again});
+  if (replayed.is_nondeterministic) return kExitNondeterminism;
   if (!result.stale.empty()) return kExitNothing;
   return exit_code(judge(reproducer.scenario, result));
 }
@@ -291,7 +354,7 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
     StraceOption strace(arguments.strace, recorded.scenario);
     KeptFiles kept(arguments.keep_files, recorded.scenario);
     const auto tap = page.tap_stderr();
-    replayed = run_again(recorded, {content, arguments.trace});
+    replayed = run_again(recorded, {content, arguments.trace}, *reader.footer());
     strace.finish();
     kept.finish();
     if (trace != nullptr) {
@@ -302,7 +365,7 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
   print(replayed, same, recorded, arguments, context);
   page.write(recorded.scenario, replayed.result, replayed.trace, context,
              {.script = script_of(recorded), .reproduce = again});
-  if (replayed.divergence && same == SameCode::kYes) return kExitNondeterminism;
+  if (replayed.differs() && same == SameCode::kYes) return kExitNondeterminism;
   if (!replayed.result.stale.empty()) return kExitNothing;
   return exit_code(judge(recorded.scenario, replayed.result));
 }

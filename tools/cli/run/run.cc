@@ -6,10 +6,10 @@
 #include <optional>
 #include <utility>
 
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
 #include "sim/explore/reproducer/small_run.h"
-#include "sim/explore/twice.h"
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"
 #include "sim/run/plan/program_roles.h"
@@ -29,6 +29,7 @@
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/real/run_real.h"
+#include "tools/cli/run/compared_bytes.h"
 #include "tools/cli/run/small_run.h"
 #include "tools/cli/run/strace_option.h"
 
@@ -53,6 +54,7 @@ struct Executed {
   Scenario scenario;  // resolved
   RunResult result;
   std::string difference;  // how the second run differed; empty if identical or not repeated
+  ByteComparison bytes;
   bool repeated = false;
   std::chrono::nanoseconds wall{};         // of the first run
   std::chrono::nanoseconds repeat_wall{};  // of the second, which finds the caches warm
@@ -106,7 +108,9 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   if (executed.repeated) {
     report.mute();
     const auto repeat_begin = std::chrono::steady_clock::now();
-    executed.difference = difference_when_run_again(runner, selection.scenario, executed.result);
+    const SecondRun second = compare_with_second_run(runner, selection.scenario, executed.result);
+    executed.difference = second.difference;
+    executed.bytes = second.bytes;
     executed.repeat_wall = std::chrono::steady_clock::now() - repeat_begin;
   }
   return executed;
@@ -119,9 +123,11 @@ bool tells_of_second_run(const RunArguments& arguments, const Scenario& scenario
 }
 
 // Prints the result of the second run. Lines after the first of `difference` give its causes.
-void print_difference(const std::string& difference) {
+void print_difference(const Executed& executed) {
+  const std::string& difference = executed.difference;
   if (difference.empty()) {
-    fmt::print("run twice: the same\n\n");
+    fmt::print("run twice: the same{}\n{}\n", executed.bytes.difference.empty() ? "" : " events",
+               ComparedBytes{executed.scenario, executed.bytes}.text());
   } else {
     fmt::print("NONDETERMINISM: {}{}\n", difference, difference.ends_with('\n') ? "" : "\n");
   }
@@ -138,6 +144,7 @@ std::string json_text(const RunArguments& arguments, const Selection& selection,
   json["wall_ns"] = executed.wall.count();
   if (tells_of_second_run(arguments, selection.scenario, executed)) {
     json["nondeterminism"] = executed.difference;
+    ComparedBytes{executed.scenario, executed.bytes}.add_to(json);
   }
   json["reproduce"] = selection.reproduce(result.seed);
   if (arguments.trace) json["trace"] = *arguments.trace;
@@ -192,7 +199,7 @@ int run_once(const RunArguments& arguments, const Context& context) {
   if (small != nullptr && !small->is_small()) small.reset();
   const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
   const bool says_so = tells_of_second_run(arguments, selection.scenario, executed);
-  if (says_so && !arguments.json) print_difference(executed.difference);
+  if (says_so && !arguments.json) print_difference(executed);
   fmt::print(
       "{}", arguments.json
                 ? json_text(arguments, selection, executed, log, context)

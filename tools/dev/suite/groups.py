@@ -29,7 +29,7 @@ ENGINE = Sources((
     # sim/explore reads what the supervisor has logged, through these headers.
     *(f"sim/guest/{name}.h" for name in """
         call_log data/content data/disk_callers data/file_system_type data/range_set data/storage
-        epoch file_attributes files/file_id files/lock_table run_state""".split()),
+        epoch file_attributes files/file_id files/lock_table output_log run_state""".split()),
     "web/dist/",
 ))
 PROGRAMS = Sources((
