@@ -19,13 +19,13 @@ using guest::OutputLog;
 constexpr size_t kChecksumDigits = 4;
 
 ByteComparison comparison_under(OutputLog::Doubt doubt) {
-  using enum OutputLog::Doubt;
+  using Doubt = OutputLog::Doubt;
   using enum ByteComparison::Scope;
   switch (doubt) {
-    case kSharedPath: return {kAll, "", "the scenario has a shared_path"};
-    case kRandomAddresses: return {kAll, "", "addresses are random here"};
-    case kReused: return {kAll, "", "a cooperative program was kept from an earlier start"};
-    case kUnsupervised: return {kStderr, "", "a program ran without the supervisor"};
+    case Doubt::kSharedPath: return {kAll, "", "the scenario has a shared_path"};
+    case Doubt::kRandomAddresses: return {kAll, "", "addresses are random here"};
+    case Doubt::kReused: return {kAll, "", "a cooperative program was kept from an earlier start"};
+    case Doubt::kUnsupervised: return {kStderr, "", "a program ran without the supervisor"};
     default: return {kAll, "", ""};
   }
 }

@@ -4,6 +4,8 @@ seedbed_python_test(Snapshots.InHunts shared_start_test.py)
 
 seedbed_python_test(RealServers.CheapRuns cheap_runs_test.py)
 
+seedbed_python_test(RealServers.SameBytes same_bytes_test.py)
+
 seedbed_python_test(RealServers.ApplicationFaults application_faults_test.py)
 
 # The ready scenarios of Redis, through the command line. Without Redis the suite exits with 77.
