@@ -167,7 +167,8 @@ class HonestPrograms(Case):
                       self.seedbed(f"{RUN} --trace t --record r"))
         for file in "tr":
             replayed = self.comparison("replay", file)
-            self.assertEqual((replayed["compared"][-3:], replayed["byte_difference"]), (ALL[1:], ""))
+            self.assertEqual(replayed["compared"][-3:], ALL[1:])
+            self.assertEqual(replayed["byte_difference"], "")
 
     def test_a_kept_program_gets_at_most_a_note(self):
         for level in ("AUTO", "SUPERVISED"):
