@@ -14,7 +14,6 @@
 #include "protocols/servers/invariants/test_client.h"
 #include "protocols/servers/servers.pb.h"
 #include "protocols/servers/spec_rules.h"
-#include "protocols/servers/spec_services.h"
 #include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/disk/node_disk.h"
@@ -37,9 +36,11 @@ namespace {
 using programs::SharedRun;
 using programs::Version;
 
-constexpr programs::Dialect kDialect =
-    programs::dialect_of<wire::Breakdown, wire::Breakdown::FAILED, wire::Breakdown::BAD_RECORD,
-                         wire::Breakdown::NOT_TESTED, wire::Breakdown::NOT_TESTED>("servers");
+using BreakdownProbe =
+    programs::WireDialect<wire::Breakdown, wire::Breakdown::FAILED, wire::Breakdown::BAD_RECORD,
+                          wire::Breakdown::NOT_TESTED, wire::Breakdown::NOT_TESTED>;
+constexpr programs::Dialect kDialect{"servers", "last lines", BreakdownProbe::emit,
+                                     BreakdownProbe::read};
 
 const wire::Options& default_options() {
   static const wire::Options options = [] {
@@ -87,18 +88,7 @@ programs::DataOptions data_options(const wire::DataDirectory& wanted) {
   data.torn_sectors = wanted.torn_sectors();
   data.evict_percent = wanted.evict_percent();
   if (wanted.has_capacity_mib()) data.capacity_bytes = uint64_t{wanted.capacity_mib()} << 20;
-  for (const wire::DataImage& image : wanted.image())
-    data.image_commands[image.role()] = image.command();
   return data;
-}
-
-std::map<std::string, guest::Credentials> users_by_role(const wire::Options& options) {
-  std::map<std::string, guest::Credentials> users;
-  for (const wire::User& user : options.user()) {
-    const uint32_t group = user.has_group() ? user.group() : user.id();
-    users[user.role()] = {{user.id(), user.id(), user.id()}, {group, group, group}};
-  }
-  return users;
 }
 
 std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
@@ -112,8 +102,6 @@ std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
                             .restarts_on_exit = options.restart_on_exit(),
                             .forbids_panics = options.forbid_panics(),
                             .data = data_options(options.data()),
-                            .users = users_by_role(options),
-                            .services = services_by_role(options),
                             .checks_health = options.check_health()});
 }
 
@@ -127,9 +115,10 @@ auto server_of(Version version) {
 std::unique_ptr<Process> make_client(Env& env, const Setup& setup, const ClientTask& given) {
   const std::shared_ptr<SharedRun> run = shared_run(env, setup);
   const ClientTask task = awaited_by_queries(given, env.self(), setup, run);
-  if (is_composer(*setup.scenario, *role_of(*setup.scenario, env.self())))
+  const run::Role& role = *role_of(*setup.scenario, env.self());
+  if (is_composer(*setup.scenario, role))
     return make_composer(env, setup, run, setup.views->get<ComposerState>(), task);
-  if (is_test_client(setup, env.self())) return make_test_client(env, setup, run, task);
+  if (run->plan.of(role).is_test) return make_test_client(env, setup, run, task);
   return make_client_host(env, setup, run, task);
 }
 

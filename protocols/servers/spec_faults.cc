@@ -2,41 +2,22 @@
 
 #include <fmt/format.h>
 
-#include <csignal>
 #include <string>
 #include <utility>
 
 #include "protocols/servers/servers.pb.h"
 #include "sim/programs/node/role_rules.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::servers {
-
-std::optional<int> stop_signal_named(std::string_view name) {
-  constexpr std::pair<std::string_view, int> kSignals[] = {
-      {"HUP", SIGHUP},   {"INT", SIGINT},   {"QUIT", SIGQUIT},  {"ABRT", SIGABRT},
-      {"KILL", SIGKILL}, {"USR1", SIGUSR1}, {"USR2", SIGUSR2},  {"ALRM", SIGALRM},
-      {"TERM", SIGTERM}, {"PWR", SIGPWR},   {"WINCH", SIGWINCH}};
-  constexpr int kLastSignal = 64;
-  if (name.empty()) return SIGTERM;
-  std::string capitals(name);
-  for (char& c : capitals) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  if (capitals.starts_with("SIG")) capitals.erase(0, 3);
-  for (const auto& [known, number] : kSignals) {
-    if (capitals == known) return number;
-  }
-  for (int number = 1; number <= kLastSignal; ++number) {
-    if (name == std::to_string(number)) return number;
-  }
-  return std::nullopt;
-}
 
 std::optional<Objection> objection_to_faults(const Setup& setup) {
   const run::Scenario& data = *setup.scenario;
   programs::TextRules rules(setup, setup.servers.front());
   const auto& services = setup.options_as<wire::Options>().service();
   for (int i = 0; i < services.size(); ++i) {
-    if (stop_signal_named(services[i].stop_signal())) continue;
+    if (programs::stop_signal_named(services[i].stop_signal())) continue;
     rules.object(fmt::format("options.service[{}].stop_signal", i),
                  fmt::format("'{}' is no signal, such as SIGINT or 2", services[i].stop_signal()));
   }

@@ -3,33 +3,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <string_view>
 
-#include "protocols/servers/spec_faults.h"
-#include "protocols/servers/spec_images.h"
+#include "protocols/servers/servers.pb.h"
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
+#include "sim/guest/data/storage.h"
+#include "sim/guest/file_tree.h"
+#include "sim/programs/disk/node_disk.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::servers {
 namespace {
-
-using programs::ServiceOptions;
-
-std::optional<ServiceOptions::Condition> condition_named(std::string_view name) {
-  if (name.empty() || name == "started") return ServiceOptions::Condition::kStarted;
-  if (name == "ready") return ServiceOptions::Condition::kReady;
-  if (name == "completed") return ServiceOptions::Condition::kCompleted;
-  return std::nullopt;
-}
-
-std::optional<ServiceOptions::Restart> restart_named(std::string_view name) {
-  if (name.empty()) return ServiceOptions::Restart::kNo;
-  if (name == "on-failure") return ServiceOptions::Restart::kOnFailure;
-  if (name == "always") return ServiceOptions::Restart::kAlways;
-  return std::nullopt;
-}
 
 const run::Role* role_named(const run::Scenario& data, std::string_view name) {
   for (const run::Role& role : data.role()) {
@@ -41,7 +30,7 @@ const run::Role* role_named(const run::Scenario& data, std::string_view name) {
 // `taken` has the names in small letters that are in use, and gets this one.
 std::string complaint_about_alias(std::string alias, std::set<std::string>& taken) {
   constexpr size_t kMaxHostName = 63;
-  for (char& c : alias) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  alias = ascii_lower(alias);
   if (alias.empty() || alias.size() > kMaxHostName ||
       alias.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") != std::string::npos)
     return fmt::format("'{}' is no host name: use up to 63 letters, digits, '_', '-' and '.'",
@@ -52,13 +41,33 @@ std::string complaint_about_alias(std::string alias, std::set<std::string>& take
 std::string complaint_about_dependency(const wire::Dependency& dependency,
                                        const run::Scenario& data) {
   const run::Role* const role = role_named(data, dependency.role());
-  const auto condition = condition_named(dependency.condition());
+  const auto condition = programs::condition_named(dependency.condition());
   if (role == nullptr || role->client())
     return fmt::format("it depends on '{}', which is no role of servers", dependency.role());
   if (!condition)
     return fmt::format("'{}' is none of started, ready and completed", dependency.condition());
-  if (condition == ServiceOptions::Condition::kReady && role->ready().empty())
+  if (condition == programs::RolePlan::Condition::kReady && role->ready().empty())
     return fmt::format("it waits until {} is ready, which has no `ready` command", role->name());
+  return "";
+}
+
+// It reads no file.
+std::string complaint_about_image(const wire::Service& service) {
+  if (service.has_build() && !service.image().empty()) return "give either image or build";
+  if (!programs::runs_in_image(service)) {
+    const bool has_none = service.entrypoint().empty() && service.working_dir().empty() &&
+                          service.user().empty() && service.mount().empty();
+    return has_none ? "" : "entrypoint, working_dir, user and mount need an image";
+  }
+  if (!service.working_dir().empty() && !service.working_dir().starts_with('/'))
+    return "working_dir must be an absolute path";
+  for (const wire::Mount& mount : service.mount()) {
+    const std::string target = std::filesystem::path(mount.target()).lexically_normal();
+    if (mount.source().empty() || !target.starts_with('/'))
+      return "a mount needs a source, and an absolute path as its target";
+    if (!programs::may_lie_on_disk(target) || guest::is_within(target, guest::kDataDirectory))
+      return fmt::format("nothing of the host can be mounted at {}", target);
+  }
   return "";
 }
 
@@ -68,7 +77,7 @@ std::string complaint_about_service(const wire::Service& service, const run::Sce
   if (!service.schema().empty()) return "a schema needs a database";
   const run::Role* const role = role_named(data, service.role());
   if (role == nullptr || is_composer(data, *role)) return "there is no such role with a command";
-  if (!restart_named(service.restart()))
+  if (!programs::restart_named(service.restart()))
     return fmt::format("restart: '{}' is neither on-failure nor always", service.restart());
   if (role->client() && !service.restart().empty()) return "only servers restart";
   for (const std::string& alias : service.alias()) {
@@ -127,28 +136,6 @@ std::optional<Objection> objection_to_services(const Setup& setup) {
       return objection(service, "depends_on has a cycle among " + join_with(stuck, ", "));
   }
   return std::nullopt;
-}
-
-std::map<std::string, ServiceOptions> services_by_role(const wire::Options& options) {
-  std::map<std::string, ServiceOptions> services;
-  for (const wire::Service& wanted : options.service()) {
-    ServiceOptions& service = services[wanted.role()];
-    for (const wire::Dependency& one : wanted.depends_on())
-      service.depends_on.push_back({one.role(), condition_named(one.condition()).value()});
-    service.aliases.assign(wanted.alias().begin(), wanted.alias().end());
-    service.restart = restart_named(wanted.restart()).value();
-    service.image = role_image_of(wanted);
-    service.max_restarts = wanted.max_restarts();
-    service.stands_in_for = wanted.stands_in_for();
-    service.stop_signal = stop_signal_named(wanted.stop_signal()).value();
-    if (wanted.has_stop_grace_ms()) service.stop_grace = wanted.stop_grace_ms() * 1ms;
-    service.not_simulated.assign(wanted.not_simulated().begin(), wanted.not_simulated().end());
-    if (options.ignore_shared_mounts()) continue;
-    for (const wire::Mount& mount : wanted.shared_mount())
-      service.shared_mounts[mount.target()] = mount.source();
-    service.host_sockets.assign(wanted.host_socket().begin(), wanted.host_socket().end());
-  }
-  return services;
 }
 
 }  // namespace seedbed::servers

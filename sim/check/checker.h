@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "sim/core/event.h"
+#include "sim/core/limits.h"
 
 namespace seedbed {
 
@@ -49,6 +50,16 @@ struct Fact {
 // A fact taken from an event.
 Fact fact(const TraceEvent& event, std::string text);
 
+// What a finding's message says about a user's program, as fields. What is unknown is empty.
+struct Diagnosis {
+  Cause cause = Cause::kCheck;
+  std::string role = {};    // of the program
+  std::string place = {};   // in its source: "bank.py:27"
+  std::string output = {};  // its own words: its last lines, or the details of its assertion
+
+  bool operator==(const Diagnosis&) const = default;
+};
+
 // What somebody asks first who knows neither the protocol nor the check: which value was wrong,
 // which it should have been, and who decided that, and when. What is empty was not said.
 struct Contrast {
@@ -60,6 +71,11 @@ struct Contrast {
   // The keys, accounts or objects that the finding is about. An excuse covers the finding only if
   // its cause touched one of them.
   std::vector<std::string> keys = {};
+  Diagnosis diagnosis = {};
+  // Internal: the sentence of the anomaly that breaks an isolation level, by which a page finds it
+  // again; and the name of the embedded system that the finding is about.
+  std::string anomaly = {};
+  std::string system = {};
 };
 
 struct CheckResult {

@@ -126,7 +126,7 @@ std::string Child::run_to_end(std::string_view line) {
   }
   while (exchange(0ns)) {
   }
-  if (*ending != "exited with status 0") throw ChildFailure(*ending);
+  if (!process_->has_succeeded()) throw ChildFailure(*ending, Cause::kExit);
   return std::exchange(output_, "");
 }
 
@@ -134,8 +134,8 @@ std::string Child::take_records() {
   const ChildDoor door;
   std::string records = records_->take(limits_.output_bytes + 1);
   if (records.size() > limits_.output_bytes)
-    throw ChildFailure(
-        fmt::format("recorded more than {} MiB at once", limits_.output_bytes >> 20));
+    throw ChildFailure(fmt::format("recorded more than {} MiB at once", limits_.output_bytes >> 20),
+                       Cause::kFlood);
   return records;
 }
 
@@ -196,7 +196,8 @@ bool Child::read_into(int descriptor, std::string* text) {
 
 void Child::enforce_limits() {
   if (std::max(printed_, output_.size() - taken_) > limits_.output_bytes) {
-    throw ChildFailure(fmt::format("printed more than {} MiB at once", limits_.output_bytes >> 20));
+    throw ChildFailure(fmt::format("printed more than {} MiB at once", limits_.output_bytes >> 20),
+                       Cause::kFlood);
   }
   if (!memory_->is_due()) return;
   threads_->refresh();
@@ -221,7 +222,7 @@ bool Child::is_out_of_time() {
 void Child::died() {
   for (restart_clock(kTimeToExit); !is_out_of_time(); exchange(1ms)) {
     if (const std::optional<std::string> ending = process_->how_it_ended())
-      throw ChildFailure(*ending);
+      throw ChildFailure(*ending, Cause::kExit);
   }
   throw ChildFailure("closed its stdout");
 }
@@ -230,10 +231,12 @@ void Child::hung() {
   if (clock_->slept() > clock_->computed()) {
     throw ChildFailure(
         fmt::format("hung for {} ms (it waits for something, or has not flushed its line)",
-                    allowance_.count()));
+                    allowance_.count()),
+        Cause::kHang);
   }
   throw ChildFailure(fmt::format("hung for {} ms of processor time (it is busy: an endless loop?)",
-                                 allowance_.count()));
+                                 allowance_.count()),
+                     Cause::kHang);
 }
 
 std::optional<std::string> Child::take_line() {

@@ -19,10 +19,12 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/child/command.h"
 #include "sim/child/threads.h"
+#include "sim/core/limits.h"
 
 namespace seedbed {
 
@@ -49,20 +51,24 @@ struct ChildLimits {
 // The program died or exceeded a limit. what() is a verb phrase: "exited with status 1".
 class ChildFailure : public std::runtime_error {
  public:
-  using std::runtime_error::runtime_error;
+  explicit ChildFailure(const std::string& what, Cause why = Cause::kError, std::string lines = {})
+      : std::runtime_error(what), cause(why), output(std::move(lines)) {}
+
+  Cause cause;
+  std::string output;  // the program's last lines, if only the thrower has them
 };
 
 // The program polls, or wakes up by itself, so its threads never show the end of a step.
 class ChildNeverIdle : public ChildFailure {
  public:
-  using ChildFailure::ChildFailure;
+  explicit ChildNeverIdle(const std::string& what) : ChildFailure(what, Cause::kOwnTimers) {}
 };
 
 // A step has lasted ChildLimits::real_step, and is still within its limit of processor time. This
 // says nothing about the program: the machine is too busy.
 class ChildStarved : public ChildFailure {
  public:
-  using ChildFailure::ChildFailure;
+  explicit ChildStarved(const std::string& what) : ChildFailure(what, Cause::kStarved) {}
 };
 
 // The constructor, and every function that waits for the program, may throw ChildFailure.

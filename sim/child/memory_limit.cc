@@ -62,7 +62,7 @@ size_t exact_bytes(const std::set<pid_t>& processes) {
 }
 
 [[noreturn]] void fail_as_too_large(size_t limit) {
-  throw ChildFailure(fmt::format("took more than {} MiB of memory", limit >> 20));
+  throw ChildFailure(fmt::format("took more than {} MiB of memory", limit >> 20), Cause::kMemory);
 }
 
 }  // namespace

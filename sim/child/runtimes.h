@@ -1,5 +1,5 @@
-// KnownRuntime: what Seedbed knows about the runtime of a language. runtimes.cc has the only table of
-// them, and sim/guest/code/runtime_files.h recognises their files.
+// KnownRuntime: what Seedbed knows about the runtime of a language. runtimes.cc has the only table
+// of them, and sim/guest/code/runtime_files.h recognises their files.
 //
 //   default_variables(ProgramLevel::kSupervised, 4).at("GOMAXPROCS")    // "4"
 //   go_runtime().shows_panic("panic: runtime error")           // true

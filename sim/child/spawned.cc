@@ -57,6 +57,13 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
+// The child is not reaped here, so its pid cannot be reused before the destructor runs.
+siginfo_t end_of_child(pid_t child) {
+  siginfo_t info{};
+  waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT);
+  return info;
+}
+
 }  // namespace
 
 Spawned::Pipe::Pipe() {
@@ -143,10 +150,13 @@ bool Spawned::has_unread_input() const {
 
 void Spawned::close_input() { close(std::exchange(input_.write_end, -1)); }
 
+bool Spawned::has_succeeded() const {
+  const siginfo_t info = end_of_child(pid_);
+  return info.si_pid != 0 && info.si_code == CLD_EXITED && info.si_status == 0;
+}
+
 std::optional<std::string> Spawned::how_it_ended() const {
-  siginfo_t info{};
-  // The child is not reaped here, so its pid cannot be reused before the destructor runs.
-  waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT);
+  const siginfo_t info = end_of_child(pid_);
   if (info.si_pid == 0) return std::nullopt;
   if (info.si_code == CLD_EXITED) return fmt::format("exited with status {}", info.si_status);
   return fmt::format("was killed by signal {} ({})", info.si_status, strsignal(info.si_status));

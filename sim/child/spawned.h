@@ -33,6 +33,8 @@ class Spawned {
 
   // Returns a phrase such as "exited with status 1", or nothing while the child runs.
   std::optional<std::string> how_it_ended() const;
+  // True if it has exited with status 0.
+  bool has_succeeded() const;
 
  private:
   struct Pipe {

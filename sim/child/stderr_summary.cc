@@ -28,8 +28,14 @@ std::string stderr_summary(const std::string& errors) {
     lines = crash_lines(lines, {.first = top, .last = kAtEachEnd});
   }
   std::string text;
-  for (const std::string& line : lines)
-    text += (text.empty() ? "; its stderr: " : " | ") + line.substr(0, 160);
+  for (const std::string& line : lines) text += (text.empty() ? "" : "\n") + line.substr(0, 160);
+  return text;
+}
+
+std::string quoted_output(std::string_view label, std::string_view lines) {
+  if (lines.empty()) return "";
+  std::string text = std::string("; its ").append(label).append(": ");
+  for (const char c : lines) text += c == '\n' ? " | " : std::string(1, c);
   return text;
 }
 

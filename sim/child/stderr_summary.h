@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace seedbed {
@@ -9,8 +10,11 @@ namespace seedbed {
 // The lines of `text` that are not blank, without their indentation.
 std::vector<std::string> lines_without_indentation(const std::string& text);
 
-// "; its stderr: first line | ... | last line", to append to the message of a failure. Empty if
-// `errors` is blank.
+// The lines of `errors` that say most about a failure, separated by newlines.
 std::string stderr_summary(const std::string& errors);
+
+// "; its LABEL: first line | ... | last line", to append to the message of a failure. Empty if
+// `lines` is.
+std::string quoted_output(std::string_view label, std::string_view lines);
 
 }  // namespace seedbed

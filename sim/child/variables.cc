@@ -4,7 +4,8 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <sstream>
+
+#include "sim/core/text/strings.h"
 
 namespace seedbed {
 
@@ -29,8 +30,7 @@ std::string find_on_path(const std::string& name, const std::string& directory,
   const char* path = std::getenv("PATH");
   Variables variables{{"PATH", path == nullptr ? "/usr/bin:/bin" : path}};
   apply_changes(changes, variables);
-  std::istringstream folders(variables["PATH"]);
-  for (std::string folder; std::getline(folders, folder, ':');) {
+  for (const std::string& folder : split_terminated(variables["PATH"], ':')) {
     const std::filesystem::path file = std::filesystem::path(directory) / folder / name;
     std::error_code ignored;
     if (is_regular_file(file, ignored) && access(file.c_str(), X_OK) == 0) return file;

@@ -40,9 +40,9 @@ Words words_in(const Tree& command, Warnings& warnings) {
           words.back().find_first_not_of("0123456789") == std::string::npos)
         words.pop_back();
       warnings.push_back(
-          fmt::format("{}: {}: no shell reads this '{}', so it ends the command, as in Docker: "
-                      "write sh -c \"...\"",
-                      command.place.text(), command.key, c));
+          {fmt::format("{}: {}: no shell reads this '{}', so it ends the command, as in Docker: "
+                       "write sh -c \"...\"",
+                       command.place.text(), command.key, c)});
       break;
     }
     if (!std::exchange(is_in_word, true)) words.emplace_back();

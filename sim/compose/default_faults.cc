@@ -20,10 +20,10 @@ constexpr std::array kDefaultRates{DefaultRate{"message_loss", "loss_permille", 
 constexpr std::array kDefaultDoses{std::pair{"crash", "3"}, std::pair{"pause", "2"},
                                    std::pair{"partition", "2"}};
 
-// Returns false if `message` has the field already.
-bool set_if_absent(Tree& message, const char* field, const char* value) {
-  const bool is_absent = message.find(field) == nullptr;
-  if (is_absent) message.set(field, value);
+// Returns false if `fields` has the field already.
+bool set_if_absent(Tree& fields, const char* field, const char* value) {
+  const bool is_absent = fields.find(field) == nullptr;
+  if (is_absent) fields.set(field, value);
   return is_absent;
 }
 

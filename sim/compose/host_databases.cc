@@ -10,13 +10,15 @@
 #include "sim/compose/known_images.h"
 #include "sim/compose/scenario_text.h"
 #include "sim/compose/service_role.h"
-#include "sim/run/plan/service_fields.h"
+#include "sim/core/check.h"
+#include "sim/programs/plan/options.pb.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed::compose_file {
 namespace {
 
-using servers::wire::ServiceFields;
+using servers::wire::Options;
 using SqlClients = std::map<std::string, Words>;  // by the role of each database; empty for Redis
 
 Service service_of_database(const servers::wire::Service& wanted, const Place& place) {
@@ -26,7 +28,7 @@ Service service_of_database(const servers::wire::Service& wanted, const Place& p
   service.keys.set("image", service.image);
   if (service.name != role_name(service.name))
     place.refuse(fmt::format("a database needs a `role` such as \"db\", not '{}'", service.name));
-  if (runs_in_image(wanted)) service.keys.refuse("a database of the host has no image");
+  if (programs::runs_in_image(wanted)) service.keys.refuse("a database of the host has no image");
   if (service.image == "postgres") {
     service.environment = {{"POSTGRES_HOST_AUTH_METHOD", "trust"}};
     service.health_test = {"CMD-SHELL", R"(pg_isready -U "$POSTGRES_USER" -d postgres)"};
@@ -76,7 +78,7 @@ run::Role& find_or_add_role(run::Scenario& data, const std::string& name) {
 }
 
 // What the scenario itself says about the role and the service wins. Returns the SQL client.
-Words add_database(Scenario& scenario, ServiceFields& options, servers::wire::Service& wanted,
+Words add_database(Scenario& scenario, Options& options, servers::wire::Service& wanted,
                    const std::filesystem::path& folder, const Place& place) {
   Service service = service_of_database(wanted, place);
   run::Role& role = find_or_add_role(scenario.data, wanted.role());
@@ -97,8 +99,8 @@ Words add_database(Scenario& scenario, ServiceFields& options, servers::wire::Se
   if (!own_role.command().empty())
     role.set_command(made.role(0).command() + " " + own_role.command());
 
-  ServiceFields made_options;
-  CHECK(made_options.ParseFromString(made.options().value()));
+  Options made_options;
+  CHECK(made.options().UnpackTo(&made_options));
   if (wanted.stop_signal().empty()) wanted.set_stop_signal(made_options.service(0).stop_signal());
   wanted.clear_database();
   wanted.clear_schema();
@@ -109,7 +111,7 @@ Words add_database(Scenario& scenario, ServiceFields& options, servers::wire::Se
 
 // A scenario that names any order of starts keeps it.
 void start_servers_after_databases(const run::Scenario& data, const SqlClients& databases,
-                                   ServiceFields& options) {
+                                   Options& options) {
   auto& services = *options.mutable_service();
   if (std::ranges::any_of(services, [](const auto& one) { return !one.depends_on().empty(); }))
     return;
@@ -126,7 +128,7 @@ void start_servers_after_databases(const run::Scenario& data, const SqlClients& 
   }
 }
 
-void complete_queries(SqlClients databases, ServiceFields& options) {
+void complete_queries(SqlClients databases, Options& options) {
   std::erase_if(databases, [](const auto& database) { return database.second.empty(); });
   for (servers::wire::Query& query : *options.mutable_no_rows()) {
     if (query.role().empty() && databases.size() == 1) query.set_role(databases.begin()->first);
@@ -139,7 +141,9 @@ void complete_queries(SqlClients databases, ServiceFields& options) {
 
 void add_host_databases(Scenario& scenario, const std::filesystem::path& folder,
                         const Place& place) {
-  ServiceFields options = service_fields_of(scenario);
+  Options* const of_servers = programs::options_of_servers(scenario);
+  if (of_servers == nullptr) return;
+  Options& options = *of_servers;
   SqlClients databases;
   for (servers::wire::Service& service : *options.mutable_service()) {
     if (!service.database().empty())
@@ -148,7 +152,6 @@ void add_host_databases(Scenario& scenario, const std::filesystem::path& folder,
   if (databases.empty()) return;
   start_servers_after_databases(scenario.data, databases, options);
   complete_queries(databases, options);
-  CHECK(scenario.options->ParseFromString(options.SerializeAsString()));
 }
 
 }  // namespace seedbed::compose_file

@@ -84,7 +84,7 @@ class Interpolator {
     }
     if (reading_.unset_variables.insert(name).second) {
       reading_.warnings.push_back(
-          fmt::format("{}: the variable {} is not set, so it is empty", place_.text(), name));
+          {fmt::format("{}: the variable {} is not set, so it is empty", place_.text(), name)});
     }
     return "";
   }

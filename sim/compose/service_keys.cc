@@ -26,8 +26,6 @@ constexpr std::string_view kRefusedKeys =
 // These are refused only if they join two services.
 constexpr std::string_view kNamespaceKeys = "ipc pid";
 
-constexpr std::string_view kEndOfWarning = " is not simulated";
-
 bool is_among(std::string_view key, std::string_view keys) {
   return fmt::format(" {} ", keys).find(fmt::format(" {} ", key)) != std::string::npos;
 }
@@ -85,12 +83,8 @@ void check_service_keys(const Tree& service, Warnings& warnings) {
 }
 
 void warn_of_difference(const Place& place, std::string_view what, Warnings& warnings) {
-  warnings.push_back(fmt::format("{}: {}{}", place.text(), what, kEndOfWarning));
-}
-
-std::string difference_in(std::string_view warning) {
-  warning.remove_suffix(kEndOfWarning.size());
-  return std::string(warning.substr(warning.find(": ") + 2));
+  warnings.push_back(
+      {fmt::format("{}: {} is not simulated", place.text(), what), std::string(what)});
 }
 
 }  // namespace seedbed::compose_file

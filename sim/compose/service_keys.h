@@ -14,7 +14,5 @@ void check_service_keys(const Tree& service, Warnings& warnings);
 
 // Adds the warning that `what` is not simulated.
 void warn_of_difference(const Place& place, std::string_view what, Warnings& warnings);
-// The `what` of such a warning.
-std::string difference_in(std::string_view warning);
 
 }  // namespace seedbed::compose_file

@@ -200,8 +200,8 @@ void add_role(const Service& service, const RoleContext& context, Tree& scenario
   if (wants_image || !add_role_of_host(service, context, scenario, own))
     add_role_in_image(service, extension["image"].text(), context, scenario, own);
   Tree& options = scenario.entry("options").entry("service").children().back();
-  for (const std::string& warning : own)
-    options.entry("not_simulated").append({difference_in(warning), options.place});
+  for (const Warning& warning : own)
+    options.entry("not_simulated").append({warning.difference, options.place});
   warnings.insert(warnings.end(), own.begin(), own.end());
 }
 

@@ -29,8 +29,7 @@ const std::string& Tree::text() const {
 
 bool Tree::boolean(bool otherwise) const {
   if (is_null()) return otherwise;
-  std::string word = text();
-  for (char& c : word) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const std::string word = ascii_lower(text());
   if (word == "true" || word == "yes" || word == "y" || word == "on") return true;
   if (word == "false" || word == "no" || word == "n" || word == "off") return false;
   refuse(fmt::format("expected true or false, and found '{}'", text_));
@@ -127,16 +126,6 @@ void Budget::spend(const Tree& tree, const Place& place, size_t depth) {
     place.refuse(fmt::format("with its aliases, the project has more than {} values", kMaxValues));
   spend_bytes(tree.key.size() + (tree.is_scalar() ? tree.text().size() : 0), place);
   for (const Tree& child : tree.children()) spend(child, place, depth + 1);
-}
-
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  for (size_t begin = 0; !text.empty() && begin <= text.size();) {
-    const size_t end = std::min(text.find(separator, begin), text.size());
-    parts.emplace_back(text.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return parts;
 }
 
 }  // namespace seedbed::compose_file

@@ -15,6 +15,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/core/text/strings.h"
+
 namespace seedbed::compose_file {
 
 struct Place {
@@ -28,7 +30,11 @@ struct Place {
 };
 
 // Sentences that begin with their place.
-using Warnings = std::vector<std::string>;
+struct Warning {
+  std::string line;             // with its place
+  std::string difference = {};  // from a container, if that is what the line is about
+};
+using Warnings = std::vector<Warning>;
 
 class Tree {
  public:
@@ -110,8 +116,5 @@ class Budget {
   size_t values_ = 0;
   size_t bytes_ = 0;
 };
-
-// The parts of `text` between separators. An empty text has none.
-std::vector<std::string> split(std::string_view text, char separator);
 
 }  // namespace seedbed::compose_file

@@ -30,6 +30,9 @@
 //   clock         owner               reading, ns  drift, ppb
 //   choice                            ordinal      value             site          scope in bytes
 //   end                                            RunEnd                          its message
+//
+// Runs of programs also store observations under the kind `choice`, although nothing is drawn for
+// them: sim/run/plan/observations.h lists their names.
 #pragma once
 
 #include <cstdint>
@@ -82,6 +85,10 @@ std::string_view to_string(EventKind kind);
 //   kLink      `name` now names the file `id`
 //   kUnlink    `name` no longer names a file
 enum class DurableChange : uint32_t { kWrite = 1, kTruncate, kLink, kUnlink };
+
+// The bytes of a `crash` event after which the node's operating system still runs. Every other
+// crash is a power cut.
+inline constexpr std::string_view kProcessKilled = "killed";
 
 enum class DropReason : uint32_t {
   kLoss = 1,   // the link lost it

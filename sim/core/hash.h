@@ -71,8 +71,8 @@ constexpr uint64_t hash_bytes(std::string_view bytes, uint64_t seed = 0) {
   return mix(hash, little_endian_word(bytes.data(), bytes.size()));
 }
 
-// Some five times as quick, with one multiplication for 16 bytes. For tables and comparisons within
-// a process: choices, traces and files rest on hash_bytes(), whose values never change.
+// Some five times as quick, with one multiplication for 16 bytes. For tables, and for the stored
+// digests of programs' output. Choices and traces rest on hash_bytes(). Neither may change.
 inline uint64_t quick_hash(std::string_view bytes, uint64_t seed = 0) {
   const auto take = [](uint64_t hash, uint64_t one, uint64_t other) {
     return fold_multiply(one ^ 0xa0761d6478bd642fULL, other ^ hash ^ 0xe7037ed1a0b428dbULL);

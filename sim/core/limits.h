@@ -41,4 +41,35 @@ constexpr bool is_resource_limit(RunEnd end) {
   return end >= RunEnd::kEventLimit && end <= RunEnd::kMemoryLimit;
 }
 
+// Why a check has failed. Code decides by this, and never by the words of a message.
+enum class Cause : uint8_t {
+  kCheck,        // the check's own rule is broken; nothing more is known
+  kAssertion,    // a program found an `always` false
+  kUnreachable,  // a program reached an `unreachable`
+  // A program, or a checker of the user's, cannot continue:
+  kExit,         // it exited, or was killed by a signal
+  kPanic,        // it panicked, and the scenario forbids that
+  kHang,         // it used up the processor time of one step
+  kMemory,       // it exceeded its limit of memory
+  kFlood,        // it printed, sent or recorded too much
+  kDeadlock,     // its threads wait for each other, or for nothing
+  kTimeLimit,    // it did not end within its virtual time
+  kLateSetup,    // it was not ready in time
+  kSilence,      // it never answered its first message
+  kBadOutput,    // it printed or recorded something malformed
+  kOwnTimers,    // it depends on real time, at a level that does not allow that
+  kStarved,      // the machine was too busy for it
+  kRefusedCall,  // it failed after Seedbed had refused it a system call
+  kError,        // any other reason, such as a command that cannot be started
+};
+// The name in JSON and in stored files: "check", "hang", "refused_call".
+std::string_view to_string(Cause cause);
+// kCheck for an unknown name.
+Cause cause_named(std::string_view name);
+
+// True if the cause is a limit that strikes at another point on each machine.
+constexpr bool is_machine_dependent(Cause cause) {
+  return cause == Cause::kHang || cause == Cause::kMemory;
+}
+
 }  // namespace seedbed

@@ -9,7 +9,7 @@
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/explore/limit_endings.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -102,7 +102,7 @@ std::string first_differing_output(const trace::OutputDigest& recorded, const Ou
 }  // namespace
 
 ProgramOutput output_of_last_run(const Scenario& scenario, const RunResult& result) {
-  if (!runs_programs(scenario.data) || was_starved(result) || exceeded_a_limit(result))
+  if (!subject_of(scenario).is_users_code || was_starved(result) || exceeded_a_limit(result))
     return nullptr;
   return guest::last_output();
 }
@@ -118,6 +118,12 @@ trace::OutputDigest digest_of(const OutputLog& output, const RunResult& result,
   digest.set_outputs_per_checksum(output.outputs().size() / max_checksums + 1);
   digest.set_checksums(checksums_of(output, digest.outputs_per_checksum()));
   return digest;
+}
+
+void note_output(Reproducer& reproducer, const RunResult& result) {
+  constexpr size_t kChecksums = 64;  // they fill one line
+  if (const ProgramOutput output = output_of_last_run(reproducer.scenario, result))
+    reproducer.output = digest_of(*output, result, kChecksums);
 }
 
 ByteComparison compare_bytes(const ProgramOutput& first, const ProgramOutput& second) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/explore/reproducer/reproducer.h"
 #include "sim/guest/run_state.h"
 #include "sim/run/run.h"
 #include "sim/trace/trace.pb.h"
@@ -27,6 +28,9 @@ ProgramOutput output_of_last_run(const Scenario& scenario, const RunResult& resu
 // exactly.
 trace::OutputDigest digest_of(const guest::OutputLog& output, const RunResult& result,
                               size_t max_checksums);
+
+// Stores such a digest in `reproducer`, whose run has just given `result` in this process.
+void note_output(Reproducer& reproducer, const RunResult& result);
 
 struct ByteComparison {
   enum class Scope { kNone, kStderr, kAll };

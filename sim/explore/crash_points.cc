@@ -8,6 +8,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/run/plan/setup_phase.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -132,7 +133,7 @@ CrashRuns::CrashRuns(Runner& runner, const Scenario& calm, const CrashPoints& fo
   for (const CrashPoint& point : found.points) {
     if (point.time > kStart) times.push_back(point.time);
   }
-  if (times.empty() || !calm.protocol->runs_real_servers) return;
+  if (times.empty() || !subject_of(calm).shares_starts) return;
   // The points are not tried in the order of time, so each snapshot serves an equal share of them.
   std::sort(times.begin(), times.end());
   for (size_t i = 0; i < kSnapshotsOfCrashRuns; ++i)

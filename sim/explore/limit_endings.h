@@ -2,19 +2,18 @@
 // the machine, so their traces do not repeat.
 #pragma once
 
-#include <string_view>
-
-#include "sim/run/run.h"
+#include "sim/run/verdict.h"
 
 namespace seedbed {
 
 // True if the machine was too busy for the run, which then says nothing about its seed.
-bool was_starved(Verdict verdict, std::string_view reason);
 inline bool was_starved(const RunResult& result) {
-  return was_starved(result.verdict, result.reason);
+  return result.diagnosis.cause == Cause::kStarved;
 }
 
 // True if a program has exceeded its limit on time or on memory.
-bool exceeded_a_limit(const RunResult& result);
+inline bool exceeded_a_limit(const RunResult& result) {
+  return result.run_end == RunEnd::kStopped && is_machine_dependent(result.diagnosis.cause);
+}
 
 }  // namespace seedbed

@@ -9,6 +9,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
 
 namespace seedbed {
 namespace {
@@ -34,10 +35,7 @@ std::vector<std::string_view> split_at(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
   for (size_t begin = 0; begin <= text.size();) {
     const size_t end = std::min(text.find(separator, begin), text.size());
-    std::string_view part = text.substr(begin, end - begin);
-    while (part.starts_with(' ')) part.remove_prefix(1);
-    while (part.ends_with(' ')) part.remove_suffix(1);
-    parts.push_back(part);
+    parts.push_back(without_blanks(text.substr(begin, end - begin), " "));
     begin = end + 1;
   }
   return parts;

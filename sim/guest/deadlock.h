@@ -13,12 +13,9 @@ namespace seedbed::guest {
 
 struct Kernel;
 
-// The message of every deadlock begins with this.
-inline constexpr const char* kIsDeadlocked = "is deadlocked: ";
-
 struct Deadlock : ChildFailure {
-  Deadlock(const std::string& cause, std::string dump)
-      : ChildFailure(kIsDeadlocked + cause), threads(std::move(dump)) {}
+  Deadlock(const std::string& waits, std::string dump)
+      : ChildFailure("is deadlocked: " + waits, Cause::kDeadlock), threads(std::move(dump)) {}
 
   std::string threads;  // as from describe_threads()
 };

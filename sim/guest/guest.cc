@@ -157,7 +157,7 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
     throw ChildFailure(fmt::format("could not be supervised ({})", error.what()));
   }
   if (wait != Duration::zero() && kernel_->output->writer_closed)
-    throw ChildFailure(describe_end(kernel_->exit_status));
+    throw ChildFailure(describe_end(kernel_->exit_status), Cause::kExit);
   is_idle_ = !wait;
   if (!wait) return std::nullopt;
   return now() + *wait;

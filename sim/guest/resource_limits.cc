@@ -49,7 +49,8 @@ std::string describe_thread(const Thread& thread) {
 
 void fail_as_hung(const Kernel& kernel, const Thread& thread, const char* how) {
   throw ChildFailure(fmt::format("hung for {} ms of processor time ({}: {})",
-                                 step_limit(kernel).count(), how, describe_thread(thread)));
+                                 step_limit(kernel).count(), how, describe_thread(thread)),
+                     Cause::kHang);
 }
 
 void check_output(const Kernel& kernel) {
@@ -59,7 +60,7 @@ void check_output(const Kernel& kernel) {
   for (const auto& command : kernel.commands)
     unread += command->output->unread().size() + command->errors->unread().size();
   if (printed - kernel.printed_before_burst > limit || unread > limit)
-    throw ChildFailure(fmt::format("printed more than {} MiB at once", limit >> 20));
+    throw ChildFailure(fmt::format("printed more than {} MiB at once", limit >> 20), Cause::kFlood);
 }
 
 bool sample_usage(Kernel& kernel) {

@@ -54,10 +54,10 @@ void run_tool(const std::string& line, const fs::path& folder) {
         }
       }
     }
+    if (tool.has_succeeded()) return;
   } catch (const std::system_error& error) {
     end = error.what();
   }
-  if (end == "exited with status 0") return;
   output.erase(output.find_last_not_of('\n') + 1);
   throw ConfigError(fmt::format("`{}` {}: {:?}", line, *end, output));
 }

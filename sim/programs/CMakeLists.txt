@@ -1,7 +1,9 @@
+add_subdirectory(plan)
 seedbed_library(programs
   DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::image seedbed::world seedbed::fault
           seedbed::history seedbed::formats seedbed::check seedbed::workload seedbed::run
-  COLD)
+          seedbed::program_plan
+  COLD EXCEPT supervision.proto)
 target_link_libraries(seedbed_programs PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 # Every node finds the Python library in /proc/seedbed, so its text is compiled in.

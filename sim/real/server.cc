@@ -10,6 +10,7 @@
 #include "sim/run/components/components.h"
 #include "sim/run/components/operation_numbers.h"
 #include "sim/run/plan/nodes.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 #include "sim/world/log_line.pb.h"
 
@@ -95,7 +96,7 @@ IncarnationEnd run_incarnation(const Scenario& scenario, const ServerOptions& op
 }  // namespace
 
 void require_real_support(const Scenario& scenario) {
-  if (scenario.protocol->runs_commands) {
+  if (subject_of(scenario).has_processes) {
     throw ConfigError(fmt::format(
         "the servers of {} are programs, and only protocols that are written against Env run on "
         "real sockets",

@@ -6,6 +6,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/report/logs/decoded_messages.h"
 #include "sim/report/logs/exchanges.h"
+#include "sim/run/plan/subject.h"
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed {
@@ -34,8 +35,8 @@ std::string message_name(std::string_view type) {
 EventLog::EventLog(const ProtocolSpec& protocol)
     : caption_of_probe_(protocol.make_caption ? protocol.make_caption() : protocol.caption),
       with_memory_(protocol.make_caption != nullptr),
-      keeps_payloads_(!protocol.runs_commands),
-      separates_logs_(protocol.runs_commands && protocol.workloads.empty()),
+      keeps_payloads_(!subject_of(protocol).is_black_box),
+      separates_logs_(subject_of(protocol).has_own_io),
       content_(protocol.content),
       name_of_message_(protocol.message_name),
       leads_(protocol.leads) {
@@ -66,8 +67,8 @@ void EventLog::on_event(const TraceEvent& event) {
   }
   if (!tells_something(event.kind)) return;
   std::string text = caption(event);
-  const bool is_log =
-      separates_logs_ && dynamic_cast<const world::LogLine*>(event.payload) != nullptr;
+  const auto* line = separates_logs_ ? dynamic_cast<const world::LogLine*>(event.payload) : nullptr;
+  const bool is_log = line != nullptr;
   const bool contradicts = event.kind == EventKind::kProbe && !is_log && text.starts_with('!');
   if (contradicts) text.erase(0, 1);
   events_.push_back({.index = event.index,
@@ -82,7 +83,8 @@ void EventLog::on_event(const TraceEvent& event) {
                      .caption = keep(is_log ? "" : text),
                      .content = keep(is_log ? text : content(event)),
                      .contradicts = contradicts,
-                     .is_log = is_log});
+                     .is_log = is_log,
+                     .is_loss = is_log && line->is_loss()});
   const bool message = event.kind == EventKind::kSend && event.payload != nullptr;
   if (message && with_memory_) caption_of_probe_(event);
   if (message && !keeps_payloads_) events_.back().payload = keep(segment_header(event));

@@ -22,6 +22,7 @@
 #include "sim/report/sections.h"
 #include "sim/report/waits.h"
 #include "sim/report/witness.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -36,7 +37,7 @@ constexpr size_t kRowsOfSmallRun = 26;
 
 // The system whose promise the verdict is about.
 std::string promising_system(const ReportInput& input) {
-  if (input.protocol.runs_commands) return "the program";
+  if (subject_of(input.protocol).is_black_box) return "the program";
   if (input.protocol.components.empty()) return input.protocol.name;
   const ComponentSpec* owner = component_of(input.protocol, input.result.reason_check);
   if (owner == nullptr) return "a component";
@@ -406,7 +407,7 @@ void earlier_finding(Page& page, const ReportInput& input, const CheckResult* ch
 Scene scene_of_failure(const ReportInput& input, const CheckResult* check, EventIndex at,
                        SceneLimits limits) {
   const std::vector<Fact> facts = check == nullptr ? std::vector<Fact>() : check->facts;
-  limits.black_box = input.protocol.runs_commands;
+  limits.black_box = subject_of(input.protocol).is_black_box;
   limits.clients_are_programs =
       limits.black_box && input.parts.size() > input.servers &&
       std::any_of(input.parts.begin() + static_cast<ptrdiff_t>(input.servers) + 1,
@@ -443,7 +444,7 @@ void diagram(Page& page, const ReportInput& input, const CheckResult* check, Eve
                           {.utf8 = style.utf8,
                            .colour = style.colour,
                            .parts = input.parts,
-                           .notable_delay = input.protocol.runs_commands ? 50ms : 2ms});
+                           .notable_delay = subject_of(input.protocol).notable_delay});
   if (lines.empty()) return;
   page.blank();
   page.line("  " + ink.bold(has_moment(facts, at) ? "What led to it" : "What happened") +

@@ -7,6 +7,7 @@
 
 #include "sim/report/highlights.h"
 #include "sim/report/sections.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -114,7 +115,7 @@ void checks(Page& page, const ReportInput& input) {
 // Programs have probes of their own. Those of the protocol only say how the programs were run.
 void probes(Page& page, const ProtocolSpec& protocol, Tally tally) {
   const auto is_own = [](const auto& probe) { return is_goal(probe.first); };
-  if (protocol.runs_commands && std::any_of(tally.begin(), tally.end(), is_own))
+  if (subject_of(protocol).is_black_box && std::any_of(tally.begin(), tally.end(), is_own))
     std::erase_if(tally, std::not_fn(is_own));
   if (tally.empty()) return;
   const std::vector<std::string> others = missed(tally);

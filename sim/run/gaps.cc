@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <map>
 #include <utility>
@@ -14,10 +15,7 @@
 namespace seedbed {
 namespace {
 
-constexpr std::string_view kNeverOk = "never_ok";
-constexpr std::string_view kClientLeft = "client_left";
-constexpr std::string_view kNoFault = "no_fault";
-constexpr std::string_view kOutsideData = "outside_data";
+using GapKind = Gap::Kind;
 
 // "never_ok:write" has the kind never_ok and the subject write.
 std::pair<std::string_view, std::string_view> kind_and_subject(std::string_view declared) {
@@ -29,11 +27,11 @@ std::pair<std::string_view, std::string_view> kind_and_subject(std::string_view 
 
 // True if the scenario declares `kind` without a subject, or with one that `covers`.
 template <class Covers>
-bool declares(const run::Scenario& data, std::string_view kind, const Covers& covers) {
+bool declares(const run::Scenario& data, GapKind kind, const Covers& covers) {
   const auto& gaps = data.expect().gap();
   return std::any_of(gaps.begin(), gaps.end(), [&](const std::string& declared) {
     const auto [its_kind, subject] = kind_and_subject(declared);
-    return its_kind == kind && (subject.empty() || covers(subject));
+    return its_kind == to_string(kind) && (subject.empty() || covers(subject));
   });
 }
 
@@ -64,7 +62,7 @@ class GapFinder {
     }
   }
 
-  std::vector<std::string> find() {
+  std::vector<Gap> find() {
     find_operations_never_ok();
     find_clients_that_left();
     find_silent_faults();
@@ -82,7 +80,7 @@ class GapFinder {
     return sum;
   }
 
-  bool is_declared(std::string_view kind, std::string_view subject) const {
+  bool is_declared(GapKind kind, std::string_view subject) const {
     return declares(data_, kind, [&](std::string_view declared) { return declared == subject; });
   }
 
@@ -90,33 +88,39 @@ class GapFinder {
     return evidence_.runs == 1 ? "" : fmt::format(" in {} runs", evidence_.runs);
   }
 
-  void add(std::string_view text, std::string_view kind, std::string_view subject) {
-    gaps_.push_back(fmt::format("{}. If that is intended, add expect {{ gap: \"{}{}{}\" }}", text,
-                                kind, subject.empty() ? "" : ":", subject));
+  void add(Gap gap) {
+    const std::string& declared = gap.place.empty() ? gap.subject : gap.place;
+    gap.remedy += fmt::format(". If that is intended, add expect {{ gap: \"{}{}{}\" }}",
+                              to_string(gap.kind), declared.empty() ? "" : ":", declared);
+    gaps_.push_back(std::move(gap));
   }
 
   void find_operations_never_ok() {
     for (const auto& entry : signs_[GapSign::kTried]) {
       const std::string& kind = entry.first;
-      if (count(GapSign::kOk, kind) > 0 || is_declared(kNeverOk, kind)) continue;
+      if (count(GapSign::kOk, kind) > 0 || is_declared(GapKind::kNeverOk, kind)) continue;
       const auto [error, times] = commonest_text(signs_[GapSign::kError][kind]);
-      add(fmt::format("no `{}` ended ok, of {} tried{}, so no check has seen one take effect; {}. "
-                      "Repair the client or the server",
-                      kind, count(GapSign::kTried, kind), in_runs(),
-                      times == 0 ? "none recorded an error"
-                                 : fmt::format("the commonest error ({}x): {}", times, error)),
-          kNeverOk, kind);
+      add({.kind = GapKind::kNeverOk,
+           .subject = kind,
+           .cause = fmt::format(
+               "no `{}` ended ok, of {} tried{}, so no check has seen one take effect; {}", kind,
+               count(GapSign::kTried, kind), in_runs(),
+               times == 0 ? "none recorded an error"
+                          : fmt::format("the commonest error ({}x)", times)),
+           .output = error,
+           .remedy = "Repair the client or the server"});
     }
   }
 
   void find_clients_that_left() {
     for (const auto& [role, details] : signs_[GapSign::kClientLeft]) {
-      if (is_declared(kClientLeft, role)) continue;
-      add(fmt::format("a client of the role {} left before its final turns ({}x{}), and no fault "
-                      "ended it, so it checked nothing after the faults. Let it go on after an "
-                      "error, until its turns end",
-                      role, details.front().second, in_runs()),
-          kClientLeft, role);
+      if (is_declared(GapKind::kClientLeft, role)) continue;
+      add({.kind = GapKind::kClientLeft,
+           .subject = role,
+           .cause = fmt::format("a client of the role {} left before its final turns ({}x{}), and "
+                                "no fault ended it, so it checked nothing after the faults",
+                                role, details.front().second, in_runs()),
+           .remedy = "Let it go on after an error, until its turns end"});
     }
   }
 
@@ -126,44 +130,50 @@ class GapFinder {
     bool is_explained = false;
     for (const auto& [fault, fired] : faults) {
       const uint64_t due = count(GapSign::kDueInSetup, fault);
-      if (fired > 0 || due == 0 || is_declared(kNoFault, fault)) continue;
+      if (fired > 0 || due == 0 || is_declared(GapKind::kNoFault, fault)) continue;
       is_explained = true;
-      add(fmt::format(
-              "no {} fired{}: {} were due during the set-up, which took {} ms; faults "
-              "begin at {} ms and end at {} ms. Add faults {{ after_setup: true }}, so that "
-              "those times count from the end of the set-up",
-              fault, in_runs(), due, count(GapSign::kSetupMs, fault) / due,
-              faults_begin(data_) / 1ms, faults_end(data_) / 1ms),
-          kNoFault, fault);
+      add({.kind = GapKind::kNoFault,
+           .subject = fault,
+           .cause = fmt::format("no {} fired{}: {} were due during the set-up, which took {} ms; "
+                                "faults begin at {} ms and end at {} ms",
+                                fault, in_runs(), due, count(GapSign::kSetupMs, fault) / due,
+                                faults_begin(data_) / 1ms, faults_end(data_) / 1ms),
+           .remedy = "Add faults { after_setup: true }, so that those times count from the end of "
+                     "the set-up"});
     }
     const auto has_fired = [](const auto& fault) { return fault.second > 0; };
-    const auto is_excused = [&](const auto& fault) { return is_declared(kNoFault, fault.first); };
+    const auto is_excused = [&](const auto& fault) {
+      return is_declared(GapKind::kNoFault, fault.first);
+    };
     if (is_explained || std::any_of(faults.begin(), faults.end(), has_fired) ||
         std::all_of(faults.begin(), faults.end(), is_excused))
       return;
-    add(fmt::format(
-            "the scenario has faults, and none fired{}: none was drawn, or the programs did "
-            "nothing that one could strike. Run more seeds, raise the odds of the faults, or "
-            "choose faults that fit the programs",
-            in_runs()),
-        kNoFault, "");
+    add({.kind = GapKind::kNoFault,
+         .cause = fmt::format("the scenario has faults, and none fired{}: none was drawn, or the "
+                              "programs did nothing that one could strike",
+                              in_runs()),
+         .remedy = "Run more seeds, raise the odds of the faults, or choose faults that fit the "
+                   "programs"});
   }
 
   void find_outside_data(GapSign sign, std::string_view remedy) {
     for (const auto& [reader, files] : signs_[sign]) {
       const std::string file = commonest_text(files).first;
-      add(fmt::format("{} wrote the file {} outside of the simulated disk, and read it back after "
-                      "a power cut. Such a file survives every crash, so a missing sync cannot "
-                      "show. {}",
-                      reader, file, remedy),
-          kOutsideData, file);
+      add({.kind = GapKind::kOutsideData,
+           .subject = reader,
+           .cause = fmt::format(
+               "{} wrote the file {} outside of the simulated disk, and read it back after a power "
+               "cut. Such a file survives every crash, so a missing sync cannot show",
+               reader, file),
+           .place = file,
+           .remedy = std::string(remedy)});
     }
   }
 
   const run::Scenario& data_;
   const GapEvidence& evidence_;
   std::map<GapSign, std::map<std::string, Tally>> signs_;  // by subject: the details
-  std::vector<std::string> gaps_;
+  std::vector<Gap> gaps_;
 };
 
 }  // namespace
@@ -186,8 +196,29 @@ std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
   return commonest;
 }
 
-std::vector<std::string> gaps_in(const run::Scenario& data, const GapEvidence& evidence) {
-  return runs_programs(data) ? GapFinder(data, evidence).find() : std::vector<std::string>();
+std::string_view to_string(Gap::Kind kind) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"never_ok", "client_left", "no_fault", "outside_data", "verdict", "probe", "silent_fault",
+       "drawn_fault", "not_run"});
+  static_assert(kNames.size() == static_cast<size_t>(GapKind::kNotRun) + 1);
+  return kNames.at(static_cast<size_t>(kind));
+}
+
+std::string to_string(const Gap& gap) {
+  return (gap.scenario.empty() ? "" : gap.scenario + ": ") + gap.cause +
+         (gap.output.empty() ? "" : ": " + gap.output) +
+         (gap.remedy.empty() ? "" : ". " + gap.remedy);
+}
+
+std::vector<std::string> sentences_of(const std::vector<Gap>& gaps) {
+  std::vector<std::string> sentences;
+  sentences.reserve(gaps.size());
+  for (const Gap& gap : gaps) sentences.push_back(to_string(gap));
+  return sentences;
+}
+
+std::vector<Gap> gaps_in(const run::Scenario& data, const GapEvidence& evidence) {
+  return names_programs(data) ? GapFinder(data, evidence).find() : std::vector<Gap>();
 }
 
 std::vector<std::string> busy_clients_in(const Tally& signs) {
@@ -214,15 +245,17 @@ void warn_of_gaps(RunResult& result, const run::Scenario& data) {
   const bool has_failed =
       result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
   if (has_failed || result.run_end == RunEnd::kStopped) return;
-  result.warnings = gaps_in(data, {.signs = result.gap_signs, .faults = result.faults});
+  result.gaps = gaps_in(data, {.signs = result.gap_signs, .faults = result.faults});
+  result.warnings = sentences_of(result.gaps);
 }
 
 bool allows_silent_fault(const run::Scenario& data, std::string_view fault) {
-  return declares(data, kNoFault, [&](std::string_view declared) { return declared == fault; });
+  return declares(data, GapKind::kNoFault,
+                  [&](std::string_view declared) { return declared == fault; });
 }
 
 bool allows_outside_data(const run::Scenario& data, std::string_view path) {
-  return declares(data, kOutsideData, [&](std::string_view declared) {
+  return declares(data, GapKind::kOutsideData, [&](std::string_view declared) {
     const std::filesystem::path folder = std::filesystem::path(declared).lexically_normal();
     const std::filesystem::path rest = std::filesystem::path(path).lexically_relative(folder);
     return !rest.empty() && *rest.begin() != "..";
@@ -230,8 +263,9 @@ bool allows_outside_data(const run::Scenario& data, std::string_view path) {
 }
 
 std::optional<Objection> objection_to_gaps(const run::Scenario& data) {
-  const std::vector<std::string> kinds{std::string(kNeverOk), std::string(kClientLeft),
-                                       std::string(kNoFault), std::string(kOutsideData)};
+  std::vector<std::string> kinds;
+  for (int kind = 0; can_be_declared(static_cast<GapKind>(kind)); ++kind)
+    kinds.emplace_back(to_string(static_cast<GapKind>(kind)));
   for (int i = 0; i < data.expect().gap_size(); ++i) {
     const std::string kind(kind_and_subject(data.expect().gap(i)).first);
     if (std::find(kinds.begin(), kinds.end(), kind) != kinds.end()) continue;

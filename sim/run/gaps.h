@@ -4,7 +4,7 @@
 // Checks count signs. The signs of several runs add up, so one function judges a run and a hunt:
 //
 //   Tally signs{{gap_sign(GapSign::kTried, "write"), 12}};
-//   gaps_in(scenario, {.signs = signs, .faults = result.faults});   // "no `write` ended ok ..."
+//   gaps_in(scenario, {.signs = signs, .faults = result.faults});   // one of the kind kNeverOk
 #pragma once
 
 #include <cstdint>
@@ -46,16 +46,18 @@ struct GapEvidence {
   uint64_t runs = 1;
 };
 
-// A sentence for each gap that the scenario does not declare, with its cause and its remedy. Empty
-// for a scenario without programs.
-std::vector<std::string> gaps_in(const run::Scenario& data, const GapEvidence& evidence);
+// The gaps that the scenario does not declare. Empty for a scenario without programs.
+std::vector<Gap> gaps_in(const run::Scenario& data, const GapEvidence& evidence);
+// False for the kinds that a short hunt may have by chance, such as a probe that was not reached.
+constexpr bool can_be_declared(Gap::Kind kind) { return kind <= Gap::Kind::kOutsideData; }
+std::vector<std::string> sentences_of(const std::vector<Gap>& gaps);
 
 // A sentence for each role whose clients skipped more than a third of their turns. That is no gap.
 std::vector<std::string> busy_clients_in(const Tally& signs);
 // The names of the operations that a varied workload left out.
 std::vector<std::string> omitted_operations_in(const Tally& signs);
 
-// Sets the warnings of a run that has been judged. One that failed or was cut short gets none.
+// Sets the gaps and warnings of a judged run. One that failed or was cut short gets none.
 void warn_of_gaps(RunResult& result, const run::Scenario& data);
 
 // True if `expect.gap` says that `fault` need not fire.

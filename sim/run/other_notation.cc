@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <sstream>
 #include <vector>
 
+#include "sim/core/text/strings.h"
 #include "sim/history/formats/lines.h"
 #include "sim/run/script.h"
 
@@ -29,9 +29,8 @@ std::string without_comment(std::string_view line) {
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
-  std::vector<std::string> lines;
-  std::istringstream in{std::string(text)};
-  for (std::string line; std::getline(in, line);) lines.push_back(without_comment(line));
+  std::vector<std::string> lines = split_terminated(text, '\n');
+  for (std::string& line : lines) line = without_comment(line);
   return lines;
 }
 

@@ -6,6 +6,7 @@
 
 #include "sim/core/component_event.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 
@@ -49,7 +50,7 @@ ProtocolSpec judged_by(Evidence evidence, ProtocolSpec protocol) {
 }
 
 bool understands(const ProtocolSpec& protocol, const FaultInfo& fault) {
-  if (fault.group == FaultGroup::kApplication) return protocol.runs_real_servers;
+  if (fault.group == FaultGroup::kApplication) return subject_of(protocol).has_own_io;
   if (fault.order.empty()) return true;
   const std::vector<std::string>& orders = protocol.orders;
   return std::find(orders.begin(), orders.end(), fault.order) != orders.end();

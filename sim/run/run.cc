@@ -12,6 +12,7 @@
 #include "sim/history/history.pb.h"
 #include "sim/run/attempts.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 #include "sim/world/connection.pb.h"
 #include "sim/world/migration_report.pb.h"
@@ -53,7 +54,7 @@ void build_tables_of_all_schemas() {
 }  // namespace
 
 bool has_arena(const Scenario& scenario) {
-  return RunArena::enabled() && !scenario.protocol->runs_commands;
+  return RunArena::enabled() && !subject_of(scenario).has_processes;
 }
 
 void build_message_tables(const google::protobuf::Message& any_of_the_file) {

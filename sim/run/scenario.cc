@@ -15,6 +15,7 @@
 #include "sim/run/options.h"
 #include "sim/run/plan/dose_rules.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/plan/varied_workload.h"
 #include "sim/run/rates.h"
 #include "sim/run/simulation.h"
@@ -178,7 +179,7 @@ void validate_version(const std::string& name, const ProtocolSpec& protocol,
 
 void ask_the_protocol(const Scenario& scenario, const Validator& check) {
   const ProtocolSpec& protocol = *scenario.protocol;
-  if (!scenario.data.command().empty() && !protocol.runs_commands) {
+  if (!scenario.data.command().empty() && !subject_of(protocol).has_processes) {
     check.fail("command", fmt::format("the servers of {} are built in, and run no command: take a "
                                       "scenario such as maelstrom/echo, or leave 'protocol' out",
                                       protocol.name));
@@ -274,7 +275,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   validate_faults(data.faults(), *scenario.protocol, check);
   if (const std::optional<Objection> objection = objection_to_doses(data, *scenario.protocol))
     check.fail(objection->field, objection->what);
-  if (data.faults().during_setup() && !scenario.protocol->runs_real_servers)
+  if (data.faults().during_setup() && !subject_of(scenario).has_own_io)
     check.fail("faults.during_setup", "faults.during_setup needs 'protocol: \"servers\"'");
   validate_rates(data, check);
   validate_version(data.start_version(), *scenario.protocol, check);
@@ -285,7 +286,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   if (data.limits().has_real_step_ms())
     check.within("limits.real_step_ms", data.limits().real_step_ms(), 1, kDay);
   check.within("limits.early_final_ms", data.limits().early_final_ms(), 0, kDay);
-  if (data.limits().has_early_final_ms() && !scenario.protocol->runs_real_servers)
+  if (data.limits().has_early_final_ms() && !subject_of(scenario).has_own_io)
     check.fail("limits.early_final_ms", "limits.early_final_ms needs 'protocol: \"servers\"'");
   check.within("limits.settle_ms", data.limits().settle_ms(), 0, kDay);
   if (data.limits().has_events()) {
@@ -324,7 +325,7 @@ std::vector<Doubt> doubts_about(const Scenario& scenario) {
   const auto look = [&](const std::string& field, const auto& probes) {
     for (int i = 0; i < probes.size(); ++i) {
       if (std::find(known.begin(), known.end(), probes[i]) != known.end()) continue;
-      if (runs_programs(data) && is_goal(probes[i])) continue;
+      if (subject_of(scenario).is_users_code && is_goal(probes[i])) continue;
       const std::string what = fmt::format("probe of {}", scenario.protocol->name);
       doubts.push_back(
           {fmt::format("{}[{}]", field, i),

@@ -11,6 +11,7 @@
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/drawn_settings.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/plan/varied_workload.h"
 #include "sim/run/scenario.h"
 #include "sim/run/text/options_text.h"
@@ -256,10 +257,10 @@ Scenario parse_unvalidated_scenario(std::string_view text, std::string_view name
   if (data.component().empty()) {
     for (const ProtocolSpec& protocol : protocols) {
       const bool is_implied =
-          protocol.runs_commands && !protocol.workloads.empty() && runs_programs(data);
+          subject_of(protocol).has_processes && !protocol.workloads.empty() && names_programs(data);
       if (is_implied && data.protocol().empty()) data.set_protocol(protocol.name);
     }
-    if (data.protocol().empty() && runs_programs(data))
+    if (data.protocol().empty() && names_programs(data))
       throw UnknownProtocol({.place = source.place_of("protocol")}, {});
     scenario.protocol = &find_protocol(data.protocol(), source.place_of("protocol"), protocols);
     require_no_mistakes(*scenario.protocol, place);

@@ -20,6 +20,7 @@
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/settling.h"
 #include "sim/run/plan/setup_phase.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/rates.h"
 #include "sim/run/tallies.h"
 #include "sim/workload/sites.h"
@@ -380,7 +381,7 @@ void Simulation::add_faults(const FaultPlan& more) {
                       .zones = static_cast<uint32_t>(VALUE_OR_DEFAULT(scenario_.data, zones))};
   if (!scenario_.data.role().empty()) options.topology.roles = node_parts(scenario_);
   options.leads = scenario_.protocol->leads;
-  if (scenario_.protocol->runs_real_servers) options.programs = setup_.views->get<ProgramFaults>();
+  if (subject_of(scenario_).has_own_io) options.programs = setup_.views->get<ProgramFaults>();
   const bool branches = script_ != nullptr && script_->branch_size() > 0;
   options.takes_more = branches;
   FaultPlan plan = script_ != nullptr ? plan_from(*script_, NodeNames(scenario_))
@@ -461,7 +462,7 @@ bool Simulation::run_until(Time time) {
 
 void Simulation::follow(const run::Branch& branch) {
   steering_->follow(branch);
-  if (!scenario_.protocol->runs_commands || !branch.has_seed()) return;
+  if (!subject_of(scenario_).has_processes || !branch.has_seed()) return;
   if (const auto& reseed = setup_.views->get<ProgramControl>()->reseed) reseed(branch.seed());
 }
 

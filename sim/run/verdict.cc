@@ -53,6 +53,7 @@ bool conclude(RunResult& result, CheckStatus status, Verdict verdict) {
   result.reason =
       check->weakness.empty() ? check->message : check->weakness + ": " + check->message;
   result.reason_check = check->name;
+  result.diagnosis = check->contrast.diagnosis;
   return true;
 }
 

@@ -46,6 +46,35 @@ struct BrokenAssumption {
   std::string weakness;  // what the protocol documents to come of it, by id; empty if nothing
 };
 
+// Something that a run or a hunt has left untested. docs/reference/gaps.md describes the kinds.
+struct Gap {
+  enum class Kind : uint8_t {
+    // Any run of programs can show these, and `expect.gap` can declare them:
+    kNeverOk,      // no operation of the kind `subject` ended ok
+    kClientLeft,   // a client of the role `subject` left before its final turns
+    kNoFault,      // no fault fired, or the set-up swallowed all of the kind `subject`
+    kOutsideData,  // the role `subject` kept the file `place` outside of the simulated disk
+    // Only a hunt shows these:
+    kVerdict,      // no run ended with the verdict `subject`, or with any
+    kProbe,        // no run reached the probe or goal `subject`
+    kSilentFault,  // the fault `subject` is configured, and never fired
+    kDrawnFault,   // swarms drew the fault `subject`, and it never fired
+    kNotRun,       // seeds or shards were not run
+  };
+
+  Kind kind{};
+  std::string scenario = {};  // its name; empty for a run, and for a gap of a whole hunt
+  std::string subject = {};
+  std::string cause = {};   // in Seedbed's words
+  std::string place = {};   // a file of the program
+  std::string output = {};  // the program's own words
+  std::string remedy = {};
+};
+// The name in JSON and in `expect.gap`: "never_ok".
+std::string_view to_string(Gap::Kind kind);
+// "SCENARIO: CAUSE: OUTPUT. REMEDY", without the empty parts.
+std::string to_string(const Gap& gap);
+
 // How a run ended, and what was seen.
 struct RunResult {
   std::string scenario;
@@ -68,7 +97,9 @@ struct RunResult {
   std::vector<std::string> stale;        // lines of the script that nothing asked for
   std::vector<std::string> drawn;        // the configuration that the seed drew: "servers=5"
   Tally gap_signs;                       // what checks have counted for gaps_in() (gaps.h)
-  std::vector<std::string> warnings;     // the gaps of this run, each with its cause and remedy
+  std::vector<std::string> warnings;     // a sentence for each of `gaps`
+  std::vector<Gap> gaps = {};
+  Diagnosis diagnosis = {};  // of `reason`
 };
 
 // Appends the results and the goals of a checker that has finished.

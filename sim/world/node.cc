@@ -194,7 +194,7 @@ void Node::restore_power() {
 void Node::kill() {
   if (++kills_ > 1 || !up()) return;
   if (auto* const owner = dynamic_cast<SocketOwner*>(process_.get())) owner->close_sockets();
-  end_process("killed");
+  end_process(kProcessKilled);
   disk_.outlive_process();
 }
 

@@ -23,6 +23,7 @@ consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow
     ${PROJECT_SOURCE_DIR}/tests/released/headers.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-3b3874d2.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-bda2e7a5.txt
+    ${PROJECT_SOURCE_DIR}/tests/released/headers-9763bd3c.txt
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(CompilesTheExamplesOfTheSecondRelease
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples ${CMAKE_CXX_COMPILER} ${prefix}

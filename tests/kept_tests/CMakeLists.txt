@@ -10,3 +10,6 @@ foreach(suite IN ITEMS regress_test.Scenarios regress_test.Places regress_test.N
     regress_test.Bugs store_test)
   kept_test(${suite} LABELS slow)
 endforeach()
+
+# The fields of findings and gaps, and the options that several verbs share.
+seedbed_python_suites(Findings findings_test.py QUICK Fields SLOW Spellings Phrases)

@@ -46,6 +46,8 @@ std::vector<Layer> layers_of_sim() {
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
         "sim/workload/"},
        {"fmt/", "google/protobuf/"}},
+      // What a scenario says about its programs. The loader and the command line read it too.
+      {"sim/programs/plan/", {"sim/core/", "sim/run/", "sim/image/image_name.h"}, {}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",
@@ -53,7 +55,8 @@ std::vector<Layer> layers_of_sim() {
        {"fmt/", "google/protobuf/", "nlohmann/", "sys/"}},
       // Turns Compose files into scenarios. The one door to libyaml.
       {"sim/compose/",
-       {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/"},
+       {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
+        "sim/programs/plan/"},
        {"fmt/", "google/protobuf/", "yaml.h"}},
       // Env on a real machine: sockets, files, clocks and server processes.
       {"sim/real/",

@@ -153,6 +153,23 @@ TEST(TimedSignals, AreFoundInTests) {
   EXPECT_EQ(check_timed_signals({"tests/a.cc", "until a; do sleep 1; done; kill $!"}).size(), 0u);
 }
 
+TEST(SentenceSearches, AreFoundInTheProductExceptInCompat) {
+  for (const char* line : {"finding.message.find(\"hung\") != npos", "error.what().starts_with(kA)",
+                           "run->reason.ends_with(\"ms\")", "if (reason_.rfind(':') > 0)"}) {
+    EXPECT_EQ(check_sentence_searches({"tools/cli/a.cc", line}).size(), 1u) << line;
+    EXPECT_EQ(check_sentence_searches({"sim/check/compat/a.cc", line}).size(), 0u) << line;
+    EXPECT_EQ(check_sentence_searches({"tests/a.cc", line}).size(), 0u) << line;
+  }
+  EXPECT_EQ(check_sentence_searches({"sim/a.cc", "message.find('\\n'); messages_.find(3);"}).size(),
+            0u);
+}
+
+TEST(KindsOfProtocols, AreNamedOnlyByTheTableOfSubjects) {
+  const std::string line = "if (protocol.runs_real_servers) return;";
+  EXPECT_EQ(check_kinds_of_protocols({"sim/explore/a.cc", line}).size(), 1u);
+  EXPECT_EQ(check_kinds_of_protocols({"sim/run/plan/subject.cc", line}).size(), 0u);
+}
+
 TEST(Todos, MustNameATestOrADecision) {
   EXPECT_EQ(check_todos({"a.cc", "// TODO: later\n"}).size(), 1u);
   EXPECT_EQ(check_todos({"a.cc", "// FIXME(somebody)\n"}).size(), 1u);

@@ -24,6 +24,12 @@ constexpr std::string_view kOneThread = "a run has one thread: use fibers, Mailb
 constexpr std::string_view kTotalOrder =
     "std::map, std::set or a sorted vector: their order is total";
 
+bool is_product_code(std::string_view path) {
+  return (path.ends_with(".h") || path.ends_with(".cc")) &&
+         (path.starts_with("sim/") || path.starts_with("protocols/") ||
+          path.starts_with("tools/cli/"));
+}
+
 }  // namespace
 
 const std::vector<BannedWord>& banned_words() {
@@ -119,6 +125,42 @@ Findings check_timed_signals(const SourceFile& file) {
     if (kTimed.search(line)) {
       findings.push_back({file.path, number, "timed-signal",
                           "wait for a file, a line or work: tests/shell/signal_when"});
+    }
+  }
+  return findings;
+}
+
+Findings check_sentence_searches(const SourceFile& file) {
+  if (!is_product_code(file.path) || file.path.find("/compat/") != std::string::npos) return {};
+  // Looking for the end of a line is formatting.
+  static const Regex kSearch(
+      R"(\b(message|reason|what|why|sentence|warning|gap|complaint|failure|difference|)"
+      R"(obstacle|headline)_?(\(\))?(\.|->)(r?find|starts_with|ends_with|contains)\((?!'\\[n0]'))");
+  Findings findings;
+  int number = 0;
+  for (const std::string_view line : lines(file.text)) {
+    ++number;
+    if (line.find("find(") == line.npos && line.find("_with(") == line.npos &&
+        line.find("contains(") == line.npos)
+      continue;
+    if (kSearch.search(line)) {
+      findings.push_back(
+          {file.path, number, "sentence-search",
+           "a sentence is only printed; decide by a field, such as Diagnosis::cause"});
+    }
+  }
+  return findings;
+}
+
+Findings check_kinds_of_protocols(const SourceFile& file) {
+  if (!is_product_code(file.path) || file.path.starts_with("protocols/") ||
+      file.path == "sim/run/plan/subject.cc" || file.path == "sim/run/protocol.h")
+    return {};
+  Findings findings;
+  for (const std::string_view word : {"runs_commands", "runs_real_servers"}) {
+    if (const size_t at = file.text.find(word); at != std::string::npos) {
+      findings.push_back({file.path, line_at(file.text, at), "kind-of-protocol",
+                          std::string(word) + "; ask subject_of() for the property that you need"});
     }
   }
   return findings;

@@ -28,6 +28,13 @@ Findings check_todos(const SourceFile& file);
 // No test signals a program after a fixed delay, which a busy machine makes too short.
 Findings check_timed_signals(const SourceFile& file);
 
+// The product searches no message, reason or other sentence, except in a folder compat/. Sentences
+// quote users' programs, and their wording changes; findings have fields.
+Findings check_sentence_searches(const SourceFile& file);
+
+// Only sim/run/plan/subject.cc, and the protocols that set them, name the kind of a protocol.
+Findings check_kinds_of_protocols(const SourceFile& file);
+
 // No absolute path of one machine, in any text.
 Findings check_machine_paths(const SourceFile& file);
 

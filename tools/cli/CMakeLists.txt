@@ -33,6 +33,7 @@ seedbed_library(cli DEPENDS
   COLD GROUPS ${verbs} EXCEPT ${optional})
 seedbed_library(cli_optional DEPENDS
   seedbed::cli seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
+  seedbed::program_plan
   COLD ONLY ${optional})
 seedbed_link_optional(seedbed_cli seedbed::cli_optional)
 # The two archives call each other. A test that enters only one command may need a third pass.

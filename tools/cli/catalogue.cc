@@ -90,7 +90,7 @@ std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::stri
   Scenario scenario;
   if (!parser.ParseFromString(without_options, &scenario.data)) return std::nullopt;
   const run::Scenario& data = scenario.data;
-  const bool implied = data.protocol().empty() && runs_programs(data);
+  const bool implied = data.protocol().empty() && names_programs(data);
   std::string protocol = implied ? "maelstrom" : data.protocol();
   if (!data.component().empty()) protocol = kComposedProtocol;
   const auto is_it = [&](const ProtocolSummary& other) {

@@ -144,15 +144,16 @@ Catalogue findings(const ListArguments& arguments, const Context& context) {
   Catalogue listed{.name = std::string(kFindings),
                    .columns = {"verdict", "scenario", "check", "reproduce"}};
   for (const StoredFinding& stored : read_findings(path)) {
-    listed.rows.push_back({{"scenario", stored.scenario},
-                           {"mutant", stored.mutant},
-                           {"revision", stored.revision},
-                           {"seed", stored.finding.seed},
-                           {"verdict", stored.finding.verdict},
-                           {"check", stored.finding.check},
-                           {"message", stored.finding.message},
-                           {"faults", stored.finding.shape},
-                           {"reproduce", stored.reproduce}});
+    listed.rows.push_back(with_diagnosis({{"scenario", stored.scenario},
+                                          {"mutant", stored.mutant},
+                                          {"revision", stored.revision},
+                                          {"seed", stored.finding.seed},
+                                          {"verdict", stored.finding.verdict},
+                                          {"check", stored.finding.check},
+                                          {"message", stored.finding.message},
+                                          {"faults", stored.finding.shape},
+                                          {"reproduce", stored.reproduce}},
+                                         stored.finding.diagnosis));
   }
   return listed;
 }

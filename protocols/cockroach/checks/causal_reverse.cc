@@ -96,7 +96,7 @@ class StrictButForCausalReverse final : public HistoryChecker {
               fmt::format("causal reverse: {}; transactions without a common key may commit in "
                           "either order within the maximum clock offset",
                           anomaly.sentence),
-              facts_of(history, anomaly), last_);
+              facts_of(history, anomaly), last_, {.anomaly = anomaly.sentence});
   }
 
   // Returns false after it has reported that the history does not keep the level.
@@ -138,7 +138,8 @@ class StrictButForCausalReverse final : public HistoryChecker {
     return {.actual = anomaly.sentence,
             .expected = "an order in which each transaction finds what earlier ones wrote",
             .decided = {},
-            .keys = {keys.begin(), keys.end()}};
+            .keys = {keys.begin(), keys.end()},
+            .anomaly = anomaly.sentence};
   }
 
   Duration max_offset_;

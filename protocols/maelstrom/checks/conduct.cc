@@ -18,9 +18,10 @@ namespace seedbed::maelstrom {
 namespace {
 
 Judge::Breach breach_of(const Observed& run, const Misdeed& misdeed) {
-  return {run.directory().name(misdeed.fact.node) + " " + misdeed.fact.text,
-          {misdeed.fact},
-          misdeed.due};
+  return {.message = run.directory().name(misdeed.fact.node) + " " + misdeed.fact.text,
+          .facts = {misdeed.fact},
+          .due = misdeed.due,
+          .cause = misdeed.cause};
 }
 
 void speaks_protocol(const Observed& run, Judge& judge) {
@@ -184,7 +185,7 @@ CheckSpec check_of_speech() {
       "a program prints only messages, and its replies have the fields that the workload asks for",
       speaks_protocol);
   spec.make = [make = spec.make](const Setup& setup) -> std::unique_ptr<Checker> {
-    if (!runs_programs(*setup.scenario)) return make(setup);
+    if (!names_programs(*setup.scenario)) return make(setup);
     return std::make_unique<RefusalExcuse>(make(setup), setup);
   };
   return spec;
@@ -194,7 +195,7 @@ CheckSpec check_of_speech() {
 
 std::unique_ptr<Checker> excuse_pending_timers(std::unique_ptr<Checker> checker,
                                                const Setup& setup) {
-  if (checker == nullptr || !runs_programs(*setup.scenario)) return checker;
+  if (checker == nullptr || !names_programs(*setup.scenario)) return checker;
   for (const char* name : {"ProgramRuns", "SpeaksProtocol", "EchoesBack", "UniqueIds"}) {
     if (checker->name() == name) return checker;
   }

@@ -19,7 +19,8 @@ Judge::Judge(std::string name, const Setup& setup, Rule rule)
 void Judge::find(Breach breach) {
   const Contrast contrast{.expected = std::move(breach.due),
                           .decided = breach.facts.front(),
-                          .topics = std::move(breach.topics)};
+                          .topics = std::move(breach.topics),
+                          .diagnosis = {breach.cause}};
   std::stable_sort(breach.facts.begin(), breach.facts.end(),
                    [](const Fact& a, const Fact& b) { return a.event < b.event; });
   const EventIndex noticed = breach.facts.back().event;

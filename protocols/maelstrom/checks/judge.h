@@ -27,6 +27,7 @@ class Judge final : public Checker {
     std::string due;          // the expected behaviour
     CheckStatus status = CheckStatus::kViolation;
     std::vector<std::string> topics = {};  // as in Contrast
+    Cause cause = Cause::kCheck;
   };
 
   Judge(std::string name, const Setup& setup, Rule rule);

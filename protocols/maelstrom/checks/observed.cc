@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "protocols/maelstrom/host/dialect.h"
 #include "sim/check/payload.h"
 #include "sim/core/limits.h"
 #include "sim/history/operation.h"
@@ -164,7 +165,10 @@ void Observed::received(const TraceEvent& event) {
 
 void Observed::probed(const TraceEvent& event) {
   if (const auto* breakdown = payload_as<wire::Breakdown>(event)) {
-    misdeeds_.push_back({breakdown->kind(), fact(event, breakdown->what()), breakdown->due()});
+    const programs::Breakdown read = kDialect.read(event).value();
+    const std::string command = read.command.empty() ? "" : fmt::format("(`{}`) ", read.command);
+    misdeeds_.push_back(
+        {breakdown->kind(), fact(event, command + read.what), read.due, read.cause});
   } else if (const auto* effect = payload_as<wire::Effect>(event);
              effect != nullptr && directory_.is(event.node, kService)) {
     effects_.push_back({directory_.name(event.node), effect->what(), effect->subject(),

@@ -61,6 +61,7 @@ struct Misdeed {
   wire::Breakdown::Kind kind{};
   Fact fact;
   std::string due;
+  Cause cause = Cause::kBadOutput;
 };
 
 // An interval in which a node was down or paused.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "protocols/maelstrom/harness/results.h"
+#include "protocols/maelstrom/host/dialect.h"
 #include "protocols/maelstrom/spec_host.h"
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/payload.h"
@@ -36,7 +37,8 @@ class HostWatcher final : public EventSink {
       ++reached_[std::string(event.name)];
     } else if (const auto* found = payload_as<wire::Breakdown>(event); found && !breakdown_) {
       breakdown_ = *found;
-      breakdown_->set_what(directory_.name(event.node) + " " + found->what());
+      breakdown_->set_what(directory_.name(event.node) +
+                           predicate_of(kDialect.read(event).value(), kDialect));
     }
   }
 

@@ -6,8 +6,11 @@
 
 namespace seedbed::maelstrom {
 
-inline constexpr programs::Dialect kDialect =
-    programs::dialect_of<wire::Breakdown, wire::Breakdown::FAILED, wire::Breakdown::MISSPOKE,
-                         wire::Breakdown::HAS_TIMERS, wire::Breakdown::NOT_TESTED>("maelstrom");
+using BreakdownProbe =
+    programs::WireDialect<wire::Breakdown, wire::Breakdown::FAILED, wire::Breakdown::MISSPOKE,
+                          wire::Breakdown::HAS_TIMERS, wire::Breakdown::NOT_TESTED>;
+
+inline constexpr programs::Dialect kDialect{"maelstrom", "stderr", BreakdownProbe::emit,
+                                            BreakdownProbe::read};
 
 }  // namespace seedbed::maelstrom

@@ -14,6 +14,7 @@
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/recorder.h"
+#include "sim/run/plan/observations.h"
 
 namespace seedbed::maelstrom {
 namespace {
@@ -44,15 +45,8 @@ programs::RunnerOptions runner_options(const HostOptions& options, const std::st
 }  // namespace
 
 void break_down(Env& env, wire::Breakdown::Kind kind, const std::string& what, const char* due) {
-  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::FAILED) == Breakdown::Kind::kFailed);
-  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::MISSPOKE) ==
-                Breakdown::Kind::kBadOutput);
-  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::HAS_TIMERS) ==
-                Breakdown::Kind::kHasTimers);
-  static_assert(static_cast<Breakdown::Kind>(wire::Breakdown::NOT_TESTED) ==
-                Breakdown::Kind::kNotTested);
-  static_assert(wire::Breakdown::Kind_MAX == wire::Breakdown::NOT_TESTED);
-  programs::break_down(env, kDialect, {static_cast<Breakdown::Kind>(kind), what, due});
+  programs::break_down(env, kDialect,
+                       {.kind = BreakdownProbe::kind_of(kind), .what = what, .due = due});
 }
 
 Host::Host(Env& env, Directory directory, HostOptions options)
@@ -146,8 +140,10 @@ std::string Host::take_stderr() { return is_running() ? runner_->take_stderr() :
 // Ends the run unless the program answers `init`, and then the briefing, in time.
 void Host::await_setup() {
   const auto give_up = [&](const std::string& type) {
-    fail({may_have_timer_ ? Breakdown::Kind::kHasTimers : Breakdown::Kind::kBadOutput,
-          "never answered " + type, type + "_ok"});
+    fail({.kind = may_have_timer_ ? Breakdown::Kind::kHasTimers : Breakdown::Kind::kBadOutput,
+          .cause = may_have_timer_ ? Cause::kOwnTimers : Cause::kSilence,
+          .what = "never answered " + type,
+          .due = type + "_ok"});
   };
   // A supervised program answers a little later, and after a pause it first needs its turn.
   const int sleeps = level() == Level::kSupervised ? 100 : 1;
@@ -203,15 +199,16 @@ void Host::take_step(const std::string& occasion,
     return;
   } catch (const BadOutput& bad) {
     show(take_stderr());
-    fail({Breakdown::Kind::kBadOutput, bad.what(), bad.due()});
+    fail(programs::bad_output(bad.what(), bad.due()));
   } catch (const programs::BadRecord& bad) {
-    fail({Breakdown::Kind::kBadOutput, bad.what(), bad.due()});
+    fail(programs::bad_output(bad.what(), bad.due()));
   } catch (const ChildFailure& failure) {
     Breakdown breakdown = programs::breakdown_of(failure);
     if (breakdown.kind == Breakdown::Kind::kFailed) {
       const std::string errors = take_stderr();
       show(errors);
-      breakdown.what += fmt::format(" {}{}", occasion, stderr_summary(recent_stderr_ + errors));
+      breakdown.what += fmt::format(" {}", occasion);
+      breakdown.output = stderr_summary(recent_stderr_ + errors);
     }
     fail(std::move(breakdown));
   }
@@ -258,8 +255,7 @@ void Host::take_recorded_lines() {
 }
 
 void Host::fail(Breakdown breakdown) {
-  if (!options_.role.empty())
-    breakdown.what.insert(0, fmt::format("({}, `{}`) ", options_.role, options_.command.line));
+  if (!options_.role.empty()) breakdown.command = options_.command.line;
   programs::break_down(env_, kDialect, breakdown);
 }
 
@@ -347,23 +343,22 @@ void Host::send(Output output) {
 // Records a program's output as a choice, so that it is part of the run's hash, and enforces the
 // rate limits.
 void Host::account_for(const std::string& body) {
-  env_.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                  .node = env_.self(),
-                                  .id = steps_,
-                                  .value = hash_bytes(body),
-                                  .name = "maelstrom.output",
-                                  .bytes = std::string_view(body).substr(0, 200)});
+  emit_observation(
+      env_, "maelstrom.output",
+      {.id = steps_, .value = hash_bytes(body), .bytes = std::string_view(body).substr(0, 200)});
   if (env_.now() - second_began_ >= 1s) {
     second_began_ = env_.now();
     messages_this_second_ = bytes_this_second_ = 0;
   }
   if (++messages_this_second_ > options_.messages_per_second) {
     throw ChildFailure(fmt::format("sent more than {} messages in one simulated second, the last",
-                                   options_.messages_per_second));
+                                   options_.messages_per_second),
+                       Cause::kFlood);
   }
   if ((bytes_this_second_ += body.size()) > kBytesPerSecond) {
     throw ChildFailure(fmt::format("sent more than {} MiB in one simulated second, the last",
-                                   kBytesPerSecond >> 20));
+                                   kBytesPerSecond >> 20),
+                       Cause::kFlood);
   }
 }
 

@@ -24,6 +24,7 @@
 #include "sim/programs/records/json.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
+#include "sim/run/plan/observations.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/workload/client_process.h"
 #include "sim/workload/sites.h"
@@ -113,8 +114,7 @@ class Composer final : public Process {
     } catch (const guest::CallError&) {
       failure = "/opt/antithesis cannot be made, because the host's /opt is in the way";
     }
-    machine_.break_down(
-        {programs::Breakdown::Kind::kNotTested, "cannot run its template: " + failure});
+    machine_.break_down(programs::not_tested("cannot run its template: " + failure));
   }
 
   // The role's own command plays the part of a container's entrypoint.
@@ -136,8 +136,9 @@ class Composer final : public Process {
   bool finish_setup() {
     const auto require = [&](const Job& job, std::string_view lack, const auto& condition) {
       if (machine_.wait_until(condition, time_left_for_setup(machine_))) return;
-      fail_as_late(machine_,
-                   fmt::format("`{}` {}{}", job.options.line, lack, job.describe_output()));
+      fail_as_late(
+          machine_,
+          {.command = job.options.line, .what = std::string(lack), .output = job.output_summary()});
     };
     if (entrypoint_ != nullptr) {
       require(*entrypoint_, "neither recorded setup_complete nor exited",
@@ -284,10 +285,7 @@ class Composer final : public Process {
                          [](const Execution& one) { return one.command->is_driver(); });
   }
 
-  void mark(std::string_view name, uint64_t turn) {
-    env_.scheduler().stream().emit(
-        {.kind = EventKind::kChoice, .node = env_.self(), .id = turn, .name = name});
-  }
+  void mark(std::string_view name, uint64_t turn) { emit_observation(env_, name, {.id = turn}); }
 
   Env& env_;
   Machine machine_;

@@ -1,7 +1,9 @@
 #include "protocols/servers/exec/checks.h"
 
+#include <fmt/format.h>
+
 #include "protocols/servers/exec/host.h"
-#include "sim/guest/deadlock.h"
+#include "sim/child/stderr_summary.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/run/plan/exec_names.h"
 
@@ -31,11 +33,13 @@ class ExecCheck final : public Checker {
     has_broken_down_ = true;
     if (check_of(*breakdown) != name()) return;
     const bool is_tested = breakdown->kind != programs::Breakdown::Kind::kNotTested;
-    const std::string message =
-        "the command " + breakdown->what + (breakdown->due.empty() ? "" : ": " + breakdown->due);
-    breakdown->what += last_output_;  // which may mention a refusal
+    const std::string message = fmt::format(
+        "the command {}{}{}", breakdown->command.empty() ? "" : "`" + breakdown->command + "` ",
+        breakdown->what, breakdown->due.empty() ? "" : ": " + breakdown->due);
+    breakdown->output = last_output_;
     conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,
-             refusals_.suspects(event.node, *breakdown), event.index);
+             refusals_.suspects(event.node, *breakdown), event.index,
+             {.diagnosis = {.cause = breakdown->cause, .output = stderr_summary(last_output_)}});
   }
 
   void finish() override {
@@ -47,8 +51,8 @@ class ExecCheck final : public Checker {
  private:
   std::string_view check_of(const programs::Breakdown& breakdown) const {
     if (has_exited_) return exec_names::kSucceeds;
-    return breakdown.what.starts_with(guest::kIsDeadlocked) ? exec_names::kNoDeadlock
-                                                            : exec_names::kWithinLimits;
+    return breakdown.cause == Cause::kDeadlock ? exec_names::kNoDeadlock
+                                               : exec_names::kWithinLimits;
   }
 
   programs::Dialect dialect_;

@@ -11,6 +11,7 @@
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/run/plan/exec_names.h"
+#include "sim/run/plan/observations.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::servers {
@@ -38,14 +39,14 @@ class ExecHost final : public Process {
     machine_.send_signal(*job_, SIGKILL);
     machine_.wait_until([this] { return job_->has_ended; }, kTimeToKill);
     emit(exec_names::kExit, *job_->status, "");
-    if (!job_->succeeded()) machine_.break_down({.what = guest::describe_status(*job_->status)});
+    if (!job_->succeeded())
+      machine_.break_down({.cause = Cause::kExit, .what = guest::describe_status(*job_->status)});
     env_.scheduler().stop(RunEnd::kCompleted);
   }
 
  private:
   void start_command() {
-    programs::JobOptions job =
-        job_of_role(machine_, command_of(*machine_.setup().scenario, &machine_.role()).line);
+    programs::JobOptions job = job_of_role(machine_, machine_.plan().command.line);
     job.input = options_.input();
     job_ = machine_.start(std::move(job));
     job_->command->output->on_append = [this](auto bytes) { collect(kStdout, bytes); };
@@ -77,7 +78,8 @@ class ExecHost final : public Process {
       machine_.wait_until(has_exited, kTimeToPrintStacks);
     }
     machine_.break_down(
-        {.what = fmt::format("did not end within {:g} s of virtual time (--time-limit)",
+        {.cause = Cause::kTimeLimit,
+         .what = fmt::format("did not end within {:g} s of virtual time (--time-limit)",
                              options_.time_limit_ms() / 1000.0),
          .threads = threads});
   }
@@ -93,16 +95,13 @@ class ExecHost final : public Process {
     for (const auto& [descriptor, bytes] : output_) emit(exec_names::kOutput, descriptor, bytes);
     output_.clear();
     if (printed_bytes_ <= machine_.shared().options.limits.output_bytes) return;
-    machine_.break_down({.what = fmt::format("printed more than {} MiB (--output-limit)",
+    machine_.break_down({.cause = Cause::kFlood,
+                         .what = fmt::format("printed more than {} MiB (--output-limit)",
                                              options_.output_limit_mib())});
   }
 
   void emit(std::string_view name, int value, std::string_view bytes) {
-    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                    .node = env_.self(),
-                                    .value = static_cast<uint64_t>(value),
-                                    .name = name,
-                                    .bytes = bytes});
+    emit_observation(env_, name, {.value = static_cast<uint64_t>(value), .bytes = bytes});
   }
 
   Env& env_;

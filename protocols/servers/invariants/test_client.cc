@@ -117,10 +117,6 @@ class TestsCheck final : public programs::RecordsCheck {
 
 }  // namespace
 
-bool is_test_client(const Setup& setup, NodeId node) {
-  return std::ranges::count(test_roles(setup), role_of(*setup.scenario, node)->name()) > 0;
-}
-
 std::unique_ptr<Process> make_test_client(Env& env, const Setup& setup,
                                           std::shared_ptr<programs::SharedRun> run,
                                           const ClientTask& task) {

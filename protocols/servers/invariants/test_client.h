@@ -9,7 +9,6 @@
 
 namespace seedbed::servers {
 
-bool is_test_client(const Setup& setup, NodeId node);
 std::unique_ptr<Process> make_test_client(Env& env, const Setup& setup,
                                           std::shared_ptr<programs::SharedRun> run,
                                           const ClientTask& task);

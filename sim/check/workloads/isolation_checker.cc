@@ -167,7 +167,9 @@ void IsolationChecker::find(const History& history, const ShownAnomaly& anomaly,
   if (!excused) {
     const auto last = std::max_element(
         facts.begin(), facts.end(), [](const Fact& a, const Fact& b) { return a.event < b.event; });
-    Contrast contrast{.actual = anomaly.sentence, .expected = std::string(ought(anomaly.kind))};
+    Contrast contrast{.actual = anomaly.sentence,
+                      .expected = std::string(ought(anomaly.kind)),
+                      .anomaly = anomaly.sentence};
     if (last != facts.end()) contrast.decided = *last;
     const KeyNames keys = keys_shown(history, anomaly);
     contrast.keys.assign(keys.begin(), keys.end());
@@ -175,7 +177,7 @@ void IsolationChecker::find(const History& history, const ShownAnomaly& anomaly,
                     std::move(contrast));
   }
   excuse_by(promised_.weakness, CheckStatus::kViolation, message + "; " + promised_.because,
-            std::move(facts), at);
+            std::move(facts), at, {.anomaly = anomaly.sentence});
 }
 
 }  // namespace seedbed

@@ -32,7 +32,7 @@
 #include "sim/explore/campaign/reports.h"
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/child.h"
-#include "sim/explore/limit_endings.h"
+#include "sim/explore/stored_diagnosis.h"
 
 namespace seedbed {
 namespace {
@@ -245,8 +245,7 @@ void Campaign::record(const explore::Report& report) {
     result_.first_broken = std::min(result_.first_broken.value_or(UINT64_MAX), job.seed);
     shared_->stop.store(true);
   }
-  record(record_of(options_, report),
-         was_starved(static_cast<Verdict>(report.verdict()), report.reason()));
+  record(record_of(options_, report), from_wire(report.diagnosis()).cause == Cause::kStarved);
 }
 
 void Campaign::spend(std::chrono::nanoseconds core_time) {
@@ -417,8 +416,9 @@ CampaignResult Campaign::conclude() {
   const bool came_to_its_end = !giving_up_;
   if (came_to_its_end) result_.lost = lost();
   if (hopeless_ && result_.runs < result_.planned) {
-    result_.missing.push_back(
-        fmt::format("the first {} runs hung, so the others were not begun", kHopeless));
+    result_.add_gap(
+        {.kind = Gap::Kind::kNotRun,
+         .cause = fmt::format("the first {} runs hung, so the others were not begun", kHopeless)});
   }
   return ledger_.close(came_to_its_end);
 }

@@ -123,7 +123,10 @@ struct CampaignResult {
   // Processor time of the workers and their programs, with planning and confirming; up to the
   // report of `first_broken`, if there is one.
   std::chrono::nanoseconds core_time_spent{};
+  std::vector<Gap> gaps{};  // `missing` as data
 
+  // Appends to `gaps` and `missing`.
+  void add_gap(Gap gap);
   // Over all scenarios.
   ScenarioTotals totals() const;
   double runs_per_core_second() const;
@@ -136,7 +139,8 @@ bool tells_of_a_bug(const CampaignFinding& finding);
 // under test prints goes nowhere, but its last line ends up in the message of a crash.
 CampaignResult run_campaign(const CampaignOptions& options);
 
-// The sentences of CampaignResult::missing.
+// CampaignResult::gaps and CampaignResult::missing, of one scenario.
+std::vector<Gap> gaps_in(const Scenario& scenario, const ScenarioTotals& totals);
 std::vector<std::string> missing_in(const Scenario& scenario, const ScenarioTotals& totals);
 
 }  // namespace seedbed

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/text/strings.h"
 #include "sim/explore/campaign/campaign.h"
 #include "sim/run/simulation.h"
 #include "sim/world/sabotage.h"
@@ -87,10 +87,8 @@ std::vector<std::string> checks_that_name(const Scenario& scenario) {
   std::vector<std::string> checks;
   for (const MutantSpec& mutant : scenario.protocol->mutants) {
     if (mutant.name != scenario.mutant) continue;
-    std::istringstream in(mutant.caught_by);
-    for (std::string check; std::getline(in, check, ',');) {
-      const size_t begin = check.find_first_not_of(' ');
-      if (begin != std::string::npos) checks.push_back(check.substr(begin));
+    for (const std::string& check : split_words(mutant.caught_by, ",")) {
+      if (!without_blanks(check).empty()) checks.emplace_back(without_blanks(check));
     }
   }
   return checks;

@@ -4,9 +4,9 @@
 #include <iterator>
 #include <map>
 #include <numeric>
-#include <sstream>
 #include <tuple>
 
+#include "sim/core/text/strings.h"
 #include "sim/explore/campaign/campaign.h"
 
 namespace seedbed {
@@ -56,10 +56,7 @@ void add(Group& group, const CampaignFinding& finding) {
 }  // namespace
 
 std::vector<std::string> faults_of(const CampaignFinding& finding) {
-  std::vector<std::string> faults;
-  std::istringstream in(finding.shape);
-  for (std::string fault; std::getline(in, fault, ',');) faults.push_back(fault);
-  return faults;
+  return split_terminated(finding.shape, ',');
 }
 
 std::vector<Group> group_findings(const std::vector<CampaignFinding>& findings,

@@ -74,9 +74,8 @@ CampaignResult CampaignLedger::close(bool came_to_its_end) {
   result_.came_to_its_end = came_to_its_end;
   if (!came_to_its_end || !options_.judge_coverage) return std::move(result_);
   for (size_t i = 0; i < options_.scenarios.size(); ++i) {
-    for (std::string& sentence : missing_in(options_.scenarios[i], result_.scenarios[i])) {
-      result_.missing.push_back(std::move(sentence));
-    }
+    for (Gap& gap : gaps_in(options_.scenarios[i], result_.scenarios[i]))
+      result_.add_gap(std::move(gap));
   }
   return std::move(result_);
 }

@@ -29,8 +29,7 @@ std::string how_to_leave_out(std::string_view name) {
 }
 
 // The expected verdict must occur at least once, even if other verdicts are accepted.
-void miss_verdict(const Scenario& scenario, const ScenarioTotals& totals,
-                  std::vector<std::string>& missing) {
+void miss_verdict(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
   const uint64_t runs = totals.judged_runs();
   if (runs == 0) return;
   const std::string_view expected = expected_verdict(scenario);
@@ -38,15 +37,18 @@ void miss_verdict(const Scenario& scenario, const ScenarioTotals& totals,
   const bool accepted = expected != to_string(Verdict::kInconclusive) &&
                         is_expected(scenario, Verdict::kInconclusive);
   if (accepted && endings[Verdict::kInconclusive] == runs) {
-    missing.push_back(fmt::format("{}: none of {} runs was conclusive, so nothing was shown",
-                                  scenario.name, runs));
+    gaps.push_back(
+        {.kind = Gap::Kind::kVerdict,
+         .cause = fmt::format("none of {} runs was conclusive, so nothing was shown", runs)});
     return;
   }
   const auto ending = ending_named(expected);
   if (expected == to_string(Verdict::kPass) || !scenario.mutant.empty() || !ending) return;
   if (runs < kEnoughDraws || endings[*ending] > 0) return;
-  missing.push_back(fmt::format("{}: none of {} runs ended as it expects, with {}", scenario.name,
-                                runs, expected));
+  gaps.push_back(
+      {.kind = Gap::Kind::kVerdict,
+       .subject = std::string(expected),
+       .cause = fmt::format("none of {} runs ended as it expects, with {}", runs, expected)});
 }
 
 void add_probes_of_variants(const google::protobuf::RepeatedPtrField<run::Draw>& draws,
@@ -64,8 +66,7 @@ void add_probes_of_variants(const google::protobuf::RepeatedPtrField<run::Draw>&
   }
 }
 
-void miss_probes(const Scenario& scenario, const ScenarioTotals& totals,
-                 std::vector<std::string>& missing) {
+void miss_probes(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
   const auto& own = scenario.data.expect().campaign_probe();
   std::vector<std::string> probes(own.begin(), own.end());
   add_probes_of_variants(scenario.data.draw(), probes);
@@ -76,41 +77,44 @@ void miss_probes(const Scenario& scenario, const ScenarioTotals& totals,
   }
   for (const std::string& probe : probes) {
     if (count_of(totals.probes, probe) > 0) continue;
-    missing.push_back(fmt::format("{}: none of {} runs {} {}", scenario.name, totals.runs(),
-                                  is_goal(probe) ? "met" : "reached the probe", probe));
+    gaps.push_back({.kind = Gap::Kind::kProbe,
+                    .subject = probe,
+                    .cause = fmt::format("none of {} runs {} {}", totals.runs(),
+                                         is_goal(probe) ? "met" : "reached the probe", probe)});
   }
 }
 
 void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
-                     std::vector<std::string>& missing) {
+                     std::vector<Gap>& gaps) {
   for (const std::string_view fault : configured_faults(scenario.data)) {
     if (allows_silent_fault(scenario.data, fault)) continue;
     // A drawn configuration may leave the fault out.
     const uint64_t runs =
         scenario.data.draw().empty() ? totals.judged_runs() : count_of(totals.fault_runs, fault);
     if (runs < kEnoughRuns || count_of(totals.faults, fault) > 0) continue;
-    missing.push_back(fmt::format("{}: the fault {} is configured, and did not fire in {} runs",
-                                  scenario.name, fault, runs));
+    gaps.push_back({.kind = Gap::Kind::kSilentFault,
+                    .subject = std::string(fault),
+                    .cause = fmt::format("the fault {} is configured, and did not fire in {} runs",
+                                         fault, runs)});
   }
 }
 
 // Reports faults that only a swarm enabled, and that never fired.
-void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals,
-                std::vector<std::string>& missing) {
+void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
   const std::vector<std::string_view> configured = configured_faults(scenario.data);
   for (const auto& [fault, runs] : totals.fault_runs) {
     if (runs < kEnoughDraws || count_of(totals.faults, fault) > 0) continue;
     if (std::find(configured.begin(), configured.end(), fault) != configured.end()) continue;
-    missing.push_back(fmt::format(
-        "{}: the fault {} was drawn into {} runs, and fired in none of them; if it cannot fire "
-        "there, {}",
-        scenario.name, fault, runs, how_to_leave_out(fault)));
+    gaps.push_back({.kind = Gap::Kind::kDrawnFault,
+                    .subject = fault,
+                    .cause = fmt::format("the fault {} was drawn into {} runs, and fired in none "
+                                         "of them; if it cannot fire there, {}",
+                                         fault, runs, how_to_leave_out(fault))});
   }
 }
 
 // Gaps qualify the runs that passed. Without any, they would only repeat the findings.
-void miss_work(const Scenario& scenario, const ScenarioTotals& totals,
-               std::vector<std::string>& missing) {
+void miss_work(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
   const EndingCounts& endings = totals.endings;
   if (endings[Verdict::kPass] + endings[Verdict::kExpectedWeakness] +
           endings[Verdict::kAssumptionBroken] + endings[Ending::kExplored] ==
@@ -118,21 +122,27 @@ void miss_work(const Scenario& scenario, const ScenarioTotals& totals,
     return;
   const GapEvidence evidence{
       .signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()};
-  for (const std::string& gap : gaps_in(scenario.data, evidence))
-    missing.push_back(fmt::format("{}: {}", scenario.name, gap));
+  for (Gap& gap : gaps_in(scenario.data, evidence)) gaps.push_back(std::move(gap));
 }
 
 }  // namespace
 
+std::vector<Gap> gaps_in(const Scenario& scenario, const ScenarioTotals& totals) {
+  std::vector<Gap> gaps;
+  if (totals.runs() == 0) return gaps;
+  for (const auto find : {miss_verdict, miss_work, miss_probes, miss_configured, miss_drawn})
+    find(scenario, totals, gaps);
+  for (Gap& gap : gaps) gap.scenario = scenario.name;
+  return gaps;
+}
+
 std::vector<std::string> missing_in(const Scenario& scenario, const ScenarioTotals& totals) {
-  std::vector<std::string> missing;
-  if (totals.runs() == 0) return missing;
-  miss_verdict(scenario, totals, missing);
-  miss_work(scenario, totals, missing);
-  miss_probes(scenario, totals, missing);
-  miss_configured(scenario, totals, missing);
-  miss_drawn(scenario, totals, missing);
-  return missing;
+  return sentences_of(gaps_in(scenario, totals));
+}
+
+void CampaignResult::add_gap(Gap gap) {
+  missing.push_back(to_string(gap));
+  gaps.push_back(std::move(gap));
 }
 
 }  // namespace seedbed

@@ -9,6 +9,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/expectation.h"
+#include "sim/explore/stored_diagnosis.h"
 
 namespace seedbed {
 namespace {
@@ -55,6 +56,7 @@ void add_findings(const explore::Report& report, RunRecord& run) {
   if (!report.expected_verdict()) {
     finding.check = report.check();
     finding.message = report.reason();
+    finding.diagnosis = from_wire(report.diagnosis());
     run.findings.push_back(finding);
   } else if (report.unreached_size() > 0) {
     finding.check = kRequiredProbe;

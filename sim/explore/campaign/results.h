@@ -33,6 +33,7 @@ struct CampaignFinding {
   std::string reproducer{};
   // Set by the program that reports the finding: a file that shows the same verdict and check.
   std::string reproducer_file{};
+  Diagnosis diagnosis{};  // of `message`
 };
 
 // One run of a campaign.

@@ -251,15 +251,15 @@ std::vector<StoredFinding> read_findings(const std::string& path) {
                       shared ? Database::Mode::kExisting : Database::Mode::kReadOnly);
     if (shared) database.avoid_shared_memory();
     require_store(database, path);
-    Statement rows = database.prepare(fmt::format(
-        "SELECT {}, scenario, mutant, revision, reproduce FROM findings JOIN campaigns ON "
-        "campaigns.id = findings.campaign ORDER BY scenario, mutant, campaigns.id, seed",
-        kFindingColumns));
+    Statement rows =
+        database.prepare(select_findings(database, "scenario, mutant, revision, reproduce") +
+                         " JOIN campaigns ON campaigns.id = findings.campaign ORDER BY scenario, "
+                         "mutant, campaigns.id, seed");
     while (rows.step()) {
-      findings.push_back({.scenario = rows.text(6),
-                          .mutant = rows.text(7),
-                          .revision = rows.text(8),
-                          .reproduce = rows.text(9),
+      findings.push_back({.scenario = rows.text(kFindingColumns),
+                          .mutant = rows.text(kFindingColumns + 1),
+                          .revision = rows.text(kFindingColumns + 2),
+                          .reproduce = rows.text(kFindingColumns + 3),
                           .finding = finding_of(rows)});
     }
   });

@@ -5,12 +5,13 @@
 
 #include <algorithm>
 #include <map>
-#include <sstream>
 #include <utility>
 
+#include "sim/check/compat/stored_sentence.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
 #include "sim/explore/campaign/kept.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/explore/campaign/shard.h"
@@ -28,14 +29,10 @@ std::string joined(std::vector<std::string> names) {
   return join_with(names, ",");
 }
 
-std::vector<std::string> split(const std::string& names) {
-  std::vector<std::string> result;
-  std::istringstream in(names);
-  for (std::string name; std::getline(in, name, ',');) {
-    std::replace(name.begin(), name.end(), kCommaInName, ',');
-    result.push_back(name);
-  }
-  return result;
+std::vector<std::string> split_names(const std::string& joined_names) {
+  std::vector<std::string> names = split_terminated(joined_names, ',');
+  for (std::string& name : names) std::replace(name.begin(), name.end(), kCommaInName, ',');
+  return names;
 }
 
 bool has_table(Database& database, std::string_view table) {
@@ -138,14 +135,14 @@ void load_parts(Database& database, uint64_t campaign, Kept& kept) {
 }
 
 void load_findings(Database& database, uint64_t campaign, Kept& kept) {
-  Statement findings = database.prepare(
-      fmt::format("SELECT {}, {} WHERE campaign = ? ORDER BY seed, verdict", kFindingColumns,
-                  has_table(database, "reproducers")
-                      ? "text FROM findings LEFT JOIN reproducers USING (campaign, seed, verdict)"
-                      : "'' FROM findings"));
+  const bool has_texts = has_table(database, "reproducers");
+  Statement findings =
+      database.prepare(select_findings(database, has_texts ? "text" : "''") +
+                       (has_texts ? " LEFT JOIN reproducers USING (campaign, seed, verdict)" : "") +
+                       " WHERE campaign = ? ORDER BY seed, verdict");
   for (findings.bind(campaign); findings.step();) {
     CampaignFinding& finding = kept.findings.emplace_back(finding_of(findings));
-    finding.reproducer = findings.text(6);
+    finding.reproducer = findings.text(kFindingColumns);
     finding.guided = !finding.reproducer.empty();
   }
 }
@@ -163,13 +160,25 @@ void insert_ranges(Statement& insert, uint64_t campaign, const SeedSet& seeds,
 
 }  // namespace
 
+std::string select_findings(Database& database, std::string_view more) {
+  const bool has_diagnoses = has_table(database, "diagnoses");
+  return fmt::format(
+      "SELECT seed, verdict, noticed_by, message, shape, broken, {}, {} FROM findings{}",
+      has_diagnoses ? "cause, role, place, output" : "'', '', '', ''", more,
+      has_diagnoses ? " LEFT JOIN diagnoses USING (campaign, seed, verdict)" : "");
+}
+
 CampaignFinding finding_of(const Statement& row) {
+  const std::string cause = row.text(6);
   return {.seed = row.number(0),
           .verdict = row.text(1),
           .check = row.text(2),
           .message = row.text(3),
           .shape = row.text(4),
-          .broken = split(row.text(5))};
+          .broken = split_names(row.text(5)),
+          .diagnosis = cause.empty()
+                           ? read_stored_sentence(row.text(2), row.text(3)).diagnosis
+                           : Diagnosis{cause_named(cause), row.text(7), row.text(8), row.text(9)}};
 }
 
 std::optional<uint64_t> find_campaign(Database& database, const StoreKey& key) {
@@ -208,7 +217,7 @@ Kept load_campaign(Database& database, uint64_t campaign) {
 void replace_campaign(Database& database, uint64_t campaign, const Kept& kept,
                       const std::function<std::string(const CampaignFinding&)>& reproduce) {
   for (const char* table : {"seeds", "checked_seeds", "tallies", "merged_parts", "features",
-                            "findings", "reproducers"}) {
+                            "findings", "diagnoses", "reproducers"}) {
     database.prepare(fmt::format("DELETE FROM {} WHERE campaign = ?", table)).run(campaign);
   }
   database.prepare("UPDATE campaigns SET run_twice = 0, events = 0, core_ns = 0 WHERE id = ?")
@@ -258,12 +267,16 @@ std::string id_of_summary(Database& database, const std::string& summary) {
 FindingRows::FindingRows(Database& database)
     : finding_(database.prepare(
           "INSERT OR IGNORE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?, ?, strftime('%s'))")),
+      diagnosis_(database.prepare("INSERT OR IGNORE INTO diagnoses VALUES (?, ?, ?, ?, ?, ?, ?)")),
       reproducer_(database.prepare("INSERT OR IGNORE INTO reproducers VALUES (?, ?, ?, ?)")) {}
 
 void FindingRows::add(uint64_t campaign, const CampaignFinding& finding,
                       const std::string& reproduce) {
   finding_.run(campaign, finding.seed, finding.verdict, finding.check, finding.message,
                finding.shape, joined(finding.broken), reproduce);
+  const Diagnosis& diagnosis = finding.diagnosis;
+  diagnosis_.run(campaign, finding.seed, finding.verdict, to_string(diagnosis.cause),
+                 diagnosis.role, diagnosis.place, diagnosis.output);
   if (finding.guided) reproducer_.run(campaign, finding.seed, finding.verdict, finding.reproducer);
 }
 

@@ -15,9 +15,11 @@
 
 namespace seedbed {
 
-inline constexpr std::string_view kFindingColumns =
-    "seed, verdict, noticed_by, message, shape, broken";
-// From a row that begins with kFindingColumns.
+// The start of a query for findings, up to its FROM clause. The columns `more` begin at
+// kFindingColumns.
+std::string select_findings(Database& database, std::string_view more);
+inline constexpr int kFindingColumns = 10;
+// From a row of such a query.
 CampaignFinding finding_of(const Statement& row);
 
 // The id of a campaign.
@@ -42,7 +44,7 @@ class FindingRows {
   void add(uint64_t campaign, const CampaignFinding& finding, const std::string& reproduce);
 
  private:
-  Statement finding_, reproducer_;
+  Statement finding_, diagnosis_, reproducer_;
 };
 
 // Adds them as the last batch. Returns the id of the last row.

@@ -95,6 +95,16 @@ CREATE TABLE IF NOT EXISTS reproducers (
   verdict TEXT NOT NULL,
   text TEXT NOT NULL,
   PRIMARY KEY (campaign, seed, verdict));
+-- The fields of each finding's Diagnosis (sim/check/checker.h). Releases up to 0.4.0 wrote none.
+CREATE TABLE IF NOT EXISTS diagnoses (
+  campaign INTEGER NOT NULL,
+  seed INTEGER NOT NULL,
+  verdict TEXT NOT NULL,
+  cause TEXT NOT NULL,
+  role TEXT NOT NULL,
+  place TEXT NOT NULL,
+  output TEXT NOT NULL,
+  PRIMARY KEY (campaign, seed, verdict)) WITHOUT ROWID;
 -- In how many runs each coverage feature was seen; 3 stands for more than two (discovery.h).
 CREATE TABLE IF NOT EXISTS features (
   campaign INTEGER NOT NULL,

@@ -24,9 +24,10 @@
 #include "sim/explore/explorers/explorer.h"
 #include "sim/explore/last_words.h"
 #include "sim/explore/limit_endings.h"
+#include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/twice.h"
 #include "sim/run/defaults.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 
@@ -69,6 +70,7 @@ void report_verdict(const RunResult& result, explore::Report& report) {
   report.set_verdict(static_cast<uint32_t>(result.verdict));
   report.set_check(result.reason_check);
   report.set_reason(result.reason);
+  if (result.diagnosis != Diagnosis()) store(result.diagnosis, report.mutable_diagnosis());
   // Clients that still waited when an assertion ended the run prove no lack of progress.
   const bool was_cut_off =
       result.run_end == RunEnd::kInvariant || result.run_end == RunEnd::kException;
@@ -156,7 +158,8 @@ class Jobs {
   // shows whether the scenario is. Returns true if that run is inconclusive too, and is reported.
   bool judge_seed_instead(const Job& job, const RunResult& trial, explore::Report& report) {
     const bool is_whole_run_of_programs =
-        runs_programs(options_.scenarios[job.scenario].data) && trial.run_end != RunEnd::kStopped;
+        subject_of(options_.scenarios[job.scenario]).is_users_code &&
+        trial.run_end != RunEnd::kStopped;
     if (trial.verdict == Verdict::kInconclusive &&
         (is_whole_run_of_programs || !conclusive_.contains(job.scenario))) {
       const Scenario& scenario = scenario_of(job);
@@ -187,7 +190,7 @@ class Jobs {
     // The first seed always, so that a short campaign compares something too. A guided hunt of real
     // servers has few ordinary runs, and does not begin with one.
     const bool is_first =
-        options_.explorer != Strategy::kUniform && scenario.protocol->runs_real_servers
+        options_.explorer != Strategy::kUniform && subject_of(scenario).shares_starts
             ? judged_.insert(job.scenario).second
             : job.seed == options_.first_seed;
     const bool first = options_.first_twice && is_first && options_.twice_permille > 0;

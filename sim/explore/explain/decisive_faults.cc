@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/run/plan/subject.h"
+
 namespace seedbed {
 namespace {
 
@@ -31,7 +33,7 @@ FaultSet sorted(FaultSet faults) {
 // Another timing of real servers needs a start of its own, which costs several runs from a
 // snapshot.
 uint64_t retries_within(const Trials& trials) {
-  if (trials.run().reproducer.scenario.protocol->runs_real_servers) return 0;
+  if (subject_of(trials.run().reproducer.scenario).shares_starts) return 0;
   return std::clamp<uint64_t>(trials.events_left() / trials.cost_from({}) / 40, 1, 6);
 }
 

@@ -96,9 +96,10 @@ class Searches {
 
 }  // namespace
 
-Diagnosis explain_failure(Runner& runner, const FailingRun& run, const ExplainOptions& options) {
+FailureAnalysis explain_failure(Runner& runner, const FailingRun& run,
+                                const ExplainOptions& options) {
   Searches searches(runner, run, options);
-  Diagnosis found;
+  FailureAnalysis found;
   const auto likelihood = [&] { return found.likelihood.value_or(explore::Likelihood()); };
   const auto faults = [&] { return found.faults.value_or(explore::DecisiveFaults()); };
   const auto search_futures = [&](SearchShare share) {

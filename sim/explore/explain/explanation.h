@@ -2,7 +2,7 @@
 // matter, and the nearest run that passes. sim/report/explain puts the findings into words.
 //
 //   const FailingRun run = examine(runner, reproducer, revision);
-//   const Diagnosis explanation = explain_failure(runner, run, {});
+//   const FailureAnalysis explanation = explain_failure(runner, run, {});
 //
 // The budget is counted in simulated events, so the findings are the same on every machine unless
 // the time runs out first.
@@ -30,7 +30,7 @@ struct ExplainOptions {
 
 // A part is missing if the code under test crashed or hung in one of the variants, or if the
 // searches were cut off before it had a finding.
-struct Diagnosis {
+struct FailureAnalysis {
   std::optional<explore::Likelihood> likelihood;
   std::optional<explore::DecisiveFaults> faults;
   std::optional<explore::NearestPass> nearest;
@@ -41,6 +41,7 @@ struct Diagnosis {
 };
 
 // Blocks. `run` has a failure.
-Diagnosis explain_failure(Runner& runner, const FailingRun& run, const ExplainOptions& options);
+FailureAnalysis explain_failure(Runner& runner, const FailingRun& run,
+                                const ExplainOptions& options);
 
 }  // namespace seedbed

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/explore/reproducer/reproducer.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 
@@ -39,7 +40,7 @@ struct FailingRun {
   Time script_time(Time time) const {
     return time == kNever ? time : std::max(kStart, time - origin);
   }
-  bool is_slow() const { return reproducer.scenario.protocol->runs_commands; }
+  bool is_slow() const { return subject_of(reproducer.scenario).has_slow_runs; }
 
   Reproducer reproducer;  // its script lists the faults that fired, and draws none
   RunResult result;

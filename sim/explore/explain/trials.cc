@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/explore/record.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -54,7 +55,7 @@ Trials::Trials(Runner& runner, const FailingRun& run, TrialBudget budget)
       budget_(std::move(budget)),
       brancher_(runner),
       trunk_(make_trunk(run.reproducer.scenario, run.reproducer.seed, run.reproducer.script)) {
-  if (run.reproducer.scenario.protocol->runs_real_servers) variants_.emplace();
+  if (subject_of(run.reproducer.scenario).shares_starts) variants_.emplace();
 }
 
 FaultSet Trials::faults_where(const std::function<bool(const ScriptFault&)>& holds) const {

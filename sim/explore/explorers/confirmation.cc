@@ -6,6 +6,7 @@
 #include "sim/explore/limit_endings.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -102,7 +103,7 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   // Listing the faults costs several runs, so a repeated finding keeps the script that draws them.
   const bool is_stopped = tried.result.run_end == RunEnd::kStopped;
   // A finding must not rest on a snapshot of programs alone.
-  const bool needs_replay = scenario.protocol->runs_real_servers && trial.branches.size() > 1;
+  const bool needs_replay = subject_of(scenario).shares_starts && trial.branches.size() > 1;
   if (!is_stopped && !needs_replay && tried.result.verdict == Verdict::kViolation &&
       !listed_.insert(kind_of(tried.result)).second) {
     note_result(found, tried.result, "");

@@ -6,6 +6,7 @@
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 
@@ -53,7 +54,7 @@ Trial CrashPointQueue::next(TrialDice& dice) {
   points_.pop_front();
   Trial trial = calm_;
   // This branch changes nothing, but gives all points a common prefix for a snapshot.
-  if (const Scenario& scenario = calm_.trunk->scenario; scenario.protocol->runs_real_servers)
+  if (const Scenario& scenario = calm_.trunk->scenario; subject_of(scenario).shares_starts)
     trial.branches.emplace_back().set_from(duration_in_words(faults_begin(scenario.data)));
   run::Branch& branch = trial.branches.emplace_back(calm_.branches.front());
   branch.set_from(duration_in_words(point.time - kStart));

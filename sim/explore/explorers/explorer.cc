@@ -10,6 +10,7 @@
 #include "sim/explore/explorers/shared_start.h"
 #include "sim/explore/explorers/time_shares.h"
 #include "sim/run/branch/program_control.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -74,7 +75,7 @@ class Explorer::State {
         planner_(scenario, coverage_),
         shares_(*scenario.protocol),
         confirmation_(runner) {
-    if (strategy == Strategy::kAuto && scenario.protocol->runs_real_servers)
+    if (strategy == Strategy::kAuto && subject_of(scenario).shares_starts)
       shared_start_.emplace(scenario, runner, brancher_);
   }
 

@@ -7,6 +7,7 @@
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/setup_phase.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -42,7 +43,7 @@ bool is_valid(const Scenario& scenario) {
 run::Script without_spare_servers(const Scenario& resolved) {
   run::Script script;
   const Setup setup = make_setup(resolved);
-  if (setup.servers.size() <= kSmallCluster || resolved.protocol->runs_commands) return script;
+  if (setup.servers.size() <= kSmallCluster || subject_of(resolved).is_black_box) return script;
   const std::vector<NodeId> vital = resolved.protocol->survives(setup).vital;
   const NodeNames names(resolved);
   for (size_t count = setup.servers.size(); count > kSmallCluster; --count) {

@@ -9,6 +9,7 @@
 
 #include "sim/explore/explorers/dense_run.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/rates.h"
 #include "sim/world/sites.h"
 
@@ -25,7 +26,7 @@ std::vector<std::string> focus_sites(const Scenario& scenario) {
   }
   if (scenario.data.faults().buggify_permille().max() > 0)
     prefixes.push_back(scenario.protocol->name + ".");
-  if (scenario.protocol->runs_commands) prefixes.emplace_back("thread.switch");
+  if (subject_of(scenario).is_black_box) prefixes.emplace_back("thread.switch");
   return prefixes;
 }
 

@@ -7,13 +7,14 @@
 #include <cstdint>
 
 #include "sim/explore/explorers/explorer.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 
 class TimeShares {
  public:
   explicit TimeShares(const ProtocolSpec& protocol)
-      : opening_runs_left_(protocol.runs_commands ? kOpeningRunsOfPrograms : kOpeningRuns) {}
+      : opening_runs_left_(subject_of(protocol).opening_runs) {}
 
   Strategy next() const { return credit_of_mutate_ > 0 ? Strategy::kMutate : Strategy::kUniform; }
 
@@ -27,9 +28,6 @@ class TimeShares {
   }
 
  private:
-  // A hunt opens with this many uniform runs, which take a few seconds.
-  static constexpr uint64_t kOpeningRuns = 500;
-  static constexpr uint64_t kOpeningRunsOfPrograms = 20;
   static constexpr double kShareOfMutate = 2.0 / 3;
 
   uint64_t opening_runs_left_;

@@ -26,11 +26,11 @@ bool had_faults(const RunResult& run) {
                      [](const auto& fault) { return fault.second > 0; });
 }
 
-// The end of a breakdown's message has the program's last output. Numbers change with any edit.
-std::string end_without_digits(std::string message) {
+// Numbers change with any edit of the program, and so do the earlier lines of a stack trace.
+std::string end_without_digits(std::string output) {
   constexpr size_t kBytes = 30;
-  std::erase_if(message, [](unsigned char c) { return std::isdigit(c) != 0; });
-  return message.substr(message.size() - std::min(message.size(), kBytes));
+  std::erase_if(output, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return output.substr(output.size() - std::min(output.size(), kBytes));
 }
 
 // True if the run fails as the recorded one did. One check covers all breakdowns, and a program
@@ -38,8 +38,9 @@ std::string end_without_digits(std::string message) {
 bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
   if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
   if (!is_breakdown(run.reason_check)) return shows(run, reproducer);
-  return run.reason_check == reproducer.check &&
-         end_without_digits(run.reason) == end_without_digits(reproducer.message);
+  const Diagnosis& recorded = reproducer.diagnosis;
+  return run.reason_check == reproducer.check && run.diagnosis.cause == recorded.cause &&
+         end_without_digits(run.diagnosis.output) == end_without_digits(recorded.output);
 }
 
 bool is_failure(const RunResult& run, const NearbySchedule& schedule,
@@ -107,9 +108,9 @@ class RegressionEvidence {
   std::vector<std::string> gaps(const Scenario& scenario) const {
     const Tally signs(gap_signs_.begin(), gap_signs_.end());
     const Tally no_faults;
-    return gaps_in(
-        scenario.data,
-        {.signs = signs, .faults = no_faults, .runs = whole_runs_ - inconclusive_whole_runs_});
+    const uint64_t runs = whole_runs_ - inconclusive_whole_runs_;
+    return sentences_of(
+        gaps_in(scenario.data, {.signs = signs, .faults = no_faults, .runs = runs}));
   }
 
  private:
@@ -121,7 +122,7 @@ class RegressionEvidence {
     // An `unreachable` and a checker's finding have a name only in the runs in which they fail.
     const auto& built_in = reproducer_.scenario.protocol->checks;
     return std::none_of(built_in.begin(), built_in.end(), is_named) &&
-           reproducer_.message.find(" found it false") == std::string::npos &&
+           reproducer_.diagnosis.cause != Cause::kAssertion &&
            (scenario.data.has_history() || !reproducer_.scenario.data.has_history()) &&
            (!scenario.data.checker().empty() || reproducer_.scenario.data.checker().empty());
   }

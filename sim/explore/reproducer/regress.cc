@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sim/explore/reproducer/program_regression.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -35,7 +35,7 @@ std::string finding(const RunResult& result) {
 }
 
 bool has_users_bug(const Reproducer& reproducer) {
-  return runs_programs(reproducer.scenario.data) && reproducer.scenario.mutant.empty();
+  return subject_of(reproducer.scenario).is_users_code && reproducer.scenario.mutant.empty();
 }
 
 }  // namespace

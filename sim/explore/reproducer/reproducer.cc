@@ -9,15 +9,17 @@
 #include <set>
 #include <utility>
 
+#include "sim/check/compat/stored_sentence.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/program_paths.h"
+#include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/plan/clients_only.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
@@ -27,7 +29,6 @@ namespace seedbed {
 namespace {
 
 constexpr std::string_view kFirstLine = "# A reproducer: seedbed replay runs it again.\n";
-constexpr size_t kChecksumsInReproducer = 64;  // they fill one line
 
 using google::protobuf::Message;
 using google::protobuf::TextFormat;
@@ -118,7 +119,7 @@ uint64_t hash_from(std::string_view text, std::string_view place,
 
 // A reproducer from before the supervisor does not mention it, and must not get today's default.
 void keep_recorded_level(Scenario& scenario) {
-  if (!scenario.protocol->runs_commands) return;
+  if (!subject_of(scenario).has_processes) return;
   const auto* field = scenario.options->GetDescriptor()->FindFieldByName("supervision");
   const std::unique_ptr<Message> written(scenario.options->New());
   scenario.data.options().UnpackTo(written.get());
@@ -153,6 +154,8 @@ std::string text_with_head(const Reproducer& reproducer, explore::Reproducer hea
   head.set_verdict(reproducer.verdict);
   head.set_check(reproducer.check);
   head.set_message(reproducer.message);
+  if (subject_of(reproducer.scenario).is_users_code)
+    store(reproducer.diagnosis, head.mutable_diagnosis());
   head.set_passes_without(reproducer.passes_without);
   head.set_clients_only(is_clients_only(reproducer.scenario));
   write_origin(reproducer.origin, head);
@@ -177,12 +180,11 @@ uint64_t hash_of_scenario(const Scenario& scenario) {
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
                   std::string_view revision, RunResult* result) {
   const RunResult recorded = runner.run(scenario, seed, {.log_choices = true});
-  const ProgramOutput output = output_of_last_run(scenario, recorded);
   Reproducer reproducer{
       .scenario = resolve(scenario, seed), .seed = seed, .script = runner.script()};
   note_result(reproducer, recorded, revision);
-  if (output != nullptr) reproducer.output = digest_of(*output, recorded, kChecksumsInReproducer);
-  if (runs_programs(scenario.data)) reproducer.origin.hash = hash_of_scenario(scenario);
+  note_output(reproducer, recorded);
+  if (subject_of(scenario).is_users_code) reproducer.origin.hash = hash_of_scenario(scenario);
   if (result != nullptr) *result = recorded;
   return reproducer;
 }
@@ -209,12 +211,13 @@ void note_result(Reproducer& reproducer, const RunResult& result, std::string_vi
   reproducer.verdict = std::string(to_string(result.verdict));
   reproducer.check = result.reason_check;
   reproducer.message = result.reason;
+  reproducer.diagnosis = result.diagnosis;
 }
 
 std::string to_text(const Reproducer& reproducer) { return text_with_head(reproducer, {}); }
 
 std::string to_text(const Reproducer& reproducer, const std::string& path) {
-  if (!runs_programs(reproducer.scenario.data)) return to_text(reproducer);
+  if (!subject_of(reproducer.scenario).is_users_code) return to_text(reproducer);
   Reproducer portable = reproducer;
   explore::Reproducer head;
   *head.mutable_folder() = start_paths_at_folder(portable, path);
@@ -250,8 +253,12 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .passes_without = read.passes_without(),
       .origin = read_origin(read.origin(), place),
       .output = read.output()};
-  if (runs_programs(reproducer.scenario.data))
+  if (subject_of(reproducer.scenario).is_users_code) {
     start_paths_here(reproducer, read.has_folder() ? &read.folder() : nullptr, std::string(place));
+    reproducer.diagnosis = read.has_diagnosis()
+                               ? from_wire(read.diagnosis())
+                               : read_stored_sentence(read.check(), read.message()).diagnosis;
+  }
   keep_recorded_level(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   if (read.clients_only()) keep_client_checks(reproducer.scenario);

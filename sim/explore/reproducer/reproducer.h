@@ -44,6 +44,7 @@ struct Reproducer {
   ScenarioOrigin origin{};
   // Of its programs. It is valid, and is stored, only while its light_hash equals `trace_hash`.
   trace::OutputDigest output{};
+  Diagnosis diagnosis{};  // of `message`
 };
 
 // Runs the seed with every choice logged. `result`, if given, receives what came out.

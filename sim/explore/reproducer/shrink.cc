@@ -5,7 +5,7 @@
 #include "sim/explore/reproducer/slow_passes.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 
@@ -28,9 +28,9 @@ Shrunk shrink(Runner& runner, const Reproducer& reproducer, const ShrinkOptions&
   Shrinker shrinker(runner, reproducer, options);
   const std::string failure = shrinker.begin();
   if (!failure.empty()) return {.best = reproducer, .runs = shrinker.runs(), .failure = failure};
-  const bool is_slow = runs_programs(reproducer.scenario.data);
+  const bool is_slow = subject_of(reproducer.scenario).shrinks_in_parallel;
   if (is_slow) shrink_by_guesses(shrinker);
-  while (reproducer.scenario.protocol->runs_real_servers && shrink_lines(shrinker)) {
+  while (subject_of(reproducer.scenario).shares_starts && shrink_lines(shrinker)) {
   }
   for (bool changed = true; changed && !shrinker.out_of_time();)
     changed = shrink_one_round(shrinker) || (is_slow && shrink_to_one_choice(shrinker));

@@ -6,9 +6,11 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
+#include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/variant_runner.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/setup_phase.h"
+#include "sim/run/plan/subject.h"
 #include "sim/workload/sites.h"
 
 namespace seedbed {
@@ -109,7 +111,7 @@ explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& origin
                                         const explore::ShrinkTrial& trial,
                                         VariantRunner* variants) {
   Scenario scenario = original.scenario;
-  if (!trial.observed() || !scenario.protocol->runs_real_servers) variants = nullptr;
+  if (!trial.observed() || !subject_of(scenario).shares_starts) variants = nullptr;
   scenario.data = trial.scenario();
   scenario.mutant = trial.mutant();
   Witness witness(scenario);
@@ -126,6 +128,7 @@ explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& origin
   outcome.set_verdict(std::string(to_string(result.verdict)));
   outcome.set_shows_failure(shows(result, original));
   outcome.set_message(result.reason);
+  store(result.diagnosis, outcome.mutable_diagnosis());
   outcome.set_trace_hash(result.trace_hash);
   outcome.set_events(result.events);
   outcome.mutable_story()->Assign(witness.story().begin(), witness.story().end());

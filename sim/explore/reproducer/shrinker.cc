@@ -7,7 +7,9 @@
 
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer/script_edits.h"
+#include "sim/explore/stored_diagnosis.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -60,7 +62,7 @@ Shrinker::Shrinker(Runner& runner, const Reproducer& original, const ShrinkOptio
       deadline_(std::chrono::steady_clock::now() + options.budget),
       standstill_(original.verdict == to_string(Verdict::kLiveness)),
       best_(original) {
-  if (runs_programs(original.scenario.data))
+  if (subject_of(original.scenario).shrinks_in_parallel)
     pool_.emplace(runner, original, options.workers, [this] { return must_stop(); });
 }
 
@@ -176,6 +178,7 @@ void Shrinker::adopt(Reproducer candidate, explore::ShrinkOutcome outcome) {
   best_.revision = options_.revision;
   best_.trace_hash = outcome_.trace_hash();
   best_.message = outcome_.message();
+  best_.diagnosis = from_wire(outcome_.diagnosis());
   if (pool_) best_.passes_without.clear();  // there may be no time to find it again
   if (pool_) pool_->set_base(best_, outcome_);
   rejections_in_a_row_ = 0;

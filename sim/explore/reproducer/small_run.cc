@@ -12,15 +12,11 @@
 
 #include "sim/explore/child.h"
 #include "sim/explore/reproducer/shrink.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
 
-// The time limit, which matters on a busy machine or for code that never yields.
-constexpr std::chrono::seconds kMost(15);
-// Programs take a hundred times as long for an event, and some take long to start.
-constexpr std::chrono::seconds kMostForPrograms(3);
 constexpr unsigned kSecondsToDeath = 30;
 
 // Discards what the code under test prints in the shrinker's trial runs.
@@ -53,7 +49,7 @@ std::string search(const Scenario& scenario, uint64_t seed, const RunResult& res
   const Reproducer whole = record(runner, scenario, seed, "");
   if (whole.trace_hash != result.trace_hash) return "";
   const Shrunk shrunk = shrink(runner, whole,
-                               {.budget = runs_programs(scenario.data) ? kMostForPrograms : kMost,
+                               {.budget = subject_of(scenario).small_run_time,
                                 .events = events,
                                 .patience = patience_with(result),
                                 .workers = 1});
@@ -64,7 +60,8 @@ std::string search(const Scenario& scenario, uint64_t seed, const RunResult& res
 
 bool is_too_slow_for_small_run(const Scenario& scenario, std::chrono::nanoseconds one_run) {
   constexpr int kFewestUsefulRuns = 3;
-  return runs_programs(scenario.data) && one_run * kFewestUsefulRuns > kMostForPrograms;
+  const TestSubject& subject = subject_of(scenario);
+  return subject.is_users_code && one_run * kFewestUsefulRuns > subject.small_run_time;
 }
 
 std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,

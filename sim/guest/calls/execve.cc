@@ -10,9 +10,9 @@
 
 #include <algorithm>
 #include <fstream>
-#include <sstream>
 #include <utility>
 
+#include "sim/core/text/strings.h"
 #include "sim/guest/calls/futex.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"
@@ -168,8 +168,7 @@ Outcome sys_execveat(const Call& call) {
 std::string path_of_program(const Call& call, const std::string& name,
                             const std::string& search_path) {
   if (name.find('/') != std::string::npos) return name;
-  std::istringstream folders(search_path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
+  for (const std::string& folder : split_terminated(search_path, ':')) {
     std::string path = path_in(folder.empty() ? "." : folder, name);
     try {
       const Location file = locate_text(call, AT_FDCWD, path, Follow::kYes);

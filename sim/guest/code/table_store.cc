@@ -16,6 +16,7 @@
 #include "sim/core/hash.h"
 #include "sim/guest/code/byte_reader.h"
 #include "sim/guest/code/instruction.h"
+#include "sim/guest/code/user_cache.h"
 
 namespace seedbed::guest::code {
 namespace {
@@ -29,12 +30,9 @@ constexpr uint64_t kMaxStoredBytes = uint64_t{512} << 20;
 
 // Empty if the user has no cache folder.
 fs::path path_of_table(const std::string& hash) {
-  const std::string name =
-      fmt::format("seedbed/code/{}-{}-{:x}", hash, kTableVersion, decoder_version());
-  const char* cache = std::getenv("XDG_CACHE_HOME");
-  if (cache != nullptr && cache[0] == '/') return fs::path(cache) / name;
-  const char* home = std::getenv("HOME");
-  return home != nullptr && home[0] == '/' ? fs::path(home) / ".cache" / name : fs::path();
+  const fs::path cache = user_cache_folder();
+  if (cache.empty()) return {};
+  return cache / fmt::format("seedbed/code/{}-{}-{:x}", hash, kTableVersion, decoder_version());
 }
 
 uint64_t checksum_of(const fs::path& path, std::string_view content) {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <fstream>
 #include <string_view>
 
+#include "sim/core/text/strings.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 
@@ -13,11 +13,9 @@ namespace seedbed::guest {
 namespace {
 
 // True for "LOCK", "postmaster.pid" and ".s.PGSQL.5432.lock", and false for "clock" and "lock.db".
-bool is_named_as_lock(std::string path) {
+bool is_named_as_lock(std::string_view path) {
   constexpr std::array<std::string_view, 5> kLastWords{"lock", "lck", "lockfile", "pid", "pidfile"};
-  std::transform(path.begin(), path.end(), path.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  const std::string_view word = std::string_view(path).substr(path.find_last_of("/._-") + 1);
+  const std::string word = ascii_lower(path.substr(path.find_last_of("/._-") + 1));
   return std::find(kLastWords.begin(), kLastWords.end(), word) != kLastWords.end();
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sim/core/text/strings.h"
 #include "sim/guest/net/raw_bytes.h"
 
 namespace seedbed::guest::net {
@@ -42,10 +43,7 @@ std::string dns_labels(std::string_view name) {
 }
 
 bool is_dns_name(std::string_view labels, const std::string& name) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  const std::string wanted = dns_labels(name);
-  return std::equal(labels.begin(), labels.end(), wanted.begin(), wanted.end(),
-                    [&](char a, char b) { return lower(a) == lower(b); });
+  return ascii_lower(labels) == ascii_lower(dns_labels(name));
 }
 
 std::string reverse_dns_name(Endpoint end) {

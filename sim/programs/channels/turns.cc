@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/run/plan/observations.h"
 #include "sim/workload/client_process.h"
 #include "sim/workload/sites.h"
 
@@ -15,11 +16,7 @@ constexpr Site kTurnSeed("workload.turn_seed", ChoiceClass::kAmbient);
 constexpr Site kTurnGap("workload.turn_gap", ChoiceClass::kAmbient);
 
 void mark(Env& env, std::string_view name, const Turn& turn = {}) {
-  env.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                 .node = env.self(),
-                                 .id = turn.number,
-                                 .value = turn.is_final ? 1U : 0U,
-                                 .name = name});
+  emit_observation(env, name, {.id = turn.number, .value = turn.is_final ? 1U : 0U});
 }
 
 // The time from the beginning of the previous turn to that of turn `nth`.

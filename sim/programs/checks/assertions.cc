@@ -72,6 +72,8 @@ class AssertionsCheck final : public RecordsCheck {
     check.facts = {
         fact(event, fmt::format("{} `{}`", is_always ? "fails" : "reaches", assertion.name()))};
     check.contrast.decided = check.facts.front();
+    check.contrast.diagnosis = {is_always ? Cause::kAssertion : Cause::kUnreachable,
+                                run().role(event.node), assertion.place(), assertion.details()};
   }
 
   std::map<std::string, CheckResult> checks_;    // by name

@@ -42,7 +42,7 @@ class GapSigns final : public RecordsCheck {
 
   void on_event(const TraceEvent& event) override {
     RecordsCheck::on_event(event);
-    if (event.kind == EventKind::kCrash && event.bytes != "killed")
+    if (event.kind == EventKind::kCrash && event.bytes != kProcessKilled)
       last_power_cut_[event.node] = event.id;
     if (event.kind != EventKind::kChoice) return;
     turns_.on_choice(event);
@@ -123,7 +123,7 @@ CheckSpec check_of_gaps(HasDataDirectory has_data_directory) {
       has_data_directory == HasDataDirectory::kYes ? GapSign::kOutsideData : GapSign::kPrivateData;
   return {"Gaps", "a run warns of what its programs have left untested", Evidence::kClients,
           [sign](const Setup& setup) -> std::unique_ptr<Checker> {
-            if (!runs_programs(*setup.scenario)) return nullptr;
+            if (!names_programs(*setup.scenario)) return nullptr;
             return std::make_unique<GapSigns>(setup, sign);
           }};
 }

@@ -210,7 +210,7 @@ class ModelCheck final : public RecordsCheck {
     }
     report(CheckStatus::kViolation,
            fmt::format("{} ({}): {}", anomaly.name, anomaly.gloss, anomaly.sentence),
-           std::move(facts), {});
+           std::move(facts), {.anomaly = anomaly.sentence});
   }
 
   // The facts have the event numbers of the history, and get those of the run.

@@ -75,9 +75,6 @@ class ProgramRuns final : public RecordsCheck {
     if (breakdown.kind == kBadOutput && bad_output_ == BadOutputIs::kLeftOut && refused.empty())
       return;
     bool is_finding = breakdown.kind == kFailed || breakdown.kind == kBadOutput;
-    // A breakdown that begins with a parenthesis names the role itself.
-    const std::string node =
-        breakdown.what.starts_with('(') ? run().name(event.node) : run().name_with_role(event.node);
     const char* const advice =
         breakdown.kind == kHasTimers
             ? ": it polls or has timers of its own, so run it with --real-time"
@@ -85,16 +82,21 @@ class ProgramRuns final : public RecordsCheck {
     const Fact end = fact(event, "cannot continue");
     std::vector<Fact> facts = facts_of_threads(event, threads_);
     facts.push_back(end);
-    std::string message = fmt::format("{}{} {}{}", node, breakdown.what.starts_with('`') ? ":" : "",
-                                      breakdown.what, advice);
+    std::string message =
+        run().name_with_role(event.node) + predicate_of(breakdown, dialect_) + advice;
+    Diagnosis diagnosis{
+        .cause = breakdown.cause, .role = run().role(event.node), .output = breakdown.output};
     if (!refused.empty()) {
       message = fmt::format("Seedbed does not support {}, which {} tried. Then {}",
                             list_refusals(refused), run().name(event.node), message);
       facts.insert(facts.begin(), refused.front())->text.insert(0, "is refused ");
       is_finding = fault_has_fired_;
+      if (!is_finding && !is_machine_dependent(diagnosis.cause))
+        diagnosis.cause = Cause::kRefusedCall;
     }
     conclude(is_finding ? CheckStatus::kViolation : CheckStatus::kInconclusive, message, facts,
-             event.index, {.expected = breakdown.due, .decided = end});
+             event.index,
+             {.expected = breakdown.due, .decided = end, .diagnosis = std::move(diagnosis)});
   }
 
   Dialect dialect_;

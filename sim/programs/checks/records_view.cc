@@ -96,8 +96,12 @@ void RecordsView::returned(const TraceEvent& event) {
 std::string RecordsView::name(NodeId node) const { return name_in_run(setup_, node); }
 
 std::string RecordsView::name_with_role(NodeId node) const {
-  const run::Role* role = role_of(*setup_.scenario, node);
-  return role == nullptr ? name(node) : fmt::format("{} ({})", name(node), role->name());
+  return role(node).empty() ? name(node) : fmt::format("{} ({})", name(node), role(node));
+}
+
+std::string RecordsView::role(NodeId node) const {
+  const run::Role* const found = role_of(*setup_.scenario, node);
+  return found == nullptr ? "" : found->name();
 }
 
 }  // namespace seedbed::programs

@@ -52,6 +52,8 @@ class RecordsView {
   // "c4", and "c4 (worker)".
   std::string name(NodeId node) const;
   std::string name_with_role(NodeId node) const;
+  // "worker"; empty if the node has no role.
+  std::string role(NodeId node) const;
 
   std::vector<RecordedOperation> operations;  // in the order of their invocations
   std::vector<RecordedObservation> observations;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "sim/check/compat/stored_sentence.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -13,21 +14,10 @@ namespace {
 constexpr std::string_view kWordsOfRefusal[] = {"not implemented", "not supported", "ENOSYS",
                                                 "NOSUPPORT"};
 
-bool mentions_refusal(std::string_view failure) {
+bool mentions_refusal(std::string_view output) {
   return std::any_of(
       std::begin(kWordsOfRefusal), std::end(kWordsOfRefusal),
-      [&](std::string_view words) { return failure.find(words) != std::string_view::npos; });
-}
-
-// The rule of the releases up to 0.4.0, whose traces do not say which refusals were routine. It
-// keeps their verdicts, and applies to no new run.
-bool was_taken_as_routine(std::string_view call, const ProgramCommand& command,
-                          std::string_view failure) {
-  std::string_view program = std::string_view(command.line).substr(0, command.line.find(' '));
-  program.remove_prefix(program.rfind('/') + 1);
-  const bool is_node_js = program == "node" || program == "nodejs" || program.ends_with(".js") ||
-                          failure.find("Node.js v") != std::string_view::npos;
-  return call == "socket(AF_INET6)" || (is_node_js && call == "io_uring_setup");
+      [&](std::string_view words) { return output.find(words) != std::string_view::npos; });
 }
 
 }  // namespace
@@ -51,19 +41,16 @@ void Refusals::on_event(const TraceEvent& event) {
 }
 
 std::vector<Fact> Refusals::suspects(NodeId node, const Breakdown& breakdown) const {
-  const std::string& failure = breakdown.what;
-  const bool is_silent = breakdown.kind == Breakdown::Kind::kBadOutput &&
-                         failure.find("never answered ") != std::string::npos &&
-                         breakdown.due.ends_with("_ok");
-  if (breakdown.kind != Breakdown::Kind::kFailed && !is_silent) return {};
+  if (breakdown.kind != Breakdown::Kind::kFailed && breakdown.cause != Cause::kSilence) return {};
   const ProgramCommand command = command_of(scenario_, role_of(scenario_, node));
   std::vector<Fact> facts;
   const auto found = latest_.find(node);
   if (found == latest_.end()) return facts;
   for (const auto& [call, refusal] : found->second) {
     const bool is_routine =
-        refusal.is_routine || (!refusal.is_judged && was_taken_as_routine(call, command, failure));
-    if (!is_routine || mentions_refusal(failure)) facts.push_back(refusal.fact);
+        refusal.is_routine ||
+        (!refusal.is_judged && was_taken_as_routine(call, command.line, breakdown.output));
+    if (!is_routine || mentions_refusal(breakdown.output)) facts.push_back(refusal.fact);
   }
   std::sort(facts.begin(), facts.end(),
             [](const Fact& a, const Fact& b) { return a.event > b.event; });

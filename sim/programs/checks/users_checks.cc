@@ -72,12 +72,12 @@ class UsersChecks final : public RecordsCheck {
   // Returns false if the checker has failed.
   bool consult(const ProgramCommand& command, const std::string& input) {
     std::optional<Child> child;
-    const auto fail = [&](const std::string& what, const char* due,
-                          CheckStatus status = CheckStatus::kViolation) {
-      conclude(status,
-               fmt::format("the checker `{}` {}{}", command.line, what,
-                           child ? stderr_summary(child->take_errors()) : ""),
-               {}, kNoEvent, {.expected = due});
+    const auto fail = [&](const std::string& what, const char* due, Cause cause) {
+      const std::string errors = child ? stderr_summary(child->take_errors()) : "";
+      conclude(
+          cause == Cause::kStarved ? CheckStatus::kInconclusive : CheckStatus::kViolation,
+          fmt::format("the checker `{}` {}{}", command.line, what, quoted_output("stderr", errors)),
+          {}, kNoEvent, {.expected = due, .diagnosis = {.cause = cause, .output = errors}});
       checks_.clear();
       return false;
     };
@@ -86,12 +86,10 @@ class UsersChecks final : public RecordsCheck {
       child.emplace(ChildCommand{command.line, command.directory}, limits_);
       read_report(child->run_to_end(input));
       return true;
-    } catch (const ChildStarved& starved) {
-      return fail(starved.what(), "", CheckStatus::kInconclusive);
     } catch (const ChildFailure& failure) {
-      return fail(failure.what(), "");
+      return fail(failure.what(), "", failure.cause);
     } catch (const BadReport& bad) {
-      return fail(bad.what(), kReportForm);
+      return fail(bad.what(), kReportForm, Cause::kBadOutput);
     }
   }
 
@@ -133,8 +131,11 @@ class UsersChecks final : public RecordsCheck {
     check.status = CheckStatus::kViolation;
     check.evaluated = std::max<uint64_t>(check.evaluated, 1);
     check.message = one_line(message.get_ref<const std::string&>(), kMaxMessageBytes);
-    if (const Json& place = field(finding, "place"); place.is_string())
-      check.message += fmt::format(" (at {})", clean_name(place.get_ref<const std::string&>()));
+    Diagnosis& diagnosis = check.contrast.diagnosis = {.output = check.message};
+    if (const Json& place = field(finding, "place"); place.is_string()) {
+      diagnosis.place = clean_name(place.get_ref<const std::string&>());
+      check.message += fmt::format(" (at {})", diagnosis.place);
+    }
     check.facts = std::move(facts);
     if (check.facts.empty()) return;
     check.event = check.facts.back().event;

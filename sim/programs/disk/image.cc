@@ -56,11 +56,12 @@ void run_image_command(const ChildCommand& options, const ChildLimits& limits,
   std::string_view output = command->errors->unread();
   if (output.empty()) output = command->output->unread();
   output.remove_prefix(output.size() - std::min(output.size(), kMaxShownImageOutput));
-  throw ChildFailure(fmt::format(
-      "{}{}{}{}{}", command->status ? guest::describe_status(*command->status) : "did not end",
-      port.refused.empty() ? "" : " after Seedbed refused it ",
-      one_line(join_with(port.refused, ", "), kMaxShownImageOutput),
-      output.empty() ? "" : "; its last lines: ", one_line(output, kMaxShownImageOutput)));
+  throw ChildFailure(
+      fmt::format("{}{}{}",
+                  command->status ? guest::describe_status(*command->status) : "did not end",
+                  port.refused.empty() ? "" : " after Seedbed refused it ",
+                  one_line(join_with(port.refused, ", "), kMaxShownImageOutput)),
+      command->status ? Cause::kExit : Cause::kLateSetup, one_line(output, kMaxShownImageOutput));
 }
 
 void add_to_image(const guest::FileTree& files, const std::string& path, guest::DataImage& image) {
@@ -108,7 +109,8 @@ std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& comman
     throw;
   } catch (const ChildFailure& failure) {
     throw ChildFailure(
-        fmt::format("has no data directory: `{}` {}", one_line(command.line, 60), failure.what()));
+        fmt::format("has no data directory: `{}` {}", one_line(command.line, 60), failure.what()),
+        failure.cause, failure.output);
   }
   return image;
 }

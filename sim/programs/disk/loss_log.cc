@@ -44,6 +44,7 @@ void LossLog::emit(Scheduler& scheduler, NodeId node) const {
   const auto remark = [&](const std::string& what) {
     world::LogLine line;
     line.set_text(fmt::format("(the power cut lost {})", what));
+    line.set_is_loss(true);
     scheduler.stream().emit({.kind = EventKind::kProbe,
                              .node = node,
                              .value = hash_of_type<world::LogLine>(),

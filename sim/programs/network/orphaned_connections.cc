@@ -52,7 +52,7 @@ void OrphanedConnections::on_event(const TraceEvent& event) {
     if (const auto closing = closing_.extract(event.node)) {
       for (const Packet& reset : closing.mapped()) add(event.node, reset);
     }
-    if (event.bytes != "killed") resets_.erase(event.node);
+    if (event.bytes != kProcessKilled) resets_.erase(event.node);
   }
   if (event.kind != EventKind::kReceive) return;
   if (!resets_.contains(event.peer) && !closing_.contains(event.peer)) return;

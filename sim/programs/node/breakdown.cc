@@ -1,31 +1,61 @@
 #include "sim/programs/node/breakdown.h"
 
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "sim/check/compat/stored_sentence.h"
+#include "sim/child/stderr_summary.h"
 #include "sim/guest/deadlock.h"
 #include "sim/run/plan/exec_names.h"
+#include "sim/run/plan/observations.h"
 
 namespace seedbed::programs {
 
 Breakdown breakdown_of(const ChildFailure& failure) {
   using enum Breakdown::Kind;
-  const bool is_starved = dynamic_cast<const ChildStarved*>(&failure) != nullptr;
-  const bool has_timers = dynamic_cast<const ChildNeverIdle*>(&failure) != nullptr;
   const auto* deadlock = dynamic_cast<const guest::Deadlock*>(&failure);
-  return {.kind = is_starved   ? kNotTested
-                  : has_timers ? kHasTimers
-                               : kFailed,
+  return {.kind = failure.cause == Cause::kStarved     ? kNotTested
+                  : failure.cause == Cause::kOwnTimers ? kHasTimers
+                                                       : kFailed,
+          .cause = failure.cause,
           .what = failure.what(),
+          .output = failure.output,
           .threads = deadlock == nullptr ? "" : deadlock->threads};
 }
 
+Breakdown bad_output(std::string what, std::string due) {
+  return {.kind = Breakdown::Kind::kBadOutput,
+          .cause = Cause::kBadOutput,
+          .what = std::move(what),
+          .due = std::move(due)};
+}
+
+Breakdown not_tested(std::string what, std::string due) {
+  return {.kind = Breakdown::Kind::kNotTested, .what = std::move(what), .due = std::move(due)};
+}
+
 void break_down(Env& env, const Dialect& dialect, const Breakdown& breakdown) {
-  if (!breakdown.threads.empty()) {
-    env.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                   .node = env.self(),
-                                   .name = exec_names::kThreads,
-                                   .bytes = breakdown.threads});
-  }
+  if (!breakdown.threads.empty())
+    emit_observation(env, exec_names::kThreads, {.bytes = breakdown.threads});
   dialect.emit(env, breakdown);
   env.scheduler().stop(RunEnd::kStopped);
+}
+
+std::string predicate_of(const Breakdown& breakdown, const Dialect& dialect) {
+  const std::string command =
+      breakdown.command.empty() ? "" : fmt::format(": `{}`", breakdown.command);
+  return fmt::format("{} {}{}", command, breakdown.what,
+                     quoted_output(dialect.output_name, breakdown.output));
+}
+
+void complete_stored_breakdown(Breakdown& breakdown) {
+  const bool is_malformed = breakdown.kind == Breakdown::Kind::kBadOutput;
+  StoredSentence stored =
+      read_stored_sentence(is_malformed ? "SpeaksProtocol" : "ProgramRuns", breakdown.what);
+  breakdown.cause = stored.diagnosis.cause;
+  breakdown.what = std::move(stored.without_output);
+  breakdown.output = std::move(stored.diagnosis.output);
 }
 
 }  // namespace seedbed::programs

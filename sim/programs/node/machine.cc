@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/child/crash_lines.h"
+#include "sim/child/stderr_summary.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
 #include "sim/guest/data/data_directory.h"
@@ -19,7 +20,6 @@
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/python_library.h"
 #include "sim/programs/node/role_host_names.h"
-#include "sim/programs/node/role_image.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/records/values.h"
@@ -57,19 +57,18 @@ std::string describe_node(const Setup& setup, NodeId self) {
   return to_line(description) + "\n";
 }
 
-NodeDiskOptions disk_of_node(const DataOptions& data, const Setup& setup, NodeId node) {
-  const run::Role& role = *role_of(*setup.scenario, node);
+NodeDiskOptions disk_of_node(const DataOptions& data, const RolePlan& role, const Setup& setup,
+                             NodeId node) {
   NodeDiskOptions disk{.capacity_bytes = data.capacity_bytes,
                        .file_sync_saves_name = data.file_sync_saves_name,
                        .file_system = data.file_system,
                        .torn_sectors = data.torn_sectors,
                        .evict_percent = data.evict_percent};
-  if (const auto image = data.image_commands.find(role.name());
-      image != data.image_commands.end()) {
+  if (role.data_command) {
     disk.image = command_of_node(setup, node);
-    disk.image->line = fill_in(image->second, setup, node);
+    disk.image->line = fill_in(*role.data_command, setup, node);
   }
-  for (const std::string& path : role.data_path())
+  for (const std::string& path : role.own->data_path())
     disk.folders.push_back(fill_in(path, setup, node));
   return disk;
 }
@@ -89,19 +88,21 @@ std::string Job::describe_end() const {
   return guest::describe_status(*status) + describe_output();
 }
 
-std::string Job::describe_output() const {
+std::string Job::describe_output() const { return quoted_output("last lines", output_summary()); }
+
+std::string Job::output_summary() const {
   if (last_lines.empty()) return "";
   std::vector<std::string> lines =
       crash_lines({last_lines.begin(), last_lines.end()}, {.last = kLastLines});
   if (lines.size() > kLastLines && lines.front() == "...") lines.erase(lines.begin());
-  return fmt::format("; its last lines: {}", join_with(lines, " | "));
+  return join_with(lines, "\n");
 }
 
 Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
     : env_(env),
       setup_(setup),
-      role_(*role_of(*setup.scenario, env.self())),
       run_(std::move(run)),
+      plan_(run_->plan.of(*role_of(*setup.scenario, env.self()))),
       name_(name_in_run(setup, env.self())),
       port_(env, name_, run_->options.dialect.name),
       recorder_(env),
@@ -112,9 +113,9 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   port_.use_spin_sites(&spin_sites_of(*run_->attempt));
   port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), run_->options.supervision),
                       time_for_stalls(env.scheduler(), setup));
-  network_.emplace(env, setup, role_host_names(setup, run_->options.services), run_->orphans,
+  network_.emplace(env, setup, role_host_names(setup, run_->plan), run_->orphans,
                    [this] { pacer_.wake(); });
-  disk_.emplace(env, disk_of_node(*run_->options.data, setup, env.self()),
+  disk_.emplace(env, disk_of_node(*run_->options.data, plan_, setup, env.self()),
                 [this] { pacer_.wake(); });
   for_debugger_.emplace(env.scheduler(), env.self(), [this] {
     return guest_ == nullptr ? std::vector<pid_t>() : guest_->freeze();
@@ -125,8 +126,7 @@ Machine::~Machine() = default;
 
 void Machine::boot() {
   if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
-    break_down({Breakdown::Kind::kNotTested, fmt::format("cannot be supervised ({})", obstacle),
-                kNoSupervisor});
+    break_down(not_tested(fmt::format("cannot be supervised ({})", obstacle), kNoSupervisor));
   }
   if (!guest::support().fixes_addresses)
     reach(env_, fmt::format("{}.random_addresses", run_->options.dialect.name));
@@ -144,11 +144,10 @@ void Machine::boot() {
 }
 
 guest::GuestOptions Machine::options_of_guest() {
-  guest::GuestOptions options =
-      guest_options(env_, run_->options.supervision, *run_->programs,
-                    {.command = {.directory = command_of(*setup_.scenario, &role_).directory},
-                     .limits = run_->options.limits,
-                     .name = name_});
+  guest::GuestOptions options = guest_options(env_, run_->options.supervision, *run_->programs,
+                                              {.command = {.directory = plan_.command.directory},
+                                               .limits = run_->options.limits,
+                                               .name = name_});
   port_.watch(options.files);
   if (!network_) {
     const ChildDoor door;
@@ -157,7 +156,7 @@ guest::GuestOptions Machine::options_of_guest() {
     return options;
   }
   SharedRun::NodeState& node = run_->nodes[env_.self()];
-  if (role_.restart_from_template() && node.restart_template == nullptr)
+  if (role().restart_from_template() && node.restart_template == nullptr)
     node.restart_template = std::make_shared<guest::RestartTemplate>();
   options.restart_template = node.restart_template;
   if (std::exchange(node.lost_power, false)) {
@@ -166,9 +165,9 @@ guest::GuestOptions Machine::options_of_guest() {
     options.files->forget_below("/dev/shm");
   }
   options.uptime_offset = node.uptime_offset;
-  if (RoleImage* const image = image_of(*this)) image->install(*this, options);
-  if (const auto user = run_->options.users.find(role_.name()); user != run_->options.users.end())
-    options.credentials = user->second;
+  if (plan_.image) image_.emplace(*plan_.image).install(*this, options);
+  if (const auto& user = plan_.user)
+    options.credentials = {{user->id, user->id, user->id}, {user->group, user->group, user->group}};
   network_->configure(options);
   options.published = python_library();
   options.published["node.json"] = describe_node(setup_, env_.self());
@@ -185,7 +184,7 @@ std::vector<std::string> Machine::environment() const {
     changes.push_back(fmt::format("PYTHONPATH+={}", guest::kRecordFolder));
     changes.push_back(fmt::format("SEEDBED_RECORDS={}", guest::kRecordFile));
   }
-  for (const std::string& change : role_.env()) changes.push_back(filled(change));
+  for (const std::string& change : role().env()) changes.push_back(filled(change));
   return changes;
 }
 
@@ -200,12 +199,12 @@ std::shared_ptr<Job> Machine::start(JobOptions options) {
                                                             : guest::Guest::Start::kAfresh);
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
-    breakdown->what = fmt::format("`{}` {}", job->options.line, breakdown->what);
+    breakdown->command = job->options.line;
   }
   if (breakdown) break_down(*breakdown);
   if (!job->command->template_end.empty()) {
     reach_with_detail(env_, kRestartTemplateProbe,
-                      fmt::format("{}, up to {}", role_.name(), job->command->template_end));
+                      fmt::format("{}, up to {}", role().name(), job->command->template_end));
   }
   jobs_.push_back(job);
   write_input(*job, job->options.input);
@@ -255,6 +254,10 @@ bool Machine::data_directory_is_empty() const {
   return files.list(locate_data_directory(files)).empty();
 }
 
+std::string Machine::line_of_program(const std::string& command) const {
+  return image_ ? image_->with_entry_point(command) : command;
+}
+
 std::string Machine::filled(std::string_view text) const {
   return fill_in(text, setup_, env_.self());
 }
@@ -276,9 +279,9 @@ void Machine::pump() {
   try {
     for (;;) run_slice();
   } catch (const BadRecord& bad) {
-    breakdown = {Breakdown::Kind::kBadOutput, bad.what(), bad.due()};
+    breakdown = bad_output(bad.what(), bad.due());
   } catch (const guest::SpinDiscovered& spin) {
-    breakdown = {Breakdown::Kind::kNotTested, spin.what()};
+    breakdown = not_tested(spin.what());
     run_->attempt->abandoned_after = env_.scheduler().stream().count();
     run_->programs->abandon();
     port_.spin_sites()->rewind();

@@ -23,6 +23,7 @@
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/network/node_network.h"
 #include "sim/programs/node/pacer.h"
+#include "sim/programs/node/role_image.h"
 #include "sim/programs/node/shared_run.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/recorder.h"
@@ -51,6 +52,8 @@ struct Job {
   std::string describe_end() const;
   // "; its last lines: ...", or empty.
   std::string describe_output() const;
+  // The lines of its output that say most about a failure, separated by newlines.
+  std::string output_summary() const;
 
   JobOptions options;
   // As wait(2) reports it, of the first process. Once the job has ended, a 0 is replaced by the
@@ -103,7 +106,10 @@ class Machine {
 
   Env& env() const { return env_; }
   const Setup& setup() const { return setup_; }
-  const run::Role& role() const { return role_; }
+  const RolePlan& plan() const { return plan_; }
+  const run::Role& role() const { return *plan_.own; }
+  // The line that starts the role's server or client. With an image, `command` may be empty.
+  std::string line_of_program(const std::string& command) const;
   SharedRun& shared() const { return *run_; }
   guest::Guest& guest() const { return *guest_; }
   guest::FileTree& files() const { return *guest_->options().files; }
@@ -124,8 +130,9 @@ class Machine {
 
   Env& env_;
   const Setup& setup_;
-  const run::Role& role_;
   std::shared_ptr<SharedRun> run_;
+  const RolePlan& plan_;
+  std::optional<RoleImage> image_;  // set at boot if the role has one
   std::string name_;
   WorldPort port_;
   Recorder recorder_;

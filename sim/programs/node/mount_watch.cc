@@ -22,14 +22,13 @@ std::string without_links(const guest::FileTree& files, const std::string& path)
 
 }  // namespace
 
-void MountWatch::add(NodeId node, const std::string& role, const ServiceOptions& service,
-                     guest::FileTree& files) {
+void MountWatch::add(NodeId node, const RolePlan& role, guest::FileTree& files) {
   std::vector<Mount>& mounts = mounts_[node];
   if (mounts.empty()) {
-    for (const auto& [target, source] : service.shared_mounts)
-      mounts.push_back({node, role, source, target, without_links(files, target)});
-    for (const std::string& target : service.host_sockets)
-      mounts.push_back({node, role, "", target, without_links(files, target)});
+    for (const auto& [target, source] : role.shared_mounts)
+      mounts.push_back({node, role.name(), source, target, without_links(files, target)});
+    for (const std::string& target : role.host_sockets)
+      mounts.push_back({node, role.name(), "", target, without_links(files, target)});
   }
   if (mounts.empty()) return;
   files.on_use = [this, &mounts](const std::string& path, guest::PathUse use) {

@@ -13,15 +13,14 @@
 
 #include "sim/core/event.h"
 #include "sim/guest/file_tree.h"
-#include "sim/programs/node/node_options.h"
+#include "sim/programs/plan/program_plan.h"
 
 namespace seedbed::programs {
 
 class MountWatch {
  public:
   // Watches the programs that use `files` from now on. They must end before this object does.
-  void add(NodeId node, const std::string& role, const ServiceOptions& service,
-           guest::FileTree& files);
+  void add(NodeId node, const RolePlan& role, guest::FileTree& files);
 
   // The sentences that are new since the last call. A role has at most one for each mount.
   std::vector<std::string> take_findings() { return std::exchange(findings_, {}); }

@@ -3,16 +3,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <csignal>
 #include <cstdint>
-#include <map>
-#include <memory>
 #include <optional>
-#include <string>
-#include <vector>
 
 #include "sim/child/child.h"
-#include "sim/guest/credentials.h"
 #include "sim/guest/data/file_system_type.h"
 #include "sim/programs/node/breakdown.h"
 #include "sim/programs/supervision.pb.h"
@@ -20,38 +14,13 @@
 
 namespace seedbed::programs {
 
-class RoleImage;
-
 // The file system on a node's simulated disk.
 struct DataOptions {
   std::optional<uint64_t> capacity_bytes;
   bool file_sync_saves_name = false;
   guest::FileSystemType file_system = guest::FileSystemType::kUnnamed;
-  std::map<std::string, std::string> image_commands;  // by role
   bool torn_sectors = false;
   uint32_t evict_percent = 0;
-};
-
-// What service.h does for the nodes of a role.
-struct ServiceOptions {
-  enum class Condition { kStarted, kReady, kCompleted };
-  enum class Restart { kNo, kOnFailure, kAlways };
-  struct Dependency {
-    std::string role;
-    Condition condition = Condition::kStarted;
-  };
-
-  std::shared_ptr<RoleImage> image;  // null: the role runs programs of the host
-  std::vector<Dependency> depends_on;
-  std::vector<std::string> aliases;
-  Restart restart = Restart::kNo;
-  uint32_t max_restarts = 0;                         // in one incarnation; 0: no limit
-  std::string stands_in_for;                         // the name of an image
-  std::map<std::string, std::string> shared_mounts;  // sources, by target; see mount_watch.h
-  std::vector<std::string> host_sockets;
-  std::vector<std::string> not_simulated;
-  int stop_signal = SIGTERM;
-  std::chrono::nanoseconds stop_grace = std::chrono::seconds(10);
 };
 
 struct NodeOptions {
@@ -63,9 +32,7 @@ struct NodeOptions {
   bool forbids_panics = false;    // nothing excuses a server's panic
   // Set if programs have sockets, and files on the simulated disk. Otherwise /data is private.
   std::optional<DataOptions> data = std::nullopt;
-  std::map<std::string, guest::Credentials> users = {};  // by role
-  std::map<std::string, ServiceOptions> services = {};   // by role
-  bool checks_health = false;                            // after the faults
+  bool checks_health = false;  // after the faults
 };
 
 // The limits of one node. `options` are a protocol's, with step_limit_ms and memory_limit_mib.

@@ -9,7 +9,6 @@
 #include "sim/core/join.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/network/addresses.h"
-#include "sim/programs/node/role_image.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/phases.h"
@@ -24,8 +23,12 @@ constexpr Duration kMaxReadinessPause = 1s;
 constexpr Duration kReadinessTimeout = 5s;
 constexpr size_t kShownCommandBytes = 60;
 
-std::string quoted_command(const Job& job) {
-  return fmt::format("`{}`", one_line(job.options.line, kShownCommandBytes));
+// What is to be said of a job that has failed, or has not ended.
+Breakdown breakdown_of(const Job& job) {
+  return {.cause = Cause::kExit,
+          .command = one_line(job.options.line, kShownCommandBytes),
+          .what = job.status ? guest::describe_status(*job.status) : "did not end",
+          .output = job.output_summary()};
 }
 
 bool is_setting_up(const Machine& machine) {
@@ -34,8 +37,7 @@ bool is_setting_up(const Machine& machine) {
 
 void run_setup_command(Machine& machine, JobOptions options) {
   const std::shared_ptr<Job> job = machine.run(std::move(options), time_left_for_setup(machine));
-  if (!job->status)
-    fail_as_late(machine, quoted_command(*job) + " did not end" + job->describe_output());
+  if (!job->status) fail_as_late(machine, breakdown_of(*job));
   if (!job->succeeded()) fail_with(machine, *job);
 }
 
@@ -84,11 +86,12 @@ void await_readiness(Machine& machine, const Job* program) {
     if (job->succeeded()) return;
     const bool has_exited = program != nullptr && program->has_ended;
     if (has_exited || time_left_for_setup(machine) <= 2 * kMaxReadinessPause) {
-      fail_as_late(
-          machine,
-          fmt::format("never got ready: {} {}{}", quoted_command(*job),
-                      job->status ? job->describe_end() : "did not end" + job->describe_output(),
-                      has_exited ? "; the server " + program->describe_end() : ""));
+      const Breakdown of_test = breakdown_of(*job);
+      const Breakdown quoted = has_exited ? breakdown_of(*program) : of_test;
+      fail_as_late(machine,
+                   {.what = fmt::format("never got ready: `{}` {}{}", of_test.command, of_test.what,
+                                        has_exited ? "; the server " + quoted.what : ""),
+                    .output = quoted.output});
     }
     if (!job->status) machine.send_signal(*job, SIGKILL);
   }
@@ -103,9 +106,7 @@ void finish_setup_phase(Machine& machine) {
       while (!shared.nodes[node].is_ready) shared.node_got_ready.wait();
     }
   }
-  for (const std::string& command : setup.scenario->setup()) {
-    // A Compose file asks for a set-up phase in this way, and an image may lack the program.
-    if (command == "true" && image_of(machine) != nullptr) continue;
+  for (const std::string& command : shared.plan.setup) {
     run_setup_command(machine,
                       {.line = machine.filled(command), .directory = setup.scenario->directory()});
   }
@@ -131,35 +132,30 @@ Duration time_left_for_setup(const Machine& machine) {
   return kStart + latest_end_of_setup(machine.setup()) - machine.env().scheduler().now();
 }
 
-void fail_as_late(Machine& machine, const std::string& what) {
+void fail_as_late(Machine& machine, Breakdown late) {
   const run::Scenario& data = *machine.setup().scenario;
+  late.cause = Cause::kLateSetup;
+  late.due = "a set-up that is over ";
   if (data.faults().during_setup()) {
-    machine.break_down(
-        {.what = what,
-         .due = fmt::format("a set-up that is over {} ms after the faults",
-                            (latest_end_of_setup(machine.setup()) - faults_end(data)) / 1ms)});
+    late.due += fmt::format("{} ms after the faults",
+                            (latest_end_of_setup(machine.setup()) - faults_end(data)) / 1ms);
+  } else if (counts_from_setup(data)) {
+    late.due += fmt::format("before limits.setup_ms = {}", setup_bound(data) / 1ms);
+  } else {
+    late.due += fmt::format(
+        "before faults.end_ms = {}; with faults {{ after_setup: true }} the faults wait for it",
+        faults_end(data) / 1ms);
   }
-  machine.break_down(
-      {.what = what,
-       .due = counts_from_setup(data)
-                  ? fmt::format("a set-up that is over before limits.setup_ms = {}",
-                                setup_bound(data) / 1ms)
-                  : fmt::format("a set-up that is over before faults.end_ms = {}; with faults {{ "
-                                "after_setup: true }} the faults wait for it",
-                                faults_end(data) / 1ms)});
+  machine.break_down(late);
 }
 
 JobOptions job_of_role(const Machine& machine, std::string_view command) {
-  return {.line = machine.filled(command),
-          .directory = command_of(*machine.setup().scenario, &machine.role()).directory};
+  return {.line = machine.filled(command), .directory = machine.plan().command.directory};
 }
 
 void prepare_node(Machine& machine) {
   run_own_setup(machine);
-  SharedRun& shared = machine.shared();
-  const std::string& role = machine.role().name();
-  if (const auto found = shared.options.services.find(role); found != shared.options.services.end())
-    shared.mounts.add(machine.env().self(), role, found->second, machine.files());
+  machine.shared().mounts.add(machine.env().self(), machine.plan(), machine.files());
 }
 
 void announce_when_ready(Machine& machine, const Job* program) {
@@ -173,9 +169,13 @@ void announce_when_ready(Machine& machine, const Job* program) {
 void fail_with(Machine& machine, const Job& job) {
   const SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
   const bool has_disk_fault = node.had_disk_error || node.disk_is_damaged;
-  const std::string what = quoted_command(job) + " " + job.describe_end();
-  if (is_setting_up(machine) && has_disk_fault)
-    machine.break_down({Breakdown::Kind::kNotTested, "had a disk error in the set-up: " + what});
+  Breakdown breakdown = breakdown_of(job);
+  if (is_setting_up(machine) && has_disk_fault) {
+    breakdown.kind = Breakdown::Kind::kNotTested;
+    breakdown.what = fmt::format("had a disk error in the set-up: `{}` {}",
+                                 std::exchange(breakdown.command, ""), breakdown.what);
+    machine.break_down(breakdown);
+  }
   const bool restarts =
       !machine.role().client() && (has_disk_fault || machine.shared().options.restarts_on_exit);
   if (restarts && !is_setting_up(machine)) {
@@ -183,13 +183,10 @@ void fail_with(Machine& machine, const Job& job) {
     machine.env().fail_stop(guest::describe_status(*job.status));
   }
   const auto& packages = machine.role().package();
-  const bool is_first_start = number(machine.env().incarnation()) == 1;
-  machine.break_down(
-      {.what = what,
-       .due = packages.empty() || !is_first_start
-                  ? ""
-                  : fmt::format("a program that keeps running; the role needs the packages {}",
-                                join_with(packages, " "))});
+  if (!packages.empty() && number(machine.env().incarnation()) == 1)
+    breakdown.due =
+        "a program that keeps running; the role needs the packages " + join_with(packages, " ");
+  machine.break_down(breakdown);
 }
 
 }  // namespace seedbed::programs

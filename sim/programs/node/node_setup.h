@@ -11,8 +11,8 @@ namespace seedbed::programs {
 
 // The time until the set-up phase must be over; kForever after that phase.
 Duration time_left_for_setup(const Machine& machine);
-// Ends the run because that time has passed. `what` is a verb phrase about the node.
-[[noreturn]] void fail_as_late(Machine& machine, const std::string& what);
+// Ends the run because that time has passed. Sets the cause of `late`, and what was due.
+[[noreturn]] void fail_as_late(Machine& machine, Breakdown late);
 
 // A command of the node's role, with its placeholders filled in.
 JobOptions job_of_role(const Machine& machine, std::string_view command);

@@ -10,19 +10,19 @@
 
 namespace seedbed::programs {
 
-HostNames role_host_names(const Setup& setup,
-                          const std::map<std::string, ServiceOptions>& services) {
+HostNames role_host_names(const Setup& setup, const ProgramPlan& plan) {
   if (setup.scenario == nullptr) return {};
   HostNames names;
   HostNames numbered;
   std::map<std::string, int> counts;
   for (const std::vector<NodeId>* group : {&setup.servers, &setup.clients}) {
     for (const NodeId node : *group) {
-      const std::string& role = role_of(*setup.scenario, node)->name();
+      const RolePlan& planned = plan.of(*role_of(*setup.scenario, node));
+      const std::string& role = planned.name();
       const int position = counts[role]++;
-      if (position == 0) names.emplace_back(role, node);
-      if (position == 0 && services.contains(role)) {
-        for (const std::string& alias : services.at(role).aliases) names.emplace_back(alias, node);
+      if (position == 0) {
+        names.emplace_back(role, node);
+        for (const std::string& alias : planned.aliases) names.emplace_back(alias, node);
       }
       numbered.emplace_back(fmt::format("{}{}", role, position), node);
     }

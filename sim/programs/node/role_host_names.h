@@ -1,18 +1,14 @@
 // The host names that nodes have by their roles.
 #pragma once
 
-#include <map>
-#include <string>
-
 #include "sim/programs/network/node_network.h"
-#include "sim/programs/node/node_options.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::programs {
 
 // Further names of the nodes: ROLE and its aliases for the first node of a role, and
 // ROLE0, ROLE1 and so on for all of them, unless another role or a node has that name.
-HostNames role_host_names(const Setup& setup,
-                          const std::map<std::string, ServiceOptions>& services);
+HostNames role_host_names(const Setup& setup, const ProgramPlan& plan);
 
 }  // namespace seedbed::programs

@@ -22,10 +22,8 @@ void RoleImage::install(const Machine& machine, guest::GuestOptions& guest) {
   const ChildDoor door;
   container::Account account;
   try {
-    options_.name.directory = guest.command.directory;
-    if (image_ == nullptr) image_ = container::load_image(options_.name);
-    account =
-        container::account_of(options_.user.empty() ? image_->user : options_.user, *image_->files);
+    image_ = container::load_image(plan_.name);
+    account = container::account_of(plan_.user.empty() ? image_->user : plan_.user, *image_->files);
   } catch (const ConfigError& error) {
     throw ChildFailure(std::string("could not be started: ") + error.what());
   }
@@ -42,14 +40,14 @@ std::shared_ptr<guest::RootFiles> RoleImage::root_for(const Machine& machine,
                                                       const std::string& start) const {
   namespace fs = std::filesystem;
   auto root = std::make_shared<guest::RootFiles>(image_->files);
-  for (const auto& [target, source] : options_.mounts) {
+  for (const auto& [target, source] : plan_.mounts) {
     std::error_code error;
     const fs::path path = canonical(fs::path(start) / source, error);
     if (error) throw ChildFailure("cannot mount " + source + ": " + error.message());
     root->mount(target, path);
   }
   root->start_directory =
-      root->add_folder("/" + (options_.directory.empty() ? image_->directory : options_.directory));
+      root->add_folder("/" + (plan_.directory.empty() ? image_->directory : plan_.directory));
   std::vector<std::string> folders = image_->volumes;
   for (const std::string& path : machine.role().data_path())
     folders.push_back(machine.filled(path));
@@ -60,25 +58,14 @@ std::shared_ptr<guest::RootFiles> RoleImage::root_for(const Machine& machine,
 
 std::string RoleImage::with_entry_point(const std::string& command) const {
   // As in Docker, another entry point does not get the image's command.
-  const bool is_replaced = !options_.entry_point.empty();
-  std::vector<std::string> words = is_replaced ? options_.entry_point : image_->entry_point;
+  const bool is_replaced = !plan_.entry_point.empty();
+  std::vector<std::string> words = is_replaced ? plan_.entry_point : image_->entry_point;
   if (words.size() == 1 && words.front().empty()) words.clear();
   if (command.empty() && !is_replaced)
     words.insert(words.end(), image_->command.begin(), image_->command.end());
   for (std::string& word : words) word = as_one_word(word);
   if (!command.empty()) words.push_back(command);
   return join_with(words, " ");
-}
-
-RoleImage* image_of(const Machine& machine) {
-  const auto& services = machine.shared().options.services;
-  const auto found = services.find(machine.role().name());
-  return found == services.end() ? nullptr : found->second.image.get();
-}
-
-std::string line_of_program(const Machine& machine, const std::string& command) {
-  const RoleImage* const image = image_of(machine);
-  return image == nullptr ? command : image->with_entry_point(command);
 }
 
 }  // namespace seedbed::programs

@@ -64,9 +64,7 @@ void ServerFaults::stop() {
 
 // Blocks.
 void ServerFaults::stop_server() {
-  const auto& services = machine_.shared().options.services;
-  const auto found = services.find(machine_.role().name());
-  const ServiceOptions service = found == services.end() ? ServiceOptions() : found->second;
+  const RolePlan& service = machine_.plan();
   const Duration grace = std::min(service.stop_grace, time_left_for_faults(machine_));
   machine_.log(fmt::format("(the program gets signal {}, and has {} ms to stop{})",
                            service.stop_signal, grace / 1ms,
@@ -109,8 +107,7 @@ void ServerFaults::execute(const std::string& command) {
   } catch (const BadPlaceholder& bad) {
     mistake = bad.what();
   }
-  if (!mistake.empty())
-    machine_.break_down({Breakdown::Kind::kNotTested, "cannot run a fault's command: " + mistake});
+  if (!mistake.empty()) machine_.break_down(not_tested("cannot run a fault's command: " + mistake));
   const std::shared_ptr<Job> job = machine_.run(options, time_left_for_faults(machine_));
   if (job->succeeded()) return;
   if (!job->status) machine_.send_signal(*job, SIGKILL);

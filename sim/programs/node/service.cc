@@ -6,13 +6,14 @@
 #include <csignal>
 
 #include "sim/programs/node/node_setup.h"
+#include "sim/run/plan/observations.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
 namespace {
 
-using Condition = ServiceOptions::Condition;
+using Condition = RolePlan::Condition;
 
 // The delays are Docker's.
 constexpr Duration kFirstRestartDelay = 100ms;
@@ -22,18 +23,11 @@ constexpr Duration kLifetimeThatResetsDelay = 10s;
 constexpr Duration kHealthTimeout = 5s;
 constexpr Duration kHealthPause = 1s;
 
-const ServiceOptions& service_of(const Machine& machine) {
-  static const ServiceOptions kNone;
-  const auto& services = machine.shared().options.services;
-  const auto found = services.find(machine.role().name());
-  return found == services.end() ? kNone : found->second;
-}
-
 SharedRun::NodeState& state_of(const Machine& machine) {
   return machine.shared().nodes[machine.env().self()];
 }
 
-bool is_met(const Machine& machine, const ServiceOptions::Dependency& dependency) {
+bool is_met(const Machine& machine, const RolePlan::Dependency& dependency) {
   return std::ranges::all_of(machine.setup().servers, [&](NodeId node) {
     if (role_of(*machine.setup().scenario, node)->name() != dependency.role) return true;
     const SharedRun::NodeState& state = machine.shared().nodes[node];
@@ -43,8 +37,8 @@ bool is_met(const Machine& machine, const ServiceOptions::Dependency& dependency
 }
 
 bool is_awaited_to_complete(const Machine& machine) {
-  for (const auto& [role, service] : machine.shared().options.services) {
-    for (const ServiceOptions::Dependency& one : service.depends_on) {
+  for (const RolePlan& role : machine.shared().plan.roles) {
+    for (const RolePlan::Dependency& one : role.depends_on) {
       if (one.condition == Condition::kCompleted && one.role == machine.role().name()) return true;
     }
   }
@@ -66,32 +60,32 @@ std::string examine_health(Machine& machine, const Job& server) {
     }
   }
   const bool is_meant_to_end =
-      server.succeeded() && service_of(machine).restart != ServiceOptions::Restart::kAlways;
+      server.succeeded() && machine.plan().restart != RolePlan::Restart::kAlways;
   return !server.has_ended || is_meant_to_end ? "" : "was not running: it " + server.describe_end();
 }
 
 }  // namespace
 
 void await_dependencies(Machine& machine) {
-  for (const ServiceOptions::Dependency& dependency : service_of(machine).depends_on) {
+  for (const RolePlan::Dependency& dependency : machine.plan().depends_on) {
     while (!is_met(machine, dependency)) {
       const Duration left = time_left_for_setup(machine);
       if (left <= Duration::zero())
-        fail_as_late(machine, fmt::format("was still waiting for the role {}", dependency.role));
+        fail_as_late(machine, {.what = "was still waiting for the role " + dependency.role});
       machine.shared().node_got_ready.wait_for(left);
     }
   }
 }
 
 void announce_start(Machine& machine) {
-  if (machine.shared().options.services.empty() || state_of(machine).has_started) return;
+  if (!machine.shared().plan.has_services || state_of(machine).has_started) return;
   state_of(machine).has_started = true;
   machine.shared().node_got_ready.notify_all();
-  if (const std::string& image = service_of(machine).stands_in_for; !image.empty()) {
+  if (const std::string& image = machine.plan().stands_in_for; !image.empty()) {
     reach_with_detail(machine.env(), kHostProgramProbe,
                       fmt::format("{} for {}", machine.role().name(), image));
   }
-  for (const std::string& difference : service_of(machine).not_simulated) {
+  for (const std::string& difference : machine.plan().not_simulated) {
     reach_with_detail(machine.env(), kNotSimulatedProbe,
                       fmt::format("{} for {}", difference, machine.role().name()));
   }
@@ -99,9 +93,7 @@ void announce_start(Machine& machine) {
 
 bool has_completed(const Machine& machine) { return state_of(machine).has_completed; }
 
-bool Restarts::has_policy() const {
-  return service_of(machine_).restart != ServiceOptions::Restart::kNo;
-}
+bool Restarts::has_policy() const { return machine_.plan().restart != RolePlan::Restart::kNo; }
 
 bool Restarts::await_restart(const Job& server, Duration lifetime) {
   if (server.succeeded() && is_awaited_to_complete(machine_)) {
@@ -109,9 +101,9 @@ bool Restarts::await_restart(const Job& server, Duration lifetime) {
     machine_.shared().node_got_ready.notify_all();
     return false;
   }
-  const ServiceOptions& service = service_of(machine_);
+  const RolePlan& service = machine_.plan();
   if (!has_policy() || (service.max_restarts > 0 && count_ == service.max_restarts)) return false;
-  if (server.succeeded() && service.restart != ServiceOptions::Restart::kAlways) return false;
+  if (server.succeeded() && service.restart != RolePlan::Restart::kAlways) return false;
   if (lifetime >= kLifetimeThatResetsDelay) delay_ = Duration::zero();
   delay_ = std::clamp(2 * delay_, kFirstRestartDelay, kMaxRestartDelay);
   if (delay_ >= time_left_for_setup(machine_)) return false;
@@ -136,8 +128,7 @@ void watch_health(Machine& machine, const std::shared_ptr<Job>& server) {
     for (;;) {
       const std::shared_ptr<Job> job = server;
       const std::string problem = has_completed(machine) ? "" : examine_health(machine, *job);
-      env.scheduler().stream().emit(
-          {.kind = EventKind::kChoice, .node = env.self(), .name = kHealthEvent, .bytes = problem});
+      emit_observation(env, kHealthEvent, {.bytes = problem});
       if (!problem.empty()) {
         env.sleep(kHealthPause);
       } else if (job == nullptr || job->has_ended) {

@@ -30,6 +30,7 @@ class StopAtDeadline final : public EventSink {
 
 SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_options)
     : options(std::move(node_options)),
+      plan(plan_of(*setup.scenario, setup.options)),
       programs(setup.views->get<guest::RunState>()),
       phase(setup.views->get<SetupPhase>(scheduler)),
       attempt(setup.views->get<Attempt>()),
@@ -59,7 +60,7 @@ void SharedRun::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) {
     nodes[event.node].had_disk_error = false;
   } else if (event.kind == EventKind::kCrash) {
-    nodes[event.node].lost_power |= event.bytes != "killed";
+    nodes[event.node].lost_power |= event.bytes != kProcessKilled;
   } else if (event.kind == EventKind::kDiskComplete) {
     const auto is = [&](Error error) { return event.value == static_cast<uint64_t>(error) + 1; };
     if (is(Error::kIo) || is(Error::kNoSpace)) nodes[event.node].had_disk_error = true;

@@ -15,6 +15,7 @@
 #include "sim/programs/network/orphaned_connections.h"
 #include "sim/programs/node/mount_watch.h"
 #include "sim/programs/node/node_options.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/run/attempts.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/protocol.h"
@@ -48,6 +49,7 @@ class SharedRun final : public EventSink {
   void on_event(const TraceEvent& event) override;
 
   const NodeOptions options;
+  const ProgramPlan plan;
   std::shared_ptr<guest::RunState> programs;
   std::shared_ptr<SetupPhase> phase;
   std::shared_ptr<Attempt> attempt;

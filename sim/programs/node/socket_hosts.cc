@@ -13,7 +13,6 @@
 #include "sim/programs/node/early_finals.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
-#include "sim/programs/node/role_image.h"
 #include "sim/programs/node/server_faults.h"
 #include "sim/programs/node/service.h"
 #include "sim/run/plan/program_roles.h"
@@ -68,7 +67,9 @@ class ServerHost final : public Process, public SocketOwner {
       machine_.wait_until([&] { return server_->has_ended || server_->status.value_or(0) != 0; });
       faults_.wait_if_stopped();
       if (machine_.shared().options.forbids_panics && has_panicked(*server_)) {
-        machine_.break_down({.what = "panicked: it " + server_->describe_end(),
+        machine_.break_down({.cause = Cause::kPanic,
+                             .what = "panicked: it " + guest::describe_status(*server_->status),
+                             .output = server_->output_summary(),
                              .due = "an error or an orderly exit, as options.forbid_panics asks"});
       }
       if (!restarts.await_restart(*server_, machine_.env().now() - begin)) break;
@@ -83,9 +84,8 @@ class ServerHost final : public Process, public SocketOwner {
     const run::Role& role = machine_.role();
     const bool is_earlier = version_ == Version::kEarlier && !role.earlier_command().empty();
     JobOptions options =
-        job_of_role(machine_, is_earlier ? role.earlier_command()
-                                         : command_of(*machine_.setup().scenario, &role).line);
-    options.line = line_of_program(machine_, options.line);
+        job_of_role(machine_, is_earlier ? role.earlier_command() : machine_.plan().command.line);
+    options.line = machine_.line_of_program(options.line);
     // A template serves only the first start of an incarnation.
     options.uses_template = role.restart_from_template() && server_ == nullptr;
     server_ = machine_.start(std::move(options));
@@ -135,9 +135,8 @@ class ClientHost final : public Process {
       wants_turn_ |= asks;
       return asks;
     });
-    JobOptions options =
-        job_of_role(machine_, command_of(*machine_.setup().scenario, &machine_.role()).line);
-    options.line = line_of_program(machine_, options.line);
+    JobOptions options = job_of_role(machine_, machine_.plan().command.line);
+    options.line = machine_.line_of_program(options.line);
     options.keeps_input_open = true;
     options.uses_template = machine_.role().restart_from_template();
     client_ = machine_.start(std::move(options));

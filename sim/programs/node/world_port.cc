@@ -7,6 +7,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
+#include "sim/run/plan/observations.h"
 
 namespace seedbed::programs {
 namespace {
@@ -112,28 +113,17 @@ void WorldPort::label_switches(NodeId sender) {
 
 void WorldPort::emit_events() {
   for (const Switch& taken : switches_) {
-    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                    .node = env_.self(),
-                                    .id = taken.ordinal,
-                                    .value = taken.thread,
-                                    .name = kThreadSwitch.name(),
-                                    .bytes = scope_text_});
+    emit_observation(env_, kThreadSwitch.name(),
+                     {.id = taken.ordinal, .value = taken.thread, .bytes = scope_text_});
   }
   for (const auto& [length, sentence] : stalls_) {
-    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                    .node = env_.self(),
-                                    .value = static_cast<uint64_t>(length.count()),
-                                    .name = kStallEvent,
-                                    .bytes = sentence});
+    emit_observation(env_, kStallEvent,
+                     {.value = static_cast<uint64_t>(length.count()), .bytes = sentence});
     reach(env_, protocol_ + kStallProbe);
   }
   for (const auto& [limitation, detail] : limitations_) emit_limitation(limitation, detail);
   for (const auto& read : files_->outside_data().take_old_reads()) {
-    env_.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                    .node = env_.self(),
-                                    .value = read.written_in,
-                                    .name = kOldDataEvent,
-                                    .bytes = read.path});
+    emit_observation(env_, kOldDataEvent, {.value = read.written_in, .bytes = read.path});
   }
   drop_events();
 }

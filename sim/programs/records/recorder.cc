@@ -15,6 +15,7 @@
 #include "sim/programs/records/distance.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/plan/observations.h"
 
 namespace seedbed::programs {
 namespace {
@@ -228,11 +229,8 @@ void Recorder::observe(const Json& record) {
 // A run's hash covers no payloads. Details and errors stay out of it: they are for readers, and may
 // hold an address or a time that differs between two runs.
 void Recorder::add_to_hash(std::string_view text) {
-  env_.scheduler().stream().emit({.kind = EventKind::kChoice,
-                                  .node = env_.self(),
-                                  .value = hash_bytes(text),
-                                  .name = "program.record",
-                                  .bytes = text.substr(0, 200)});
+  emit_observation(env_, "program.record",
+                   {.value = hash_bytes(text), .bytes = text.substr(0, 200)});
 }
 
 std::string Recorder::kept(const Json& value) {

@@ -181,7 +181,8 @@ std::vector<Output> SupervisedRunner::run_until_done(guest::Port& port) {
     if (!wake_up || *wake_up > *deadline) {
       require_newline(guest_->unread_output());
       throw ChildFailure(
-          "hung without saying `done` (it waits for something, or has not flushed its line)");
+          "hung without saying `done` (it waits for something, or has not flushed its line)",
+          Cause::kHang);
     }
     guest_->skip_to(*wake_up);
   }

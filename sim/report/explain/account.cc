@@ -230,7 +230,7 @@ std::string line_with_fact(const StoredEvent& event, const Narration& story,
   return story.line(event);
 }
 
-void add_summary(const FailingRun& run, const Diagnosis& explanation, Account& account) {
+void add_summary(const FailingRun& run, const FailureAnalysis& explanation, Account& account) {
   if (!explanation.is_complete()) {
     account.summary.push_back(
         fmt::format("This explanation is unfinished: {} after {}.",
@@ -274,7 +274,7 @@ std::string ending_text(const explore::Ending& ending) {
                            seconds_text(time_from(ending.time_ns()))));
 }
 
-Account make_account(Runner& runner, const FailingRun& run, const Diagnosis& explanation) {
+Account make_account(Runner& runner, const FailingRun& run, const FailureAnalysis& explanation) {
   const auto tell = [&](const Reproducer& reproducer, std::string_view trace, Narration& story) {
     if (trace.empty()) {
       replay(runner, reproducer, {.watchers = {&story}});

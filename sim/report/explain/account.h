@@ -32,13 +32,13 @@ struct Account {
 };
 
 // Blocks: it replays the failing run and the passing one. Of slow runs it reads the traces.
-Account make_account(Runner& runner, const FailingRun& run, const Diagnosis& explanation);
+Account make_account(Runner& runner, const FailingRun& run, const FailureAnalysis& explanation);
 
 // "violation of Agreement at 8.204 s", "pass".
 std::string ending_text(const explore::Ending& ending);
 
 // Everything but the commands that may follow.
 std::string render_account(const Account& account, const FailingRun& run,
-                           const Diagnosis& explanation, const ReportStyle& style = {});
+                           const FailureAnalysis& explanation, const ReportStyle& style = {});
 
 }  // namespace seedbed

@@ -88,7 +88,7 @@ void both_runs(Page& page, const Ink& ink, const Parting& parting) {
 }  // namespace
 
 std::string render_account(const Account& account, const FailingRun& run,
-                           const Diagnosis& explanation, const ReportStyle& style) {
+                           const FailureAnalysis& explanation, const ReportStyle& style) {
   const Ink ink(style.colour);
   const RunResult& result = run.result;
   Page page;

@@ -34,7 +34,7 @@ void sort_unique(StoryEvents& events) {
 
 class ExcerptChooser {
  public:
-  ExcerptChooser(const Narration& story, const FailingRun& run, const Diagnosis& explanation)
+  ExcerptChooser(const Narration& story, const FailingRun& run, const FailureAnalysis& explanation)
       : story_(story), run_(run), explanation_(explanation), check_(deciding_check(run.result)) {
     for (const StoredEvent& event : story.events()) {
       if (event.time <= run.failure_time && event.kind != EventKind::kEnd) all_.push_back(&event);
@@ -316,7 +316,7 @@ class ExcerptChooser {
 
   const Narration& story_;
   const FailingRun& run_;
-  const Diagnosis& explanation_;
+  const FailureAnalysis& explanation_;
   const CheckResult* check_;
   StoryEvents all_;  // up to the failure
   Excerpt excerpt_;
@@ -325,7 +325,7 @@ class ExcerptChooser {
 }  // namespace
 
 Excerpt choose_excerpt(const Narration& story, const FailingRun& run,
-                       const Diagnosis& explanation) {
+                       const FailureAnalysis& explanation) {
   return ExcerptChooser(story, run, explanation).choose();
 }
 

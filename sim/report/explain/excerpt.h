@@ -28,6 +28,7 @@ struct Excerpt {
 };
 
 // The result points into `story`, which is that of `run`.
-Excerpt choose_excerpt(const Narration& story, const FailingRun& run, const Diagnosis& explanation);
+Excerpt choose_excerpt(const Narration& story, const FailingRun& run,
+                       const FailureAnalysis& explanation);
 
 }  // namespace seedbed

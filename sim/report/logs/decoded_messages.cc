@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/run/plan/subject.h"
+
 namespace seedbed {
 namespace {
 
@@ -38,7 +40,7 @@ class DecodedMessages {
 }  // namespace
 
 bool decodes_messages(const ProtocolSpec& protocol) {
-  return protocol.runs_real_servers && protocol.make_caption && protocol.message_name &&
+  return subject_of(protocol).has_own_io && protocol.make_caption && protocol.message_name &&
          protocol.content;
 }
 

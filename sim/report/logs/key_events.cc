@@ -19,6 +19,7 @@
 #include "sim/report/payload_fields.h"
 #include "sim/report/scene.h"
 #include "sim/report/sections.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -240,7 +241,7 @@ std::vector<std::string> subjects_of(const CheckResult& finding,
 void key_events(Page& page, const ReportInput& input, const CheckResult& finding, EventIndex end,
                 const Ink& ink) {
   const std::vector<std::string> subjects = subjects_of(finding, input.node_names);
-  if (subjects.empty() || input.protocol.runs_commands) return;
+  if (subjects.empty() || subject_of(input.protocol).is_black_box) return;
   const std::set<EventIndex> landmarks = landmarks_of(finding, end);
   KeyEventFinder finder(input, subjects);
   bool is_whole = true;

@@ -11,6 +11,7 @@
 #include "sim/core/join.h"
 #include "sim/report/logs/exchanges.h"
 #include "sim/report/sections.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -136,7 +137,7 @@ class TrafficExcerpt {
 void key_traffic(Page& page, const ReportInput& input, const CheckResult* finding, const Ink& ink) {
   const bool is_failure =
       input.result.verdict == Verdict::kViolation || input.result.verdict == Verdict::kLiveness;
-  if (finding == nullptr || !is_failure || !input.protocol.runs_real_servers) return;
+  if (finding == nullptr || !is_failure || !subject_of(input.protocol).has_own_io) return;
   const FailureSubjects subjects(input.events, *finding);
   const Exchanges exchanges = exchanges_about(input.events, subjects, kMaxListedExchanges);
   if (exchanges.nearest.empty()) return;

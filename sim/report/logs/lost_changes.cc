@@ -12,13 +12,12 @@
 namespace seedbed {
 
 void lost_changes(Page& page, const ReportInput& input, EventIndex until, const Ink& ink) {
-  constexpr std::string_view kRemark = "(the power cut lost ";
+  constexpr std::string_view kRemark = "(the power cut lost ";  // the title says that already
   constexpr size_t kMaxLosses = 8;
   std::vector<const StoredEvent*> losses;
   for (const StoredEvent& event : input.events) {
     if (event.index > until) break;
-    if (event.is_log && event.content.starts_with(kRemark) && event.content.ends_with(')'))
-      losses.push_back(&event);
+    if (event.is_loss) losses.push_back(&event);
   }
   if (losses.empty()) return;
   const size_t shown = std::min(losses.size(), kMaxLosses);

@@ -72,8 +72,8 @@ void node_logs(Page& page, const ReportInput& input, EventIndex until, const Ink
       ++total;
     }
     if (event.kind == EventKind::kFaultBegin) latest_fault = event.index;
-    const bool stops_itself =
-        event.kind == EventKind::kCrash && !event.caption.empty() && event.caption != "killed";
+    const bool stops_itself = event.kind == EventKind::kCrash && !event.caption.empty() &&
+                              event.caption != kProcessKilled;
     if (event.kind == EventKind::kFaultBegin || event.kind == EventKind::kFaultEnd || stops_itself)
       shown.push_back(&event);
   }

@@ -16,6 +16,7 @@
 #include "sim/report/page/history_page.h"
 #include "sim/report/payload_fields.h"
 #include "sim/report/sections.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -37,14 +38,14 @@ PageJson operation_bar(const PageOperation& one, const char* mark, size_t fact) 
 
 // A check's result has an anomaly only in words, so the history is judged again, level by level,
 // until the same sentence comes out.
-PageJson reported_anomaly(const History& history, const std::string& message) {
+PageJson reported_anomaly(const History& history, const std::string& sentence) {
   constexpr uint64_t kMaxSteps = 5'000'000;
   for (size_t i = kIsolationLevels; i-- > 0;) {
     const auto level = static_cast<IsolationLevel>(i);
     const IsolationVerdict verdict =
         judge_isolation(history, {.only = level, .max_steps = kMaxSteps});
     for (ShownAnomaly anomaly : verdict.anomalies) {
-      if (message.find(anomaly.sentence) == std::string::npos) continue;
+      if (anomaly.sentence != sentence) continue;
       anomaly.legal = legal_reads(history, anomaly);
       return {{"anomalies", PageJson::array({anomaly_figure(history, anomaly)})}};
     }
@@ -61,13 +62,13 @@ void RunOperations::on_event(const TraceEvent& event, const StoredEvent& words) 
   if (event.kind == EventKind::kInvoke) {
     const auto* payload = dynamic_cast<const history::Operation*>(event.payload);
     running_[event.id] = operations_.size();
-    operations_.push_back(
-        {.client = node_name(input_, event.node),
-         .key = payload == nullptr ? "" : payload->key(),
-         .request = std::string(words.caption),
-         .invoked = event.index,
-         .invoked_at = event.time,
-         .is_internal = !input_.protocol.runs_commands && number(event.node) <= input_.servers});
+    operations_.push_back({.client = node_name(input_, event.node),
+                           .key = payload == nullptr ? "" : payload->key(),
+                           .request = std::string(words.caption),
+                           .invoked = event.index,
+                           .invoked_at = event.time,
+                           .is_internal = !subject_of(input_.protocol).is_black_box &&
+                                          number(event.node) <= input_.servers});
     add_to_history(event);
   } else if (event.kind == EventKind::kReturn) {
     const auto running = running_.extract(event.id);
@@ -130,16 +131,12 @@ PageJson RunOperations::contradiction(const CheckResult& check) const {
 }
 
 PageJson RunOperations::isolation(const CheckResult& check) const {
-  const auto names_transaction = [](const Fact& fact) {
-    return fact.text.find("T1") != std::string::npos;
-  };
-  const bool is_anomaly = check.message.find("T1") != std::string::npos ||
-                          std::any_of(check.facts.begin(), check.facts.end(), names_transaction);
-  if (!history_ || !is_anomaly) return nullptr;
+  const std::string& anomaly = check.contrast.anomaly;
+  if (!history_ || anomaly.empty()) return nullptr;
   const std::optional<History> translated = as_transactions(history_->so_far());
   const History& history = translated ? *translated : history_->so_far();
-  PageJson figure = reported_anomaly(history, check.message);
-  return figure.is_null() ? reported_anomaly(lists_as_registers(history), check.message) : figure;
+  PageJson figure = reported_anomaly(history, anomaly);
+  return figure.is_null() ? reported_anomaly(lists_as_registers(history), anomaly) : figure;
 }
 
 }  // namespace seedbed

@@ -15,6 +15,7 @@
 #include "sim/report/page/run_operations.h"
 #include "sim/report/page/state_tracker.h"
 #include "sim/report/sections.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -191,7 +192,7 @@ PageJson run_page(const ReportInput& input, TraceReader& reader, uint64_t max_ev
   data["verdict"] = page_verdict(input, opening);
   data["nodes"] = page_nodes(input);
   data["faults"] = page_faults(input);
-  data["runs_programs"] = input.protocol.runs_commands;
+  data["runs_programs"] = subject_of(input.protocol).is_black_box;
   data["total_events"] = kept.total;
   data["story"] = PageJson::array();
   for (const EventIndex index : story) data["story"].push_back(number(index));

@@ -75,7 +75,7 @@ void StateTracker::on_process(const TraceEvent& event, const StoredEvent& words)
       Disk& disk = disks_[event.node];
       disk.submitted.clear();
       // The page cache survives a kill of the process.
-      while (event.bytes != "killed" && !disk.unsynced.empty()) {
+      while (event.bytes != kProcessKilled && !disk.unsynced.empty()) {
         forget_unsynced(event, std::string(disk.unsynced.begin()->first));
       }
       break;

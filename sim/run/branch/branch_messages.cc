@@ -22,8 +22,8 @@ struct RecordedStep {
 // These name every member, so a new member stops the build until it is sent too.
 
 auto sent_members(RunResult& value) {
-  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u] = value;
-  return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u);
+  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w] = value;
+  return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w);
 }
 auto sent_members(CheckResult& value) {
   auto& [a, b, c, d, e, f, g, h, i] = value;
@@ -38,8 +38,16 @@ auto sent_members(RecordedStep& value) {
   return std::tie(a, b, c, d, e, f);
 }
 auto sent_members(Contrast& value) {
-  auto& [a, b, c, d, e] = value;
-  return std::tie(a, b, c, d, e);
+  auto& [a, b, c, d, e, f, g, h] = value;
+  return std::tie(a, b, c, d, e, f, g, h);
+}
+auto sent_members(Gap& value) {
+  auto& [a, b, c, d, e, f, g] = value;
+  return std::tie(a, b, c, d, e, f, g);
+}
+auto sent_members(Diagnosis& value) {
+  auto& [a, b, c, d] = value;
+  return std::tie(a, b, c, d);
 }
 auto sent_members(Fact& value) {
   auto& [a, b, c, d] = value;

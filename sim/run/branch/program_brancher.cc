@@ -6,6 +6,7 @@
 
 #include "sim/run/attempts.h"
 #include "sim/run/branch/branch_messages.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -90,7 +91,7 @@ RunResult ProgramBrancher::run(const std::shared_ptr<const Trunk>& trunk,
                                const std::vector<run::Branch>& branches,
                                const BranchOptions& options) {
   statistics_.obstacle.clear();
-  if (!trunk->scenario.protocol->runs_commands) return replay(*trunk, branches, options);
+  if (!subject_of(trunk->scenario).has_processes) return replay(*trunk, branches, options);
   prefixes_.trim();
   std::optional<RunResult> result;
   if (Entry* const prefix = choose(trunk, branches, options)) {

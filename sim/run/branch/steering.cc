@@ -8,6 +8,7 @@
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/setup_phase.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/script.h"
 #include "sim/workload/sites.h"
 #include "sim/world/sites.h"
@@ -73,7 +74,7 @@ Steering::Steering(const Scenario& scenario, Choices& choices, Injector& injecto
       injector_(injector),
       faults_begin_(kStart + faults_begin(scenario.data)),
       origin_(counts_from_setup(scenario.data) ? std::nullopt : std::optional(Duration::zero())),
-      steps_(scenario.protocol->runs_commands ? scenario.protocol->message_name : nullptr) {}
+      steps_(subject_of(scenario).is_black_box ? scenario.protocol->message_name : nullptr) {}
 
 Steering::~Steering() { choices_.set_policy(nullptr); }
 
@@ -140,8 +141,9 @@ void Steering::add(Fault fault) {
 
 EventKinds Steering::interests() const {
   const EventKinds kinds = StepTracker::interests().with(EventKind::kHeal);
-  return scenario_.protocol->runs_commands ? kinds.with(EventKind::kChoice).with(EventKind::kInvoke)
-                                           : kinds;
+  return subject_of(scenario_).is_black_box
+             ? kinds.with(EventKind::kChoice).with(EventKind::kInvoke)
+             : kinds;
 }
 
 void Steering::on_event(const TraceEvent& event) {

@@ -8,6 +8,7 @@
 
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -63,7 +64,7 @@ class ComponentRules {
     if (users_.contains(name)) {
       return Objection{"name", fmt::format("two components are called '{}'", name)};
     }
-    if (loaded.protocol->runs_commands) {
+    if (subject_of(*loaded.protocol).has_processes) {
       return Objection{"protocol", fmt::format("{} runs programs, and cannot be a component",
                                                component.protocol())};
     }

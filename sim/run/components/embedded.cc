@@ -107,6 +107,7 @@ class InEachSystem final : public Checker {
       const bool is_idle = found.status == CheckStatus::kInconclusive && found.evaluated == 0;
       if (found.status == CheckStatus::kPass || is_idle) continue;
       std::string message = fmt::format("in {}, {}", systems_->all()[i].name, found.message);
+      found.contrast.system = systems_->all()[i].name;
       if (found.status == CheckStatus::kExpectedWeakness) {
         excuse_by(std::move(found.weakness), found.excused, std::move(message),
                   std::move(found.facts), found.event, std::move(found.contrast));

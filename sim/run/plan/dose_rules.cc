@@ -9,6 +9,7 @@
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {
@@ -65,7 +66,7 @@ std::string complaint_about_leader(const run::Scenario& data, const ProtocolSpec
                                    const run::Dose& dose, const FaultInfo& fault) {
   if (fault.aim != Aim::kServer && !has_two_sides(fault))
     return fmt::format("{} cannot be aimed at the leader", fault.name);
-  if (!protocol.runs_real_servers)
+  if (!subject_of(protocol).has_own_io)
     return protocol.leads ? "" : fmt::format("{} has no leader", protocol.name);
   const bool is_known = std::ranges::any_of(data.role(), [&](const run::Role& role) {
     return !role.leader().empty() && (dose.role().empty() || dose.role() == role.name());

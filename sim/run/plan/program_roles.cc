@@ -58,7 +58,7 @@ std::optional<Objection> objection_to_counts(const run::Scenario& data) {
 
 }  // namespace
 
-bool runs_programs(const run::Scenario& data) {
+bool names_programs(const run::Scenario& data) {
   return !data.command().empty() || !data.role().empty();
 }
 
@@ -123,7 +123,7 @@ void locate_programs(run::Scenario& data, const std::string& folder) {
   }
   for (run::CheckerProgram& checker : *data.mutable_checker())
     checker.set_directory(located(checker.directory()));
-  if (runs_programs(data)) data.set_directory(located(""));
+  if (names_programs(data)) data.set_directory(located(""));
 }
 
 std::optional<Objection> objection_to_roles(const run::Scenario& data,

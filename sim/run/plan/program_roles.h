@@ -24,8 +24,9 @@ struct ProgramCommand {
   std::string directory;
 };
 
-// True if some node of the scenario is a program of the user's.
-bool runs_programs(const run::Scenario& data);
+// True if the text of the scenario names a program of the user's. This is for the loader and the
+// protocols; other code asks subject_of() (sim/run/plan/subject.h).
+bool names_programs(const run::Scenario& data);
 // True if the scenario has roles and no built-in workload. Its clients, if any, are then programs.
 bool has_own_workload(const run::Scenario& data);
 

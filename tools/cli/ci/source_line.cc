@@ -20,28 +20,21 @@ namespace fs = std::filesystem;
 
 using SourceFiles = std::set<fs::path>;
 
-// The "(at FILE:LINE)" that ends a checker's message, or else the first " at FILE:LINE".
-SourceLine place_in_message(std::string_view message) {
-  constexpr size_t kAtBytes = 4;
-  size_t at = message.ends_with(')') ? message.rfind("(at ") : std::string_view::npos;
-  if (at == std::string_view::npos) at = message.find(" at ");
-  if (at == std::string_view::npos) return {};
-  message.remove_prefix(at + kAtBytes);
-  for (size_t colon = message.find(':'); colon != std::string_view::npos;
-       colon = message.find(':', colon + 1)) {
+// `place` is "FILE:LINE", and more may follow, such as a column.
+SourceLine parse_place(std::string_view place) {
+  for (size_t colon = place.find(':'); colon != std::string_view::npos;
+       colon = place.find(':', colon + 1)) {
     uint32_t line = 0;
-    std::from_chars(message.data() + colon + 1, message.data() + message.size(), line);
-    if (line > 0) return {.file = std::string(message.substr(0, colon)), .line = line};
+    std::from_chars(place.data() + colon + 1, place.data() + place.size(), line);
+    if (line > 0) return {.file = std::string(place.substr(0, colon)), .line = line};
   }
   return {};
 }
 
-// The commands of the role that the message names, or else all.
-std::vector<ProgramCommand> commands_behind(std::string_view message, const run::Scenario& data) {
-  const std::string_view subject = message.substr(0, message.find(" at "));
+// The command of the role with that name, or else all commands.
+std::vector<ProgramCommand> commands_behind(std::string_view name, const run::Scenario& data) {
   for (const run::Role& role : data.role()) {
-    if (subject.find("(" + role.name() + ")") != std::string_view::npos)
-      return {command_of(data, &role)};
+    if (role.name() == name) return {command_of(data, &role)};
   }
   std::vector<ProgramCommand> commands;
   for (const NamedCommand& named : commands_of(data)) commands.push_back(named.command);
@@ -81,24 +74,25 @@ fs::path repository_around(const fs::path& folder) {
 bool mentions_near(const fs::path& file, uint32_t line, std::string_view check) {
   constexpr uint32_t kDistance = 3;
   std::ifstream in(file);
-  std::string text;
-  for (uint32_t number = 1; number <= line + kDistance && std::getline(in, text); ++number) {
-    if (number + kDistance >= line && text.find(check) != std::string::npos) return true;
+  std::string code;
+  for (uint32_t number = 1; number <= line + kDistance && std::getline(in, code); ++number) {
+    if (number + kDistance >= line && code.find(check) != std::string::npos) return true;
   }
   return false;
 }
 
 }  // namespace
 
-SourceLine source_line_of(const CheckFailure& failure, const run::Scenario& scenario) {
-  const SourceLine place = place_in_message(failure.message);
+SourceLine source_line_of(std::string_view check, const Diagnosis& diagnosis,
+                          const run::Scenario& scenario) {
+  const SourceLine place = parse_place(diagnosis.place);
   const fs::path name = place.file;
-  if (!name.has_extension() || !runs_programs(scenario)) return {};
+  if (!name.has_extension()) return {};
   SourceFiles named;
   SourceFiles below;
   SourceFiles in_repository;
   std::set<fs::path> directories;
-  for (const ProgramCommand& command : commands_behind(failure.message, scenario)) {
+  for (const ProgramCommand& command : commands_behind(diagnosis.role, scenario)) {
     const fs::path directory = command.directory.empty() ? "." : command.directory;
     directories.insert(directory);
     for (const std::string& word : words_of({.line = command.line, .directory = ""})) {
@@ -116,9 +110,8 @@ SourceLine source_line_of(const CheckFailure& failure, const run::Scenario& scen
   }
   // Of files with the same name, the right one has the assertion's name at that line.
   for (SourceFiles files : {named, below, in_repository}) {
-    std::erase_if(files, [&](const fs::path& file) {
-      return !mentions_near(file, place.line, failure.check);
-    });
+    std::erase_if(files,
+                  [&](const fs::path& file) { return !mentions_near(file, place.line, check); });
     if (files.size() == 1) return line_in(files);
   }
   const SourceFiles& nearest = below.empty() ? in_repository : below;

@@ -35,25 +35,50 @@ Json to_json(const std::vector<CheckResult>& checks) {
     if (!contrast.actual.empty()) json.back()["actual"] = contrast.actual;
     if (!contrast.expected.empty()) json.back()["expected"] = contrast.expected;
     if (contrast.decided) json.back()["decided"] = to_json(*contrast.decided);
+    if (check.status != CheckStatus::kPass)
+      json.back() = with_diagnosis(std::move(json.back()), contrast.diagnosis);
   }
   return json;
 }
 
+Json to_json(const std::vector<Gap>& gaps) {
+  Json json = Json::array();
+  for (const Gap& gap : gaps) {
+    json.push_back({{"kind", to_string(gap.kind)},
+                    {"scenario", gap.scenario},
+                    {"subject", gap.subject},
+                    {"cause", gap.cause},
+                    {"place", gap.place},
+                    {"output", gap.output},
+                    {"remedy", gap.remedy}});
+  }
+  return json;
+}
+
+Json with_diagnosis(Json finding, const Diagnosis& diagnosis) {
+  finding.update({{"cause", to_string(diagnosis.cause)},
+                  {"role", diagnosis.role},
+                  {"place", diagnosis.place},
+                  {"output", diagnosis.output}});
+  return finding;
+}
+
 Json result_json(const RunResult& result, std::string_view revision) {
-  return {{"scenario", result.scenario},
-          {"seed", result.seed},
-          {"mutant", result.mutant},
-          {"revision", revision},
-          {"verdict", to_string(result.verdict)},
-          {"reason", result.reason},
-          {"check", result.reason_check},
-          {"trace_hash", hash_text(result.trace_hash)},
-          {"events", result.events},
-          {"simulated_ns", nanoseconds(result.end)},
-          {"operations", to_json(result.operations)},
-          {"checks", to_json(result.checks)},
-          {"probes", to_json(result.probes)},
-          {"drawn", result.drawn}};
+  const Json json{{"scenario", result.scenario},
+                  {"seed", result.seed},
+                  {"mutant", result.mutant},
+                  {"revision", revision},
+                  {"verdict", to_string(result.verdict)},
+                  {"reason", result.reason},
+                  {"check", result.reason_check},
+                  {"trace_hash", hash_text(result.trace_hash)},
+                  {"events", result.events},
+                  {"simulated_ns", nanoseconds(result.end)},
+                  {"operations", to_json(result.operations)},
+                  {"checks", to_json(result.checks)},
+                  {"probes", to_json(result.probes)},
+                  {"drawn", result.drawn}};
+  return result.verdict == Verdict::kPass ? json : with_diagnosis(json, result.diagnosis);
 }
 
 std::string hash_text(uint64_t hash) { return fmt::format("{:016x}", hash); }

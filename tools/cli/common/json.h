@@ -23,6 +23,12 @@ Json to_json(const OperationCounts& operations);
 // [{"name": ..., "status": ..., "evaluated": ..., "message": ..., "facts": [...]}]
 Json to_json(const std::vector<CheckResult>& checks);
 
+// [{"kind": ..., "scenario": ..., "subject": ..., "cause": ..., "place": ..., "output": ..., ...}]
+Json to_json(const std::vector<Gap>& gaps);
+
+// The object `finding` with the further fields "cause", "role", "place" and "output".
+Json with_diagnosis(Json finding, const Diagnosis& diagnosis);
+
 // What every result of a run has, live or checked again.
 Json result_json(const RunResult& result, std::string_view revision);
 

@@ -9,47 +9,25 @@
 #include "sim/core/check.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/service_fields.h"
 
 namespace seedbed {
 namespace {
 
 constexpr std::string_view kImageLine = "# image ";
 
-struct ImageOfRole {
-  int index = 0;  // of the role
-  const run::Role* role = nullptr;
-  servers::wire::Service service;
-  container::ImageName name;
-};
-
-std::vector<ImageOfRole> images_of_roles(const Scenario& scenario) {
-  std::vector<ImageOfRole> images;
-  const servers::wire::ServiceFields options = service_fields_of(scenario);
-  for (const servers::wire::Service& service : options.service()) {
-    for (int i = 0; i < scenario.data.role_size(); ++i) {
-      const run::Role& role = scenario.data.role(i);
-      if (!runs_in_image(service) || role.name() != service.role()) continue;
-      const std::string directory = command_of(scenario.data, &role).directory;
-      images.push_back({i, &role, service, container::image_name_of(service, directory)});
-    }
-  }
-  return images;
-}
-
-void require_usable_image(const ImageOfRole& named, const run::Scenario& data) {
-  const auto image = container::load_image(named.name);
-  const std::string& user = named.service.user();
-  container::account_of(user.empty() ? image->user : user, *image->files);
-  for (const servers::wire::Mount& mount : named.service.mount()) {
-    const auto source = std::filesystem::path(named.name.directory) / mount.source();
+void require_usable_image(const programs::ImagePlan& wanted, const ProgramCommand& command) {
+  const auto image = container::load_image(wanted.name);
+  container::account_of(wanted.user.empty() ? image->user : wanted.user, *image->files);
+  for (const auto& [target, mounted] : wanted.mounts) {
+    const auto source = std::filesystem::path(command.directory) / mounted;
     if (std::error_code ignored; !exists(source, ignored))
       throw ConfigError(fmt::format("there is no file {} to mount", source.string()));
   }
-  if (image->entry_point.empty() && image->command.empty() &&
-      command_of(data, named.role).line.empty() && named.service.entrypoint().empty())
+  if (image->entry_point.empty() && image->command.empty() && command.line.empty() &&
+      wanted.entry_point.empty())
     throw ConfigError("neither the role nor its image has a command");
 }
 
@@ -57,17 +35,20 @@ void require_usable_image(const ImageOfRole& named, const run::Scenario& data) {
 
 std::set<std::string> roles_with_images(const Scenario& scenario) {
   std::set<std::string> roles;
-  for (const ImageOfRole& named : images_of_roles(scenario)) roles.insert(named.role->name());
+  for (const programs::RolePlan& role : programs::plan_of(scenario).roles) {
+    if (role.image) roles.insert(role.name());
+  }
   return roles;
 }
 
 std::optional<Objection> missing_image(const Scenario& scenario) {
-  for (const ImageOfRole& named : images_of_roles(scenario)) {
+  const std::vector<programs::RolePlan> roles = programs::plan_of(scenario).roles;
+  for (size_t i = 0; i < roles.size(); ++i) {
     try {
-      require_usable_image(named, scenario.data);
+      if (const auto& image = roles[i].image) require_usable_image(*image, roles[i].command);
     } catch (const ConfigError& error) {
-      return Objection{fmt::format("role[{}]", named.index),
-                       fmt::format("{}: {}", named.role->name(), plain(error.what()))};
+      return Objection{fmt::format("role[{}]", i),
+                       fmt::format("{}: {}", roles[i].name(), plain(error.what()))};
     }
   }
   return std::nullopt;
@@ -75,9 +56,9 @@ std::optional<Objection> missing_image(const Scenario& scenario) {
 
 std::map<std::string, std::string> image_digests(const Scenario& scenario) {
   std::map<std::string, std::string> digests;
-  for (const ImageOfRole& named : images_of_roles(scenario)) {
+  for (const programs::RolePlan& role : programs::plan_of(scenario).roles) {
     try {
-      digests.emplace(named.role->name(), container::load_image(named.name)->digest);
+      if (role.image) digests.emplace(role.name(), container::load_image(role.image->name)->digest);
     } catch (const ConfigError&) {
       // missing_image() says why.
     }

@@ -18,6 +18,7 @@
 #include "sim/report/text.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/named_images.h"
 
 namespace seedbed {
@@ -74,10 +75,12 @@ std::string complaint_about_program(const CommandOfRole& named) {
   // A placeholder in the name of the program is known only on the node.
   if (words.front().find('{') != std::string::npos) return "";
   if (executable_of(named, words.front()) != words.front()) return "";
-  const std::string complaint = complaint_about(named.command);
-  if (!complaint.starts_with("there is no ") || named.role == nullptr ||
-      named.role->package().empty())
-    return complaint;
+  std::error_code ignored;
+  const bool is_a_file =
+      words.front().find('/') != std::string::npos &&
+      is_regular_file(std::filesystem::path(named.command.directory) / words.front(), ignored);
+  if (is_a_file || named.role == nullptr || named.role->package().empty())
+    return complaint_about(named.command);
   return fmt::format("{} is not installed: the role {} needs the package{} {}", words.front(),
                      named.role->name(), named.role->package_size() > 1 ? "s" : "",
                      join_with(named.role->package(), " "));
@@ -136,8 +139,6 @@ std::map<std::string, std::string> hashes_of_named_files(const Scenario& scenari
 
 }  // namespace
 
-bool runs_real_servers(const Scenario& scenario) { return scenario.protocol->runs_real_servers; }
-
 std::optional<Objection> missing_for_roles(const run::Scenario& data,
                                            const std::set<std::string>& with_images) {
   for (const CommandOfRole& named : commands_of_roles(data, with_images)) {
@@ -173,8 +174,14 @@ std::optional<Objection> missing_for_servers(const Scenario& scenario) {
   return missing_image(scenario);
 }
 
+void require_servers(const Scenario& scenario, std::string_view file) {
+  if (!subject_of(scenario).has_own_io) return;
+  if (const std::optional<Objection> missing = missing_for_servers(scenario))
+    throw ConfigError(file.empty() ? missing->what : fmt::format("{}: {}", file, missing->what));
+}
+
 std::string program_hash_lines(const Scenario& scenario) {
-  if (!runs_real_servers(scenario)) return "";
+  if (!subject_of(scenario).has_own_io) return "";
   std::string text = "\n# The hashes of the programs and files that the scenario names.\n";
   for (const auto& [word, hash] : hashes_of_named_files(scenario))
     text += fmt::format("{}{} {}\n", kProgramLine, hash, word);
@@ -182,7 +189,7 @@ std::string program_hash_lines(const Scenario& scenario) {
 }
 
 std::string changed_programs_text(const Scenario& scenario, std::string_view reproducer) {
-  if (!runs_real_servers(scenario)) return "";
+  if (!subject_of(scenario).has_own_io) return "";
   const std::map<std::string, std::string> present = hashes_of_named_files(scenario);
   std::istringstream lines{std::string(reproducer)};
   std::string text;

@@ -10,12 +10,11 @@
 
 namespace seedbed {
 
-// True if the nodes are programs that open their own sockets and files.
-bool runs_real_servers(const Scenario& scenario);
-
 // The first thing that this machine lacks for the scenario: the supervisor, a program or a
 // template. The sentence names the packages to install.
 std::optional<Objection> missing_for_servers(const Scenario& scenario);
+// Throws that as a ConfigError about `file`, if the scenario runs real servers.
+void require_servers(const Scenario& scenario, std::string_view file = {});
 
 // The lines by which a reproducer names those files, each with its hash. They are comments, so that
 // every release can read the reproducer. Empty for other scenarios.

@@ -21,6 +21,7 @@
 #include "sim/guest/guest.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/run.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/named_images.h"
@@ -108,7 +109,7 @@ std::string key_of_digest() {
 }
 
 std::vector<std::string> inherited_variables(const Scenario& scenario) {
-  if (runs_real_servers(scenario) && scenario.data.checker().empty())
+  if (subject_of(scenario).has_own_io && scenario.data.checker().empty())
     return guest::program_environment("", 0);
   // Checkers and programs outside the supervisor get every variable. A shell sets three of them
   // anew for nearly each command.
@@ -125,7 +126,7 @@ std::vector<std::string> inherited_variables(const Scenario& scenario) {
 }  // namespace
 
 void note_obstacle(Scenario& scenario) {
-  if (runs_programs(scenario.data) && !guest::support().obstacle.empty())
+  if (subject_of(scenario).is_users_code && !guest::support().obstacle.empty())
     set_field(scenario, "options.supervision.obstacle=" + guest::support().obstacle);
 }
 
@@ -181,7 +182,7 @@ std::vector<std::string> files_changed_since(const std::string& record) {
 
 KeptFiles::KeptFiles(const std::optional<std::string>& folder, const Scenario& scenario) {
   if (!folder) return;
-  if (!runs_programs(scenario.data))
+  if (!subject_of(scenario).is_users_code)
     throw ConfigError("--keep-files is for programs: name one with --command");
   std::error_code error;
   std::filesystem::create_directories(*folder, error);

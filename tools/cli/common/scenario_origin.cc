@@ -10,6 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/core/text/strings.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -75,7 +76,7 @@ std::vector<std::string> command_lines(const Scenario& scenario) {
 
 void note_origin(Reproducer& reproducer, const Selection& selection) {
   const Scenario& scenario = selection.scenario;
-  if (!runs_programs(scenario.data)) return;
+  if (!subject_of(scenario).is_users_code) return;
   ScenarioOrigin origin{.settings = settings_in(selection.options),
                         .hash = hash_of_scenario(scenario)};
   origin.by_name = selection.where == shell_word(scenario.name) && selection.file != scenario.name;

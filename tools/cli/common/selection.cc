@@ -12,6 +12,7 @@
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/drawn_settings.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/scenario_source.h"
@@ -94,7 +95,7 @@ void choose_level(const SelectionArguments& arguments, Selection& selection) {
   std::string level = *arguments.level;
   if (level != "auto" && level != "supervised" && level != "unmodified")
     throw ConfigError(fmt::format("--level {}: expected auto, supervised or unmodified", level));
-  if (!runs_programs(selection.scenario.data))
+  if (!subject_of(selection.scenario).is_users_code)
     throw ConfigError("--level is for programs: name one with --command");
   if (selection.scenario.data.real_time())
     throw ConfigError("--level and --real-time do not go together: real time is a level");
@@ -104,7 +105,7 @@ void choose_level(const SelectionArguments& arguments, Selection& selection) {
 
 void require_runnable(const run::Scenario& data, const SelectionArguments& arguments,
                       const LoadedScenario& loaded) {
-  if (!runs_programs(data) && data.real_time())
+  if (!names_programs(data) && data.real_time())
     throw ConfigError("real time is for programs: name one with --command");
   for (const auto& [field, command] : commands_of(data)) {
     if (field != "command") continue;
@@ -147,7 +148,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   if (!selection.changes.empty()) selection.options += ' ' + selection.changes;
   if (arguments.clients_only) reduce_to_client_checks(selection);
   selection.arguments = selection.where + selection.options;
-  if (!runs_real_servers(selection.scenario)) {
+  if (!subject_of(selection.scenario).has_own_io) {
     require_runnable(selection.scenario.data, arguments, loaded);
   } else if (const std::optional<Objection> missing = missing_for_servers(selection.scenario)) {
     throw ConfigError(fmt::format("{}: {}", loaded.place_of(missing->field), missing->what));

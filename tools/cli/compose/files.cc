@@ -17,8 +17,8 @@ namespace seedbed {
 namespace {
 
 void print_compose_warnings(const compose_file::Warnings& warnings, const Context& context) {
-  for (const std::string& warning : warnings)
-    fmt::print(stderr, "{}: warning: {}\n", context.program.name, printable(warning));
+  for (const compose_file::Warning& warning : warnings)
+    fmt::print(stderr, "{}: warning: {}\n", context.program.name, printable(warning.line));
 }
 
 // Reads Compose files with the variables of this process.

@@ -9,7 +9,7 @@
 #include "sim/core/check.h"
 #include "sim/guest/coverage/lcov.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/ci/report_files.h"
 #include "tools/cli/common/output_file.h"
 
@@ -66,7 +66,7 @@ CodeCoverage::CodeCoverage(CoverageArguments arguments, const std::vector<Scenar
     : arguments_(std::move(arguments)) {
   if (!is_wanted()) return;
   for (const Scenario& scenario : scenarios) {
-    if (!runs_programs(scenario.data)) notes_.push_back(scenario.name + " runs no programs");
+    if (!subject_of(scenario).is_users_code) notes_.push_back(scenario.name + " runs no programs");
   }
   if (!notes_.empty() && notes_.size() == scenarios.size()) {
     throw ConfigError(fmt::format("{} measures the code of programs, and {}",

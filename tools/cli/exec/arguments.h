@@ -14,10 +14,9 @@ struct ExecArguments {
   std::optional<std::string> seed;
   std::optional<std::string> replay;
 
-  HuntArguments hunt{.twice = "0", .run_timeout = "1h"};
+  HuntArguments hunt{.twice = "0", .run_timeout = "1h", .shrink_time = "30s"};
   bool keep_going = false;
   bool no_shrink = false;
-  std::string shrink_time = "30s";
   std::optional<std::string> record;
 
   // These change the scenario.

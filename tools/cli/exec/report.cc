@@ -28,16 +28,17 @@ Json observed_run_json(const ObservedRun& run) {
   std::string errors;
   for (const auto& [descriptor, bytes] : run.output)
     (descriptor == STDOUT_FILENO ? output : errors) += bytes;
-  return {{"check", run.result.reason_check},
-          {"reason", run.result.reason},
-          {"exit_code", run.exit_code ? Json(*run.exit_code) : Json()},
-          {"trace_hash", hash_text(run.result.trace_hash)},
-          {"virtual_ms", (run.result.end - kStart) / std::chrono::milliseconds(1)},
-          {"refused_calls", run.refused_calls()},
-          {"stalls", run.stalls},
-          {"threads", run.threads},
-          {"stdout", output},
-          {"stderr", errors}};
+  const Json json{{"check", run.result.reason_check},
+                  {"reason", run.result.reason},
+                  {"exit_code", run.exit_code ? Json(*run.exit_code) : Json()},
+                  {"trace_hash", hash_text(run.result.trace_hash)},
+                  {"virtual_ms", (run.result.end - kStart) / std::chrono::milliseconds(1)},
+                  {"refused_calls", run.refused_calls()},
+                  {"stalls", run.stalls},
+                  {"threads", run.threads},
+                  {"stdout", output},
+                  {"stderr", errors}};
+  return run.result.verdict == Verdict::kPass ? json : with_diagnosis(json, run.result.diagnosis);
 }
 
 Json exec_report_json(const ExecReport& report) {

@@ -10,7 +10,10 @@
 #include <filesystem>
 
 #include "sim/child/command.h"
+#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
+#include "sim/programs/plan/options.pb.h"
+#include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/reproducers.h"
 
@@ -34,20 +37,12 @@ constexpr std::string_view kExecScenario = R"(
   })";
 constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
 
-std::string without_placeholders(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) escaped.append(c == '{' || c == '}' ? 2 : 1, c);
-  return escaped;
-}
-
-// The inverse of words_of(), which knows no backslash.
+// The inverse of words_of().
 std::string line_of_words(const std::vector<std::string>& words) {
   std::string line;
   for (const std::string& word : words) {
-    const char* const quote = shell_word(word) == word ? "" : "'";
-    line.append(line.empty() ? "" : " ").append(quote);
-    for (const char c : word) line += c == '\'' ? R"('"'"')" : std::string(1, c);
-    line += quote;
+    line.append(line.empty() ? "" : " ");
+    line.append(shell_word(word) == word ? word : in_single_quotes(word, R"('"'"')"));
   }
   return line;
 }
@@ -94,20 +89,6 @@ std::optional<std::string> exec_input(const ExecArguments& arguments) {
   return input;
 }
 
-// Sets options.GROUP.NAME to any bytes, or appends them if the field is repeated.
-void put_option_bytes(Scenario& scenario, std::pair<const char*, const char*> path,
-                      const std::string& bytes) {
-  google::protobuf::Message& options = *scenario.options;
-  google::protobuf::Message& group = *options.GetReflection()->MutableMessage(
-      &options, options.GetDescriptor()->FindFieldByName(path.first));
-  const auto* field = group.GetDescriptor()->FindFieldByName(path.second);
-  if (field->is_repeated()) {
-    group.GetReflection()->AddString(&group, field, bytes);
-  } else {
-    group.GetReflection()->SetString(&group, field, bytes);
-  }
-}
-
 std::vector<std::string> exec_settings(const ExecArguments& arguments) {
   std::vector<std::string> settings;
   const auto set_time = [&](const char* field, const char* option, const auto& text) {
@@ -133,11 +114,11 @@ void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
   if (!arguments.command.empty()) set_exec_command(scenario.data, arguments.command);
   for (const std::string& path : arguments.shared_paths) {
     if (path.empty()) throw ConfigError("--shared-path is empty: name a file or a folder");
-    put_option_bytes(scenario, {"supervision", "shared_path"}, path);
+    programs::options_of_servers(scenario)->mutable_supervision()->add_shared_path(path);
   }
   set_fields(scenario, exec_settings(arguments));
   if (const auto input = exec_input(arguments))
-    put_option_bytes(scenario, {"exec", "input"}, *input);
+    programs::options_of_servers(scenario)->mutable_exec()->set_input(*input);
 }
 
 }  // namespace
@@ -152,9 +133,8 @@ Reproducer exec_reproducer(const ExecArguments& arguments, const Context& contex
   // Not read_reproducer(): the recorded program may be gone, as after `go test`.
   const std::string& path = *arguments.replay;
   Reproducer reproducer = parse_reproducer(read_file(path), path, context.protocols);
-  const google::protobuf::Message& options = *reproducer.scenario.options;
-  const auto* exec = options.GetDescriptor()->FindFieldByName("exec");
-  if (exec == nullptr || !options.GetReflection()->HasField(options, exec))
+  const servers::wire::Options* options = programs::options_of_servers(reproducer.scenario);
+  if (options == nullptr || !options->has_exec())
     throw ConfigError(fmt::format("{} was not written by exec: use `seedbed replay`", path));
   apply_exec_arguments(reproducer.scenario, arguments);
   return reproducer;

@@ -9,18 +9,16 @@
 #include "sim/child/runtimes.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
-#include "sim/explore/reproducer/shrink.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
-#include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/exec/go_test.h"
+#include "tools/cli/cycle/cycle.h"
+#include "tools/cli/exec/go_test_binary.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/write_back.h"
 #include "tools/cli/hunt/plan.h"
-#include "tools/cli/hunt/record.h"
 #include "tools/cli/hunt/report.h"
 
 namespace seedbed {
@@ -38,8 +36,9 @@ class FailureSearch {
       : scenario_(scenario),
         arguments_(arguments),
         context_(context),
-        shrink_time_(parse_duration("--shrink-time", arguments.shrink_time)),
-        hunt_{.options = campaign_options(arguments.hunt)} {
+        shrink_time_(parse_duration("--shrink-time", arguments.hunt.shrink_time)),
+        hunt_{.options = campaign_options(arguments.hunt)},
+        cycle_(context) {
     choose_seeds(arguments.hunt, hunt_);
     if (hunt_.options.seeds == 0)
       throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.hunt.seeds));
@@ -48,7 +47,6 @@ class FailureSearch {
     hunt_.options.scenarios = {scenario};
     hunt_.options.judge_coverage = false;
     hunt_.options.until_bug = !arguments.keep_going;
-    hunt_.options.interrupted = interrupted;
   }
 
   ExecReport search() {
@@ -69,13 +67,9 @@ class FailureSearch {
 
  private:
   void run_seeds() {
-    Progress progress(context_.terminal);
-    CampaignOptions options = hunt_.options;
-    if (!arguments_.quiet)
-      options.progress = [&](const CampaignResult& so_far) { progress.show(so_far, options.time); };
-    report_.coverage = CodeCoverage(arguments_.hunt.coverage, options.scenarios);
+    report_.coverage = CodeCoverage(arguments_.hunt.coverage, hunt_.options.scenarios);
     report_.coverage.start();
-    hunt_.result = run_campaign(options);
+    hunt_.result = cycle_.hunt(hunt_.options, /*shows_progress=*/!arguments_.quiet);
     report_.coverage.finish();
     report_.runs = hunt_.result.runs;
     for (const CampaignFinding& finding : hunt_.result.findings) {
@@ -112,12 +106,13 @@ class FailureSearch {
   void report_difference(const std::string& what) {
     report_.outcome = kExitNondeterminism;
     report_.headline = fmt::format("seed {} does not repeat: it {}", *report_.seed, what);
-    const std::string cause = difference_when_run_again(runner_, scenario_, report_.run->result);
+    const std::string cause =
+        difference_when_run_again(cycle_.runner(), scenario_, report_.run->result);
     if (!cause.empty()) report_.notes.push_back(cause);
   }
 
   void report_failure(const CampaignFinding& finding) {
-    report_.outcome = kExitFinding;
+    report_.outcome = finding.verdict == "nondeterminism" ? kExitNondeterminism : kExitFinding;
     report_.seed = finding.seed;
     report_.headline = fmt::format("seed {} fails: {}", finding.seed, finding.message);
     report_.repeat_seed =
@@ -147,22 +142,17 @@ class FailureSearch {
 
   // Nothing if none is wanted, or if the failure does not repeat.
   std::optional<Reproducer> reproducer_of(const CampaignFinding& finding) {
-    // Each run of a program that hangs takes the whole step limit.
-    const bool shrinks =
-        !arguments_.no_shrink && finding.message.find("hung for ") == std::string::npos;
+    const bool shrinks = !arguments_.no_shrink && is_worth_shrinking(finding);
     if (!shrinks && !arguments_.record) return std::nullopt;
     if (shrinks && context_.terminal.moving_progress && !arguments_.quiet)
       fmt::print(stderr, "seedbed: shrinking the run of seed {}\n", finding.seed);
-    const std::string& revision = context_.program.revision;
-    Reproducer whole = record(runner_, scenario_, finding.seed, revision);
-    if (whole.verdict != finding.verdict) return std::nullopt;
-    report_.is_shrunk = size_of(whole).faults == 0;
+    std::optional<Reproducer> whole =
+        cycle_.confirm(finding, scenario_, Cycle::Comparison::kOfVerdicts).reproducer;
+    if (!whole) return std::nullopt;
+    report_.is_shrunk = size_of(*whole).faults == 0;
     if (!shrinks || report_.is_shrunk) return whole;
-    const Shrunk shrunk = shrink(runner_, whole,
-                                 {.budget = shrink_time_,
-                                  .revision = revision,
-                                  .interrupted = interrupted,
-                                  .workers = hunt_.options.workers});
+    const Shrunk shrunk =
+        cycle_.shrink(*whole, {.time = shrink_time_, .workers = hunt_.options.workers});
     report_.is_shrunk = shrunk.complete;
     if (!shrunk.failure.empty()) {
       report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));
@@ -183,7 +173,7 @@ class FailureSearch {
           arguments_.record
               ? std::filesystem::absolute(*arguments_.record)
               : make_exec_folder() / fmt::format("{}{}", reproducer.seed, kReproducerSuffix);
-      write_reproducer(path, reproducer);
+      Cycle::keep(reproducer, path);
       report_.reproducer = path;
       report_.repeat_shrunk = command_with("--replay " + shell_word(path));
     } catch (const std::runtime_error& error) {  // the failure must be reported in any case
@@ -219,7 +209,7 @@ class FailureSearch {
     control.scenario.options.reset(scenario_.options->New());
     control.scenario.options->CopyFrom(*scenario_.options);
     set_field(control.scenario, "options.supervision.stall_percent=0");
-    if (shows(replay(runner_, control), control)) return true;
+    if (shows(replay(cycle_.runner(), control), control)) return true;
     bool differs = false;
     for (const KnownRuntime& runtime : known_runtimes()) {
       const char* const variable = runtime.processors_variable;
@@ -227,7 +217,7 @@ class FailureSearch {
       control.scenario.data.mutable_role(0)->add_env(fmt::format("{}=4", variable));
       differs = true;
     }
-    return differs && shows(replay(runner_, control), control);
+    return differs && shows(replay(cycle_.runner(), control), control);
   }
 
   // The number of seeds that were tried; 0 if one of them passes.
@@ -239,7 +229,7 @@ class FailureSearch {
     options.seeds = std::min(options.seeds, kSample);
     options.time = shrink_time_;
     options.until_bug = false;
-    const CampaignResult sample = run_campaign(options);
+    const CampaignResult sample = cycle_.hunt(options, /*shows_progress=*/false);
     return sample.endings[Verdict::kPass] > 0 ? 0 : sample.runs;
   }
 
@@ -258,7 +248,7 @@ class FailureSearch {
   const Context& context_;
   std::chrono::milliseconds shrink_time_;
   Hunt hunt_;
-  Runner runner_;
+  Cycle cycle_;
   ExecReport report_;
 };
 

@@ -20,14 +20,18 @@ void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
   add("--seeds", arguments.hunt.seeds, "N|A..B", "Hunt for a failure among these seeds");
   add("--time", arguments.hunt.time, "D", "Hunt for so long; without --seeds, among fresh seeds");
   add("--workers", arguments.hunt.workers, "W", "Processes that run seeds [one for each core]");
-  verb.add_flag("--keep-going", arguments.keep_going, "Run all seeds, and count those that fail");
-  add("--shrink-time", arguments.shrink_time, "D", "Shrink a failure for about so long [30s]");
-  verb.add_flag("--no-shrink", arguments.no_shrink, "Show the failing seed as it is");
+  add_switch(verb, arguments.keep_going, {"--keep-going", "--fail-fast"},
+             "Run all seeds, and count those that fail");
+  add("--shrink-time", arguments.hunt.shrink_time, "D", "Shrink a failure for about so long [30s]");
+  add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
+             "Show the failing seed as it is");
   add("--record", arguments.record, "FILE", "Write the reproducer there [under TMPDIR]");
+  add("--twice", arguments.hunt.twice, "PERMILLE", "Run that many seeds in a thousand twice [0]");
   add("--time-limit", arguments.time_limit, "D", "Virtual time of one run [15m]");
   add("--step-limit", arguments.step_limit, "D", "Processor time between two waits [2m]");
   add("--run-timeout", arguments.hunt.run_timeout, "D", "Processor time of a run in a hunt [1h]");
-  add("--memory-limit", arguments.memory_limit, "SIZE", "Resident memory of one run [16g]");
+  add("--memory-limit,--run-memory", arguments.memory_limit, "SIZE",
+      "Resident memory of one run [16g]");
   add("--output-limit", arguments.output_limit, "SIZE", "Output of one run [256m]");
   add("--stdin", arguments.input, "FILE",
       "The input of each run; - reads stdin to its end [stdin if it is a file, or else nothing]");

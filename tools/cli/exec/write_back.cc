@@ -4,7 +4,7 @@
 #include <system_error>
 
 #include "tools/cli/common/output_file.h"
-#include "tools/cli/exec/go_test.h"
+#include "tools/cli/exec/go_test_binary.h"
 
 namespace seedbed {
 

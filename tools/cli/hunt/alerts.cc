@@ -83,14 +83,9 @@ std::string portable_reproduce_line(Selection selection, CampaignFinding finding
 
 std::vector<std::string> gaps_of(const Hunt& hunt, size_t scenario) {
   std::vector<std::string> gaps;
-  for (const std::string& sentence : hunt.result.missing) {
-    const auto is_about = [&](const Selection& selection) {
-      return sentence.starts_with(selection.scenario.name + ":");
-    };
-    if (is_about(hunt.selections[scenario]) ||
-        std::none_of(hunt.selections.begin(), hunt.selections.end(), is_about)) {
-      gaps.push_back(sentence);
-    }
+  for (const Gap& gap : hunt.result.gaps) {
+    if (gap.scenario.empty() || gap.scenario == hunt.selections[scenario].scenario.name)
+      gaps.push_back(to_string(gap));
   }
   return gaps;
 }
@@ -130,7 +125,7 @@ std::vector<Reservation> reservations_about(const Hunt& hunt, size_t scenario) {
 }
 
 SourceLine source_of(const Hunt& hunt, const CampaignFinding& finding) {
-  return source_line_of({.check = finding.check, .message = finding.message},
+  return source_line_of(finding.check, finding.diagnosis,
                         hunt.selections[finding.scenario].scenario.data);
 }
 

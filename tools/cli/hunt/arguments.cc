@@ -10,7 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/run/plan/clients_only.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/verb.h"
 
@@ -29,16 +29,25 @@ void make_folder_of(const std::string& path) {
 
 }  // namespace
 
+void add_switch(CLI::App& verb, bool& value, const SwitchNames& names, const char* what) {
+  CLI::Option* const on = verb.add_flag(names.on, value, what);
+  const std::string opposite = fmt::format("The default, and the opposite of {}", names.on);
+  verb.add_flag(names.off, opposite)->excludes(on);
+}
+
 void add_output_options(CLI::App& verb, HuntArguments& arguments) {
   arguments.reports.add_to(verb);
   verb.add_option("--html", arguments.html, "Write a page that shows the results there")
       ->type_name("FILE");
-  verb.add_option("--record", arguments.record,
+  verb.add_option("--record,--reproducers", arguments.record,
                   fmt::format("Write a reproducer of each kind of finding into that folder\n"
                               "[with an explorer: {}]",
                               kDefaultRecordFolder))
       ->type_name("DIR");
-  verb.add_flag("--shrink", arguments.shrink, "Make each of them as small as it can be");
+  add_switch(verb, arguments.shrink, {"--shrink", "--no-shrink"},
+             "Make each of them as small as it can be");
+  verb.add_option("--shrink-time", arguments.shrink_time, "Shrink each for at most so long [1m]")
+      ->type_name("D");
   verb.add_flag("--pages", arguments.pages, "Write the page of each beside it, as HTML");
 }
 
@@ -67,7 +76,8 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
       ->type_name("W");
   arguments.selection.add_to(verb);
   arguments.selection.add_clients_only_to(verb);
-  verb.add_flag("--fail-fast", arguments.fail_fast, "End with the first finding");
+  add_switch(verb, arguments.fail_fast, {"--fail-fast", "--keep-going"},
+             "End with the first finding");
   verb.add_option("--gaps", arguments.gaps,
                   "fail: a hunt with a gap exits with 7; warn: it only reports\n"
                   "the gap [fail]")
@@ -80,7 +90,7 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
                   "finding; waiting for a processor does not count\n"
                   "[60s; 10m for real servers]")
       ->type_name("D");
-  verb.add_option("--run-memory", arguments.run_memory,
+  verb.add_option("--run-memory,--memory-limit", arguments.run_memory,
                   "A run that holds more is ended, which is a finding [2g]")
       ->type_name("SIZE");
   verb.add_option("--store", arguments.store,
@@ -151,6 +161,7 @@ CampaignOptions campaign_options(const HuntArguments& arguments) {
     options.twice_permille =
         static_cast<uint32_t>(parse_count("--twice", *arguments.twice, 0, 1000));
   }
+  parse_duration("--shrink-time", arguments.shrink_time);  // a mistake shows before the hunt
   options.fail_fast = arguments.fail_fast;
   options.extremes = arguments.extremes;
   return options;
@@ -170,7 +181,7 @@ std::unique_ptr<Store> open_store(const HuntArguments& arguments, const Context&
 StoreKey store_key(const Selection& selection, const std::string& code, Strategy explorer) {
   const Scenario& scenario = selection.scenario;
   std::string program;
-  if (runs_programs(scenario.data)) {
+  if (subject_of(scenario).is_users_code) {
     // A program whose files are unknown counts as a new one in each hunt.
     const std::optional<std::string> hash = hash_of_program(scenario);
     program = hash ? "+" + *hash : fmt::format("{}{:x}", kUnknownProgram, fresh_seed());

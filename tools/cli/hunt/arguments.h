@@ -37,6 +37,7 @@ struct HuntArguments {
   std::optional<std::string> explorer;
   std::optional<std::string> shard;
   std::optional<std::string> gaps;
+  std::string shrink_time = "1m";
   bool shrink = false;
   bool pages = false;
   bool fail_fast = false;
@@ -48,6 +49,13 @@ struct HuntArguments {
   SelectionArguments selection;
   CoverageArguments coverage;
 };
+
+// A flag, and another that names the default. Verbs differ in which of the two is the default.
+struct SwitchNames {
+  const char* on;
+  const char* off;
+};
+void add_switch(CLI::App& verb, bool& value, const SwitchNames& names, const char* what);
 
 void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& context);
 

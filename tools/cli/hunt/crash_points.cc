@@ -126,8 +126,9 @@ void try_crash_points(CrashHunt& hunt, const HuntArguments& arguments, const Con
   hunt.counts.interrupted = interrupted();
   if (hunt.counts.interrupted || hunt.counts.unexpected > 0) return;
   // The crashes are this hunt's own, so the scenario's faults need not fire.
-  hunt.counts.missing = gaps_in(hunt.selection.scenario.data,
-                                {.signs = hunt.gap_signs, .faults = {}, .runs = hunt.counts.runs});
+  for (const Gap& gap : gaps_in(hunt.selection.scenario.data,
+                                {.signs = hunt.gap_signs, .faults = {}, .runs = hunt.counts.runs}))
+    hunt.counts.add_gap(gap);
 }
 
 int exit_code_of_crashes(const CrashHunt& hunt) {
@@ -201,6 +202,7 @@ Json crash_hunt_json(const CrashHunt& hunt, const Context& context) {
           {"unexpected", hunt.counts.unexpected},
           {"endings", std::move(endings)},
           {"missing", hunt.counts.missing},
+          {"gap_details", to_json(hunt.counts.gaps)},
           {"interrupted", hunt.counts.interrupted}};
 }
 
@@ -228,10 +230,10 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
   } else {
     fmt::print("{}{}", crash_hunt_text(hunt, !!arguments.record, context), coverage.text());
   }
-  Runner runner;
+  Cycle cycle(context);
   for (const auto& [key, ending] : hunt.endings) {
     if (arguments.record && ending.is_unexpected && !interrupted())
-      keep_reproducer(runner, ending.first, hunt.selection, arguments, context);
+      keep_reproducer(cycle, ending.first, hunt.selection, arguments, context);
   }
   coverage.write_lcov();
   return exit_code_of_crashes(hunt);

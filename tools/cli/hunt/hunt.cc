@@ -10,10 +10,10 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/output_file.h"
-#include "tools/cli/common/progress.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
@@ -90,13 +90,8 @@ void run(Hunt& hunt, Store* store, CodeCoverage& coverage, const HuntArguments& 
       throw OutputError(error.what());
     }
   }
-  Progress progress(context.terminal);
-  hunt.options.interrupted = interrupted;
-  hunt.options.progress = [&](const CampaignResult& so_far) {
-    progress.show(so_far, hunt.options.time);
-  };
   coverage.start();
-  hunt.result = run_campaign(hunt.options);
+  hunt.result = Cycle(context).hunt(hunt.options);
   commands->name_files(hunt.result.findings);
   if (store == nullptr || !hunt.result.store_failure.empty()) return;
   try {
@@ -151,9 +146,8 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
     hunt.selections.push_back(select(context, arguments.selection, wanted));
     hunt.options.scenarios.push_back(hunt.selections.back().scenario);
     require_explorable(hunt.options.scenarios.back(), hunt.options.explorer);
-    // Starting a few JVMs takes a minute. The step limit finds the hangs of real servers.
-    if (!arguments.run_timeout && hunt.options.scenarios.back().protocol->runs_real_servers)
-      hunt.options.run_timeout = std::chrono::minutes(10);
+    const auto timeout = subject_of(hunt.options.scenarios.back()).run_timeout;
+    if (timeout && !arguments.run_timeout) hunt.options.run_timeout = *timeout;
   }
   if (hunt.options.seeds == 0) {
     fmt::print(stderr, "{}: error: --seeds {}: an empty range\n", context.program.name,

@@ -132,9 +132,14 @@ std::string ranges_text(const SeedSet& numbers) {
                      more == 0 ? "" : fmt::format(" and {} more", count_text(more)));
 }
 
-// Adds sentences to the hunt's `missing`, before those about coverage, and the same as JSON.
+// Adds gaps to the hunt, before those about coverage, and the same as JSON.
 void add_shortfalls(const std::vector<Shortfall>& shortfalls, Hunt& hunt) {
-  std::vector<std::string> sentences;
+  const std::vector<Gap> of_coverage = std::exchange(hunt.result.gaps, {});
+  hunt.result.missing.clear();
+  const auto add = [&](std::string cause, std::string scenario = {}) {
+    hunt.result.add_gap(
+        {.kind = Gap::Kind::kNotRun, .scenario = std::move(scenario), .cause = std::move(cause)});
+  };
   Json shards = Json::array();
   Json seeds = Json::array();
   for (const Shortfall& lack : shortfalls) {
@@ -142,11 +147,10 @@ void add_shortfalls(const std::vector<Shortfall>& shortfalls, Hunt& hunt) {
       const bool absent = numbers == &lack.absent_shards;
       if (numbers->empty()) continue;
       if (lack.shards == 0) {
-        sentences.emplace_back("a hunt did not come to its end");
+        add("a hunt did not come to its end");
         continue;
       }
-      sentences.push_back(
-          fmt::format("{} {} of {}: {}", numbers->size() == 1 ? "shard" : "shards",
+      add(fmt::format("{} {} of {}: {}", numbers->size() == 1 ? "shard" : "shards",
                       ranges_text(*numbers), lack.shards,
                       absent ? "in none of the stores" : "not finished; the same command goes on"));
       for (const auto& [first, last] : numbers->ranges()) {
@@ -157,13 +161,13 @@ void add_shortfalls(const std::vector<Shortfall>& shortfalls, Hunt& hunt) {
     }
     for (const auto& [target, lacking] : lack.seeds) {
       const std::string& name = hunt.selections[target].scenario.name;
-      sentences.push_back(fmt::format("{}: seeds not run: {}", name, ranges_text(lacking)));
+      add("seeds not run: " + ranges_text(lacking), name);
       for (const auto& [first, last] : lacking.ranges()) {
         seeds.push_back({{"scenario", name}, {"first_seed", first}, {"last_seed", last}});
       }
     }
   }
-  hunt.result.missing.insert(hunt.result.missing.begin(), sentences.begin(), sentences.end());
+  for (const Gap& gap : of_coverage) hunt.result.add_gap(gap);
   hunt.merged = {{"missing_shards", std::move(shards)},
                  {"missing_seeds", std::move(seeds)},
                  {"runs_not_summed", hunt.result.totals().runs_not_summed}};

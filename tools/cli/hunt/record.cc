@@ -13,11 +13,10 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
-#include "sim/explore/reproducer/shrink.h"
 #include "sim/run/plan/program_roles.h"
+#include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/hunt/pages.h"
 
 namespace seedbed {
@@ -44,20 +43,14 @@ std::string file_name(const Reproducer& reproducer, uint64_t seed) {
 }
 
 // `reproducer` is in the file `path` already.
-void shrink_and_announce(Runner& runner, const Reproducer& reproducer, const std::string& path,
-                         const HuntArguments& arguments, const Context& context) {
+void shrink_and_announce(Cycle& cycle, const Reproducer& reproducer, const std::string& path,
+                         const HuntArguments& arguments) {
   std::string what = fmt::format("{} lines", size_of(reproducer).faults);
   if (arguments.shrink && reproducer.check != kCheckerRuns) {
-    const Shrunk shrunk = shrink(runner, reproducer,
-                                 {.revision = context.program.revision,
-                                  .better =
-                                      [&](const Reproducer& best) {
-                                        Reproducer kept = best;
-                                        kept.about = reproducer.about;
-                                        write_reproducer(path, kept);
-                                      },
-                                  .interrupted = interrupted,
-                                  .workers = campaign_options(arguments).workers});
+    const Shrunk shrunk =
+        cycle.shrink(reproducer, {.time = parse_duration("--shrink-time", arguments.shrink_time),
+                                  .workers = campaign_options(arguments).workers,
+                                  .file = path});
     what += shrunk.failure.empty()
                 ? fmt::format(", now {} and {} operations", size_of(shrunk.best).faults,
                               size_of(shrunk.best).operations)
@@ -70,54 +63,27 @@ std::string record_folder(const HuntArguments& arguments) {
   return arguments.record.value_or(std::string(kDefaultRecordFolder));
 }
 
-// Of a finding of a guided hunt. Nothing if only its seed can show it.
-std::optional<Reproducer> reproducer_of(const Hunt& hunt, const CampaignFinding& finding,
-                                        const Context& context) {
-  if (finding.guided) return parse_reproducer(finding.reproducer, "a finding", context.protocols);
-  if (!can_be_recorded(finding) || finding.check == kRequiredProbe) return std::nullopt;
-  Runner runner;
-  Reproducer recorded = record(runner, hunt.selections[finding.scenario].scenario, finding.seed,
-                               context.program.revision);
-  // A merge may run with other code than the hunt did, or without its programs.
-  if (recorded.verdict != finding.verdict || recorded.check != finding.check) return std::nullopt;
-  return recorded;
-}
-
 // A guided hunt has written a reproducer for each check, and a group may have several.
-void shrink_written(Runner& runner, const Hunt& hunt, const HuntArguments& arguments,
+void shrink_written(Cycle& cycle, const Hunt& hunt, const HuntArguments& arguments,
                     const Context& context) {
   std::set<std::string> shrunk;
   for (const CampaignFinding& finding : hunt.result.findings) {
     if (interrupted() || shrunk.size() == kMostRecorded) return;
     const std::string& path = finding.reproducer_file;
     if (!can_be_recorded(finding) || path.empty() || !shrunk.insert(path).second) continue;
-    shrink_and_announce(runner, read_reproducer(path, context), path, arguments, context);
+    shrink_and_announce(cycle, read_reproducer(path, context), path, arguments);
   }
 }
 
 }  // namespace
 
-bool can_be_recorded(const CampaignFinding& finding) {
-  return finding.verdict == to_string(Verdict::kViolation) ||
-         finding.verdict == to_string(Verdict::kLiveness) ||
-         finding.verdict == to_string(Verdict::kExpectedWeakness) ||
-         finding.verdict == to_string(Verdict::kAssumptionBroken);
-}
-
-void make_record_folder(const std::string& folder) {
-  std::error_code error;
-  fs::create_directories(folder, error);
-  if (error) throw ConfigError(fmt::format("{}: {}", folder, error.message()));
-}
-
-void keep_reproducer(Runner& runner, Reproducer reproducer, const Selection& selection,
+void keep_reproducer(Cycle& cycle, Reproducer reproducer, const Selection& selection,
                      const HuntArguments& arguments, const Context& context) {
-  note_origin(reproducer, selection);
   const std::string path =
       (fs::path(*arguments.record) / file_name(reproducer, reproducer.seed)).string();
   reproducer.about = fmt::format("{}: {}", reproducer.check, reproducer.message);
-  write_reproducer(path, reproducer);
-  shrink_and_announce(runner, reproducer, path, arguments, context);
+  Cycle::keep(reproducer, path, &selection);
+  shrink_and_announce(cycle, reproducer, path, arguments);
   if (arguments.pages && !interrupted()) write_page_beside(path, context);
 }
 
@@ -133,14 +99,18 @@ void require_record_folder(const HuntArguments& arguments) {
 
 std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding,
                                 const HuntArguments& arguments, const Context& context) {
-  std::optional<Reproducer> reproducer = reproducer_of(hunt, finding, context);
+  if (!finding.guided && (!can_be_recorded(finding) || finding.check == kRequiredProbe)) return {};
+  const Selection& selection = hunt.selections[finding.scenario];
+  // A merge may run with other code than the hunt did, or without its programs.
+  std::optional<Reproducer> reproducer =
+      Cycle(context)
+          .confirm(finding, selection.scenario, Cycle::Comparison::kOfVerdicts)
+          .reproducer;
   if (!reproducer) return {};
-  note_origin(*reproducer, hunt.selections[finding.scenario]);
-  make_record_folder(record_folder(arguments));
   const fs::path path = fs::path(record_folder(arguments)) / file_name(*reproducer, finding.seed);
   reproducer->about = fmt::format("{}: {}", finding.check.empty() ? finding.verdict : finding.check,
                                   reproducer->message);
-  write_reproducer(path.string(), *reproducer);
+  Cycle::keep(*reproducer, path, &selection);
   return path.string();
 }
 
@@ -164,9 +134,9 @@ void write_reproducers(Hunt& hunt, const HuntArguments& arguments, const Context
 
 void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Context& context) {
   if (arguments.record) make_record_folder(*arguments.record);
-  Runner runner;
+  Cycle cycle(context);
   if (is_guided(hunt)) {
-    if (arguments.shrink) shrink_written(runner, hunt, arguments, context);
+    if (arguments.shrink) shrink_written(cycle, hunt, arguments, context);
     return;
   }
   size_t recorded = 0;
@@ -175,9 +145,14 @@ void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Con
     if (!can_be_recorded(finding) || interrupted()) continue;
     if (++recorded > kMostRecorded) break;
     const Selection& selection = hunt.selections[finding.scenario];
-    keep_reproducer(runner,
-                    record(runner, selection.scenario, finding.seed, context.program.revision),
-                    selection, arguments, context);
+    auto [reproducer, difference] =
+        cycle.confirm(finding, selection.scenario, Cycle::Comparison::kOfVerdicts);
+    if (reproducer) {
+      keep_reproducer(cycle, std::move(*reproducer), selection, arguments, context);
+    } else {
+      fmt::print(stderr, "not recorded: two runs of seed {} differ: {}\n", seed_text(finding.seed),
+                 difference);
+    }
   }
 }
 

@@ -3,15 +3,12 @@
 
 #include <string>
 
-#include "sim/explore/reproducer/reproducer.h"
 #include "tools/cli/common/context.h"
+#include "tools/cli/cycle/cycle.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/report.h"
 
 namespace seedbed {
-
-// Whether it ended in a verdict: a crash, a hang or nondeterminism has no script.
-bool can_be_recorded(const CampaignFinding& finding);
 
 // Records the first seed of each group of findings in the folder, and shrinks it if asked to. Says
 // on stderr what it wrote. What died or hung has nothing to record: the line that runs it again is
@@ -33,9 +30,8 @@ std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding
 // The command that writes the reproducers of a store's last hunt.
 std::string extract_command(const Selection& selection, const std::string& store);
 
-// The parts of that: making the folder, and writing one reproducer into it.
-void make_record_folder(const std::string& folder);
-void keep_reproducer(Runner& runner, Reproducer reproducer, const Selection& selection,
+// Writes one reproducer into the folder of --record, and shrinks it if asked to.
+void keep_reproducer(Cycle& cycle, Reproducer reproducer, const Selection& selection,
                      const HuntArguments& arguments, const Context& context);
 
 }  // namespace seedbed

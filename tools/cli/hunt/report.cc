@@ -16,6 +16,7 @@
 #include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/text.h"
@@ -204,19 +205,20 @@ Json served_json(const Hunt& hunt) {
 }
 
 Json finding_json(const Selection& selection, const CampaignFinding& finding) {
-  return {{"scenario", selection.scenario.name},
-          {"seed", finding.seed},
-          {"mutant", selection.scenario.mutant},
-          {"verdict", finding.verdict},
-          {"check", finding.check},
-          {"message", finding.message},
-          {"reproduce", reproduce_line(selection, finding)},
-          {"faults", faults_of(finding)},
-          {"broken", finding.broken},
-          {"drawn", drawn_for(selection, finding)},
-          {"guided", finding.guided},
-          {"reproducer",
-           finding.reproducer_file.empty() ? Json(nullptr) : Json(finding.reproducer_file)}};
+  const Json json{{"scenario", selection.scenario.name},
+                  {"seed", finding.seed},
+                  {"mutant", selection.scenario.mutant},
+                  {"verdict", finding.verdict},
+                  {"check", finding.check},
+                  {"message", finding.message},
+                  {"reproduce", reproduce_line(selection, finding)},
+                  {"faults", faults_of(finding)},
+                  {"broken", finding.broken},
+                  {"drawn", drawn_for(selection, finding)},
+                  {"guided", finding.guided},
+                  {"reproducer", finding.reproducer_file.empty() ? Json(nullptr)
+                                                                 : Json(finding.reproducer_file)}};
+  return with_diagnosis(json, finding.diagnosis);
 }
 
 bool is_caught(const Hunt& hunt) {
@@ -284,6 +286,7 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
       {"failures", std::move(failures)},
       {"groups", std::move(groups)},
       {"missing", result.missing},
+      {"gap_details", to_json(result.gaps)},
       {"skipped", busy_clients_in(totals.gap_signs)},
       {"unfinished", std::move(left)},
       {"lost", lost_json(hunt)},
@@ -448,7 +451,8 @@ std::string manner_text(const Hunt& hunt) {
 
 // Explains whether the same command resumes an interrupted hunt.
 std::string how_to_go_on(const Hunt& hunt) {
-  if (runs_programs(hunt.selections.front().scenario.data) && !guest::support().obstacle.empty()) {
+  if (subject_of(hunt.selections.front().scenario).is_users_code &&
+      !guest::support().obstacle.empty()) {
     return "the same command starts over, since without the supervisor the program's files are "
            "unknown; --seeds A..B takes others";
   }

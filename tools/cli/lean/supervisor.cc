@@ -1,6 +1,6 @@
-// Stand-ins for sim/guest, sim/image and sim/compose. No protocol of a lean program runs programs.
-// The functions that every scenario reaches answer as they do for a scenario without programs. The
-// others throw.
+// Stand-ins for sim/guest, sim/image, sim/programs/plan and sim/compose. No protocol of a lean
+// program runs programs. The functions that every scenario reaches answer as they do for a scenario
+// without programs. The others throw.
 #include "sim/compose/host_databases.h"
 #include "sim/guest/catalogue/catalogue.h"
 #include "sim/guest/data/disk_callers.h"
@@ -11,6 +11,7 @@
 #include "sim/guest/strace/strace.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
+#include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/partial_program.h"
 
 namespace seedbed::guest {
@@ -48,6 +49,12 @@ std::shared_ptr<const Image> load_image(const ImageName&) { throw PartsNotLinked
 Account account_of(const std::string&, const guest::PackedFiles&) { throw PartsNotLinked(); }
 
 }  // namespace seedbed::container
+
+namespace seedbed::programs {
+
+ProgramPlan plan_of(const run::Scenario&, const google::protobuf::Message*) { return {}; }
+
+}  // namespace seedbed::programs
 
 namespace seedbed::compose_file {
 

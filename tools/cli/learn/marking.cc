@@ -107,7 +107,10 @@ std::optional<Mark> build_failure(const Course& course, const Attempt& attempt,
       complaint_about({.line = attempt.language.command(), .directory = attempt.folder});
   if (complaint.empty()) return std::nullopt;
   Mark mark = failure(kBuilds, complaint);
-  mark.set_is_error(complaint.find("on the PATH") != std::string::npos);
+  // A command without a folder names an interpreter, which the grading machine lacks.
+  const std::vector<std::string> words = words_of({.line = attempt.language.command()});
+  mark.set_is_error(!words.empty() && words[0].find('/') == std::string::npos &&
+                    !is_shared_object({.line = attempt.language.command()}));
   return mark;
 }
 
@@ -158,7 +161,11 @@ Mark describe_failure(const Scenario& scenario, const RunResult& result, const A
 Mark run_seed(Runner& runner, const Scenario& scenario, uint64_t nth, const Attempt& attempt,
               const MarkingOptions& options, const Context& context) {
   const RunResult result = runner.run(scenario, nth_seed(options, scenario.name, nth));
-  if (was_starved(result)) return grading_error(result.reason);
+  if (was_starved(result)) {
+    Mark mark = grading_error(result.reason);
+    mark.set_was_starved(true);
+    return mark;
+  }
   const bool passed = result.verdict == Verdict::kPass;
   std::string difference;
   if (result.run_end != RunEnd::kStopped && (!passed || nth <= kSeedsRunTwice))
@@ -238,7 +245,7 @@ void mark_attempt(const Course& course, const Attempt& attempt, const MarkingOpt
 
 void require_working_exercise(const Mark& mark) {
   if (!mark.is_error() || mark.check() == kBuilds) return;
-  if (was_starved(Verdict::kInconclusive, mark.message()))
+  if (mark.was_starved())
     throw ConfigError(fmt::format("the part {} was not graded: {}", mark.part(), mark.message()));
   throw ConfigError(fmt::format("the exercise has failed in the part {}, so tell its author: {}",
                                 mark.part(), mark.message()));

@@ -6,7 +6,7 @@
 
 #include "sim/core/join.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -29,7 +29,7 @@ std::string note_on_bytes(const ByteComparison& bytes) {
 }  // namespace
 
 std::string ComparedBytes::text() const {
-  if (!runs_programs(scenario.data)) return "";
+  if (!subject_of(scenario).is_users_code) return "";
   const std::string note = note_on_bytes(bytes);
   return fmt::format(
       "  compared    {}{}\n{}", join_with(compared_parts(*this), ", "),
@@ -38,7 +38,7 @@ std::string ComparedBytes::text() const {
 }
 
 void ComparedBytes::add_to(Json& json) const {
-  if (!runs_programs(scenario.data)) return;
+  if (!subject_of(scenario).is_users_code) return;
   const bool has_bytes = has_payloads || bytes.scope != ByteComparison::Scope::kNone;
   json["comparison"] = {{"compared", compared_parts(*this)},
                         {"bytes_decide", has_bytes && bytes.doubt.empty()},

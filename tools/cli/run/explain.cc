@@ -13,13 +13,13 @@
 #include <vector>
 
 #include "sim/child/real_deadline.h"
-#include "sim/compose/project.h"
 #include "sim/core/check.h"
 #include "sim/explore/explain/likelihood.h"
 #include "sim/explore/record.h"
 #include "sim/report/explain/account.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/recheck.h"
 #include "sim/trace/frame.h"
 #include "tools/cli/common/arguments.h"
@@ -36,8 +36,6 @@
 namespace seedbed {
 namespace {
 
-constexpr std::chrono::seconds kExplainTime(8);
-constexpr std::chrono::seconds kExplainTimeOfPrograms(60);
 constexpr uint64_t kMaxEffort = 1000;
 
 struct ExplainArguments {
@@ -63,8 +61,7 @@ ExplainSubject subject_of_file(const ExplainArguments& arguments, const Context&
   const std::string path = find_reproducer(arguments.subject, context);
   std::error_code ignored;
   const bool exists = std::filesystem::exists(path, ignored);
-  if (path.ends_with(".textproto") || compose_file::is_compose_file(path) ||
-      (!exists && !path.ends_with(kReproducerSuffix))) {
+  if (has_scenario_suffix(path) || (!exists && !path.ends_with(kReproducerSuffix))) {
     throw ConfigError(fmt::format(
         "'{}' is no reproducer or trace; for a scenario, say which run with --seed", path));
   }
@@ -84,10 +81,7 @@ ExplainSubject subject_of_file(const ExplainArguments& arguments, const Context&
   } else {
     subject.reproducer = read_reproducer(path, context);
   }
-  if (runs_real_servers(subject.reproducer.scenario)) {
-    if (const auto missing = missing_for_servers(subject.reproducer.scenario))
-      throw ConfigError(fmt::format("{}: {}", path, missing->what));
-  }
+  require_servers(subject.reproducer.scenario, path);
   return subject;
 }
 
@@ -188,7 +182,8 @@ void add_faults(Json& json, const explore::DecisiveFaults& found, const FailingR
   }
 }
 
-Json explanation_json(const FailingRun& run, const Diagnosis& explanation, const Account& account) {
+Json explanation_json(const FailingRun& run, const FailureAnalysis& explanation,
+                      const Account& account) {
   const RunResult& result = run.result;
   Json json{{"scenario", result.scenario},
             {"seed", result.seed},
@@ -225,7 +220,7 @@ Json explanation_json(const FailingRun& run, const Diagnosis& explanation, const
   return json;
 }
 
-int say_only(const std::string& sentence, const FailingRun& run, const Diagnosis& diagnosis,
+int say_only(const std::string& sentence, const FailingRun& run, const FailureAnalysis& diagnosis,
              bool json) {
   Page page;
   page.line(fmt::format("{}  {}", headline(run.result.verdict), plain(run_name(run.result))));
@@ -247,7 +242,7 @@ int say_first_run_is_unfinished(FailingRun run, bool json) {
   run.result.verdict = Verdict::kInconclusive;
   run.result.reason_check.clear();
   run.result.reason = "the time ran out before the first run had ended";
-  Diagnosis diagnosis;
+  FailureAnalysis diagnosis;
   diagnosis.cost.set_timed_out(true);
   return say_only(
       fmt::format("The explanation is unfinished: {}. Give it more --time.", run.result.reason),
@@ -289,7 +284,7 @@ std::optional<Reproducer> passing_reproducer(Runner& runner, const FailingRun& r
 ExplainOptions explain_options(const ExplainArguments& arguments, const Scenario& scenario) {
   ExplainOptions options;
   if (arguments.effort) options.effort = parse_count("--effort", *arguments.effort, 1, kMaxEffort);
-  const auto usual = scenario.protocol->runs_commands ? kExplainTimeOfPrograms : kExplainTime;
+  const auto usual = subject_of(scenario).explain_time;
   options.time = arguments.time ? parse_duration("--time", *arguments.time)
                                 : usual * static_cast<int64_t>(options.effort);
   return options;
@@ -310,7 +305,7 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   options.interrupted = interrupted;
   options.time =
       std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
-  Diagnosis explanation;
+  FailureAnalysis explanation;
   {
     SearchProgress progress(context.terminal);
     options.progress = [&](std::string_view search, uint64_t runs) { progress.show(search, runs); };

@@ -13,6 +13,7 @@
 #include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
 #include "tools/cli/ci/report_files.h"
@@ -27,6 +28,7 @@
 #include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
+#include "tools/cli/cycle/cycle.h"
 
 namespace seedbed {
 namespace {
@@ -55,19 +57,6 @@ struct RegressRow {
   std::string recorded{};    // the file that --record has written
   std::chrono::milliseconds time{};
 };
-
-std::vector<fs::path> reproducers_in(const fs::path& directory) {
-  std::vector<fs::path> files;
-  std::error_code error;
-  if (fs::is_regular_file(directory, error)) return {directory};
-  for (fs::recursive_directory_iterator file(directory, error), end; !error && file != end;
-       file.increment(error)) {
-    if (file->path().extension() == kReproducerSuffix) files.push_back(file->path());
-  }
-  if (error) throw ConfigError(fmt::format("{}: {}", directory.string(), error.message()));
-  std::sort(files.begin(), files.end());
-  return files;
-}
 
 // "ok", "stale", "failed" or "inconclusive". A stale reproducer of programs can be ok.
 std::string_view outcome(const RegressRow& row) {
@@ -159,6 +148,7 @@ Json row_json(const RegressRow& row) {
             {"ok", result.ok},
             {"stale", result.stale}};
   if (!row.has_programs) return json;
+  if (result.failing) json = with_diagnosis(std::move(json), result.run.diagnosis);
   json["changed"] = result.changed;
   json["scenario_changed"] = result.scenario_changed;
   json["nearby_runs"] = result.nearby_runs;
@@ -182,7 +172,7 @@ Alert regression_alert(const RegressRow& row, const Context& context) {
   if (result.inconclusive) alert.message = "inconclusive: " + alert.message;
   for (const std::string& line : details_of(row)) alert.message += "\n" + line;
   if (result.failing) {
-    alert.source = source_line_of({.check = result.run.reason_check, .message = result.run.reason},
+    alert.source = source_line_of(result.run.reason_check, result.run.diagnosis,
                                   result.failing->scenario.data);
   }
   return alert;
@@ -212,17 +202,13 @@ std::string heading(const fs::path& directory, size_t files, bool built_in,
                      directory.string());
 }
 
-void check_programs(Runner& runner, const Reproducer& reproducer, const RegressionOptions& options,
+void check_programs(Cycle& cycle, const Reproducer& reproducer, uint32_t nearby,
                     const Context& context, RegressRow& row) {
   try {
     const std::optional<Scenario> present = present_scenario(reproducer, context);
     if (!present) row.remark = remark_on_scenario(reproducer, context);
-    if (!present && runs_real_servers(reproducer.scenario)) {
-      if (const auto missing = missing_for_servers(reproducer.scenario))
-        throw ConfigError(missing->what);
-    }
-    row.result =
-        check_regression(runner, reproducer, present ? *present : reproducer.scenario, options);
+    if (!present) require_servers(reproducer.scenario);
+    row.result = cycle.replay(reproducer, present ? *present : reproducer.scenario, nearby);
   } catch (const ConfigError& error) {
     row.is_unusable = true;
     row.result.what = fmt::format("cannot run: {}", error.what());
@@ -235,23 +221,23 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
   std::error_code error;
   if (fs::equivalent(path, row.file, error))
     throw ConfigError(fmt::format("--record would replace {}: name another folder", path.string()));
-  fs::create_directories(path.parent_path(), error);
   row.recorded = path.string();
-  if (row.result.failing) write_reproducer(row.recorded, *row.result.failing);
+  if (row.result.failing) Cycle::keep(*row.result.failing, path);
 }
 
-RegressRow check_file(Runner& runner, const fs::path& file, const fs::path& directory,
-                      const RegressionOptions& options, const Context& context) {
+RegressRow check_file(Cycle& cycle, const fs::path& file, const fs::path& directory,
+                      uint32_t nearby, const Context& context) {
   const auto began = std::chrono::steady_clock::now();
   const Reproducer reproducer = read_reproducer(file.string(), context);
   RegressRow row{.file = file,
                  .name = file == directory ? file.filename() : file.lexically_relative(directory),
                  .check = reproducer.check};
-  row.has_programs = runs_programs(reproducer.scenario.data) && reproducer.scenario.mutant.empty();
+  row.has_programs =
+      subject_of(reproducer.scenario).is_users_code && reproducer.scenario.mutant.empty();
   if (row.has_programs) {
-    check_programs(runner, reproducer, options, context, row);
+    check_programs(cycle, reproducer, nearby, context, row);
   } else {
-    row.result = check_regression(runner, reproducer);
+    row.result = cycle.replay(reproducer, reproducer.scenario);
   }
   row.time =
       std::chrono::round<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
@@ -328,11 +314,14 @@ int regress(const RegressArguments& arguments, const Context& context) {
   const fs::path directory =
       arguments.directory ? fs::path(*arguments.directory) : kept_reproducers(context);
   const bool built_in = !arguments.directory && directory != kProjectReproducers;
-  RegressionOptions options{.revision = context.program.revision, .interrupted = interrupted};
-  if (arguments.nearby)
-    options.nearby =
-        static_cast<uint32_t>(parse_count("--nearby", *arguments.nearby, 1, kMaxNearby));
-  const std::vector<fs::path> files = reproducers_in(directory);
+  const auto nearby = static_cast<uint32_t>(
+      arguments.nearby ? parse_count("--nearby", *arguments.nearby, 1, kMaxNearby)
+                       : RegressionOptions().nearby);
+  std::error_code error;
+  const std::vector<fs::path> files = fs::is_regular_file(directory, error)
+                                          ? std::vector{directory}
+                                          : reproducers_in(directory, SubFolders::kSearched, error);
+  if (error) throw ConfigError(fmt::format("{}: {}", directory.string(), error.message()));
   if (files.empty()) {
     fmt::print(stderr, "{}: error: {}: there is no {} file to replay\n", context.program.name,
                directory.string(), kReproducerSuffix);
@@ -347,10 +336,10 @@ int regress(const RegressArguments& arguments, const Context& context) {
   std::vector<RegressRow> rows;
   Json rows_json = Json::array();
   size_t failed = 0;
-  Runner runner;
+  Cycle cycle(context);
   for (const fs::path& file : files) {
     if (interrupted()) break;
-    RegressRow& row = rows.emplace_back(check_file(runner, file, directory, options, context));
+    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, nearby, context));
     if (arguments.record && row.result.failing) record_failing_run(*arguments.record, row);
     failed += row.result.ok ? 0 : 1;
     rows_json.push_back(row_json(row));

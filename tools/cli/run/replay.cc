@@ -15,7 +15,7 @@
 #include "sim/explore/record.h"
 #include "sim/report/event_log.h"
 #include "sim/report/sections.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/recheck.h"
 #include "sim/trace/diff.h"
 #include "tools/cli/common/context.h"
@@ -239,7 +239,7 @@ std::string remarks(const Reproducer& reproducer, const RunResult& result,
   } else if (reproducer.revision == context.program.revision) {
     text += fmt::format(
         "  replay      another run than was recorded: the file{} has been changed since\n",
-        runs_programs(reproducer.scenario.data) ? " or the program" : "");
+        subject_of(reproducer.scenario).is_users_code ? " or the program" : "");
   } else {
     text += fmt::format("  replay      another run than was recorded, with revision {}\n",
                         reproducer.revision);
@@ -269,12 +269,6 @@ std::vector<NextStep> next_steps_after(const Reproducer& reproducer, const std::
                     "what was planted, and which check must notice it"});
   }
   return next;
-}
-
-void require_servers(const Scenario& scenario, const std::string& record) {
-  if (!runs_real_servers(scenario)) return;
-  if (const std::optional<Objection> missing = missing_for_servers(scenario))
-    throw ConfigError(fmt::format("{}: {}", record, missing->what));
 }
 
 int replay_script(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
@@ -320,7 +314,7 @@ int replay_script(const ReplayArguments& arguments, const std::string& content, 
                         {"revision", reproducer.revision}};
     json["stale"] = result.stale;
     compared.add_to(json);
-    if (runs_real_servers(reproducer.scenario)) json["programs_changed"] = !changed.empty();
+    if (subject_of(reproducer.scenario).has_own_io) json["programs_changed"] = !changed.empty();
     if (arguments.new_trace) json["trace"] = *arguments.new_trace;
     if (arguments.html) json["page"] = *arguments.html;
     add_waits(json, report_input(reproducer.scenario, result, facts, context));

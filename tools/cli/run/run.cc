@@ -13,6 +13,7 @@
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"
@@ -68,7 +69,7 @@ constexpr uint64_t kFewEvents = 50'000;
 // The guard does not cover external programs, so only a second run shows that they are repeatable.
 bool is_worth_repeating(const Scenario& scenario, const RunResult& result) {
   if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return false;
-  if (runs_programs(scenario.data)) return result.reason_check != kCheckerRuns;
+  if (subject_of(scenario).is_users_code) return result.reason_check != kCheckerRuns;
   return judge(scenario, result).as_expected() && result.events <= kFewEvents;
 }
 
@@ -118,7 +119,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
 
 bool tells_of_second_run(const RunArguments& arguments, const Scenario& scenario,
                          const Executed& executed) {
-  const bool of_program = executed.repeated && runs_programs(scenario.data);
+  const bool of_program = executed.repeated && subject_of(scenario).is_users_code;
   return arguments.twice || of_program || !executed.difference.empty();
 }
 
@@ -139,6 +140,7 @@ std::string json_text(const RunArguments& arguments, const Selection& selection,
   Json json = result_json(result, context.program.revision);
   json["faults"] = to_json(result.faults);
   json["warnings"] = result.warnings;
+  json["gap_details"] = to_json(result.gaps);
   json["unreached"] = judge(executed.scenario, result).unreached;
   add_waits(json, report_input(executed.scenario, result, {.events = log.events()}, context));
   json["wall_ns"] = executed.wall.count();

@@ -188,7 +188,8 @@ void add_shrink(CLI::App& app, const Context& context, Command* chosen) {
       ->required();
   verb.add_option("--out", arguments->out, "Where the result goes [scenarios/regressions/NAME]")
       ->type_name("FILE");
-  verb.add_option("--time", arguments->time, "End then, with the best so far [1m]")->type_name("D");
+  verb.add_option("--time,--shrink-time", arguments->time, "End then, with the best so far [1m]")
+      ->type_name("D");
   verb.add_option("--workers", arguments->workers,
                   "Processes that run programs [one for each core]")
       ->type_name("W");

@@ -9,13 +9,14 @@
 #include "sim/core/join.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
 
 StraceOption::StraceOption(const std::optional<std::string>& node, const Scenario& scenario) {
   if (!node) return;
-  if (!runs_programs(scenario.data))
+  if (!subject_of(scenario).is_users_code)
     throw ConfigError("--strace is for programs, and this scenario runs none");
   const Setup setup = make_setup(scenario);
   std::vector<std::string> names;

@@ -10,20 +10,15 @@
 #include <vector>
 
 #include "sim/core/check.h"
-#include "sim/explore/reproducer/regress.h"
-#include "sim/explore/reproducer/shrink.h"
-#include "sim/explore/twice.h"
 #include "sim/report/event_log.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/text.h"
-#include "tools/cli/hunt/record.h"
 
 namespace seedbed {
 namespace {
@@ -58,22 +53,7 @@ std::string report_of_replay(Runner& runner, const Reproducer& reproducer, std::
   return text;
 }
 
-std::vector<fs::path> kept_files_of_test(const fs::path& folder) {
-  std::vector<fs::path> files;
-  std::error_code error;
-  for (fs::directory_iterator file(folder, error), end; !error && file != end;
-       file.increment(error)) {
-    if (file->path().extension() == kReproducerSuffix) files.push_back(file->path());
-  }
-  if (error && error != std::errc::no_such_file_or_directory) {
-    throw ConfigError(fmt::format("{}: the kept reproducers cannot be read: {}", folder.string(),
-                                  error.message()));
-  }
-  std::ranges::sort(files);
-  return files;
-}
-
-void replay_kept_file(Runner& runner, const std::string& file, const Scenario& present,
+void replay_kept_file(Cycle& cycle, const std::string& file, const Scenario& present,
                       const Context& context, TestResult& test) {
   std::optional<Reproducer> kept;
   try {
@@ -88,14 +68,13 @@ void replay_kept_file(Runner& runner, const std::string& file, const Scenario& p
   const CrashReport guard = guard_stdout(file, context);
   RegressionResult result;
   try {
-    result = check_regression(runner, *kept, present,
-                              {.revision = context.program.revision, .interrupted = interrupted});
+    result = cycle.replay(*kept, present);
   } catch (const ConfigError& error) {
     result.what = fmt::format("does not fit the present scenario: {}", error.what());
   }
   const RunResult& run = result.run;
   // Of a built-in protocol, a reproducer may also be stale, or have lost its planted bug.
-  const bool is_back = !runs_programs(present.data) && !result.ok &&
+  const bool is_back = !subject_of(present).is_users_code && !result.ok &&
                        kept->scenario.mutant.empty() && run.verdict != Verdict::kPass &&
                        run.verdict != Verdict::kInconclusive;
   const bool failed = result.failing || is_back;
@@ -109,9 +88,10 @@ void replay_kept_file(Runner& runner, const std::string& file, const Scenario& p
     test.outcome = TestOutcome::kRegression;
     test.message =
         fmt::format("a kept reproducer still fails: {}: {}", run.reason_check, run.reason);
+    test.diagnosis = run.diagnosis;
     test.reproducer = file;
     const char* origin = result.nearby_runs == 0 ? "a kept reproducer" : "near a kept reproducer";
-    test.report = report_of_replay(runner, result.failing.value_or(*kept), origin, context);
+    test.report = report_of_replay(cycle.runner(), result.failing.value_or(*kept), origin, context);
   } else if (!result.ok) {
     test.warnings.push_back(fmt::format("the kept reproducer {} has shown nothing: {}{}", file,
                                         result.stale ? "it is stale; " : "", result.what));
@@ -126,31 +106,11 @@ void fail_as_nondeterministic(const CampaignFinding& finding, std::string differ
                              seed_text(finding.seed), difference);
 }
 
-// Nothing if the run does not repeat, which fails the test in another way.
-std::optional<Reproducer> record_finding(Runner& runner, const CampaignFinding& finding,
-                                         const Scenario& scenario, const Context& context,
-                                         TestResult& test) {
-  if (finding.guided) return parse_reproducer(finding.reproducer, "a finding", context.protocols);
-  RunResult again;
-  Reproducer recorded = record(runner, scenario, finding.seed, context.program.revision, &again);
-  if (interrupted())
-    return recorded.verdict == finding.verdict ? std::optional(recorded) : std::nullopt;
-  const std::string difference = recorded.verdict == finding.verdict
-                                     ? difference_when_run_again(runner, scenario, again)
-                                     : "the second ended with " + recorded.verdict;
-  if (difference.empty()) return recorded;
-  fail_as_nondeterministic(finding, difference, test);
-  test.message += "\n\nThe hunt had found: " + finding_headline(finding);
-  return std::nullopt;
-}
-
-Reproducer shrink_finding(Runner& runner, const Reproducer& whole, const TestPlan& plan,
-                          const Context& context, TestResult& test) {
-  const Shrunk shrunk = shrink(runner, whole,
-                               {.budget = plan.shrink_time,
-                                .revision = context.program.revision,
-                                .interrupted = interrupted,
-                                .workers = plan.hunt.options.workers});
+Reproducer shrink_finding(Cycle& cycle, const Reproducer& whole, const TestPlan& plan,
+                          TestResult& test) {
+  if (!plan.shrink_time) return whole;
+  const Shrunk shrunk =
+      cycle.shrink(whole, {.time = *plan.shrink_time, .workers = plan.hunt.options.workers});
   if (!shrunk.failure.empty()) {
     test.warnings.push_back("the reproducer was not shrunk: " + shrunk.failure);
     return whole;
@@ -190,23 +150,12 @@ void keep_for_test(Reproducer reproducer, const CampaignFinding& finding, const 
   const fs::path path = path_to_keep(finding, plan.folder, test);
   reproducer.about = finding_headline(finding);
   const Selection& selection = plan.hunt.selections.front();
-  if (!selection.file.empty()) note_origin(reproducer, selection);
   try {
-    make_record_folder(plan.folder.string());
-    write_reproducer(path.string(), reproducer);
+    Cycle::keep(reproducer, path, selection.file.empty() ? nullptr : &selection);
     test.reproducer = path.string();
   } catch (const std::runtime_error& error) {  // the finding must be reported in any case
     test.message += fmt::format("\nThe reproducer was not kept: {}", error.what());
   }
-}
-
-// The shrinker would wait for a program that hangs in each of its runs, and a broken checker says
-// nothing about the run.
-bool is_worth_shrinking(const CampaignFinding& finding) {
-  const bool hangs =
-      finding.check == "ProgramRuns" && finding.message.find("hung for ") != std::string::npos;
-  return can_be_recorded(finding) && finding.check != kCheckerRuns &&
-         finding.check != kRequiredProbe && !hangs;
 }
 
 }  // namespace
@@ -216,10 +165,16 @@ std::string finding_headline(const CampaignFinding& finding) {
                      finding.check.empty() ? finding.verdict : finding.check, finding.message);
 }
 
-void replay_kept_reproducers(const TestPlan& plan, const Context& context, TestResult& test) {
-  Runner runner;
-  for (const fs::path& file : kept_files_of_test(plan.folder)) {
-    replay_kept_file(runner, file.string(), plan.hunt.selections.front().scenario, context, test);
+void replay_kept_reproducers(Cycle& cycle, const TestPlan& plan, const Context& context,
+                             TestResult& test) {
+  std::error_code error;
+  const std::vector<fs::path> files = reproducers_in(plan.folder, SubFolders::kLeftOut, error);
+  if (error && error != std::errc::no_such_file_or_directory) {
+    throw ConfigError(fmt::format("{}: the kept reproducers cannot be read: {}",
+                                  plan.folder.string(), error.message()));
+  }
+  for (const fs::path& file : files) {
+    replay_kept_file(cycle, file.string(), plan.hunt.selections.front().scenario, context, test);
     if (interrupted()) {  // Ctrl-C may have struck the programs too, so the replay proves nothing
       test = {.outcome = TestOutcome::kInterrupted,
               .message = "the test was interrupted while it replayed " + file.string()};
@@ -228,22 +183,29 @@ void replay_kept_reproducers(const TestPlan& plan, const Context& context, TestR
   }
 }
 
-void shrink_and_keep(const CampaignFinding& finding, const TestPlan& plan, const Context& context,
-                     TestResult& test) {
+void shrink_and_keep(Cycle& cycle, const CampaignFinding& finding, const TestPlan& plan,
+                     const Context& context, TestResult& test) {
   if (!finding.guided) test.seed = finding.seed;
   if (finding.verdict == "nondeterminism") {
     return fail_as_nondeterministic(finding, finding.message, test);
   }
   test.outcome = TestOutcome::kFinding;
   test.message = finding_headline(finding);
+  test.diagnosis = finding.diagnosis;
   const Scenario& scenario = plan.hunt.selections.front().scenario;
   if (!is_worth_shrinking(finding) || scenario.data.real_time() || interrupted()) return;
 
   const CrashReport guard = guard_stdout("the run of " + test.message, context);
-  Runner runner;
-  const std::optional<Reproducer> whole = record_finding(runner, finding, scenario, context, test);
-  if (!whole) return;
-  const Reproducer small = shrink_finding(runner, *whole, plan, context, test);
+  const auto [whole, difference] =
+      cycle.confirm(finding, scenario, Cycle::Comparison::kOfWholeRuns);
+  if (!whole) {
+    if (interrupted()) return;  // Ctrl-C may have struck the programs too
+    fail_as_nondeterministic(finding, difference, test);
+    test.message += "\n\nThe hunt had found: " + finding_headline(finding);
+    return;
+  }
+  const Reproducer small = shrink_finding(cycle, *whole, plan, test);
+  test.diagnosis = small.diagnosis;
   CampaignFinding shown = finding;
   shown.message = small.message;
   test.message.replace(0, finding_headline(finding).size(), finding_headline(shown));
@@ -251,10 +213,11 @@ void shrink_and_keep(const CampaignFinding& finding, const TestPlan& plan, const
   const bool broke_down = finding.check == "ProgramRuns" || finding.check == "SpeaksProtocol";
   if (!broke_down || size_of(small).faults > 0) keep_for_test(small, shown, plan, test);
   // The report would take another run. `replay` prints it from the kept file.
-  if (interrupted() && runs_programs(scenario.data)) return;
+  if (interrupted() && subject_of(scenario).is_users_code) return;
   const std::string origin =
-      fmt::format("shrunk from {} {}", finding.guided ? "trial" : "seed", seed_text(finding.seed));
-  test.report = report_of_replay(runner, small, origin, context);
+      fmt::format("{}from {} {}", plan.shrink_time ? "shrunk " : "",
+                  finding.guided ? "trial" : "seed", seed_text(finding.seed));
+  test.report = report_of_replay(cycle.runner(), small, origin, context);
 }
 
 }  // namespace seedbed

@@ -3,18 +3,20 @@
 
 #include <string>
 
-#include "tools/cli/test/cycle.h"
+#include "tools/cli/cycle/cycle.h"
+#include "tools/cli/test/test_plan.h"
 
 namespace seedbed {
 
 // Checks the reproducers in `plan.folder` against the present scenario, up to the first that fails.
 // Sets the outcome of `test` if one does, or at an interrupt. Blocks.
-void replay_kept_reproducers(const TestPlan& plan, const Context& context, TestResult& test);
+void replay_kept_reproducers(Cycle& cycle, const TestPlan& plan, const Context& context,
+                             TestResult& test);
 
 // Fails `test` with a finding of its hunt. If the finding can have a reproducer, shrinks that and
 // writes it into `plan.folder`. Blocks.
-void shrink_and_keep(const CampaignFinding& finding, const TestPlan& plan, const Context& context,
-                     TestResult& test);
+void shrink_and_keep(Cycle& cycle, const CampaignFinding& finding, const TestPlan& plan,
+                     const Context& context, TestResult& test);
 
 // "seed 3: Linearizable: ...".
 std::string finding_headline(const CampaignFinding& finding);

@@ -8,7 +8,9 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/report/sections.h"
 #include "sim/report/text.h"
+#include "sim/run/gaps.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
 
@@ -68,17 +70,19 @@ Json test_json(const TestResult& test, const Selection& selection, const Context
                        {"nearby_runs", replay.nearby_runs},
                        {"what", replay.what}});
   }
-  return {{"scenario", selection.scenario.name},
-          {"revision", context.program.revision},
-          {"outcome", facts_of(test.outcome).name},
-          {"message", test.message},
-          {"report", test.report},
-          {"seed", test.seed ? Json(*test.seed) : Json()},
-          {"reproducer", test.reproducer.empty() ? Json() : Json(test.reproducer)},
-          {"gaps", test.gaps},
-          {"warnings", test.warnings},
-          {"replays", std::move(replays)},
-          {"hunt", test.hunt ? hunt_json(*test.hunt, context.program.revision) : Json()}};
+  const Json json{{"scenario", selection.scenario.name},
+                  {"revision", context.program.revision},
+                  {"outcome", facts_of(test.outcome).name},
+                  {"message", test.message},
+                  {"report", test.report},
+                  {"seed", test.seed ? Json(*test.seed) : Json()},
+                  {"reproducer", test.reproducer.empty() ? Json() : Json(test.reproducer)},
+                  {"gaps", sentences_of(test.gaps)},
+                  {"gap_details", to_json(test.gaps)},
+                  {"warnings", test.warnings},
+                  {"replays", std::move(replays)},
+                  {"hunt", test.hunt ? hunt_json(*test.hunt, context.program.revision) : Json()}};
+  return facts_of(test.outcome).code == kExitFinding ? with_diagnosis(json, test.diagnosis) : json;
 }
 
 std::string test_junit(const TestResult& test, const Selection& selection, const Context& context) {
@@ -127,6 +131,8 @@ std::string test_text(const TestResult& test, const Selection& selection, const 
   Page page;
   page.line(fmt::format("{}  {}{}", context.terminal.paint(colour, std::string(facts.title)),
                         plain(selection.scenario.name), runs));
+  if (test.hunt && test.report.empty())
+    qualifications(page, *selection.scenario.protocol, test.hunt->result.totals().probes);
   if (!test.message.empty()) {
     page.blank();
     add_test_message(page, fmt::format("{}\n{}", test.message, facts.remedy));

@@ -6,7 +6,7 @@
 #include "tools/cli/common/exit_code.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/test/cycle.h"
+#include "tools/cli/test/test_plan.h"
 
 namespace seedbed {
 

@@ -17,8 +17,8 @@
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/plan.h"
-#include "tools/cli/test/cycle.h"
 #include "tools/cli/test/output.h"
+#include "tools/cli/test/test_plan.h"
 
 namespace seedbed {
 namespace {
@@ -26,14 +26,15 @@ namespace {
 struct TestArguments {
   std::string scenario;
   // The limit is well above those of nodes and checkers, whose messages say which program hangs.
-  HuntArguments hunt{.twice = "100", .run_timeout = "5m"};
+  HuntArguments hunt{.twice = "100", .run_timeout = "5m", .shrink_time = "30s"};
   std::optional<std::string> seed;
   std::optional<std::string> generated;
   std::optional<std::string> reproducers;
   std::string gaps = "fail";
   std::vector<std::string> optional_faults;
   std::string max_inconclusive = "10";
-  std::string shrink_time = "30s";
+  bool keep_going = false;
+  bool no_shrink = false;
 };
 
 GapPolicy parse_gap_policy(const std::string& text) {
@@ -89,6 +90,7 @@ Hunt hunt_of_test(const TestArguments& arguments, const Context& context) {
   }
   Hunt hunt{.options = campaign_options(given)};
   hunt.options.revision = context.program.revision;
+  hunt.options.until_bug = !arguments.keep_going;
   choose_seeds(given, hunt);
   if (hunt.options.seeds == 0) {
     throw ConfigError(fmt::format("--seeds {}: an empty range", given.seeds.value_or("")));
@@ -114,9 +116,11 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
                 .replays_kept = !arguments.seed,
                 .gaps = parse_gap_policy(arguments.gaps),
                 .optional_faults = arguments.optional_faults,
-                .max_inconclusive_percent = parse_max_inconclusive(arguments.max_inconclusive),
-                .shrink_time = parse_duration("--shrink-time", arguments.shrink_time)};
+                .max_inconclusive_percent = parse_max_inconclusive(arguments.max_inconclusive)};
+  if (!arguments.no_shrink)
+    plan.shrink_time = parse_duration("--shrink-time", arguments.hunt.shrink_time);
   const Selection selection = plan.hunt.selections.front();
+  for (const std::string& fault : selection.optional_faults) plan.optional_faults.push_back(fault);
   const TestResult test = run_test_cycle(std::move(plan), context);
   fmt::print("{}", arguments.hunt.json ? dump(test_json(test, selection, context))
                                        : test_text(test, selection, context));
@@ -136,9 +140,12 @@ void add_test_options(CLI::App& verb, TestArguments& arguments) {
   add("--seed", arguments.seed, "N", "Run only this seed, and no kept reproducers");
   add("--time", hunt.time, "D",
       "Begin no run later than that; without --seeds: fresh\nseeds until then");
-  add("--reproducers", arguments.reproducers, "DIR",
+  add("--reproducers,--record", arguments.reproducers, "DIR",
       "Where they are kept [seedbed_reproducers/NAME, beside\nthe scenario's file]");
-  add("--shrink-time", arguments.shrink_time, "D", "Shrink a finding for at most so long [30s]");
+  add_switch(verb, arguments.keep_going, {"--keep-going", "--fail-fast"},
+             "Run all seeds, also after a finding");
+  add("--shrink-time", hunt.shrink_time, "D", "Shrink a finding for at most so long [30s]");
+  add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"}, "Keep a finding as it is");
   add("--gaps", arguments.gaps, "WHAT",
       "What a gap does: fail; warn; or warn-coverage, which only\n"
       "warns of unreached probes and single faults [fail]");
@@ -151,7 +158,8 @@ void add_test_options(CLI::App& verb, TestArguments& arguments) {
   add("--workers", hunt.workers, "W", "Processes that run seeds [one for each core]");
   add("--twice", hunt.twice, "PERMILLE", "Run that many seeds in a thousand twice [100]");
   add("--run-timeout", hunt.run_timeout, "D", "The limit of one run, as for hunt [5m]");
-  add("--run-memory", hunt.run_memory, "SIZE", "The memory of one run, as for hunt [2g]");
+  add("--run-memory,--memory-limit", hunt.run_memory, "SIZE",
+      "The memory of one run, as for hunt [2g]");
   hunt.selection.add_to(verb);
   add("--generated", arguments.generated, "NAME",
       "The scenario's file is temporary: call it NAME, and\nkeep neither its path nor absolute "

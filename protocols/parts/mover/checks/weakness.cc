@@ -102,9 +102,7 @@ class UnreachableLeader final : public LedgerCheck {
     }
     StoreId store = 1;
     while (ledger().store(store).name != component) ++store;
-    if (stall_ == Stall::kOfBackups) {
-      return inner_->result().message.starts_with(fmt::format("in {}, ", component));
-    }
+    if (stall_ == Stall::kOfBackups) return inner_->result().contrast.system == component;
     if (stall_ == Stall::kOfClients) return ledger().config().routing().needs(store);
     return move.phase != Phase::kIdle && (store == move.route.source || store == move.route.target);
   }

@@ -104,7 +104,8 @@ class NoPhantoms final : public HistoryChecker {
         .actual = anomaly.sentence,
         .expected = "an order in which each scan finds the rows that earlier queries left",
         .decided = {},
-        .keys = {keys.begin(), keys.end()}};
+        .keys = {keys.begin(), keys.end()},
+        .anomaly = anomaly.sentence};
     if (const std::vector<Fact> sorted = in_order(facts); !sorted.empty())
       contrast.decided = sorted.back();
     EventIndex last = kNoEvent;

@@ -84,10 +84,7 @@ DebuggedRun load_debugged_run(const std::string& file, const Context& context) {
     run.trace = std::move(content);
     run.recorded = recorded_run(TraceReader(run.trace, run.path), context.protocols);
   }
-  if (runs_real_servers(run.recorded.scenario)) {
-    if (const std::optional<Objection> missing = missing_for_servers(run.recorded.scenario))
-      throw ConfigError(fmt::format("{}: {}", run.path, missing->what));
-  }
+  require_servers(run.recorded.scenario, run.path);
   return run;
 }
 

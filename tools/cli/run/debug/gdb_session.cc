@@ -16,12 +16,12 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <system_error>
 #include <utility>
 
 #include "sim/child/command.h"
 #include "sim/core/check.h"
+#include "sim/core/text/strings.h"
 #include "sim/explore/last_words.h"
 #include "tools/cli/common/exit_code.h"
 
@@ -57,8 +57,8 @@ bool can_be_started(const std::string& name) {
   };
   if (name.find('/') != std::string::npos) return is_program(name);
   const char* path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "/bin:/usr/bin" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
+  for (const std::string& folder :
+       split_terminated(path == nullptr ? "/bin:/usr/bin" : path, ':')) {
     if (is_program(std::filesystem::path(folder) / name)) return true;
   }
   return false;

@@ -1,4 +1,4 @@
-// The cycle of a test: replay the kept reproducers, hunt, shrink the first finding, and keep it.
+// A test takes all steps of the cycle (cycle/cycle.h), and judges a hunt that has found nothing.
 //
 //   TestResult result = run_test_cycle({.selection = selection, .folder = "kept"}, context);
 //   if (result.outcome != TestOutcome::kPass) fmt::print("{}\n", result.message);
@@ -30,7 +30,7 @@ struct TestPlan {
   GapPolicy gaps = GapPolicy::kFail;
   std::vector<std::string> optional_faults;  // it is only a warning if one of these never fires
   double max_inconclusive_percent = 10;
-  std::chrono::milliseconds shrink_time = std::chrono::seconds(30);
+  std::optional<std::chrono::milliseconds> shrink_time;  // none: a finding is kept as it is
 };
 
 enum class TestOutcome : uint8_t {
@@ -57,11 +57,12 @@ struct KeptReplay {
 
 struct TestResult {
   TestOutcome outcome = TestOutcome::kPass;
-  std::string message;            // why the test has not passed; may have several lines
-  std::string report;             // of the failing run, with its diagram; may be empty
-  std::optional<uint64_t> seed;   // that repeats what `message` describes
-  std::string reproducer;         // the kept file that shows the failure; may be empty
-  std::vector<std::string> gaps;  // all of them, also those that are only warnings
+  std::string message;           // why the test has not passed; may have several lines
+  std::string report;            // of the failing run, with its diagram; may be empty
+  std::optional<uint64_t> seed;  // that repeats what `message` describes
+  std::string reproducer;        // the kept file that shows the failure; may be empty
+  Diagnosis diagnosis;           // of the failing run
+  std::vector<Gap> gaps;         // all of them, also those that are only warnings
   std::vector<std::string> warnings;
   std::vector<KeptReplay> replays;
   std::optional<Hunt> hunt;  // empty if the test ended before its hunt

@@ -1,4 +1,4 @@
-#include "tools/cli/exec/go_test.h"
+#include "tools/cli/exec/go_test_binary.h"
 
 #include <algorithm>
 #include <span>

@@ -1,4 +1,4 @@
-#include "tools/cli/test/cycle.h"
+#include "tools/cli/test/test_plan.h"
 
 #include <fmt/format.h>
 
@@ -8,8 +8,6 @@
 #include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps.h"
-#include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/progress.h"
 #include "tools/cli/test/failures.h"
 
 namespace seedbed {
@@ -27,15 +25,6 @@ const CampaignFinding* first_failing_run(const CampaignResult& result) {
     if (first == nullptr && !is_inconclusive_run(finding)) first = &finding;
   }
   return first;
-}
-
-void hunt_until_a_bug(Hunt& hunt, const Context& context) {
-  Progress progress(context.terminal);
-  CampaignOptions options = hunt.options;
-  options.until_bug = true;
-  options.interrupted = interrupted;
-  options.progress = [&](const CampaignResult& so_far) { progress.show(so_far, options.time); };
-  hunt.result = run_campaign(options);
 }
 
 // The first cause decides the outcome. The message has all causes.
@@ -84,32 +73,21 @@ void judge_inconclusive_runs(const TestPlan& plan, TestResult& test) {
   fail_test(test, TestOutcome::kInconclusive, message);
 }
 
-// The hunt's other gaps are about probes and single faults, which a short hunt may miss by chance.
-std::vector<std::string> gaps_of_any_hunt(const Hunt& hunt) {
-  const ScenarioTotals& totals = hunt.result.scenarios.front();
-  return gaps_in(hunt.selections.front().scenario.data,
-                 {.signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()});
-}
-
 void judge_gaps(const TestPlan& plan, TestResult& test) {
-  const std::string prefix = plan.hunt.selections.front().scenario.name + ": ";
-  const std::vector<std::string> of_any_hunt = gaps_of_any_hunt(plan.hunt);
   std::vector<std::string> failing;
-  for (const std::string& sentence : plan.hunt.result.missing) {
-    const std::string gap = sentence.substr(sentence.starts_with(prefix) ? prefix.size() : 0);
-    const auto optional = std::ranges::find_if(plan.optional_faults, [&](const std::string& name) {
-      return gap.starts_with(fmt::format("the fault {} is configured", name));
-    });
-    if (optional != plan.optional_faults.end()) {
-      test.warnings.push_back(fmt::format("the optional fault {} never fired", *optional));
+  for (Gap gap : plan.hunt.result.gaps) {
+    if (gap.kind == Gap::Kind::kSilentFault &&
+        std::ranges::count(plan.optional_faults, gap.subject) > 0) {
+      test.warnings.push_back(fmt::format("the optional fault {} never fired", gap.subject));
       continue;
     }
+    gap.scenario.clear();  // a test has only one
     test.gaps.push_back(gap);
-    const bool is_coverage = std::ranges::count(of_any_hunt, gap) == 0;
-    if (plan.gaps == GapPolicy::kWarn || (plan.gaps == GapPolicy::kWarnOfCoverage && is_coverage)) {
-      test.warnings.push_back("no run failed, but the coverage has gaps: " + gap);
+    if (plan.gaps == GapPolicy::kWarn ||
+        (plan.gaps == GapPolicy::kWarnOfCoverage && !can_be_declared(gap.kind))) {
+      test.warnings.push_back("no run failed, but the coverage has gaps: " + to_string(gap));
     } else {
-      failing.push_back(gap);
+      failing.push_back(to_string(gap));
     }
   }
   if (failing.empty()) return;
@@ -122,11 +100,12 @@ void judge_gaps(const TestPlan& plan, TestResult& test) {
 
 TestResult run_test_cycle(TestPlan plan, const Context& context) {
   TestResult test;
-  if (plan.replays_kept) replay_kept_reproducers(plan, context, test);
+  Cycle cycle(context);
+  if (plan.replays_kept) replay_kept_reproducers(cycle, plan, context, test);
   if (test.outcome != TestOutcome::kPass) return test;
-  hunt_until_a_bug(plan.hunt, context);
+  plan.hunt.result = cycle.hunt(plan.hunt.options);
   if (const CampaignFinding* finding = first_failing_run(plan.hunt.result)) {
-    shrink_and_keep(*finding, plan, context, test);
+    shrink_and_keep(cycle, *finding, plan, context, test);
   } else {
     judge_completion(plan.hunt, test);
     judge_inconclusive_runs(plan, test);

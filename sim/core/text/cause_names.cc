@@ -1,0 +1,26 @@
+// The names of causes, as JSON and stored files have them.
+#include <algorithm>
+#include <array>
+
+#include "sim/core/limits.h"
+
+namespace seedbed {
+namespace {
+
+constexpr auto kCauseNames = std::to_array<std::string_view>(
+    {"check", "assertion", "unreachable", "exit", "panic", "hang", "memory", "flood", "deadlock",
+     "time_limit", "late_setup", "silence", "bad_output", "own_timers", "starved", "refused_call",
+     "error"});
+static_assert(kCauseNames.size() == static_cast<size_t>(Cause::kError) + 1);
+
+}  // namespace
+
+std::string_view to_string(Cause cause) { return kCauseNames.at(static_cast<size_t>(cause)); }
+
+Cause cause_named(std::string_view name) {
+  const auto* const found = std::ranges::find(kCauseNames, name);
+  return found == kCauseNames.end() ? Cause::kCheck
+                                    : static_cast<Cause>(found - kCauseNames.begin());
+}
+
+}  // namespace seedbed

@@ -1,0 +1,22 @@
+// Converts a Diagnosis to and from the form in which workers send it and reproducers keep it.
+#pragma once
+
+#include <string>
+
+#include "sim/check/checker.h"
+#include "sim/explore/reproducer.pb.h"
+
+namespace seedbed {
+
+inline void store(const Diagnosis& diagnosis, explore::StoredDiagnosis* stored) {
+  stored->set_cause(std::string(to_string(diagnosis.cause)));
+  stored->set_role(diagnosis.role);
+  stored->set_place(diagnosis.place);
+  stored->set_output(diagnosis.output);
+}
+
+inline Diagnosis from_wire(const explore::StoredDiagnosis& stored) {
+  return {cause_named(stored.cause()), stored.role(), stored.place(), stored.output()};
+}
+
+}  // namespace seedbed

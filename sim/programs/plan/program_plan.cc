@@ -1,0 +1,125 @@
+#include "sim/programs/plan/program_plan.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/core/check.h"
+#include "sim/core/text/strings.h"
+#include "sim/programs/plan/options.pb.h"
+
+namespace seedbed::programs {
+namespace {
+
+using servers::wire::Options;
+using servers::wire::Service;
+
+ImagePlan image_of_service(const Service& service, const std::string& directory) {
+  ImagePlan image{.name = {service.image(), directory},
+                  .entry_point = {service.entrypoint().begin(), service.entrypoint().end()},
+                  .directory = service.working_dir(),
+                  .user = service.user()};
+  for (const auto& mount : service.mount()) image.mounts[mount.target()] = mount.source();
+  if (!service.has_build()) return image;
+  const auto& build = service.build();
+  image.name = {"built in " + (build.context().empty() ? "." : build.context()), directory,
+                container::BuildRecipe{build.context(),
+                                       build.dockerfile(),
+                                       build.target(),
+                                       {build.arg().begin(), build.arg().end()}}};
+  return image;
+}
+
+void apply_service(const Service& service, const Options& options, RolePlan& role) {
+  if (runs_in_image(service)) role.image = image_of_service(service, role.command.directory);
+  for (const auto& one : service.depends_on())
+    role.depends_on.push_back({one.role(), condition_named(one.condition()).value()});
+  role.aliases.assign(service.alias().begin(), service.alias().end());
+  role.restart = restart_named(service.restart()).value();
+  role.max_restarts = service.max_restarts();
+  role.stop_signal = stop_signal_named(service.stop_signal()).value();
+  if (service.has_stop_grace_ms()) role.stop_grace = service.stop_grace_ms() * 1ms;
+  role.stands_in_for = service.stands_in_for();
+  role.not_simulated.assign(service.not_simulated().begin(), service.not_simulated().end());
+  if (options.ignore_shared_mounts()) return;
+  for (const auto& mount : service.shared_mount())
+    role.shared_mounts[mount.target()] = mount.source();
+  role.host_sockets.assign(service.host_socket().begin(), service.host_socket().end());
+}
+
+void apply_options(const Options& options, RolePlan& role) {
+  for (const Service& service : options.service()) {
+    if (service.role() == role.name()) apply_service(service, options, role);
+  }
+  for (const auto& user : options.user()) {
+    if (user.role() == role.name())
+      role.user = {user.id(), user.has_group() ? user.group() : user.id()};
+  }
+  for (const auto& image : options.data().image()) {
+    if (image.role() == role.name()) role.data_command = image.command();
+  }
+  role.is_test = std::ranges::count(options.test_role(), role.name()) > 0;
+}
+
+}  // namespace
+
+const RolePlan& ProgramPlan::of(const run::Role& role) const {
+  const auto found = std::ranges::find(roles, role.name(), &RolePlan::name);
+  CHECK(found != roles.end());
+  return *found;
+}
+
+ProgramPlan plan_of(const run::Scenario& data, const google::protobuf::Message* options) {
+  const auto* const of_servers = dynamic_cast<const Options*>(options);
+  ProgramPlan plan{.setup = {data.setup().begin(), data.setup().end()},
+                   .has_services = of_servers != nullptr && !of_servers->service().empty()};
+  for (const run::Role& role : data.role()) {
+    plan.roles.push_back({.own = &role, .command = command_of(data, &role)});
+    if (of_servers != nullptr) apply_options(*of_servers, plan.roles.back());
+  }
+  // A Compose file asks for a set-up phase with this command, and an image may lack the program.
+  const run::Role* const first_server = role_of(data, NodeId{1});
+  if (first_server != nullptr && plan.of(*first_server).image) std::erase(plan.setup, "true");
+  return plan;
+}
+
+Options* options_of_servers(Scenario& scenario) {
+  return dynamic_cast<Options*>(scenario.options.get());
+}
+
+std::optional<RolePlan::Condition> condition_named(std::string_view name) {
+  if (name.empty() || name == "started") return RolePlan::Condition::kStarted;
+  if (name == "ready") return RolePlan::Condition::kReady;
+  if (name == "completed") return RolePlan::Condition::kCompleted;
+  return std::nullopt;
+}
+
+std::optional<RolePlan::Restart> restart_named(std::string_view name) {
+  if (name.empty()) return RolePlan::Restart::kNo;
+  if (name == "on-failure") return RolePlan::Restart::kOnFailure;
+  if (name == "always") return RolePlan::Restart::kAlways;
+  return std::nullopt;
+}
+
+std::optional<int> stop_signal_named(std::string_view name) {
+  constexpr std::pair<std::string_view, int> kSignals[] = {
+      {"HUP", SIGHUP},   {"INT", SIGINT},   {"QUIT", SIGQUIT},  {"ABRT", SIGABRT},
+      {"KILL", SIGKILL}, {"USR1", SIGUSR1}, {"USR2", SIGUSR2},  {"ALRM", SIGALRM},
+      {"TERM", SIGTERM}, {"PWR", SIGPWR},   {"WINCH", SIGWINCH}};
+  constexpr int kLastSignal = 64;
+  if (name.empty()) return SIGTERM;
+  std::string capitals = ascii_upper(name);
+  if (capitals.starts_with("SIG")) capitals.erase(0, 3);
+  for (const auto& [known, number] : kSignals) {
+    if (capitals == known) return number;
+  }
+  for (int number = 1; number <= kLastSignal; ++number) {
+    if (name == std::to_string(number)) return number;
+  }
+  return std::nullopt;
+}
+
+bool runs_in_image(const Service& service) {
+  return !service.image().empty() || service.has_build();
+}
+
+}  // namespace seedbed::programs

@@ -1,0 +1,101 @@
+// ProgramPlan: all that a scenario says about its programs, with one record for each role.
+//
+//   const ProgramPlan plan = plan_of(scenario);
+//   for (const RolePlan& role : plan.roles) start(role.command, role.user, role.image);
+//
+// A scenario file, a Compose file, `exec`, pytest and `go test` all load into a Scenario, which
+// spreads a role over `role`, `options.service`, `options.user` and `options.data.image`. Those are
+// spellings. plan_of() resolves their names and defaults, and the code that runs programs reads
+// only the plan.
+#pragma once
+
+#include <chrono>
+#include <csignal>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/image/image_name.h"
+#include "sim/run/plan/program_roles.h"
+#include "sim/run/scenario.h"
+
+namespace seedbed::servers::wire {
+class Options;
+class Service;
+}  // namespace seedbed::servers::wire
+
+namespace seedbed::programs {
+
+// The container image in which the programs of a role run.
+struct ImagePlan {
+  container::ImageName name;
+  std::vector<std::string> entry_point;       // empty: the image's; one empty word: none
+  std::string directory;                      // empty: the image's
+  std::string user;                           // empty: the image's
+  std::map<std::string, std::string> mounts;  // paths of the host, by target
+};
+
+struct RolePlan {
+  enum class Condition { kStarted, kReady, kCompleted };
+  enum class Restart { kNo, kOnFailure, kAlways };
+  struct Dependency {
+    std::string role;
+    Condition condition = Condition::kStarted;
+  };
+  struct User {
+    uint32_t id = 0;
+    uint32_t group = 0;
+  };
+
+  const std::string& name() const { return own->name(); }
+
+  const run::Role* own = nullptr;  // its files, variables and further commands, in the scenario
+  ProgramCommand command = {};     // the role's, or else the scenario's
+  std::optional<ImagePlan> image = {};           // none: the role runs programs of the host
+  std::optional<User> user = {};                 // none: the image's, or the supervisor's default
+  std::optional<std::string> data_command = {};  // fills /data once for all seeds
+  bool is_test = false;                          // a client whose command is an ordinary test
+
+  // What a container engine would do for its nodes (node/service.h).
+  std::vector<Dependency> depends_on = {};
+  std::vector<std::string> aliases = {};
+  Restart restart = Restart::kNo;
+  uint32_t max_restarts = 0;  // in one incarnation; 0: no limit
+  int stop_signal = SIGTERM;
+  std::chrono::nanoseconds stop_grace = std::chrono::seconds(10);
+
+  // How its nodes differ from a container.
+  std::string stands_in_for = {};                         // the name of an image
+  std::map<std::string, std::string> shared_mounts = {};  // sources, by target (node/mount_watch.h)
+  std::vector<std::string> host_sockets = {};
+  std::vector<std::string> not_simulated = {};
+};
+
+struct ProgramPlan {
+  // `role` is one of the scenario's.
+  const RolePlan& of(const run::Role& role) const;
+
+  std::vector<RolePlan> roles;     // in the scenario's order
+  std::vector<std::string> setup;  // commands that the first server runs once all nodes are ready
+  bool has_services = false;       // so nodes announce their start to each other
+};
+
+// The scenario must be valid, and must outlive the plan. `options` are those of any protocol.
+ProgramPlan plan_of(const run::Scenario& data, const google::protobuf::Message* options);
+inline ProgramPlan plan_of(const Scenario& scenario) {
+  return plan_of(scenario.data, scenario.options.get());
+}
+
+// Null unless the scenario runs real servers.
+servers::wire::Options* options_of_servers(Scenario& scenario);
+
+// The spellings of a service's fields. Nothing if the name is unknown.
+std::optional<RolePlan::Condition> condition_named(std::string_view name);
+std::optional<RolePlan::Restart> restart_named(std::string_view name);
+std::optional<int> stop_signal_named(std::string_view name);  // "SIGTERM", "term" or "15"
+bool runs_in_image(const servers::wire::Service& service);
+
+}  // namespace seedbed::programs

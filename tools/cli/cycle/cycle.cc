@@ -1,0 +1,110 @@
+#include "tools/cli/cycle/cycle.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <system_error>
+#include <utility>
+
+#include "sim/core/check.h"
+#include "sim/explore/byte_comparison.h"
+#include "sim/explore/twice.h"
+#include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
+#include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/progress.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
+
+namespace seedbed {
+
+bool can_be_recorded(const CampaignFinding& finding) {
+  return finding.verdict == to_string(Verdict::kViolation) ||
+         finding.verdict == to_string(Verdict::kLiveness) ||
+         finding.verdict == to_string(Verdict::kExpectedWeakness) ||
+         finding.verdict == to_string(Verdict::kAssumptionBroken);
+}
+
+bool is_worth_shrinking(const CampaignFinding& finding) {
+  return can_be_recorded(finding) && finding.check != kCheckerRuns &&
+         finding.check != kRequiredProbe && finding.diagnosis.cause != Cause::kHang;
+}
+
+std::vector<std::filesystem::path> reproducers_in(const std::filesystem::path& folder,
+                                                  SubFolders sub_folders, std::error_code& error) {
+  std::vector<std::filesystem::path> files;
+  for (std::filesystem::recursive_directory_iterator file(folder, error), end;
+       !error && file != end; file.increment(error)) {
+    if (sub_folders == SubFolders::kLeftOut) file.disable_recursion_pending();
+    if (file->path().extension() == kReproducerSuffix) files.push_back(file->path());
+  }
+  std::ranges::sort(files);
+  return files;
+}
+
+void make_record_folder(const std::string& folder) {
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error) throw ConfigError(fmt::format("{}: {}", folder, error.message()));
+}
+
+RegressionResult Cycle::replay(const Reproducer& kept, const Scenario& present, uint32_t nearby) {
+  RegressionOptions options{.revision = context_.program.revision, .interrupted = interrupted};
+  options.nearby = nearby;
+  return check_regression(runner_, kept, present, options);
+}
+
+CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) const {
+  Progress progress(context_.terminal);
+  options.interrupted = interrupted;
+  if (shows_progress)
+    options.progress = [&](const CampaignResult& so_far) { progress.show(so_far, options.time); };
+  return run_campaign(options);
+}
+
+Cycle::Confirmation Cycle::confirm(const CampaignFinding& finding, const Scenario& scenario,
+                                   Comparison comparison) {
+  if (finding.guided)
+    return {parse_reproducer(finding.reproducer, "a finding", context_.protocols)};
+  RunResult again;
+  Reproducer recorded = record(runner_, scenario, finding.seed, context_.program.revision, &again);
+  std::string difference;
+  if (recorded.verdict != finding.verdict) {
+    difference = "the second ended with " + recorded.verdict;
+  } else if (recorded.check != finding.check && finding.check != kRequiredProbe) {
+    difference = "in the second, the verdict came from " + recorded.check;
+  } else if (comparison == Comparison::kOfWholeRuns && !interrupted()) {
+    difference = difference_when_run_again(runner_, scenario, again);
+  }
+  if (difference.empty()) return {std::move(recorded)};
+  return {.difference = std::move(difference)};
+}
+
+Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
+  ShrinkOptions options{.budget = limits.time,
+                        .revision = context_.program.revision,
+                        .interrupted = interrupted,
+                        .workers = limits.workers};
+  if (!limits.file.empty()) {
+    options.better = [&](Reproducer best) {
+      best.about = whole.about;
+      keep(best, limits.file);
+    };
+  }
+  Shrunk shrunk = seedbed::shrink(runner_, whole, options);
+  // The shrinker ran in other processes, so one more run gives the bytes that `replay` compares.
+  if (!shrunk.complete || !shrunk.failure.empty() || !subject_of(whole.scenario).is_users_code)
+    return shrunk;
+  note_output(shrunk.best, seedbed::replay(runner_, shrunk.best));
+  if (options.better) options.better(shrunk.best);
+  return shrunk;
+}
+
+void Cycle::keep(Reproducer& reproducer, const std::filesystem::path& file,
+                 const Selection* origin) {
+  if (origin != nullptr) note_origin(reproducer, *origin);
+  if (file.has_parent_path()) make_record_folder(file.parent_path().string());
+  write_reproducer(file.string(), reproducer);
+}
+
+}  // namespace seedbed
