@@ -299,6 +299,11 @@ class Java(Case):
         done = self.exec("--time-limit", "20s", "java", "-cp", ".", "A", code=124)
         self.assertIn("at A.main(A.java:1)", done.stdout)
 
+    def test_the_report_names_the_library_without_stalls(self):
+        done = self.exec("--seeds", "2", "--set", "options.supervision.stall_percent=100",
+                         "--set", "options.supervision.stall_at=sync", "java", "-version")
+        self.assertIn("no thread stalls in libjvm.so", " ".join(done.stderr.split()))
+
 
 if __name__ == "__main__":
     result = unittest.main(exit=False).result

@@ -19,8 +19,11 @@ bool has_entry_named(const std::vector<Entry>& entries, std::string_view Entry::
 
 bool holds_runtime(const code::ElfFile& file, const KnownRuntime& runtime) {
   const auto has_section = [&](std::string_view name) { return file.section(name).size() > 0; };
-  return std::ranges::any_of(runtime.sections, has_section) ||
-         std::ranges::count(runtime.sonames, file.soname()) > 0 ||
+  if (std::ranges::any_of(runtime.sections, has_section) ||
+      std::ranges::count(runtime.sonames, file.soname()) > 0)
+    return true;
+  // A large file has many symbols to read.
+  return !std::ranges::empty(runtime.functions) &&
          has_entry_named(file.function_symbols(), &code::Symbol::name, runtime.functions);
 }
 
@@ -60,6 +63,14 @@ bool is_interpreter_binary(const std::string& path) {
                               runtime.entry_points));
     });
   });
+}
+
+const KnownRuntime* runtime_without_stalls_in(const std::string& path) {
+  const KnownRuntime* runtime = nullptr;
+  code::with_binary(path, [&](const code::Binary& binary) {
+    runtime = runtime_in(binary.file, KnownRuntime::Code::kNoStalls);
+  });
+  return runtime;
 }
 
 bool is_go_test_binary(const std::string& path) {

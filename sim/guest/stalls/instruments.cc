@@ -10,6 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/next_instruction.h"
+#include "sim/guest/code/runtime_files.h"
 #include "sim/guest/coverage/block_watcher.h"
 #include "sim/guest/stalls/generated_code.h"
 #include "sim/guest/trace/filter.h"
@@ -58,6 +59,9 @@ void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
   if (!for_stalls) return;
   if (!module.table->obstacle.empty())
     report_once(fmt::format("no thread stalls in {}: {}", module.name, module.table->obstacle));
+  if (const KnownRuntime* runtime = runtime_without_stalls_in(module.mapping.path))
+    report_once(
+        fmt::format("no thread stalls in {}: it is the code of {}", module.name, runtime->name));
   const StallPlan& plan = stalls_.plan();
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
