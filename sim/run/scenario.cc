@@ -213,6 +213,13 @@ void validate_workload_and_options(const Scenario& scenario, const Validator& ch
 
 void ask_the_components(const Scenario& scenario, const PlaceOfField& place_of) {
   if (scenario.data.component().empty()) return;
+  for (size_t i = 0; i < scenario.protocol->components.size(); ++i) {
+    const ProtocolSpec& protocol = *scenario.protocol->components[i].protocol;
+    if (!subject_of(protocol).has_processes) continue;
+    Validator(place_of).fail(
+        fmt::format("component[{}].protocol", i),
+        fmt::format("{} runs programs, and cannot be a component", protocol.name));
+  }
   if (const std::optional<Objection> objection = objection_to_components(scenario)) {
     Validator(place_of).fail(objection->field, objection->what);
   }

@@ -138,7 +138,7 @@ TEST_F(Roles, AClientThatMisbehavesIsNamedAndNeverPasses) {
         std::string(cause) == "hung" ? "--set options.step_limit_ms=1500" : "";
     const nlohmann::json result = run(limit);
     EXPECT_TRUE(ends(result, "violation", check, cause));
-    EXPECT_TRUE(has(result["reason"], "(user, `python3 -S node.py`)"));
+    EXPECT_TRUE(has(result["reason"], "`python3 -S node.py`"));
   }
   write("", "role { name: 'store' } role { name: 'user' client: true command: 'yes nonsense' }");
   EXPECT_TRUE(ends(run(), "violation", "SpeaksProtocol", "c2 (user, `yes nonsense`) printed"));

@@ -17,8 +17,11 @@
 namespace seedbed::maelstrom {
 namespace {
 
-Judge::Breach breach_of(const Observed& run, const Misdeed& misdeed) {
-  return {.message = run.directory().name(misdeed.fact.node) + " " + misdeed.fact.text,
+Judge::Breach breach_of(const Observed& run, const Judge& judge, const Misdeed& misdeed) {
+  const NodeId node = misdeed.fact.node;
+  const std::string program =
+      misdeed.command.empty() ? "" : fmt::format(" ({}, `{}`)", judge.role(node), misdeed.command);
+  return {.message = fmt::format("{}{} {}", run.directory().name(node), program, misdeed.fact.text),
           .facts = {misdeed.fact},
           .due = misdeed.due,
           .cause = misdeed.cause};
@@ -27,7 +30,8 @@ Judge::Breach breach_of(const Observed& run, const Misdeed& misdeed) {
 void speaks_protocol(const Observed& run, Judge& judge) {
   judge.evaluated(run.starts() + run.calls().size());
   for (const Misdeed& misdeed : run.misdeeds()) {
-    if (misdeed.kind == wire::Breakdown::MISSPOKE) return judge.find(breach_of(run, misdeed));
+    if (misdeed.kind == wire::Breakdown::MISSPOKE)
+      return judge.find(breach_of(run, judge, misdeed));
   }
 }
 

@@ -31,6 +31,8 @@ class Judge final : public Checker {
   };
 
   Judge(std::string name, const Setup& setup, Rule rule);
+  // Empty if the node has no role.
+  std::string role(NodeId node) const;
   EventKinds interests() const override { return Observed::interests(); }
   void on_event(const TraceEvent& event) override { observed_->follow(event); }
   void finish() override { rule_(*observed_, *this); }
@@ -51,6 +53,7 @@ class Judge final : public Checker {
  private:
   std::shared_ptr<Observed> observed_;
   Rule rule_;
+  const run::Scenario& scenario_;
   wire::Options options_;
   uint64_t planned_operations_;
   Duration time_to_spread_;

@@ -166,9 +166,8 @@ void Observed::received(const TraceEvent& event) {
 void Observed::probed(const TraceEvent& event) {
   if (const auto* breakdown = payload_as<wire::Breakdown>(event)) {
     const programs::Breakdown read = kDialect.read(event).value();
-    const std::string command = read.command.empty() ? "" : fmt::format("(`{}`) ", read.command);
     misdeeds_.push_back(
-        {breakdown->kind(), fact(event, command + read.what), read.due, read.cause});
+        {breakdown->kind(), fact(event, read.what), read.due, read.cause, read.command});
   } else if (const auto* effect = payload_as<wire::Effect>(event);
              effect != nullptr && directory_.is(event.node, kService)) {
     effects_.push_back({directory_.name(event.node), effect->what(), effect->subject(),

@@ -62,6 +62,7 @@ struct Misdeed {
   Fact fact;
   std::string due;
   Cause cause = Cause::kBadOutput;
+  std::string command = {};  // of a program that has a role
 };
 
 // An interval in which a node was down or paused.

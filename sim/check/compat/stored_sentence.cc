@@ -46,8 +46,14 @@ StoredSentence read_stored_breakdown(std::string_view check, std::string_view se
     diagnosis.output.append(lines).append(rest.empty() ? "" : "\n");
     lines = rest;
   }
+  std::string own_words;  // without the commands, which stand between backquotes
+  bool is_quoted = false;
+  for (const char c : sentence) {
+    is_quoted ^= c == '`';
+    if (!is_quoted) own_words += c;
+  }
   const auto* const row = std::ranges::find_if(kWordsOfCauses, [&](const auto& words) {
-    return sentence.find(words.first) != std::string_view::npos;
+    return own_words.find(words.first) != std::string::npos;
   });
   if (row != std::end(kWordsOfCauses)) diagnosis.cause = row->second;
   return {std::move(diagnosis), std::string(sentence)};

@@ -45,7 +45,7 @@ Stop stop_from(int status) {
 void Tracee::proceed(int request, int signal) {
   if (std::exchange(registers_changed_, false)) registers_.store(id_);
   at_call_entry_ = false;
-  is_running_ = true;
+  is_running_ = request != PTRACE_DETACH;  // a debugger gets the thread stopped
   follow_supervisor(id_, &processor_);
   syscall(SYS_ptrace, request, id_, 0L, static_cast<long>(signal));
 }

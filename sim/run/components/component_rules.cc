@@ -8,7 +8,6 @@
 
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
-#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -54,7 +53,6 @@ class ComponentRules {
  private:
   std::optional<Objection> objection_to(int index) {
     const run::Component& component = scenario_.data.component(index);
-    const ComponentSpec& loaded = scenario_.protocol->components[static_cast<size_t>(index)];
     const std::string& name = component.name();
     if (!is_component_name(name)) {
       return Objection{"name", fmt::format("'{}' is no name for a component: use up to {} small "
@@ -63,10 +61,6 @@ class ComponentRules {
     }
     if (users_.contains(name)) {
       return Objection{"name", fmt::format("two components are called '{}'", name)};
-    }
-    if (subject_of(*loaded.protocol).has_processes) {
-      return Objection{"protocol", fmt::format("{} runs programs, and cannot be a component",
-                                               component.protocol())};
     }
     if (component.clients() < 0) return Objection{"clients", "clients must not be negative"};
     const run::Workload& workload = component.workload();

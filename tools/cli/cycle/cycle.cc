@@ -51,10 +51,11 @@ void make_record_folder(const std::string& folder) {
 RegressionResult Cycle::replay(const Reproducer& kept, const Scenario& present, uint32_t nearby) {
   RegressionOptions options{.revision = context_.program.revision, .interrupted = interrupted};
   options.nearby = nearby;
-  return check_regression(runner_, kept, present, options);
+  return check_regression(runner(), kept, present, options);
 }
 
-CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) const {
+CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {
+  runner_.reset();  // each worker needs the fixed address of a runner's stacks for its own
   Progress progress(context_.terminal);
   options.interrupted = interrupted;
   if (shows_progress)
@@ -67,14 +68,14 @@ Cycle::Confirmation Cycle::confirm(const CampaignFinding& finding, const Scenari
   if (finding.guided)
     return {parse_reproducer(finding.reproducer, "a finding", context_.protocols)};
   RunResult again;
-  Reproducer recorded = record(runner_, scenario, finding.seed, context_.program.revision, &again);
+  Reproducer recorded = record(runner(), scenario, finding.seed, context_.program.revision, &again);
   std::string difference;
   if (recorded.verdict != finding.verdict) {
     difference = "the second ended with " + recorded.verdict;
   } else if (recorded.check != finding.check && finding.check != kRequiredProbe) {
     difference = "in the second, the verdict came from " + recorded.check;
   } else if (comparison == Comparison::kOfWholeRuns && !interrupted()) {
-    difference = difference_when_run_again(runner_, scenario, again);
+    difference = difference_when_run_again(runner(), scenario, again);
   }
   if (difference.empty()) return {std::move(recorded)};
   return {.difference = std::move(difference)};
@@ -91,11 +92,11 @@ Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
       keep(best, limits.file);
     };
   }
-  Shrunk shrunk = seedbed::shrink(runner_, whole, options);
+  Shrunk shrunk = seedbed::shrink(runner(), whole, options);
   // The shrinker ran in other processes, so one more run gives the bytes that `replay` compares.
   if (!shrunk.complete || !shrunk.failure.empty() || !subject_of(whole.scenario).is_users_code)
     return shrunk;
-  note_output(shrunk.best, seedbed::replay(runner_, shrunk.best));
+  note_output(shrunk.best, seedbed::replay(runner(), shrunk.best));
   if (options.better) options.better(shrunk.best);
   return shrunk;
 }

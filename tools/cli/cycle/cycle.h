@@ -54,7 +54,7 @@ class Cycle {
   // the two do not fit.
   RegressionResult replay(const Reproducer& kept, const Scenario& present,
                           uint32_t nearby = RegressionOptions().nearby);
-  CampaignResult hunt(CampaignOptions options, bool shows_progress = true) const;
+  CampaignResult hunt(CampaignOptions options, bool shows_progress = true);
   // Runs the finding again, and records it. A guided hunt has done that already.
   Confirmation confirm(const CampaignFinding& finding, const Scenario& scenario,
                        Comparison comparison);
@@ -65,11 +65,12 @@ class Cycle {
   static void keep(Reproducer& reproducer, const std::filesystem::path& file,
                    const Selection* origin = nullptr);
 
-  Runner& runner() { return runner_; }
+  // For further runs of the caller, until the next hunt().
+  Runner& runner() { return runner_ ? *runner_ : runner_.emplace(); }
 
  private:
   const Context& context_;
-  Runner runner_;
+  std::optional<Runner> runner_;
 };
 
 }  // namespace seedbed

@@ -221,7 +221,7 @@ class FailureSearch {
   }
 
   // The number of seeds that were tried; 0 if one of them passes.
-  uint64_t seeds_if_all_fail() const {
+  uint64_t seeds_if_all_fail() {
     constexpr uint64_t kSample = 10;
     if (hunt_.result.endings[Verdict::kPass] > 0) return 0;
     if (arguments_.keep_going) return hunt_.result.runs;
