@@ -60,7 +60,7 @@ class SpinState {
   enum class State {
     kFree,      // it is not known to spin
     kParked,    // as is Thread::state
-    kUnparked,  // it is ready, and still stands in `loop_`
+    kUnparked,  // it is ready, and its next instruction is still in `loop_`
     kRetrying,  // it executes its first step since then
     kLeaving,   // see leave()
   };
