@@ -46,21 +46,23 @@ enum class Cause : uint8_t {
   kCheck,        // the check's own rule is broken; nothing more is known
   kAssertion,    // a program found an `always` false
   kUnreachable,  // a program reached an `unreachable`
+  kLogged,       // a program logged a forbidden pattern
   // A program, or a checker of the user's, cannot continue:
-  kExit,         // it exited, or was killed by a signal
-  kPanic,        // it panicked, and the scenario forbids that
-  kHang,         // it used up the processor time of one step
-  kMemory,       // it exceeded its limit of memory
-  kFlood,        // it printed, sent or recorded too much
-  kDeadlock,     // its threads wait for each other, or for nothing
-  kTimeLimit,    // it did not end within its virtual time
-  kLateSetup,    // it was not ready in time
-  kSilence,      // it never answered its first message
-  kBadOutput,    // it printed or recorded something malformed
-  kOwnTimers,    // it depends on real time, at a level that does not allow that
-  kStarved,      // the machine was too busy for it
-  kRefusedCall,  // it failed after Seedbed had refused it a system call
-  kError,        // any other reason, such as a command that cannot be started
+  kExit,           // it exited, or was killed by a signal
+  kPanic,          // it panicked, and the scenario forbids that
+  kHang,           // it used up the processor time of one step
+  kMemory,         // it exceeded its limit of memory
+  kFlood,          // it printed, sent or recorded too much
+  kDeadlock,       // its threads wait for each other, or for nothing
+  kTimeLimit,      // it did not end within its virtual time
+  kLateSetup,      // it was not ready in time
+  kSilence,        // it never answered its first message
+  kBadOutput,      // it printed or recorded something malformed
+  kOwnTimers,      // it depends on real time, at a level that does not allow that
+  kStarved,        // the machine was too busy for it
+  kHostExhausted,  // the machine ran out of temporary space, memory or descriptors
+  kRefusedCall,    // it failed after Seedbed had refused it a system call
+  kError,          // any other reason, such as a command that cannot be started
 };
 // The name in JSON and in stored files: "check", "hang", "refused_call".
 std::string_view to_string(Cause cause);
@@ -70,6 +72,11 @@ Cause cause_named(std::string_view name);
 // True if the cause is a limit that strikes at another point on each machine.
 constexpr bool is_machine_dependent(Cause cause) {
   return cause == Cause::kHang || cause == Cause::kMemory;
+}
+
+// True if the cause is the trouble of the host. Such a run says nothing, and no store keeps it.
+constexpr bool lies_with_host(Cause cause) {
+  return cause == Cause::kStarved || cause == Cause::kHostExhausted;
 }
 
 }  // namespace seedbed

@@ -55,6 +55,7 @@ struct Fault {
   int64_t magnitude = 0;
   bool for_good = false;  // it does not end, also when the others are healed
   std::string command{};  // only for FaultKind::kCommand
+  std::string files{};    // a pattern of the files that a fault of the disk damages; empty: all
 
   bool operator==(const Fault&) const = default;
 };

@@ -182,6 +182,12 @@ std::string gap_sign(GapSign sign, std::string_view subject, std::string_view de
   return fmt::format("{}{}\t{}", static_cast<char>(sign), subject, detail);
 }
 
+uint64_t count_of_sign(const Tally& signs, GapSign sign) {
+  uint64_t sum = 0;
+  for (const auto& entry : counts_of_sign(signs, sign)) sum += entry.second;
+  return sum;
+}
+
 std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
   std::map<std::string, std::pair<std::string, uint64_t>> groups;
   for (const auto& [text, count] : texts) {
@@ -198,8 +204,8 @@ std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
 
 std::string_view to_string(Gap::Kind kind) {
   constexpr auto kNames = std::to_array<std::string_view>(
-      {"never_ok", "client_left", "no_fault", "outside_data", "verdict", "probe", "silent_fault",
-       "drawn_fault", "not_run"});
+      {"never_ok", "client_left", "no_fault", "outside_data", "never_read", "unnoticed_rollback",
+       "unnoticed_outage", "verdict", "probe", "silent_fault", "drawn_fault", "not_run"});
   static_assert(kNames.size() == static_cast<size_t>(GapKind::kNotRun) + 1);
   return kNames.at(static_cast<size_t>(kind));
 }
@@ -247,6 +253,10 @@ void warn_of_gaps(RunResult& result, const run::Scenario& data) {
   if (has_failed || result.run_end == RunEnd::kStopped) return;
   result.gaps = gaps_in(data, {.signs = result.gap_signs, .faults = result.faults});
   result.warnings = sentences_of(result.gaps);
+}
+
+bool declares_gap(const run::Scenario& data, Gap::Kind kind) {
+  return declares(data, kind, [](std::string_view) { return false; });
 }
 
 bool allows_silent_fault(const run::Scenario& data, std::string_view fault) {

@@ -19,6 +19,24 @@
 
 namespace seedbed {
 
+enum class Gap::Kind : uint8_t {
+  // Any run of programs can show these, and `expect.gap` can declare them:
+  kNeverOk,      // no operation of the kind `subject` ended ok
+  kClientLeft,   // a client of the role `subject` left before its final turns
+  kNoFault,      // no fault fired, or none of the kind `subject` could
+  kOutsideData,  // the role `subject` kept the file `place` outside of the simulated disk
+  kNeverRead,    // a model has seen writes, and no operation that could contradict them
+  // The controls of a hunt show these (sim/explore/controls), and they can be declared too:
+  kUnnoticedRollback,  // acknowledged writes were thrown away, and no check objected
+  kUnnoticedOutage,    // the clients could reach no server, and the run passed
+  // Only a hunt shows these:
+  kVerdict,      // no run ended with the verdict `subject`, or with any
+  kProbe,        // no run reached the probe or goal `subject`
+  kSilentFault,  // the fault `subject` is configured, and never fired
+  kDrawnFault,   // swarms drew the fault `subject`, and it never fired
+  kNotRun,       // seeds or shards were not run
+};
+
 // Stores keep these by their letters.
 enum class GapSign : char {
   kTried = 't',         // operations of the kind `subject`
@@ -32,10 +50,22 @@ enum class GapSign : char {
   kTurnsTaken = 'n',    // normal turns that clients of the role `subject` took
   kTurnsSkipped = 'k',  // and those that they were too busy for
   kOmitted = 'x',       // runs of a varied workload that left out the operation `subject`
+  // What became of recorded writes (sim/programs/checks/write_signs.cc):
+  kWrites = 'W',       // acknowledged writes
+  kReads = 'R',        // ok operations whose result could contradict a write
+  kReadBack = 'B',     // writes that such an operation followed, with a restart in between
+  kStoredBy = 'S',     // runs in which the role `subject` wrote to its disk after a write began
+  kRolledBack = 'Y',   // acknowledged writes that a `restored_disk` destroyed
+  kUnanswered = 'F',   // reads after it that did not end ok; `detail` is their commonest error
+  kOkCutOff = 'C',     // ok operations of clients that could reach no server
+  kBusyUntilMs = 'U',  // when the last operation of a normal turn began, from the origin
 };
 
 // The name of a sign in a Tally. Neither text may contain a tab.
 std::string gap_sign(GapSign sign, std::string_view subject, std::string_view detail = {});
+
+// The sum of the counts of `sign`.
+uint64_t count_of_sign(const Tally& signs, GapSign sign);
 
 // The commonest of `texts`, with its count. Texts that differ only in numbers count as one.
 std::pair<std::string, uint64_t> commonest_text(const Tally& texts);
@@ -49,7 +79,7 @@ struct GapEvidence {
 // The gaps that the scenario does not declare. Empty for a scenario without programs.
 std::vector<Gap> gaps_in(const run::Scenario& data, const GapEvidence& evidence);
 // False for the kinds that a short hunt may have by chance, such as a probe that was not reached.
-constexpr bool can_be_declared(Gap::Kind kind) { return kind <= Gap::Kind::kOutsideData; }
+constexpr bool can_be_declared(Gap::Kind kind) { return kind < Gap::Kind::kVerdict; }
 std::vector<std::string> sentences_of(const std::vector<Gap>& gaps);
 
 // A sentence for each role whose clients skipped more than a third of their turns. That is no gap.
@@ -60,6 +90,8 @@ std::vector<std::string> omitted_operations_in(const Tally& signs);
 // Sets the gaps and warnings of a judged run. One that failed or was cut short gets none.
 void warn_of_gaps(RunResult& result, const run::Scenario& data);
 
+// True if `expect.gap` names `kind` without a subject.
+bool declares_gap(const run::Scenario& data, Gap::Kind kind);
 // True if `expect.gap` says that `fault` need not fire.
 bool allows_silent_fault(const run::Scenario& data, std::string_view fault);
 // True if `expect.gap` says that the file at `path` may lie outside of the simulated disk.

@@ -48,19 +48,7 @@ struct BrokenAssumption {
 
 // Something that a run or a hunt has left untested. docs/reference/gaps.md describes the kinds.
 struct Gap {
-  enum class Kind : uint8_t {
-    // Any run of programs can show these, and `expect.gap` can declare them:
-    kNeverOk,      // no operation of the kind `subject` ended ok
-    kClientLeft,   // a client of the role `subject` left before its final turns
-    kNoFault,      // no fault fired, or the set-up swallowed all of the kind `subject`
-    kOutsideData,  // the role `subject` kept the file `place` outside of the simulated disk
-    // Only a hunt shows these:
-    kVerdict,      // no run ended with the verdict `subject`, or with any
-    kProbe,        // no run reached the probe or goal `subject`
-    kSilentFault,  // the fault `subject` is configured, and never fired
-    kDrawnFault,   // swarms drew the fault `subject`, and it never fired
-    kNotRun,       // seeds or shards were not run
-  };
+  enum class Kind : uint8_t;  // to_string() gives its name
 
   Kind kind{};
   std::string scenario = {};  // its name; empty for a run, and for a gap of a whole hunt

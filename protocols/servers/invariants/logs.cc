@@ -84,7 +84,8 @@ class LogsCheck final : public programs::RecordsCheck {
       result.message = fmt::format("{} logged: {}", run().name_with_role(event.node), line);
       result.event = event.index;
       result.facts = {fact(event, "logs: " + line)};
-      result.contrast.diagnosis = {.role = run().role(event.node), .output = line};
+      result.contrast.diagnosis = {
+          .cause = Cause::kLogged, .role = run().role(event.node), .output = line};
     }
   }
 

@@ -33,6 +33,7 @@
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/child.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/run/gaps.h"
 
 namespace seedbed {
 namespace {

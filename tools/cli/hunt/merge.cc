@@ -14,6 +14,7 @@
 #include "sim/core/join.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/report/text.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"

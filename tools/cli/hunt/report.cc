@@ -21,6 +21,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/hunt/checks.h"
+#include "tools/cli/hunt/evidence.h"
 #include "tools/cli/hunt/record.h"
 #include "tools/cli/hunt/yield.h"
 
@@ -287,6 +288,7 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
       {"groups", std::move(groups)},
       {"missing", result.missing},
       {"gap_details", to_json(result.gaps)},
+      {"evidence", evidence_json(hunt)},
       {"skipped", busy_clients_in(totals.gap_signs)},
       {"unfinished", std::move(left)},
       {"lost", lost_json(hunt)},
@@ -493,6 +495,7 @@ std::string hunt_text(const Hunt& hunt, const Context& context) {
   add_served(page, hunt);
   for (const std::string& sentence : busy_clients_in(result.totals().gap_signs))
     page.item("skipped", sentence);
+  add_evidence(page, hunt);
   add_store(page, hunt);
   add_check_tallies(page, hunt);
   add_coverage(page, hunt);
