@@ -30,8 +30,8 @@ auto sent_members(CheckResult& value) {
   return std::tie(a, b, c, d, e, f, g, h, i);
 }
 auto sent_members(Fault& value) {
-  auto& [a, b, c, d, e, f, g, h, i] = value;
-  return std::tie(a, b, c, d, e, f, g, h, i);
+  auto& [a, b, c, d, e, f, g, h, i, j] = value;
+  return std::tie(a, b, c, d, e, f, g, h, i, j);
 }
 auto sent_members(RecordedStep& value) {
   auto& [a, b, c, d, e, f] = value;
