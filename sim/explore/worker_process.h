@@ -29,6 +29,7 @@ class WorkerProcess {
   WorkerProcess(const WorkerProcess&) = delete;
   WorkerProcess& operator=(const WorkerProcess&) = delete;
 
+  pid_t pid() const { return pid_; }
   const MessageSocket& socket() const { return socket_; }
   // Blocks. Lets the child's receive() fail, and waits for its end. The processor time of its
   // programs then counts for this process.

@@ -188,6 +188,15 @@ uint64_t count_of_sign(const Tally& signs, GapSign sign) {
   return sum;
 }
 
+Tally details_of_sign(const Tally& signs, GapSign sign) {
+  Tally details;
+  for (const auto& [name, count] : signs) {
+    if (name.starts_with(static_cast<char>(sign)))
+      details.emplace_back(name.substr(name.find('\t') + 1), count);
+  }
+  return details;
+}
+
 std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
   std::map<std::string, std::pair<std::string, uint64_t>> groups;
   for (const auto& [text, count] : texts) {

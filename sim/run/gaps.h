@@ -51,21 +51,27 @@ enum class GapSign : char {
   kTurnsSkipped = 'k',  // and those that they were too busy for
   kOmitted = 'x',       // runs of a varied workload that left out the operation `subject`
   // What became of recorded writes (sim/programs/checks/write_signs.cc):
-  kWrites = 'W',       // acknowledged writes
-  kReads = 'R',        // ok operations whose result could contradict a write
-  kReadBack = 'B',     // writes that such an operation followed, with a restart in between
-  kStoredBy = 'S',     // runs in which the role `subject` wrote to its disk after a write began
-  kRolledBack = 'Y',   // acknowledged writes that a `restored_disk` destroyed
-  kUnanswered = 'F',   // reads after it that did not end ok; `detail` is their commonest error
-  kOkCutOff = 'C',     // ok operations of clients that could reach no server
-  kBusyUntilMs = 'U',  // when the last operation of a normal turn began, from the origin
+  kWrites = 'W',           // acknowledged writes
+  kReads = 'R',            // ok operations whose result could contradict a write
+  kReadBack = 'B',         // writes that such an operation followed, with a fault in between
+  kStoredBy = 'S',         // runs in which the role `subject` wrote to its disk after a write began
+  kRolledBack = 'Y',       // acknowledged writes that a `restored_disk` destroyed
+  kUnanswered = 'F',       // reads after it that did not end ok; `detail` is their commonest error
+  kOkAfterRollback = 'A',  // ok operations that began after the last one
+  kOkCutOff = 'C',         // ok operations of clients that could reach no server
+  kBusyUntilMs = 'U',      // when `subject` began, from the origin; only after a `restored_disk`
 };
+// The subjects of kBusyUntilMs.
+inline constexpr std::string_view kLastWrite = "the last write";
+inline constexpr std::string_view kLastOperation = "the last operation";
 
 // The name of a sign in a Tally. Neither text may contain a tab.
 std::string gap_sign(GapSign sign, std::string_view subject, std::string_view detail = {});
 
 // The sum of the counts of `sign`.
 uint64_t count_of_sign(const Tally& signs, GapSign sign);
+// The details of `sign` with their counts, for all subjects.
+Tally details_of_sign(const Tally& signs, GapSign sign);
 
 // The commonest of `texts`, with its count. Texts that differ only in numbers count as one.
 std::pair<std::string, uint64_t> commonest_text(const Tally& texts);

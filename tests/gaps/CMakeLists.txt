@@ -2,3 +2,4 @@
 # where the supervisor cannot run.
 seedbed_python_suites(Gaps gaps_test.py QUICK Work
   SLOW Faults OutsideData DataPaths AfterSetup Roles)
+seedbed_python_suites(Controls controls_test.py QUICK Rollback SLOW Mistakes Claims Calm Stores)

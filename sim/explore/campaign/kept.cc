@@ -82,6 +82,7 @@ void KeptUnion::add(Kept kept) {
     findings_.try_emplace(std::move(key), std::move(finding));
   }
   for (SummedRuns& part : kept.parts) all_.parts.push_back(std::move(part));
+  all_.controls.merge(kept.controls);
 }
 
 Kept KeptUnion::take() {

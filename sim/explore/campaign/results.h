@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct CampaignFinding {
   // Set by the program that reports the finding: a file that shows the same verdict and check.
   std::string reproducer_file{};
   Diagnosis diagnosis{};  // of `message`
+  // It is that of the hunt's calm run, which has no faults. If `reproducer` is not empty, the seed
+  // alone gives another run.
+  bool calm = false;
 };
 
 // One run of a campaign.
@@ -95,7 +99,8 @@ struct Kept {
   std::vector<uint64_t> unfinished;
   // The seeds by RunRecord::check_summary. Lacks those that releases up to 3b3874d2 ran.
   std::map<std::string, SeedSet> by_check_summary;
-  std::vector<SummedRuns> parts{};  // what the sums of `totals` are made of
+  std::vector<SummedRuns> parts{};   // what the sums of `totals` are made of
+  std::set<std::string> controls{};  // internal: serialized records of calm runs and controls
 };
 
 // Adds `count` to the entry of that name, which is made at the end if there is none.

@@ -243,6 +243,10 @@ void Store::add_detections(size_t scenario, const std::string& check,
   });
 }
 
+void Store::add_control(size_t scenario, const std::string& record) {
+  in_transaction([&] { add_control_row(database(), rows_.at(scenario), record); });
+}
+
 std::vector<StoredFinding> read_findings(const std::string& path) {
   std::vector<StoredFinding> findings;
   with_clear_errors(path, [&] {

@@ -105,6 +105,9 @@ class Store {
   void add_detections(size_t scenario, const std::string& check,
                       const std::vector<Detection>& detections);
 
+  // Internal: adds an element of Kept::controls at once. Throws StoreError.
+  void add_control(size_t scenario, const std::string& record);
+
   const std::string& path() const { return path_; }
 
   // For work on the rows themselves (store_rows.h). in_transaction() throws StoreError.

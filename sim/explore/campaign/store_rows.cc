@@ -205,6 +205,10 @@ Kept load_campaign(Database& database, uint64_t campaign) {
   load_parts(database, campaign, kept);
   sum_parts(kept);
   load_findings(database, campaign, kept);
+  if (has_table(database, "controls")) {
+    Statement controls = database.prepare("SELECT record FROM controls WHERE campaign = ?");
+    for (controls.bind(campaign); controls.step();) kept.controls.insert(controls.text(0));
+  }
   if (!has_table(database, "features")) return kept;
   Statement features = database.prepare("SELECT feature, runs FROM features WHERE campaign = ?");
   for (features.bind(campaign); features.step();) {
@@ -240,6 +244,12 @@ void replace_campaign(Database& database, uint64_t campaign, const Kept& kept,
   for (const CampaignFinding& finding : kept.findings) {
     findings.add(campaign, finding, reproduce(finding));
   }
+  for (const std::string& record : kept.controls) add_control_row(database, campaign, record);
+}
+
+void add_control_row(Database& database, uint64_t campaign, const std::string& record) {
+  database.prepare("INSERT OR IGNORE INTO controls VALUES (?, CAST(? AS BLOB))")
+      .run(campaign, record);
 }
 
 void add_sums(Database& database, uint64_t campaign, const ScenarioTotals& totals) {

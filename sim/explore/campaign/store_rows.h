@@ -32,6 +32,8 @@ Kept load_campaign(Database& database, uint64_t campaign);
 void replace_campaign(Database& database, uint64_t campaign, const Kept& kept,
                       const std::function<std::string(const CampaignFinding&)>& reproduce);
 
+// Adds an element of Kept::controls.
+void add_control_row(Database& database, uint64_t campaign, const std::string& record);
 // Adds to the sums of the runs that hunts have written to this store.
 void add_sums(Database& database, uint64_t campaign, const ScenarioTotals& totals);
 // The id of a summary in check_summaries, which gets a row if it has none.

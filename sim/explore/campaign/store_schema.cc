@@ -121,6 +121,11 @@ CREATE TABLE IF NOT EXISTS plans (
 CREATE TABLE IF NOT EXISTS merged_parts (
   campaign INTEGER NOT NULL,
   part BLOB NOT NULL);
+-- A ControlRecord (controls.proto) for each calm run and control. They count as no seed.
+CREATE TABLE IF NOT EXISTS controls (
+  campaign INTEGER NOT NULL,
+  record BLOB NOT NULL,
+  UNIQUE (campaign, record));
 )";
 
 uint64_t only_number(Database& database, std::string_view sql) {

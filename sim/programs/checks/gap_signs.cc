@@ -7,6 +7,7 @@
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/skipped_turns.h"
+#include "sim/programs/checks/write_signs.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/gaps.h"
@@ -37,11 +38,12 @@ class GapSigns final : public RecordsCheck {
         turns_(scenario_) {}
 
   EventKinds interests() const override {
-    return RecordsView::interests().with(EventKind::kChoice).with(EventKind::kCrash);
+    return WriteSigns::with_interests(RecordsView::interests());
   }
 
   void on_event(const TraceEvent& event) override {
     RecordsCheck::on_event(event);
+    writes_.on_event(event);
     if (event.kind == EventKind::kCrash && event.bytes != kProcessKilled)
       last_power_cut_[event.node] = event.id;
     if (event.kind != EventKind::kChoice) return;
@@ -75,6 +77,7 @@ class GapSigns final : public RecordsCheck {
       signs_[gap_sign(GapSign::kError, name, error)] = times;
     }
     count_turns();
+    writes_.add_to(signs_);
     for (const RecordedObservation& observation : run().observations) {
       if (observation.name == kOmittedOperation)
         signs_[gap_sign(GapSign::kOmitted, one_line(observation.value, kMaxSignBytes))] = 1;
@@ -111,6 +114,7 @@ class GapSigns final : public RecordsCheck {
   const run::Scenario& scenario_;
   GapSign outside_data_;
   SkippedTurns turns_;
+  WriteSigns writes_{run()};
   std::map<NodeId, uint64_t> last_power_cut_;  // the incarnation that it ended
   std::map<std::string, std::string> files_;   // by reader
   std::map<std::string, uint64_t> signs_;

@@ -21,12 +21,23 @@ Progress::~Progress() {
 
 void Progress::show(const CampaignResult& so_far,
                     std::optional<std::chrono::milliseconds> time_limit) {
+  if (is_due()) print(progress_line(so_far, time_limit));
+}
+
+void Progress::show(std::string_view work) {
+  if (is_due()) print(std::string(work));
+}
+
+bool Progress::is_due() {
   const auto now = std::chrono::steady_clock::now();
   const auto pause = terminal_.moving_progress ? std::chrono::milliseconds(200)
                                                : std::chrono::milliseconds(10'000);
-  if (now - shown_ < pause) return;
+  if (now - shown_ < pause) return false;
   shown_ = now;
-  const std::string line = progress_line(so_far, time_limit);
+  return true;
+}
+
+void Progress::print(const std::string& line) {
   if (!terminal_.moving_progress) {
     fmt::print(stderr, "{}\n", line);
     return;

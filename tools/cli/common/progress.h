@@ -7,6 +7,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "sim/check/counterexample/counterexample.h"
 #include "sim/explore/campaign/campaign.h"
@@ -23,8 +24,13 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void show(const CampaignResult& so_far, std::optional<std::chrono::milliseconds> time_limit);
+  // Shows what is being done beside the seeds.
+  void show(std::string_view work);
 
  private:
+  bool is_due();
+  void print(const std::string& line);
+
   Terminal terminal_;
   std::chrono::steady_clock::time_point shown_ = std::chrono::steady_clock::now();
   bool line_stands_ = false;

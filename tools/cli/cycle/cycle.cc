@@ -63,9 +63,25 @@ CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {
   return run_campaign(options);
 }
 
+Cycle::Hunted Cycle::hunt_with_controls(CampaignOptions options,
+                                        const std::function<void()>& before_seeds) {
+  runner_.reset();
+  Progress progress(context_.terminal);
+  options.interrupted = interrupted;
+  options.progress = [&, time = options.time](const CampaignResult& so_far) {
+    progress.show(so_far, time);
+  };
+  HuntControls controls(std::move(options), [&](std::string_view work) { progress.show(work); });
+  controls.run_calm_runs();
+  if (before_seeds) before_seeds();
+  CampaignResult result = controls.run_seeds();
+  controls.run_controls(result);
+  return {std::move(result), controls.records()};
+}
+
 Cycle::Confirmation Cycle::confirm(const CampaignFinding& finding, const Scenario& scenario,
                                    Comparison comparison) {
-  if (finding.guided)
+  if (finding.guided || !finding.reproducer.empty())
     return {parse_reproducer(finding.reproducer, "a finding", context_.protocols)};
   RunResult again;
   Reproducer recorded = record(runner(), scenario, finding.seed, context_.program.revision, &again);

@@ -9,12 +9,14 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
 
 #include "sim/explore/campaign/campaign.h"
+#include "sim/explore/controls/hunt_controls.h"
 #include "sim/explore/reproducer/regress.h"
 #include "sim/explore/reproducer/shrink.h"
 #include "tools/cli/common/context.h"
@@ -42,6 +44,10 @@ class Cycle {
     std::optional<Reproducer> reproducer = {};  // none if the finding does not repeat
     std::string difference = {};                // then: how the runs differ
   };
+  struct Hunted {
+    CampaignResult result;
+    std::vector<ControlRecords> controls;  // by scenario
+  };
   struct ShrinkLimits {
     std::chrono::milliseconds time = ShrinkOptions().budget;
     uint32_t workers = 1;
@@ -54,8 +60,13 @@ class Cycle {
   // the two do not fit.
   RegressionResult replay(const Reproducer& kept, const Scenario& present,
                           uint32_t nearby = RegressionOptions().nearby);
+  // Runs the seeds alone.
   CampaignResult hunt(CampaignOptions options, bool shows_progress = true);
-  // Runs the finding again, and records it. A guided hunt has done that already.
+  // For a user's programs, a calm run comes before the seeds, and controls come before a pass.
+  // `before_seeds` is called between the calm runs and the seeds, and may be empty.
+  Hunted hunt_with_controls(CampaignOptions options,
+                            const std::function<void()>& before_seeds = {});
+  // Runs the finding again, and records it. A finding with a reproducer needs no run.
   Confirmation confirm(const CampaignFinding& finding, const Scenario& scenario,
                        Comparison comparison);
   // If that fails, Shrunk::best is `whole`.

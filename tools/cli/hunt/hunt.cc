@@ -90,8 +90,10 @@ void run(Hunt& hunt, Store* store, CodeCoverage& coverage, const HuntArguments& 
       throw OutputError(error.what());
     }
   }
-  coverage.start();
-  hunt.result = Cycle(context).hunt(hunt.options);
+  auto [result, controls] =
+      Cycle(context).hunt_with_controls(hunt.options, [&] { coverage.start(); });
+  hunt.result = std::move(result);
+  hunt.controls = std::move(controls);
   commands->name_files(hunt.result.findings);
   if (store == nullptr || !hunt.result.store_failure.empty()) return;
   try {

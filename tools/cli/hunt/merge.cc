@@ -13,6 +13,7 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/explore/campaign/ledger.h"
+#include "sim/explore/controls/calm_run.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
@@ -183,10 +184,17 @@ Hunt hunt_of(StoredHunt stored, const Context& context) {
     hunt.selections.push_back(selection_of(target, plan.clients_only(), context));
     hunt.options.scenarios.push_back(hunt.selections.back().scenario);
   }
-  set_seeds(stored, hunt.options);
   const std::vector<Shortfall> shortfalls = shortfalls_of(stored);
+  for (Kept& kept : stored.kept) {
+    const ControlRecords& records = hunt.controls.emplace_back(control_records_in(kept));
+    if (!records.empty() && records.front().outcome() == explore::ControlRecord::FAILED)
+      add_calm_failure(records.front(), hunt.controls.size() - 1, kept);
+  }
+  set_seeds(stored, hunt.options);
   hunt.options.kept = std::move(stored.kept);
   hunt.result = CampaignLedger(hunt.options).close(/*came_to_its_end=*/true);
+  for (size_t i = 0; i < hunt.controls.size(); ++i)
+    add_gaps_of_controls(hunt.controls[i], hunt.options.scenarios[i], hunt.result);
   hunt.result.runs_before = 0;
   if (plan.seeds() == 0) hunt.result.planned = hunt.result.runs;
   add_shortfalls(shortfalls, hunt);

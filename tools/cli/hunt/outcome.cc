@@ -51,7 +51,7 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage&
   if (!hunt.result.store_failure.empty()) {
     fmt::print(stderr, "{}: error: {}\n", context.program.name, hunt.result.store_failure);
   }
-  if (is_guided(hunt)) write_reproducers(hunt, arguments, context);
+  write_reproducers(hunt, arguments, context);
   for (const std::string& path : arguments.reports.paths()) hunt.files.push_back(shell_word(path));
   if (arguments.json) {
     Json json = hunt_json(hunt, hunt.options.revision);

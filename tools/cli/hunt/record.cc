@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <system_error>
 
 #include "sim/core/check.h"
@@ -99,7 +100,9 @@ void require_record_folder(const HuntArguments& arguments) {
 
 std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding,
                                 const HuntArguments& arguments, const Context& context) {
-  if (!finding.guided && (!can_be_recorded(finding) || finding.check == kRequiredProbe)) return {};
+  if (!finding.guided && finding.reproducer.empty() &&
+      (!can_be_recorded(finding) || finding.check == kRequiredProbe))
+    return {};
   const Selection& selection = hunt.selections[finding.scenario];
   // A merge may run with other code than the hunt did, or without its programs.
   std::optional<Reproducer> reproducer =
@@ -121,9 +124,15 @@ std::string extract_command(const Selection& selection, const std::string& store
 void write_reproducers(Hunt& hunt, const HuntArguments& arguments, const Context& context) {
   std::map<ReproducerKey, std::string> files;  // empty: the first of that kind has no reproducer
   for (CampaignFinding& finding : hunt.result.findings) {
+    if (!is_guided(hunt) && finding.reproducer.empty()) continue;
     const auto [file, is_first] = files.try_emplace(reproducer_key(finding));
     std::string path = finding.reproducer_file;  // set if it was written during the hunt
-    if (is_first && path.empty()) path = write_reproducer_of(hunt, finding, arguments, context);
+    try {
+      if (is_first && path.empty()) path = write_reproducer_of(hunt, finding, arguments, context);
+    } catch (const std::runtime_error& error) {
+      if (is_guided(hunt)) throw;  // it has made sure of its folder, which no other hunt needs
+      fmt::print(stderr, "not recorded: {}\n", error.what());
+    }
     if (is_first && !path.empty()) {
       hunt.files.push_back(shell_word(path));
       file->second = fs::absolute(path).lexically_normal().string();

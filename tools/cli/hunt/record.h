@@ -18,8 +18,9 @@ void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Con
 // Before a guided hunt: throws ConfigError if its reproducers could not be written.
 void require_record_folder(const HuntArguments& arguments);
 
-// After a guided hunt, and before its report: writes a reproducer for each scenario, verdict and
-// check, and names it in the findings. record_findings() then only shrinks those of the groups.
+// Before the report of a guided hunt: writes a reproducer for each scenario, verdict and check, and
+// names it in the findings. record_findings() then only shrinks those of the groups. In any other
+// hunt, it does so for a failed calm run that its seed does not repeat.
 void write_reproducers(Hunt& hunt, const HuntArguments& arguments, const Context& context);
 
 // Writes the reproducer of one finding of a guided hunt, and returns its path. Empty if only its

@@ -21,6 +21,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/hunt/checks.h"
+#include "tools/cli/hunt/controls.h"
 #include "tools/cli/hunt/evidence.h"
 #include "tools/cli/hunt/record.h"
 #include "tools/cli/hunt/yield.h"
@@ -108,12 +109,13 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
   page.hanging(fmt::format("  {}  ", finding.verdict),
                fmt::format("{}{}  {}{}", selection.scenario.name,
                            finding.check.empty() ? "" : "  [" + finding.check + "]",
-                           count_text(group.count, is_guided(hunt) ? "trial" : "seed"),
+                           finding.calm && group.count == 1
+                               ? "the calm run"
+                               : count_text(group.count, is_guided(hunt) ? "trial" : "seed"),
                            group.faults.empty()
                                ? ""
                                : fmt::format(", all under {}", join_with(group.faults, ", "))));
-  add_message(page, fmt::format("{} {}: {}", finding.guided ? "trial" : "seed",
-                                seed_text(finding.seed), finding.message));
+  add_message(page, fmt::format("{}: {}", name_of_run(finding), finding.message));
   const std::vector<std::string> drawn = drawn_for(selection, finding);
   if (!drawn.empty()) page.hanging("    drawn: ", join_with(drawn, ", "));
   if (group.checks.size() > 1) {
@@ -217,6 +219,7 @@ Json finding_json(const Selection& selection, const CampaignFinding& finding) {
                   {"broken", finding.broken},
                   {"drawn", drawn_for(selection, finding)},
                   {"guided", finding.guided},
+                  {"calm", finding.calm},
                   {"reproducer", finding.reproducer_file.empty() ? Json(nullptr)
                                                                  : Json(finding.reproducer_file)}};
   return with_diagnosis(json, finding.diagnosis);
@@ -288,6 +291,7 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
       {"groups", std::move(groups)},
       {"missing", result.missing},
       {"gap_details", to_json(result.gaps)},
+      {"controls", controls_json(hunt)},
       {"evidence", evidence_json(hunt)},
       {"skipped", busy_clients_in(totals.gap_signs)},
       {"unfinished", std::move(left)},
@@ -351,6 +355,11 @@ std::vector<std::string> lost_sentences(const Hunt& hunt) {
     if (sentences.size() == kLostShown) break;
   }
   return sentences;
+}
+
+std::string name_of_run(const CampaignFinding& finding) {
+  return fmt::format("{} {}{}", finding.guided ? "trial" : "seed", seed_text(finding.seed),
+                     finding.calm ? ", without any fault" : "");
 }
 
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding) {
@@ -436,7 +445,11 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
                      "see a kept run in which the planted bug shows"});
   }
   const bool lacks_shards = !hunt.merged.is_null() && !hunt.merged["missing_shards"].empty();
-  if (!result.missing.empty() && !lacks_shards && hunt.options.seeds < kEndlessSeeds / 4) {
+  const auto is_of_control = [](const Gap& gap) {
+    return gap.kind == Gap::Kind::kUnnoticedRollback || gap.kind == Gap::Kind::kUnnoticedOutage;
+  };
+  if (!std::ranges::all_of(result.gaps, is_of_control) && !lacks_shards &&
+      hunt.options.seeds < kEndlessSeeds / 4) {
     steps.push_back({longer(hunt, context), "more seeds reach more"});
   }
   return steps;
@@ -495,6 +508,7 @@ std::string hunt_text(const Hunt& hunt, const Context& context) {
   add_served(page, hunt);
   for (const std::string& sentence : busy_clients_in(result.totals().gap_signs))
     page.item("skipped", sentence);
+  add_controls(page, hunt);
   add_evidence(page, hunt);
   add_store(page, hunt);
   add_check_tallies(page, hunt);

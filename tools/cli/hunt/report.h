@@ -8,6 +8,7 @@
 #include "sim/explore/campaign/campaign.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/explore/campaign/shard.h"
+#include "sim/explore/controls/hunt_controls.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
 
@@ -22,6 +23,7 @@ struct Hunt {
   std::optional<HuntShard> shard{};
   Json merged{};  // what only `merge` reports in JSON; null in a hunt
   bool gaps_are_warnings = false;
+  std::vector<ControlRecords> controls{};  // by scenario
 };
 
 // The number of seeds of a hunt without --seeds: unlimited in practice.
@@ -43,6 +45,8 @@ std::vector<std::string> lost_sentences(const Hunt& hunt);
 // The findings, grouped by probable bug.
 std::vector<Group> groups_of(const Hunt& hunt);
 
+// "seed 3", "trial 3", or "seed 3, without any fault".
+std::string name_of_run(const CampaignFinding& finding);
 // The command that reproduces the finding.
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding);
 // The settings that the seed draws, each as "path=value".

@@ -161,7 +161,7 @@ void keep_for_test(Reproducer reproducer, const CampaignFinding& finding, const 
 }  // namespace
 
 std::string finding_headline(const CampaignFinding& finding) {
-  return fmt::format("{} {}: {}: {}", finding.guided ? "trial" : "seed", seed_text(finding.seed),
+  return fmt::format("{}: {}: {}", name_of_run(finding),
                      finding.check.empty() ? finding.verdict : finding.check, finding.message);
 }
 
@@ -185,7 +185,7 @@ void replay_kept_reproducers(Cycle& cycle, const TestPlan& plan, const Context& 
 
 void shrink_and_keep(Cycle& cycle, const CampaignFinding& finding, const TestPlan& plan,
                      const Context& context, TestResult& test) {
-  if (!finding.guided) test.seed = finding.seed;
+  if (!finding.guided && finding.reproducer.empty()) test.seed = finding.seed;
   if (finding.verdict == "nondeterminism") {
     return fail_as_nondeterministic(finding, finding.message, test);
   }
@@ -215,8 +215,7 @@ void shrink_and_keep(Cycle& cycle, const CampaignFinding& finding, const TestPla
   // The report would take another run. `replay` prints it from the kept file.
   if (interrupted() && subject_of(scenario).is_users_code) return;
   const std::string origin =
-      fmt::format("{}from {} {}", plan.shrink_time ? "shrunk " : "",
-                  finding.guided ? "trial" : "seed", seed_text(finding.seed));
+      fmt::format("{}from {}", plan.shrink_time ? "shrunk " : "", name_of_run(finding));
   test.report = report_of_replay(cycle.runner(), small, origin, context);
 }
 

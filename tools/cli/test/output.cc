@@ -13,6 +13,7 @@
 #include "sim/run/gaps.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
+#include "tools/cli/hunt/controls.h"
 #include "tools/cli/hunt/evidence.h"
 
 namespace seedbed {
@@ -139,7 +140,10 @@ std::string test_text(const TestResult& test, const Selection& selection, const 
     add_test_message(page, fmt::format("{}\n{}", test.message, facts.remedy));
   }
   if (!test.report.empty()) page.append(test.report + "\n\n");
-  if (test.hunt && test.report.empty()) add_evidence(page, *test.hunt);
+  if (test.hunt && test.report.empty()) {
+    add_controls(page, *test.hunt);
+    add_evidence(page, *test.hunt);
+  }
   for (const std::string& warning : test.warnings) page.item("warning", plain(warning));
   for (const KeptReplay& replay : test.replays) {
     if (replay.failed) continue;

@@ -103,7 +103,9 @@ TestResult run_test_cycle(TestPlan plan, const Context& context) {
   Cycle cycle(context);
   if (plan.replays_kept) replay_kept_reproducers(cycle, plan, context, test);
   if (test.outcome != TestOutcome::kPass) return test;
-  plan.hunt.result = cycle.hunt(plan.hunt.options);
+  auto [result, controls] = cycle.hunt_with_controls(plan.hunt.options);
+  plan.hunt.result = std::move(result);
+  plan.hunt.controls = std::move(controls);
   if (const CampaignFinding* finding = first_failing_run(plan.hunt.result)) {
     shrink_and_keep(cycle, *finding, plan, context, test);
   } else {
