@@ -27,6 +27,7 @@
 #include "sim/programs/records/words.h"
 #include "sim/run/branch/program_control.h"
 #include "sim/run/plan/composer_role.h"
+#include "sim/run/plan/member_roles.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/unsimulated_use.h"
 
@@ -87,6 +88,7 @@ programs::DataOptions data_options(const wire::DataDirectory& wanted) {
                              .file_system = guest::file_system_named(wanted.file_system()).value()};
   data.torn_sectors = wanted.torn_sectors();
   data.evict_percent = wanted.evict_percent();
+  data.durable_first_start = wanted.durable_first_start();
   if (wanted.has_capacity_mib()) data.capacity_bytes = uint64_t{wanted.capacity_mib()} << 20;
   return data;
 }
@@ -127,12 +129,13 @@ bool has_invariants(const Setup& setup) {
   return options.never_logged_size() + options.no_rows_size() + options.test_role_size() > 0;
 }
 
-// A role keeps its last node. The commands of a template know all servers by fixed names.
+// A role keeps its last node that is no spare. The commands of a template know all servers by fixed names.
 bool needs_server(const Setup& setup, NodeId server) {
   const run::Scenario& data = *setup.scenario;
   return !data.test_template().empty() ||
          std::none_of(setup.servers.begin(), setup.servers.end(), [&](NodeId other) {
-           return other != server && role_of(data, other) == role_of(data, server);
+           return other != server && role_of(data, other) == role_of(data, server) &&
+                  !is_spare(data, other);
          });
 }
 
@@ -168,6 +171,7 @@ std::vector<ProbeSpec> probes_of_services() {
   return {{programs::kRestartProbe, "a server exited, and its restart policy started it again"},
           {programs::kFailedFaultCommandProbe,
            "These commands of faults failed, and may have had no effect:", true},
+          {kNoFileMatchedProbe, "These faults did not fire, for lack of a file:", true},
           {programs::kHostProgramProbe,
            "Programs of this host, whose versions may differ, stood in for images:", true},
           {programs::kNotSimulatedProbe, "Unlike in a container, this was not simulated:", true},
@@ -208,6 +212,7 @@ ProtocolSpec spec() {
   spec.make_process = server_of(Version::kPresent);
   spec.earlier = {{"earlier", "each role runs its earlier_command", server_of(Version::kEarlier)}};
   spec.make_client_program = make_client;
+  spec.orders = {"add_server", "remove_server"};
   spec.part = [](const Setup& setup, NodeId server) {
     return role_of(*setup.scenario, server)->name();
   };

@@ -80,6 +80,13 @@ std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, co
     rules.object("options.data.file_system",
                  fmt::format("'{}' is none of ext4, xfs and posix", wanted.file_system()));
   }
+  for (const run::Role& role : setup.scenario->role()) {
+    if (!wanted.durable_first_start() || role.client() || !role.ready().empty()) continue;
+    rules.object("options.data.durable_first_start",
+                 fmt::format("give the role {} a `ready` command, whose success ends its first "
+                             "start; `ready: \"sleep 1\"` waits for a second",
+                             role.name()));
+  }
   require_distinct_roles(rules, setup, "options.data.image", wanted.image());
   for (const wire::DataImage& image : wanted.image())
     rules.command("options.data.image", image.command());

@@ -6,12 +6,20 @@
 
 namespace seedbed {
 
+// The row whose `begin`, `step`, `end` and `ends_itself` apply. That is the catalogue's, except for
+// a change of the members of real servers. `programs` may be null.
+const FaultInfo& effects_of(FaultKind kind, const ProgramFaults* programs);
+
 class Injector::Active final : public Action {
  public:
-  Active(Injector& injector, const Fault& planned) : fault(planned), injector_(injector) {}
+  Active(Injector& injector, const Fault& planned)
+      : fault(planned),
+        effects(effects_of(planned.kind, injector.options_.programs.get())),
+        injector_(injector) {}
   void fire() override { applied ? injector_.advance(*this) : injector_.begin(*this); }
 
   Fault fault;  // its targets are resolved when it begins
+  const FaultInfo& effects;
   bool applied = false;
   bool fired = false;
   bool doomed = false;  // its target is as good as dead: it begins, whatever else happens

@@ -1,4 +1,5 @@
 // Faults that need real servers: their signals, their commands and their connections.
+#include "sim/fault/active.h"
 #include "sim/fault/catalogue.h"
 #include "sim/fault/program_faults.h"
 
@@ -25,6 +26,11 @@ bool continue_restart(const Stage& stage, ProgramFaults::Restart& restart) {
   const NodeId target = stage.fault.targets[restart.target];
   const bool is_healed = stage.programs->is_healed;
   const Time now = stage.world.scheduler().now();
+  if ((restart.phase == kWaiting || restart.phase == kStarting) &&
+      stage.programs->is_idle(target)) {
+    restart = {.target = restart.target + 1};
+    return restart.target < stage.fault.targets.size();
+  }
   switch (restart.phase) {
     case kWaiting:
       if (is_healed) return false;
@@ -71,6 +77,13 @@ void take_command_step(Stage& stage) {
   if (stage.step == 0) server->run_command(stage.fault);
   if (server->runs_command(stage.fault)) stage.next = kPollingPause;
 }
+
+void take_member_step(Stage& stage) {
+  if (stage.programs->members->continue_change(stage)) stage.next = kPollingPause;
+}
+
+const FaultInfo kEffectsOfMemberChange{
+    .ends_itself = true, .begin = take_member_step, .step = take_member_step};
 
 void begin_reply_loss(Stage& stage) {
   if (stage.programs == nullptr) return;
@@ -147,5 +160,9 @@ const FaultInfo kApplicationFaults[] = {
 }  // namespace
 
 std::span<const FaultInfo> application_faults() { return kApplicationFaults; }
+
+const FaultInfo& effects_of(FaultKind kind, const ProgramFaults* programs) {
+  return programs != nullptr && is_member_change(kind) ? kEffectsOfMemberChange : info(kind);
+}
 
 }  // namespace seedbed

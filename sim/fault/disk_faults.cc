@@ -1,6 +1,7 @@
 // Faults of disks.
 #include <algorithm>
 
+#include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
 #include "sim/world/sites.h"
 
@@ -12,12 +13,24 @@ using Trouble = DiskTrouble (*)(const Stage& stage);
 
 template <Trouble trouble>
 void begin(Stage& stage) {
-  for (const NodeId id : stage.fault.targets) stage.world.node(id).disk().worsen(trouble(stage));
+  for (const NodeId id : stage.fault.targets) {
+    if (stage.fault.files.empty()) {
+      stage.world.node(id).disk().worsen(trouble(stage));
+    } else {
+      worsen_files(stage, id, trouble(stage));
+    }
+  }
 }
 
 template <Trouble trouble>
 void end(Stage& stage) {
-  for (const NodeId id : stage.fault.targets) stage.world.node(id).disk().ease(trouble(stage));
+  for (const NodeId id : stage.fault.targets) {
+    if (stage.fault.files.empty()) {
+      stage.world.node(id).disk().ease(trouble(stage));
+    } else {
+      ease_files(stage, id);
+    }
+  }
 }
 
 DiskTrouble slow(const Stage& stage) { return {.latency = stage.microseconds()}; }
@@ -38,7 +51,11 @@ void rot(Stage& stage) {
   for (const NodeId id : stage.fault.targets) {
     const uint64_t bits = stage.draw(kRottenSectors, number(id));
     const auto sectors = static_cast<uint64_t>(std::max<int64_t>(stage.fault.magnitude, 0));
-    stage.world.node(id).disk().rot(bits, sectors);
+    if (stage.fault.files.empty()) {
+      stage.world.node(id).disk().rot(bits, sectors);
+    } else {
+      rot_files(stage, id, bits, sectors);
+    }
   }
 }
 

@@ -6,6 +6,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/fault/active.h"
+#include "sim/fault/aimed_files.h"
 #include "sim/fault/program_faults.h"
 
 namespace seedbed {
@@ -74,7 +75,7 @@ void Injector::cut_short(uint32_t id, Time end, Duration at_least) {
     Active& active = *active_[i];
     Fault& fault = active.fault;
     // A fault that is only just beginning is not pending yet.
-    if (fault.id != id || !active.applied || !active.pending() || info(fault.kind).step != nullptr)
+    if (fault.id != id || !active.applied || !active.pending() || active.effects.step != nullptr)
       continue;
     const Time begun = active.ends - fault.duration;
     end = std::max(end, begun + at_least);
@@ -87,6 +88,9 @@ void Injector::cut_short(uint32_t id, Time end, Duration at_least) {
 }
 
 uint64_t Injector::fired(FaultKind kind) const {
+  const ProgramFaults* const programs = options_.programs.get();
+  if (programs != nullptr && programs->members != nullptr && is_member_change(kind))
+    return programs->members->completed(kind);
   const FaultInfo& row = info(kind);
   return row.fired != nullptr ? row.fired(world_) : fired_[static_cast<size_t>(kind)];
 }
@@ -221,6 +225,10 @@ bool Injector::possible(const Fault& fault) const {
   if (fault.targets.empty()) return false;
   const FaultInfo& row = info(fault.kind);
   if (row.possible != nullptr && !row.possible(world_, fault.targets.front())) return false;
+  const auto is_idle = [&](NodeId id) { return options_.programs->is_idle(id); };
+  if (options_.programs != nullptr && row.aim == Aim::kServer && !is_member_change(fault.kind) &&
+      std::ranges::all_of(fault.targets, is_idle))
+    return false;
   if (!takes_servers(cost_of(fault))) return true;
   return std::any_of(fault.targets.begin(), fault.targets.end(),
                      [&](NodeId id) { return serves(id); });
@@ -335,10 +343,29 @@ bool Injector::resolve_targets(Fault& fault) const {
   return true;
 }
 
+// Returns false if no node fits now. The plan gets the node too, so that a reproducer names it.
+bool Injector::aim_member_change(Active& active) {
+  const MemberChanges* const members = options_.programs->members;
+  Fault drawn = active.fault;
+  if (members == nullptr || !resolve_targets(drawn)) return false;
+  const std::optional<NodeId> node = members->fitting_node(drawn.kind, drawn.targets.front());
+  if (active.fault.targets.empty()) return node == drawn.targets.front();  // only the leader fits
+  if (!node) return false;
+  std::ranges::find(plan_.faults, drawn.id, &Fault::id)->targets = active.fault.targets = {*node};
+  return true;
+}
+
 void Injector::begin(Active& active) {
+  constexpr Duration kPauseOfWaitingChange = 100ms;
   if (healed_) return;
   Fault& fault = active.fault;
-  if (!active.doomed && (!resolve_targets(fault) || !may_begin(fault))) {
+  ProgramFaults* const programs = options_.programs.get();
+  if (programs != nullptr && is_member_change(fault.kind) && !aim_member_change(active)) {
+    world_.scheduler().schedule_in(active, kPauseOfWaitingChange);
+    return;
+  }
+  Stage stage{.world = world_, .fault = fault, .programs = programs};
+  if (!active.doomed && (!resolve_targets(fault) || !may_begin(fault) || lacks_files(stage))) {
     ++suppressed_;
     active.over = true;
     return;
@@ -348,15 +375,14 @@ void Injector::begin(Active& active) {
   ++fired_[static_cast<size_t>(fault.kind)];
   emit(EventKind::kFaultBegin, fault);
   Scheduler& scheduler = world_.scheduler();
-  const FaultInfo& row = info(fault.kind);
+  const FaultInfo& row = active.effects;
   active.ends = fault.for_good || row.ends_itself ? kNever : scheduler.now() + fault.duration;
-  Stage stage{.world = world_, .fault = fault, .programs = options_.programs.get()};
   row.begin(stage);
   await_next(active, stage.next);
 }
 
 void Injector::await_next(Active& active, Duration step) {
-  if (step == Duration::zero() && info(active.fault.kind).ends_itself) return end(active);
+  if (step == Duration::zero() && active.effects.ends_itself) return end(active);
   Scheduler& scheduler = world_.scheduler();
   const Time next = step > Duration::zero() ? scheduler.now() + step : kNever;
   const Time due = std::min(active.ends, next);
@@ -373,7 +399,7 @@ void Injector::advance(Active& active) {
               .fault = active.fault,
               .step = ++active.step,
               .programs = options_.programs.get()};
-  info(active.fault.kind).step(stage);
+  active.effects.step(stage);
   await_next(active, stage.next);
 }
 
@@ -385,7 +411,7 @@ void Injector::end(Active& active) {
               .fault = active.fault,
               .step = active.step,
               .programs = options_.programs.get()};
-  if (const auto lift = info(active.fault.kind).end) lift(stage);
+  if (const auto lift = active.effects.end) lift(stage);
 }
 
 void Injector::emit(EventKind kind, const Fault& fault) {

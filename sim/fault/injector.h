@@ -123,6 +123,7 @@ class Injector final : public EventSink {
   void await_next(Active& active, Duration step);
   void end(Active& active);
   bool resolve_targets(Fault& fault) const;
+  bool aim_member_change(Active& active);
   void take(const Fault& fault);
   void emit(EventKind kind, const Fault& fault);
   void announce(Assumption assumption, const Fault& fault);

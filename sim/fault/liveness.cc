@@ -96,8 +96,7 @@ void Injector::heal() {
     if (outsider.fate == Fate::kAsItIs) outside.push_back(outsider.node);
   }
   for (const auto& active : active_) {
-    if (active->applied && (active->fault.for_good || info(active->fault.kind).ends_itself))
-      continue;
+    if (active->applied && (active->fault.for_good || active->effects.ends_itself)) continue;
     world_.scheduler().cancel(*active);
     const Fault& fault = active->fault;
     // A link has two ends, and one of them may be in the core.

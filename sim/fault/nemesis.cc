@@ -225,7 +225,7 @@ void draw_trigger(const Slot& slot, const FaultDose& dose, Fault& fault) {
 
 Fault draw_fault(const Slot& slot, const FaultMix& mix, const FaultDose& dose,
                  const Topology& topology) {
-  Fault fault{.kind = dose.kind, .command = dose.command};
+  Fault fault{.kind = dose.kind, .command = dose.command, .files = dose.files};
   fault.begin.at =
       kStart + Duration(between(slot.draw(kWhen), nanoseconds(mix.begin), nanoseconds(mix.end)));
   fault.duration =

@@ -37,6 +37,7 @@ struct FaultDose {
   std::string peer{};            // the role at the other end of their links; empty: any
   bool at_leader = false;        // the target is the leader when a fault begins
   std::string command{};         // see Fault
+  std::string files{};           // see Fault
 };
 
 struct FaultMix {

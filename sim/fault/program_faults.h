@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,33 @@ class ServerControl {
   virtual bool runs_command(const Fault& fault) const = 0;
 };
 
+struct Stage;  // sim/fault/catalogue.h
+
+// The members of the roles, and the faults add_server and remove_server. No function blocks.
+class MemberChanges {
+ public:
+  virtual ~MemberChanges() = default;
+
+  // True while the node runs nothing: it is a spare, or has been removed.
+  virtual bool is_idle(NodeId node) const = 0;
+  // During a change, as the members are meant to be after it.
+  virtual bool is_member(NodeId node) const = 0;
+  // The node that a fault of `kind` can add or remove now: `drawn`, or else the next that fits.
+  // Nothing if none fits, or if another change is in progress.
+  virtual std::optional<NodeId> fitting_node(FaultKind kind, NodeId drawn) const = 0;
+  // Takes a step of the stage's fault. Returns false when the change is over.
+  virtual bool continue_change(const Stage& stage) = 0;
+  // How many changes of that kind are known to have happened.
+  virtual uint64_t completed(FaultKind kind) const = 0;
+};
+
+constexpr bool is_member_change(FaultKind kind) {
+  return kind == FaultKind::kAddServer || kind == FaultKind::kRemoveServer;
+}
+
+// A probe in ProgramFaults::notes, with a detail for each pattern.
+inline constexpr char kNoFileMatchedProbe[] = "servers.no_file_matched";
+
 class ProgramFaults {
  public:
   // How far a graceful stop or a rolling restart has come.
@@ -47,7 +75,13 @@ class ProgramFaults {
     return found == servers.end() ? nullptr : found->second;
   }
 
+  bool is_idle(NodeId node) const { return members != nullptr && members->is_idle(node); }
+
   std::map<NodeId, ServerControl*> servers;
+  MemberChanges* members = nullptr;  // null until the first server has started
+  // Probes without an event, with their counts. They are about faults that did not begin, which a
+  // replay lacks.
+  std::map<std::string, uint64_t> notes;
   std::vector<NodeId> leaders;  // the nodes that claim to lead, the latest last
   // By the ids of their faults.
   std::map<uint32_t, Restart> restarts;

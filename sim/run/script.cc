@@ -7,6 +7,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/simulation.h"
 #include "sim/run/suggest.h"
@@ -86,6 +87,9 @@ Fault fault_from(const run::PlannedFault& line, const NodeNames& names) {
   fault.command = line.command();
   if (row->kind == FaultKind::kCommand && fault.command.empty())
     throw ConfigError(fmt::format("fault {}: say in `command` what it runs", line.id()));
+  fault.files = line.files();
+  if (const std::string complaint = complaint_about_files(*row, fault.files); !complaint.empty())
+    throw ConfigError(fmt::format("fault {}: {}", line.id(), complaint));
   fault.begin = trigger_from(line, names);
   return fault;
 }
@@ -192,6 +196,7 @@ void store(const FaultPlan& plan, const NodeNames& names, run::Script* script) {
     line.set_magnitude(fault.magnitude);
     line.set_for_good(fault.for_good);
     line.set_command(fault.command);
+    line.set_files(fault.files);
   }
 }
 
@@ -216,6 +221,7 @@ std::string in_words(const run::PlannedFault& fault) {
     const FaultInfo* row = find_fault(fault.fault());
     text += fmt::format(", {} {}", fault.magnitude(), row == nullptr ? "" : row->unit);
   }
+  if (!fault.files().empty()) text += fmt::format(", in {}", fault.files());
   return text + fmt::format("{} for {}", beginning_in_words(fault),
                             fault.for_good() ? "good" : fault.lasts());
 }

@@ -9,6 +9,7 @@
 #include "sim/core/choice.h"
 #include "sim/core/random.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/plan/dose_rules.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/rates.h"
@@ -97,7 +98,7 @@ class Swarm {
     if (is_left_out(data_, fault.name) || !survives(promised_, fault.cost)) return;
     if (!has_targets(scenario_, fault.aim)) return;
     if (fault.needs_versions && oldest_version_.empty()) return;
-    if (!understands(*scenario_.protocol, fault)) return;
+    if (!understands(*scenario_.protocol, fault) || !fits_roles(scenario_, fault)) return;
     run::Dose& dose = *data_.mutable_faults()->add_dose();
     dose.set_fault(std::string(fault.name));
     dose.set_slots(static_cast<int32_t>(

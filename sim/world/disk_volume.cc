@@ -7,6 +7,11 @@
 #include "sim/world/sites.h"
 
 namespace seedbed {
+namespace {
+
+Ratio odds_of_trouble(int64_t permille) { return Ratio::permille(static_cast<uint64_t>(permille)); }
+
+}  // namespace
 
 bool DiskVolume::fits(Disk& disk) { return dynamic_cast<SimDisk*>(&disk) != nullptr; }
 
@@ -34,33 +39,42 @@ bool DiskVolume::name_is_lost(uint64_t operation) {
                        disk_.faults_.lost_names);
 }
 
-DiskVolume::SyncFate DiskVolume::fate_of_file_sync(uint64_t operation, bool has_changes) {
+DiskVolume::SyncFate DiskVolume::fate_of_file_sync(uint64_t operation, bool has_changes,
+                                                   const DiskTrouble& aimed) {
   if (has_changes && disk_.mistaken(Sabotage::kSkippedSync)) return SyncFate::kLies;
-  return fate_of_sync(operation);
+  return fate_of_sync(operation, aimed);
 }
 
 DiskVolume::SyncFate DiskVolume::fate_of_name_sync(uint64_t operation, bool has_changes) {
   if (has_changes && disk_.mistaken(Sabotage::kSkippedNameSync)) return SyncFate::kLies;
-  return fate_of_sync(operation);
+  return fate_of_sync(operation, {});
 }
 
-DiskVolume::SyncFate DiskVolume::fate_of_sync(uint64_t operation) {
+DiskVolume::SyncFate DiskVolume::fate_of_sync(uint64_t operation, const DiskTrouble& aimed) {
   DiskFaultCounts& counts = disk_.faults_;
-  if (disk_.strikes(sites::kLyingSync, disk_.odds_.lying_sync, operation, counts.lying_syncs))
-    return SyncFate::kLies;
+  const Ratio odds = odds_of_trouble(disk_.trouble_.lying_syncs + aimed.lying_syncs);
+  if (disk_.strikes(sites::kLyingSync, odds, operation, counts.lying_syncs)) return SyncFate::kLies;
   const bool fails = disk_.strikes(sites::kSyncError, operation, counts.sync_errors);
   return fails ? SyncFate::kFails : SyncFate::kWorks;
 }
 
-bool DiskVolume::read_is_misdirected(uint64_t operation) {
-  return scheduler().choices().fault(sites::kMisdirectedRead, disk_.scope_, operation,
-                                     disk_.odds_.misdirected_read) != 0;
+bool DiskVolume::read_is_misdirected(uint64_t operation, const DiskTrouble& aimed) {
+  const Ratio odds = odds_of_trouble(disk_.trouble_.misdirected_reads + aimed.misdirected_reads);
+  return scheduler().choices().fault(sites::kMisdirectedRead, disk_.scope_, operation, odds) != 0;
 }
 
-DiskVolume::Destination DiskVolume::destination_of_write(uint64_t operation) {
-  const WriteFate fate = disk_.fate_of_write(operation, {});
-  if (fate == WriteFate::kHome) return Destination::kHome;
-  return fate == WriteFate::kNowhere ? Destination::kNowhere : Destination::kElsewhere;
+DiskVolume::Destination DiskVolume::destination_of_write(uint64_t operation,
+                                                         const DiskTrouble& aimed) {
+  const auto strikes = [&](const Site& site, int64_t permille) {
+    return scheduler().choices().fault(site, disk_.scope_, operation, odds_of_trouble(permille)) !=
+           0;
+  };
+  const DiskTrouble& own = disk_.trouble_;
+  if (strikes(sites::kPhantomWrite, own.phantom_writes + aimed.phantom_writes))
+    return Destination::kNowhere;
+  return strikes(sites::kMisdirectedWrite, own.misdirected_writes + aimed.misdirected_writes)
+             ? Destination::kElsewhere
+             : Destination::kHome;
 }
 
 DiskVolume::Survival DiskVolume::survival_of(uint64_t operation, bool can_tear) {

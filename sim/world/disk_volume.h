@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include "sim/core/event.h"
@@ -21,6 +22,7 @@
 namespace seedbed {
 
 class SimDisk;
+struct DiskTrouble;
 
 class DiskVolume {
  public:
@@ -40,6 +42,15 @@ class DiskVolume {
   virtual void remember(uint32_t image) = 0;
   virtual void restore(uint32_t image) = 0;
   virtual void wipe() = 0;
+
+  // As SimDisk's rot(), worsen() and ease(), for the files that match the pattern `files`.
+  // ease_files() returns true if an operation has met such a file since worsen_files().
+  virtual void rot_files(std::string_view files, uint64_t bits, uint64_t sectors) = 0;
+  virtual void worsen_files(uint32_t fault, std::string_view files, const DiskTrouble& more) = 0;
+  virtual bool ease_files(uint32_t fault) = 0;
+  // Empty if a file matches, which with `needs_durable_data` must have some. Otherwise a phrase
+  // that names files which exist.
+  virtual std::string complaint_about(std::string_view files, bool needs_durable_data) const = 0;
 
  protected:
   enum class Access { kRead, kChange, kSync };
@@ -68,12 +79,12 @@ class DiskVolume {
   bool change_fails(uint64_t operation);
   bool refuses_growth();
   bool name_is_lost(uint64_t operation);
-  // `has_changes`: the sync has something to make durable.
-  SyncFate fate_of_file_sync(uint64_t operation, bool has_changes);
+  // `has_changes`: the sync has something to make durable. `aimed` adds to the disk's trouble.
+  SyncFate fate_of_file_sync(uint64_t operation, bool has_changes, const DiskTrouble& aimed);
   SyncFate fate_of_name_sync(uint64_t operation, bool has_changes);
   // The volume reports the outcomes of these with count().
-  bool read_is_misdirected(uint64_t operation);
-  Destination destination_of_write(uint64_t operation);
+  bool read_is_misdirected(uint64_t operation, const DiskTrouble& aimed);
+  Destination destination_of_write(uint64_t operation, const DiskTrouble& aimed);
   // At a crash. A change that cannot tear survives whole or not at all.
   Survival survival_of(uint64_t operation, bool can_tear);
   void count(Damage damage);
@@ -91,7 +102,7 @@ class DiskVolume {
                     std::string_view bytes);
 
  private:
-  SyncFate fate_of_sync(uint64_t operation);
+  SyncFate fate_of_sync(uint64_t operation, const DiskTrouble& aimed);
 
   SimDisk& disk_;
 };

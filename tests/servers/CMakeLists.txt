@@ -10,3 +10,5 @@ seedbed_python_test(RealServers.ApplicationFaults application_faults_test.py)
 
 # The ready scenarios of Redis, through the command line. Without Redis the suite exits with 77.
 seedbed_python_test(RealServers.Redis redis_test.py LABELS slow)
+
+seedbed_python_test(RealServers.MembersAndFiles members_test.py)

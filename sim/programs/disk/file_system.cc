@@ -153,13 +153,15 @@ Status FileSystem::write(const FilePtr& file, const guest::FileOperation& reques
   const uint64_t end = end_of_room(*file, {begin, begin + request.bytes.size()});
   if (end <= begin) return Error::kNoSpace;
   *request.written = end - begin;
+  const AimedTrouble aimed = trouble_of(*file);
   record_write(
       file,
       {.operation = operation,
        .begin = begin,
        .end = end,
-       .destination = destination_of_write(operation),
-       .allocates = allocate(*file, {begin, end})},
+       .destination = destination_of_write(operation, aimed.trouble),
+       .allocates = allocate(*file, {begin, end}),
+       .victims = aimed.files},
       [&] { file->content.write(begin, std::string_view(request.bytes).substr(0, end - begin)); });
   return {};
 }

@@ -23,6 +23,7 @@
 #include "sim/programs/disk/loss_log.h"
 #include "sim/programs/disk/overtaking_change.h"
 #include "sim/world/disk_volume.h"
+#include "sim/world/sim_disk.h"
 
 namespace seedbed::programs {
 
@@ -57,6 +58,16 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   // Drops the pages of the file that have no unsynced change. The disk serves their next read.
   static void evict(guest::CachedFile& cached);
 
+  // A first start lasts from a new or wiped disk until end_first_start(). After this call, a crash
+  // during one brings back the initial files. If other nodes may know what the node has stored,
+  // that crash loses nothing instead. Returns true, once, for each such return and each wipe.
+  bool protect_first_starts();
+  bool is_in_first_start() const { return protects_first_starts_ && start_ != Start::kOver; }
+  // The node has sent data to another.
+  void note_contact();
+  // Makes everything durable, at once.
+  void end_first_start();
+
   std::map<std::string, std::shared_ptr<guest::CachedFile>> cached_files() const override;
   std::shared_ptr<guest::CachedFile> new_file() override;
   std::shared_ptr<guest::CachedFile> adopt(const std::string& path,
@@ -72,6 +83,10 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   void remember(uint32_t image) override;
   void restore(uint32_t image) override;
   void wipe() override;
+  void rot_files(std::string_view files, uint64_t bits, uint64_t sectors) override;
+  void worsen_files(uint32_t fault, std::string_view files, const DiskTrouble& more) override;
+  bool ease_files(uint32_t fault) override;
+  std::string complaint_about(std::string_view files, bool needs_durable_data) const override;
 
  private:
   static constexpr uint64_t kAllOperations = ~uint64_t{0};
@@ -88,7 +103,8 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
     // and stay zeros are left out.
     std::vector<std::pair<uint64_t, guest::Sector>> sectors;
     Destination destination = Destination::kHome;
-    bool allocates = false;  // a write that needed a new block
+    bool allocates = false;    // a write that needed a new block
+    std::string victims = {};  // the pattern of the files that it may hit elsewhere; empty: all
 
     bool is_write() const { return begin < end; }
     bool appends() const { return is_write() && size_after > size_before; }
@@ -125,6 +141,12 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
     guest::DataImage files;
     std::set<std::string> adopted;
   };
+  struct AimedTrouble {
+    std::string files;
+    DiskTrouble trouble;
+    bool has_met_file = false;
+  };
+  enum class Start { kUnseen, kSeen, kOver };  // of the first start: seen by other nodes
   using KeepsSector = std::function<bool(uint64_t index)>;
 
   // --- file_system.cc: operations, in the page cache ---
@@ -179,6 +201,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   void write_sectors(File& file, const Change& change, uint64_t size,
                      std::optional<uint64_t> failure);
   std::vector<FilePtr> dirty_files() const;
+  void save_everything();
   void make_durable(File& file, const Change& change, uint64_t size, const KeepsSector& keeps);
   // Emits the bytes in which the durable content, from sector `first` on, differs from `before`.
   // Returns the offset at which they end.
@@ -195,8 +218,11 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   void draw_eviction(uint64_t operation);
 
   // --- damage.cc: a disk that breaks its promises ---
-  // A sector with data, of any file that has a durable name.
-  std::optional<Place> draw_place(uint64_t bits) const;
+  // A sector with data, of any file that has a durable name which matches `files`, if given.
+  std::optional<Place> draw_place(uint64_t bits, std::string_view files = {}) const;
+  // The sum of the troubles that are aimed at `file`. Its pattern is that of one which misdirects
+  // writes, if any.
+  AimedTrouble trouble_of(const File& file);
   void overwrite_durable(const Place& place, guest::Sector sector);
   void misplace(const Change& change);
   Status read_into_cache(File& file, uint64_t operation);
@@ -222,6 +248,10 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   uint64_t files_made_ = 0;
   uint64_t used_at_most_ = 0;  // an upper bound of used_blocks(), which takes long
   std::map<uint32_t, Remembered> images_;
+  std::map<uint32_t, AimedTrouble> aimed_;  // by the ids of their faults
+  bool protects_first_starts_ = false;
+  Start start_ = Start::kUnseen;
+  bool was_wiped_ = false;
   std::set<std::string> adopted_;
   Names unannounced_;  // adopted while a program ran, when no event may be emitted
 };

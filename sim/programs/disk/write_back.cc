@@ -31,7 +31,8 @@ auto end_of_changes(auto& changes, uint64_t last_operation) {
 
 Status FileSystem::sync_file(const FilePtr& file, const guest::FileOperation& request,
                              uint64_t operation) {
-  const SyncFate fate = fate_of_file_sync(operation, !file->changes.empty());
+  const SyncFate fate =
+      fate_of_file_sync(operation, !file->changes.empty(), trouble_of(*file).trouble);
   const uint64_t point = commit_point(*file, request, operation);
   std::optional<uint64_t> failure;
   if (fate == SyncFate::kFails) {
@@ -69,7 +70,8 @@ uint64_t FileSystem::commit_point(const File& file, const guest::FileOperation& 
 }
 
 Status FileSystem::sync_everything(uint64_t operation, bool can_fail) {
-  const SyncFate fate = can_fail ? fate_of_file_sync(operation, !dirty_.empty()) : SyncFate::kWorks;
+  const SyncFate fate =
+      can_fail ? fate_of_file_sync(operation, !dirty_.empty(), {}) : SyncFate::kWorks;
   if (fate == SyncFate::kLies) return {};
   std::optional<uint64_t> failure;
   if (fate == SyncFate::kFails) failure = bits_for_failed_sync(operation);
@@ -86,6 +88,25 @@ std::vector<FileSystem::FilePtr> FileSystem::dirty_files() const {
   std::vector<FilePtr> files;
   for (const auto& [number, file] : dirty_) files.push_back(file);
   return files;
+}
+
+void FileSystem::save_everything() {
+  for (const FilePtr& file : dirty_files()) write_back(file, kAllOperations);
+  commit_journal(last_change_);
+}
+
+bool FileSystem::protect_first_starts() {
+  protects_first_starts_ = true;
+  return std::exchange(was_wiped_, false);
+}
+
+void FileSystem::note_contact() {
+  if (start_ == Start::kUnseen) start_ = Start::kSeen;
+}
+
+void FileSystem::end_first_start() {
+  save_everything();
+  start_ = Start::kOver;
 }
 
 void FileSystem::write_back(const FilePtr& file, uint64_t last_operation,
@@ -134,7 +155,8 @@ void FileSystem::write_back_range(const FilePtr& file, Range bytes, uint64_t las
     const bool is_astray = change->destination != Destination::kHome;
     const Change part{.operation = is_astray ? take_operation_number() : change->operation,
                       .sectors = {saved, sectors.end()},
-                      .destination = change->destination};
+                      .destination = change->destination,
+                      .victims = change->victims};
     if (!part.sectors.empty()) write_sectors(*file, part, size, failure);
     sectors.erase(saved, sectors.end());
     change->size_before = std::max(change->size_before, size);
@@ -216,6 +238,8 @@ void FileSystem::fire() {
 }
 
 void FileSystem::crash() {
+  // A node that forgot a vote or an acknowledgement would make a correct system fail.
+  if (is_in_first_start()) start_ == Start::kSeen ? save_everything() : wipe();
   LossLog losses;
   const uint64_t first_lost_name = survive_names(losses);
   dirty_.clear();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 
+#include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/run/plan/phases.h"
 
@@ -55,7 +56,8 @@ AwaitEarlyFinals early_finals_of(Machine& client) {
     };
     const NodeTime deadline = client.env().now() + timeout;
     while (client.env().now() < deadline &&
-           !(are_ready(client.setup().servers) && are_ready(client.setup().clients)))
+           (membership_of(client).is_changing() || !are_ready(client.setup().servers) ||
+            !are_ready(client.setup().clients)))
       client.shared().node_got_ready.wait_for(deadline - client.env().now());
   };
 }

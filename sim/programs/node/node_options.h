@@ -21,6 +21,7 @@ struct DataOptions {
   guest::FileSystemType file_system = guest::FileSystemType::kUnnamed;
   bool torn_sectors = false;
   uint32_t evict_percent = 0;
+  bool durable_first_start = false;  // see first_start.h
 };
 
 struct NodeOptions {

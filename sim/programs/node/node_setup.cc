@@ -9,6 +9,7 @@
 #include "sim/core/join.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/network/addresses.h"
+#include "sim/programs/node/first_start.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/phases.h"
@@ -158,9 +159,15 @@ void prepare_node(Machine& machine) {
   machine.shared().mounts.add(machine.env().self(), machine.plan(), machine.files());
 }
 
+void forget_setup_on_disk(const Machine& machine) {
+  SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
+  if (node.setup_wrote_data) node.is_set_up = false;
+}
+
 void announce_when_ready(Machine& machine, const Job* program) {
   if (!is_setting_up(machine)) return;
   if (!machine.role().ready().empty()) await_readiness(machine, program);
+  end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
   machine.shared().node_got_ready.notify_all();
   if (machine.env().self() == machine.setup().servers.front()) finish_setup_phase(machine);

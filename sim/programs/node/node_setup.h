@@ -20,6 +20,8 @@ JobOptions job_of_role(const Machine& machine, std::string_view command);
 // Writes the role's files and runs its set-up commands: at the node's first start, and after its
 // disk has been emptied.
 void prepare_node(Machine& machine);
+// The disk is as at first, so prepare_node() must repeat a set-up that wrote to it. Does not block.
+void forget_setup_on_disk(const Machine& machine);
 
 // Repeats the role's readiness test until it succeeds. `program` is the node's main job, or null
 // for a client. When all nodes are ready, the first server runs the scenario's set-up commands, and

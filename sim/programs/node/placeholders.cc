@@ -7,9 +7,11 @@
 #include <vector>
 
 #include "sim/core/join.h"
+#include "sim/fault/program_faults.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/drawn_settings.h"
+#include "sim/run/plan/member_roles.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -58,7 +60,15 @@ std::vector<NodeId> nodes_of_role(const Setup& setup, std::string_view role,
   return nodes;
 }
 
-std::string value_of(std::string_view placeholder, const Setup& setup, NodeId node) {
+// True if `peer` belongs to `list`, whichever node gets that list.
+bool is_listed(std::string_view list, const Setup& setup, NodeId peer) {
+  if (list == "nodes") return true;
+  const MemberChanges* const present =
+      list.ends_with("members") ? setup.views->get<ProgramFaults>()->members : nullptr;
+  return present != nullptr ? present->is_member(peer) : !is_spare(*setup.scenario, peer);
+}
+
+std::string value_of(std::string_view placeholder, const Setup& setup, NodeId node, NodeId member) {
   std::string_view rest = placeholder.substr(1, placeholder.size() - 2);
   const std::string& own_role = role_of(*setup.scenario, node)->name();
   if (rest == "name") return name_in_run(setup, node);
@@ -66,6 +76,12 @@ std::string value_of(std::string_view placeholder, const Setup& setup, NodeId no
   if (rest == "number") return std::to_string(number(node));
   if (rest == "role") return own_role;
   if (rest == "directory") return kDataDirectory;
+  if (rest == "member" || rest == "member_name" || rest.starts_with("member|")) {
+    if (member == kWorld)
+      refuse_placeholder(placeholder, "is only for add_member and remove_member");
+    if (take_until(rest, '|') == "member_name") return name_in_run(setup, member);
+    return fill_in(rest.empty() ? "{address}" : rest, setup, member);
+  }
   try {
     if (placeholder.starts_with(kDrawPlaceholder))
       return value_of_setting(*setup.scenario, placeholder);
@@ -77,17 +93,20 @@ std::string value_of(std::string_view placeholder, const Setup& setup, NodeId no
   std::string_view role = take_until(rest, '|');
   const std::string_view list = take_until(role, ':');
   const std::string_view format = take_until(rest, '|');
-  if (list != "peers" && list != "others" && list != "first") {
+  const bool omits_self = list == "others" || list == "other_members";
+  if (!omits_self && list != "peers" && list != "first" && list != "nodes" && list != "members") {
     refuse_placeholder(placeholder,
                        fmt::format("is no placeholder: there are name, address, number, role, "
-                                   "directory, draw, peers, others and first; {}",
+                                   "directory, draw, peers, others, first, nodes, members and "
+                                   "other_members; {}",
                                    kLiteralBraces));
   }
   std::vector<std::string> items;
   for (const NodeId peer : nodes_of_role(setup, role.empty() ? own_role : role, placeholder)) {
+    if (!is_listed(list, setup, peer)) continue;
     // Also for the node itself, so that a mistake shows in a role with one node.
-    std::string item = fill_in(format.empty() ? "{address}" : format, setup, peer);
-    if (list != "others" || peer != node) items.push_back(std::move(item));
+    std::string item = fill_in(format.empty() ? "{address}" : format, setup, peer, member);
+    if (!omits_self || peer != node) items.push_back(std::move(item));
     if (list == "first") break;
   }
   return join_with(items, has_separator ? rest : ",");
@@ -95,7 +114,7 @@ std::string value_of(std::string_view placeholder, const Setup& setup, NodeId no
 
 }  // namespace
 
-std::string fill_in(std::string_view text, const Setup& setup, NodeId node) {
+std::string fill_in(std::string_view text, const Setup& setup, NodeId node, NodeId member) {
   std::string filled;
   while (!text.empty()) {
     size_t length = 1;
@@ -104,7 +123,7 @@ std::string fill_in(std::string_view text, const Setup& setup, NodeId node) {
       length = 2;
     } else if (text.front() == '{') {
       const std::string_view placeholder = first_placeholder(text);
-      filled += value_of(placeholder, setup, node);
+      filled += value_of(placeholder, setup, node, member);
       length = placeholder.size();
     } else if (text.front() == '}') {
       refuse_placeholder(text, fmt::format("has no opening brace: {}", kLiteralBraces));

@@ -20,7 +20,8 @@ class BadPlaceholder : public std::runtime_error {
 };
 
 // `text` as `node` gets it. Lists have only the nodes that `setup` has. Throws BadPlaceholder.
-std::string fill_in(std::string_view text, const Setup& setup, NodeId node);
+// `member` is the node that joins or leaves, and is given only for the commands of such a change.
+std::string fill_in(std::string_view text, const Setup& setup, NodeId node, NodeId member = kWorld);
 
 // The command of `node`, with the variables of its role. Placeholders are filled in in those, and
 // not in the command's line.

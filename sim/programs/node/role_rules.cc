@@ -8,6 +8,7 @@
 
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/node/placeholders.h"
+#include "sim/run/plan/member_roles.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
@@ -20,6 +21,26 @@ void check_role_file(const run::RoleFile& file, const std::string& field, TextRu
   if (!file.text().empty() && !file.template_().empty())
     rules.object(field, "a file has a text or a template, not both");
   rules.text(field + ".text", file.text());
+}
+
+std::optional<Objection> objection_to_members(const Setup& setup, NodeId node, int index) {
+  const run::Role& role = setup.scenario->role(index);
+  const auto field = [&](std::string_view name) { return fmt::format("role[{}].{}", index, name); };
+  const bool can_add = allows_change(role, FaultKind::kAddServer);
+  const bool can_remove = allows_change(role, FaultKind::kRemoveServer);
+  TextRules rules(setup, node);
+  if (role.client() && (can_add || can_remove))
+    rules.object(field("client"), "only a role of servers has spares, and changes its members");
+  if (can_add && !can_remove && role.spares() == 0) {
+    rules.object(field(role.add_member().empty() ? "join_command" : "add_member"),
+                 "no node could be added: give the role `spares`, or `remove_member`");
+  }
+  if (!role.join_command().empty()) rules.command(field("join_command"), role.join_command());
+  if (rules.first) return rules.first;
+  TextRules changes(setup, node, node);
+  if (!role.add_member().empty()) changes.command(field("add_member"), role.add_member());
+  if (can_remove) changes.command(field("remove_member"), role.remove_member());
+  return changes.first;
 }
 
 std::optional<Objection> objection_to_role(const Setup& setup, NodeId node, int index,
@@ -52,7 +73,7 @@ std::optional<Objection> objection_to_role(const Setup& setup, NodeId node, int 
                    R"(name a folder, such as "/var/lib/app", or "." for the working directory)");
     }
   }
-  return rules.first;
+  return rules.first ? rules.first : objection_to_members(setup, node, index);
 }
 
 }  // namespace
@@ -63,7 +84,7 @@ void TextRules::object(const std::string& field, std::string_view what) {
 
 std::string TextRules::text(const std::string& field, const std::string& text) {
   try {
-    return fill_in(text, setup_, node_);
+    return fill_in(text, setup_, node_, member_);
   } catch (const BadPlaceholder& bad) {
     object(field, bad.what());
     return "";

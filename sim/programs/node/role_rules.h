@@ -12,8 +12,9 @@ namespace seedbed::programs {
 // Keeps the first objection to the texts that `node` gets.
 class TextRules {
  public:
-  // `setup` must outlive this object.
-  TextRules(const Setup& setup, NodeId node) : setup_(setup), node_(node) {}
+  // `setup` must outlive this object. `member` is as for fill_in().
+  TextRules(const Setup& setup, NodeId node, NodeId member = kWorld)
+      : setup_(setup), node_(node), member_(member) {}
 
   void object(const std::string& field, std::string_view what);
   // Returns `text` with its placeholders filled in; empty if one of them is wrong.
@@ -25,6 +26,7 @@ class TextRules {
  private:
   const Setup& setup_;
   NodeId node_;
+  NodeId member_;
 };
 
 // Whether the braces in a role's `command` are placeholders.

@@ -11,7 +11,9 @@
 #include "sim/child/runtimes.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/early_finals.h"
+#include "sim/programs/node/first_start.h"
 #include "sim/programs/node/machine.h"
+#include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/server_faults.h"
 #include "sim/programs/node/service.h"
@@ -45,22 +47,30 @@ class ServerHost final : public Process, public SocketOwner {
       : machine_(env, setup, std::move(run)), version_(version), on_start_(on_start) {}
 
   void start() override {
+    const bool begins_idle = membership_of(machine_).is_idle(machine_.env().self());
     machine_.boot();
+    protect_first_start(machine_);
+    if (begins_idle) {
+      start_final_checks();
+      await_admission(machine_);
+    }
     await_dependencies(machine_);
     prepare_node(machine_);
     if (!has_completed(machine_)) start_server();
     watch_readiness_after_healing(machine_);
     announce_start(machine_);
-    watch_health(machine_, server_);
-    on_start_(machine_);
+    if (!begins_idle) start_final_checks();
     faults_.start();
+    take_part_in_changes(machine_, server_);
     Restarts restarts(machine_);
     // A server that restarts may still get ready after an exit.
     const bool may_restart =
         restarts.has_policy() || machine_.setup().scenario->faults().during_setup();
     const Job* const only_job = may_restart ? nullptr : server_.get();
-    machine_.env().spawn("readiness",
-                         [this, only_job] { announce_when_ready(machine_, only_job); });
+    machine_.env().spawn("readiness", [this, only_job] {
+      announce_when_ready(machine_, only_job);
+      await_end_of_first_start(machine_);
+    });
     if (server_ == nullptr) return;
     for (;; start_server()) {
       const NodeTime begin = machine_.env().now();
@@ -72,6 +82,7 @@ class ServerHost final : public Process, public SocketOwner {
                              .output = server_->output_summary(),
                              .due = "an error or an orderly exit, as options.forbid_panics asks"});
       }
+      if (await_restart_in_change(machine_, *server_)) continue;
       if (!restarts.await_restart(*server_, machine_.env().now() - begin)) break;
     }
     if (!server_->succeeded()) fail_with(machine_, *server_);
@@ -80,14 +91,24 @@ class ServerHost final : public Process, public SocketOwner {
   void close_sockets() override { machine_.close_sockets(); }
 
  private:
-  void start_server() {
+  void start_final_checks() {
+    watch_health(machine_, server_);
+    on_start_(machine_);
+  }
+
+  const std::string& command_of_server() const {
     const run::Role& role = machine_.role();
+    if (!role.join_command().empty() && membership_of(machine_).was_added(machine_.env().self()))
+      return role.join_command();
     const bool is_earlier = version_ == Version::kEarlier && !role.earlier_command().empty();
-    JobOptions options =
-        job_of_role(machine_, is_earlier ? role.earlier_command() : machine_.plan().command.line);
+    return is_earlier ? role.earlier_command() : machine_.plan().command.line;
+  }
+
+  void start_server() {
+    JobOptions options = job_of_role(machine_, command_of_server());
     options.line = machine_.line_of_program(options.line);
     // A template serves only the first start of an incarnation.
-    options.uses_template = role.restart_from_template() && server_ == nullptr;
+    options.uses_template = machine_.role().restart_from_template() && server_ == nullptr;
     server_ = machine_.start(std::move(options));
     server_->follows_daemon = true;
   }

@@ -14,7 +14,7 @@ class Machine;
 enum class Version { kEarlier, kPresent };
 
 // Sets the node up, runs the role's command, and decides what its exit means. `on_start` is
-// called in each incarnation, once the command has started.
+// called in each incarnation, once the command has started, or at once on a spare.
 std::unique_ptr<Process> make_server_host(Env& env, const Setup& setup,
                                           std::shared_ptr<SharedRun> run, Version version,
                                           void (*on_start)(Machine&));

@@ -7,7 +7,10 @@
 #include <vector>
 
 #include "sim/core/join.h"
+#include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
+#include "sim/fault/program_faults.h"
+#include "sim/run/plan/member_roles.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/suggest.h"
@@ -74,6 +77,30 @@ std::string complaint_about_leader(const run::Scenario& data, const ProtocolSpec
   return is_known ? "" : "the leader is unknown: give its role a `leader` command";
 }
 
+// For a dose of add_server or remove_server with real servers.
+std::string complaint_about_change(const run::Scenario& data, const run::Dose& dose,
+                                   const FaultInfo& fault) {
+  const bool adds = fault.kind == FaultKind::kAddServer;
+  if (adds && dose.leader()) return "the leader is a member already, and cannot be added";
+  if (dose.for_good_percent() > 0)
+    return "a change of members has no end: leave for_good_percent out";
+  if (dose.has_slots() && dose.slots() == 0) return "";
+  std::string complaint =
+      fmt::format("{} needs {} with {}: see docs/reference/membership.md", fault.name,
+                  dose.role().empty() ? "a role" : "the role " + dose.role(),
+                  adds ? "`spares`" : "`remove_member`");
+  for (const run::Role& role : data.role()) {
+    if (!allows_change(role, fault.kind) || (!dose.role().empty() && dose.role() != role.name()))
+      continue;
+    const int64_t least = min_members(count_of(role) - role.spares());
+    if (count_of(role) > least) return "";
+    complaint = fmt::format(
+        "{} keeps a majority of its first members, which is all {}: give it more nodes, or spares",
+        role.name(), least);
+  }
+  return complaint;
+}
+
 // The field of the objection is relative to the dose.
 std::optional<Objection> objection_to_dose(const run::Scenario& data, const ProtocolSpec& protocol,
                                            const run::Dose& dose) {
@@ -91,6 +118,12 @@ std::optional<Objection> objection_to_dose(const run::Scenario& data, const Prot
   if (dose.leader() || (fault.aim == Aim::kLeader && !dose.role().empty())) {
     object(dose.leader() ? "leader" : "role", complaint_about_leader(data, protocol, dose, fault));
   }
+  const bool has_own_io = subject_of(protocol).has_own_io;
+  if (has_own_io && is_member_change(fault.kind))
+    object("fault", complaint_about_change(data, dose, fault));
+  if (!has_own_io && !dose.files().empty())
+    object("files", "`files` needs 'protocol: \"servers\"'");
+  object("files", complaint_about_files(fault, dose.files()));
   if (fault.kind == FaultKind::kCommand && dose.command().empty())
     object("fault", "say in `command` what the fault runs");
   if (fault.kind != FaultKind::kCommand && !dose.command().empty())
@@ -104,6 +137,11 @@ std::optional<Objection> objection_to_dose(const run::Scenario& data, const Prot
 }
 
 }  // namespace
+
+bool fits_roles(const Scenario& scenario, const FaultInfo& fault) {
+  return !subject_of(scenario).has_own_io || !is_member_change(fault.kind) ||
+         complaint_about_change(scenario.data, {}, fault).empty();
+}
 
 std::optional<Objection> objection_to_doses(const run::Scenario& data,
                                             const ProtocolSpec& protocol) {

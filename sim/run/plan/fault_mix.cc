@@ -32,6 +32,7 @@ FaultDose dose_from(const run::Dose& dose) {
   result.peer = dose.peer();
   result.at_leader = dose.leader();
   result.command = dose.command();
+  result.files = dose.files();
   return result;
 }
 

@@ -33,6 +33,12 @@ std::optional<Objection> objection_to_role(const run::Role& role, const std::str
     return Objection{field + ".count", fmt::format("role {}: count = {} is outside 1..{}",
                                                    role.name(), count_of(role), kMaxNodesInRole)};
   }
+  if (role.spares() < 0 || role.spares() >= count_of(role)) {
+    return Objection{field + ".spares",
+                     fmt::format("role {}: spares = {} is outside 0..{}: `count` includes the "
+                                 "spares, and at least one member",
+                                 role.name(), role.spares(), count_of(role) - 1)};
+  }
   return std::nullopt;
 }
 
