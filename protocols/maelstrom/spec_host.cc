@@ -52,6 +52,10 @@ std::optional<Objection> objection_to_fields_of_servers(const run::Scenario& dat
     if (!role.ready().empty()) return objection(field("ready"));
     if (!role.leader().empty()) return objection(field("leader"));
     if (!role.earlier_command().empty()) return objection(field("earlier_command"));
+    if (role.spares() > 0) return objection(field("spares"));
+    if (!role.add_member().empty()) return objection(field("add_member"));
+    if (!role.remove_member().empty()) return objection(field("remove_member"));
+    if (!role.join_command().empty()) return objection(field("join_command"));
     if (!role.data_path().empty()) return objection(field("data_path"));
     if (role.restart_from_template()) return objection(field("restart_from_template"));
   }

@@ -617,6 +617,10 @@ void Simulation::report(RunResult& result) const {
   result.end_message = scheduler_.end_message();
   result.operations = tallies_->operations();
   result.probes = tallies_->probes(*scenario_.protocol);
+  if (subject_of(scenario_).has_own_io) {
+    for (const auto& note : setup_.views->get<ProgramFaults>()->notes)
+      result.probes.emplace_back(note);
+  }
   for (const auto& checker : checkers_) add_results(result, *checker);
 
   result.faults = count_faults();

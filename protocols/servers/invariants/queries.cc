@@ -10,6 +10,7 @@
 #include "sim/check/payload.h"
 #include "sim/core/join.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/records/values.h"
@@ -53,7 +54,9 @@ bool ask(programs::Machine& server, int index) {
   options.line += options_of_sql_client(options.line);
   options.input = script_of_query(query.sql());
   options.is_logged = false;
-  wire::QueryAnswer answer = answer_of(*server.run(std::move(options)));
+  wire::QueryAnswer answer;  // a node that is no member has no rows
+  if (programs::await_certain_membership(server))
+    answer = answer_of(*server.run(std::move(options)));
   answer.set_query(index);
   server.env().probe(answer);
   return answer.failure().empty();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
+#include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/run/plan/observations.h"
 #include "sim/run/plan/phases.h"
@@ -125,9 +126,11 @@ void watch_health(Machine& machine, const std::shared_ptr<Job>& server) {
     const Time healing = kStart + machine.shared().phase->origin() + faults_end(data);
     if (healing > env.scheduler().now()) env.scheduler().sleep(healing - env.scheduler().now());
     if (machine.setup().clients.empty()) reach(env, kOnlyHealthProbe);
+    if (!await_certain_membership(machine)) return emit_observation(env, kHealthEvent, {});
     for (;;) {
       const std::shared_ptr<Job> job = server;
-      const std::string problem = has_completed(machine) ? "" : examine_health(machine, *job);
+      const std::string problem =
+          job == nullptr || has_completed(machine) ? "" : examine_health(machine, *job);
       emit_observation(env, kHealthEvent, {.bytes = problem});
       if (!problem.empty()) {
         env.sleep(kHealthPause);

@@ -45,6 +45,9 @@ std::vector<CommandOfRole> commands_of_roles(const run::Scenario& data,
     };
     if (!is_composer(data, role) || !role.command().empty()) add("command", own.line);
     if (!role.earlier_command().empty()) add("earlier_command", role.earlier_command());
+    if (!role.join_command().empty()) add("join_command", role.join_command());
+    if (!role.add_member().empty()) add("add_member", role.add_member());
+    if (!role.remove_member().empty()) add("remove_member", role.remove_member());
     if (!role.ready().empty()) add("ready", role.ready());
     for (int j = 0; j < role.setup_size(); ++j) add(fmt::format("setup[{}]", j), role.setup(j));
   }
