@@ -86,17 +86,27 @@ class Members(Case):
     def cluster(self, role, *doses, options=""):
         self.scenario(f'role {{ name: "db" {role} }}' + HEALTH % options, *doses)
 
-    def test_a_correct_store_passes_and_a_lost_copy_is_found_and_shrunk(self):
+    def test_a_correct_store_passes_and_a_lost_copy_is_found(self):
         self.scenario(STORE, dose("add_server", "slots: 2"),
                       dose("remove_server", "duration_ms { min: 0 max: 100 }"))
         faults = self.run_once(PASS)["faults"]
         self.assertEqual((faults["add_server"], faults["remove_server"]), (2, 1))
         self.assertIn("exited with status 3 while this node leaves", self.log)
-        self.seedbed(PASS, *HUNT, "--seeds", "3", "--explorer", "auto")
         self.scenario(STORE.replace("{peers}", "{peers} no_copy"), dose("add_server"))
+        self.assertIn("writes are kept", self.seedbed(FOUND, "run", "s.textproto", "--seed", "1"))
+
+    def test_the_shrinker_keeps_one_member_and_the_newcomer(self):
+        self.cluster("""count: 4 spares: 2 command: "sleep 99" add_member: "true"
+            join_command: "sh -c 'sleep 1.5; exit 1'" """, dose("add_server"))
         reproducer = self.shrunk()
-        self.assertIn('fault: "add_server" target: "n3"', reproducer)
-        self.assertEqual(len(re.findall('absent: "n[12]"', reproducer)), 1, reproducer)
+        self.assertRegex(reproducer, 'fault: "add_server" target: "n[34]"')
+        self.assertRegex(reproducer, 'absent: "n[34]"\\s+absent: "n[12]"\\s+(quiet|})')
+
+    def test_guided_hunts_change_members_from_snapshots(self):
+        self.cluster("""count: 2 spares: 1 command: "sleep 99" ready: "true" add_member: "true"
+            remove_member: "true" """, dose("add_server"), dose("remove_server"))
+        said = self.seedbed(PASS, *HUNT, "--seeds", "8", "--explorer", "auto")
+        self.assertRegex(said, "remove_server [1-9]")
 
     def test_a_spare_runs_only_once_it_is_added_and_gets_the_lists(self):
         self.cluster("""count: 4 spares: 2 command: "sh -c 'echo first {peers|{name}}; sleep 99'"
@@ -136,13 +146,13 @@ class Members(Case):
             add_member: "false" """, dose("add_server"), dose("slow_disk", "slots: 9"))
         self.assertEqual(self.run_once(PASS)["faults"]["add_server"], 0)
         said = self.seedbed(INCOMPLETE, *HUNT, "--seeds", "2")
-        self.assertIn("`false` never succeeded", said)
+        self.assertIn("add_server was tried, and never succeeded: `false` exited with status 1", said)
         self.assertIn("no_fault:add_server", said)
 
     def test_a_newcomer_that_still_fails_long_after_the_faults_is_a_finding(self):
         self.cluster('count: 2 spares: 1 command: "sleep 99" join_command: "false"',
                      dose("add_server"))
-        self.assertIn("n2", self.run_once(FOUND)["message"])
+        self.assertIn("`false` exited with status 1", json.dumps(self.run_once(FOUND)))
 
     def test_faults_leave_a_spare_alone(self):
         self.cluster('count: 3 spares: 2 command: "sleep 99"',
@@ -224,6 +234,7 @@ class Files(Case):
         self.assertNotIn("bit_rot begins", self.log)
         self.assertIn("no file matched 'wal/*.log', among big index wal/0/a.log",
                       self.seedbed(PASS, "run", "s.textproto", "--seed", "1"))
+        self.assertIn("no_fault:bit_rot", self.seedbed(INCOMPLETE, *HUNT, "--seeds", "1"))
 
     def test_lasting_faults_spare_other_files(self):
         script = """

@@ -99,6 +99,29 @@ void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
   }
 }
 
+// Reports faults that were tried and never fired. A run says why in the detail of a probe, as
+// "PROBE: FAULT: REASON", so a short hunt is enough.
+void miss_failed(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
+  for (const auto& [fault, fired] : totals.faults) {
+    if (fired > 0 || allows_silent_fault(scenario.data, fault)) continue;
+    Tally reasons;
+    for (const ProbeSpec& probe : scenario.protocol->probes) {
+      const std::string prefix = fmt::format("{}: {}: ", probe.name, fault);
+      for (const auto& [name, count] : totals.probes) {
+        if (name.starts_with(prefix)) reasons.emplace_back(name.substr(prefix.size()), count);
+      }
+    }
+    if (reasons.empty()) continue;
+    gaps.push_back({.kind = Gap::Kind::kNoFault,
+                    .subject = fault,
+                    .cause = fmt::format("the fault {} was tried, and never succeeded: {}", fault,
+                                         commonest_text(reasons).first),
+                    .remedy = fmt::format("Repair its command or its pattern. If that is intended, "
+                                          "add expect {{ gap: \"no_fault:{}\" }}",
+                                          fault)});
+  }
+}
+
 // Reports faults that only a swarm enabled, and that never fired.
 void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
   const std::vector<std::string_view> configured = configured_faults(scenario.data);
@@ -130,7 +153,8 @@ void miss_work(const Scenario& scenario, const ScenarioTotals& totals, std::vect
 std::vector<Gap> gaps_in(const Scenario& scenario, const ScenarioTotals& totals) {
   std::vector<Gap> gaps;
   if (totals.runs() == 0) return gaps;
-  for (const auto find : {miss_verdict, miss_work, miss_probes, miss_configured, miss_drawn})
+  for (const auto find :
+       {miss_verdict, miss_work, miss_probes, miss_failed, miss_configured, miss_drawn})
     find(scenario, totals, gaps);
   for (Gap& gap : gaps) gap.scenario = scenario.name;
   return gaps;

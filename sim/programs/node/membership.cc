@@ -196,7 +196,9 @@ void Membership::abandon(World& world) {
     what = change.runner == kWorld ? "no member was up to run the command"
                                    : fmt::format("`{}` did not end", command_on(change.runner));
   }
-  const std::string name = fmt::format("{}: {}", kFailedFaultCommandProbe, what);
+  const std::string name =
+      fmt::format("{}: {}: {}", kFailedFaultCommandProbe,
+                  to_string(change.adds ? FaultKind::kAddServer : FaultKind::kRemoveServer), what);
   world.scheduler().stream().emit({.kind = EventKind::kReached,
                                    .node = change.node,
                                    .id = hash_bytes(kFailedFaultCommandProbe),
