@@ -129,7 +129,7 @@ bool has_invariants(const Setup& setup) {
   return options.never_logged_size() + options.no_rows_size() + options.test_role_size() > 0;
 }
 
-// A role keeps its last node that is no spare. The commands of a template know all servers by fixed names.
+// A role keeps a node that is no spare. The commands of a template know all servers by fixed names.
 bool needs_server(const Setup& setup, NodeId server) {
   const run::Scenario& data = *setup.scenario;
   return !data.test_template().empty() ||

@@ -146,7 +146,8 @@ class Members(Case):
             add_member: "false" """, dose("add_server"), dose("slow_disk", "slots: 9"))
         self.assertEqual(self.run_once(PASS)["faults"]["add_server"], 0)
         said = self.seedbed(INCOMPLETE, *HUNT, "--seeds", "2")
-        self.assertIn("add_server was tried, and never succeeded: `false` exited with status 1", said)
+        self.assertIn("add_server was tried, and never succeeded: `false` exited with status 1",
+                      said)
         self.assertIn("no_fault:add_server", said)
 
     def test_a_newcomer_that_still_fails_long_after_the_faults_is_a_finding(self):
@@ -198,7 +199,8 @@ class Files(Case):
     SERVER = """
         cd /data
         if [ ! -e wal ]; then
-          mkdir -p wal/0; yes | head -c 99999 > big; echo 1111 > wal/0/a.log; echo 1111 > index; sync
+          mkdir -p wal/0; yes | head -c 99999 > big
+          echo 1111 > wal/0/a.log; echo 1111 > index; sync
         fi
         yes | head -c 99999 | cmp -s - big || echo damaged big
         for file in wal/0/a.log index; do grep -qx 1111 $file || echo damaged $file; done
@@ -212,7 +214,8 @@ class Files(Case):
                       + HEALTH % options, *doses, faults=self.FAULTS)
 
     def rot(self, pattern, options=""):
-        self.server(self.SERVER, dose("bit_rot", f'files: "{pattern}" magnitude {{ min: 1 max: 1 }}'),
+        self.server(self.SERVER,
+                    dose("bit_rot", f'files: "{pattern}" magnitude {{ min: 1 max: 1 }}'),
                     dose("crash", "slots: 12 duration_ms { min: 1 max: 1 }"), options=options)
 
     def test_rot_strikes_only_the_files_of_its_pattern(self):
@@ -277,7 +280,8 @@ class FirstStart(Case):
 
     def server(self, *doses, faults, role="", talks=""):
         self.write("db.sh", self.SERVER % talks)
-        self.scenario(f'role {{ name: "db" command: "sh db.sh" ready: "test -e /tmp/ready" {role} }}'
+        self.scenario(f'role {{ name: "db" command: "sh db.sh" ready: "test -e /tmp/ready" '
+                      f"{role} }}"
                       "disk { lose_unsynced_percent: 100 }" + HEALTH % "", *doses, faults=faults)
 
     def test_only_what_is_written_before_readiness_becomes_durable(self):
