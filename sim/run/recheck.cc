@@ -9,6 +9,7 @@
 #include "sim/core/event_stream.h"
 #include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/plan/host_trouble.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/simulation.h"
 #include "sim/run/tallies.h"
@@ -136,6 +137,7 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   } else {
     decide(result, operations_needed_in(recorded, setup, ending.outside()));
   }
+  withdraw_after_shortage(result, Shortage::kNone);
   if (!recorded.script) warn_of_gaps(result, scenario.data);
   return result;
 }

@@ -15,6 +15,7 @@
 #include "sim/run/gaps.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/final_reads.h"
+#include "sim/run/plan/host_trouble.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
@@ -257,6 +258,9 @@ Simulation::Simulation(const Scenario& scenario, uint64_t seed, StackPool& stack
       setup_(make_setup(scenario, script)),
       director_(scheduler_, "director"),
       clients_changed_(scheduler_) {
+  forget_shortage();
+  if (stacks.bytes() == 0) note_shortage(Shortage::kMemory);
+  if (subject_of(scenario).has_processes) watch_for_shortages();
   if (log_choices) choices_.start_logging();
   if (script_ != nullptr) follow_script();
   if (has_setup_phase(scenario.data)) setup_phase_ = setup_.views->get<SetupPhase>(&scheduler_);
@@ -634,6 +638,7 @@ void Simulation::report(RunResult& result) const {
   } else {
     decide(result, operations_needed());
   }
+  withdraw_after_shortage(result, host_shortage());
   if (faults_wait_for_setup(scenario_.data))
     count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);
   // A script may leave out faults and operations on purpose.
