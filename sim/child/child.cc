@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/host_limits.h"
 #include "sim/child/memory_limit.h"
 #include "sim/child/node_programs.h"
 #include "sim/child/pending_timers.h"
@@ -39,6 +40,12 @@ std::vector<std::unique_ptr<Child>>& kept_children() {
   return children;
 }
 
+[[noreturn]] void fail_after_exit(const Spawned& process, const std::string& ending) {
+  process.note_shortage_behind_end();
+  require_no_shortage();
+  throw ChildFailure(ending, Cause::kExit);
+}
+
 }  // namespace
 
 Child::Child(ChildCommand command, const ChildLimits& limits)
@@ -53,6 +60,8 @@ Child::Child(ChildCommand command, const ChildLimits& limits)
         command_, fmt::format("{}={}", kRecordFileVariable, records_->path()));
     threads_.emplace(process_->pid());
   } catch (const std::system_error& error) {
+    note_host_error(error.code().value());
+    require_no_shortage();
     const std::string complaint = complaint_about(command_);
     throw ChildFailure("could not be started: " + (complaint.empty() ? error.what() : complaint));
   }
@@ -126,7 +135,7 @@ std::string Child::run_to_end(std::string_view line) {
   }
   while (exchange(0ns)) {
   }
-  if (!process_->has_succeeded()) throw ChildFailure(*ending, Cause::kExit);
+  if (!process_->has_succeeded()) fail_after_exit(*process_, *ending);
   return std::exchange(output_, "");
 }
 
@@ -195,6 +204,7 @@ bool Child::read_into(int descriptor, std::string* text) {
 }
 
 void Child::enforce_limits() {
+  require_no_shortage();
   if (std::max(printed_, output_.size() - taken_) > limits_.output_bytes) {
     throw ChildFailure(fmt::format("printed more than {} MiB at once", limits_.output_bytes >> 20),
                        Cause::kFlood);
@@ -222,7 +232,7 @@ bool Child::is_out_of_time() {
 void Child::died() {
   for (restart_clock(kTimeToExit); !is_out_of_time(); exchange(1ms)) {
     if (const std::optional<std::string> ending = process_->how_it_ended())
-      throw ChildFailure(*ending, Cause::kExit);
+      fail_after_exit(*process_, *ending);
   }
   throw ChildFailure("closed its stdout");
 }

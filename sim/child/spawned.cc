@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host_limits.h"
 #include "sim/child/runtimes.h"
 #include "sim/child/variables.h"
 
@@ -85,6 +86,8 @@ Spawned::Spawned(const ChildCommand& command, const std::string& variable) : par
   getrlimit(RLIMIT_NOFILE, &files);
   files.rlim_cur = std::max(files.rlim_cur, std::min<rlim_t>(files.rlim_max, 1 << 15));
   setrlimit(RLIMIT_NOFILE, &files);
+  note_descriptor(lifeline_.write_end);
+  kills_before_ = out_of_memory_kills();
   start(command, variable);
   const rlimit no_core{0, 0};
   prlimit(pid_, RLIMIT_CORE, &no_core, nullptr);
@@ -153,6 +156,15 @@ void Spawned::close_input() { close(std::exchange(input_.write_end, -1)); }
 bool Spawned::has_succeeded() const {
   const siginfo_t info = end_of_child(pid_);
   return info.si_pid != 0 && info.si_code == CLD_EXITED && info.si_status == 0;
+}
+
+void Spawned::note_shortage_behind_end() const {
+  constexpr int kShellsOffset = 128;  // a shell reports a signal as this plus its number
+  const siginfo_t info = end_of_child(pid_);
+  const int number = info.si_status - (info.si_code == CLD_EXITED ? kShellsOffset : 0);
+  if (number == SIGKILL && out_of_memory_kills() > kills_before_) note_shortage(Shortage::kKilled);
+  if (number == SIGXFSZ) note_host_error(EFBIG);
+  if (is_temporary_folder_full()) note_shortage(Shortage::kSpace);
 }
 
 std::optional<std::string> Spawned::how_it_ended() const {

@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -35,6 +36,9 @@ class Spawned {
   std::optional<std::string> how_it_ended() const;
   // True if it has exited with status 0.
   bool has_succeeded() const;
+  // Call it once the child has failed. Nobody has seen its system calls, so this notes a shortage
+  // of the host (sim/core/host/shortage.h) if there is other evidence of one.
+  void note_shortage_behind_end() const;
 
  private:
   struct Pipe {
@@ -54,6 +58,7 @@ class Spawned {
   Pipe lifeline_;
   pid_t parent_;
   pid_t pid_ = 0;
+  uint64_t kills_before_ = 0;  // out_of_memory_kills() at the start
 };
 
 }  // namespace seedbed

@@ -11,10 +11,14 @@
 #include <sstream>
 #include <utility>
 
+#include "sim/child/host_limits.h"
+
 namespace seedbed {
 
 Threads::File::File(const std::string& path)
-    : descriptor_(open(path.c_str(), O_RDONLY | O_CLOEXEC)) {}
+    : descriptor_(open(path.c_str(), O_RDONLY | O_CLOEXEC)) {
+  note_descriptor(descriptor_);
+}
 
 Threads::File::~File() {
   if (descriptor_ >= 0) close(descriptor_);

@@ -6,10 +6,9 @@
 
 namespace seedbed {
 
-// True if the machine was too busy for the run, which then says nothing about its seed.
-inline bool was_starved(const RunResult& result) {
-  return result.diagnosis.cause == Cause::kStarved;
-}
+// True if the machine was too busy for the run, or ran short of something. The run then says
+// nothing about its seed.
+inline bool was_starved(const RunResult& result) { return lies_with_host(result.diagnosis.cause); }
 
 // True if a program has exceeded its limit on time or on memory.
 inline bool exceeded_a_limit(const RunResult& result) {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/core/hash.h"
+#include "sim/core/host/shortage.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/net/socket.h"
 #include "sim/guest/signals.h"
@@ -65,7 +66,7 @@ Duration duration_of(int64_t seconds, int64_t nanoseconds) {
   return Duration(std::min(seconds, kMaxSeconds) * kNanosecondsPerSecond + nanoseconds);
 }
 
-int64_t host_result(int64_t result) { return result < 0 ? -errno : result; }
+int64_t host_result(int64_t result) { return result < 0 ? -note_host_error(errno) : result; }
 
 std::string Call::read_string(Address address) const {
   constexpr size_t kChunk = 256;

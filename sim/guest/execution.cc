@@ -14,6 +14,7 @@
 #include "sim/guest/spin/probe.h"
 #include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/filter.h"
+#include "sim/guest/trace/host_memory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -96,11 +97,25 @@ class Stretch {
         return handle(next_stop());
       }
     }
+    if (tracee_.is_at_call_entry() && changes_only_memory(tracee_.registers().call()) &&
+        host_limits_memory())
+      return execute_memory_call();
     return handle(with_traps([&] {
       // The filter lets the calls pass that could unblock a pending signal.
       has_pending ? tracee_.resume_to_boundary() : tracee_.resume(signal);
       return next_stop();
     }));
+  }
+
+  // Lets the kernel execute the call at whose entry the thread waits, and looks at the result.
+  bool execute_memory_call() {
+    const SystemCall call = tracee_.registers().call();
+    tracee_.resume_to_boundary();
+    const Stop stop = next_stop();
+    if (stop.kind != Stop::kCallBoundary) return handle(stop);
+    thread_.process.was_refused_reservation |=
+        judge_memory_call(tracee_.id(), call, tracee_.registers().result());
+    return pending_signals(thread_) == 0 || deliver_unblocked();
   }
 
   // The kernel presets the result at the entry of a call.
@@ -195,6 +210,7 @@ class Stretch {
     }
     if (number == SIGSEGV && info.si_code == SI_KERNEL && emulate_instruction())
       return kernel_.vdso.clock().reads_left > 0;
+    judge_fault(tracee_.id(), info);
     // A fault. If it cannot be handled, the kernel has reset the action.
     SignalAction& action = thread_.process.actions[number];
     if (!has_handler(action)) return end_process(number);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/host_limits.h"
 #include "sim/child/temporary_root.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
@@ -44,7 +45,7 @@ void push_components(std::string_view path, std::vector<std::string>& pending) {
 Location on_host(Location location) {
   struct stat status {};
   if (lstat(location.host_path().c_str(), &status) != 0) {
-    if (errno != ENOENT) throw CallError{errno};
+    if (errno != ENOENT) throw CallError{note_host_error(errno)};
     return location;
   }
   location.mode = status.st_mode;
@@ -249,7 +250,7 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
                                           : entry->is_regular_file(ignored) ? S_IFREG
                                                                             : 0;
     }
-    if (error) throw CallError{error.value()};
+    if (error) throw CallError{note_host_error(error.value())};
   }
   if (directory.shows_host() && own_root_ != nullptr) own_root_->list(lower, listing);
   const std::string prefix = below(directory.path);
@@ -270,15 +271,15 @@ std::string FileTree::new_content() {
     const fs::path parent = saved != nullptr ? saved->folder() : TemporaryRoot::path(error);
     std::string pattern = fs::absolute(parent / "seedbed-node-XXXXXX");
     if (error || mkdtemp(pattern.data()) == nullptr) {
-      throw ChildFailure(
-          "could not write a file, because Seedbed cannot create a temporary folder "
-          "(set TMPDIR),");
+      note_host_error(error ? error.value() : errno);
+      note_shortage(Shortage::kTemporaryFolder);
+      throw failure_after(host_shortage());
     }
     folder_ = fs::canonical(pattern, error);  // as /proc/PID/maps names it
   }
   std::string path = fmt::format("{}/{}", folder_, next_inode_);
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0700);
-  if (file < 0) throw CallError{errno};
+  if (file < 0) throw CallError{note_host_error(errno)};
   close(file);
   return path;
 }
@@ -319,7 +320,7 @@ void FileTree::make_private(Location& file, bool keeps_content) {
   if (file.inode != nullptr) return;
   const bool copies = keeps_content && S_ISREG(file.mode);
   const std::string original = file.host_path();
-  if (copies && access(original.c_str(), R_OK) != 0) throw CallError{errno};
+  if (copies && access(original.c_str(), R_OK) != 0) throw CallError{note_host_error(errno)};
   create(file, file.mode, attributes_on_host(file));
   file.packed = nullptr;
   note_copy(file);
@@ -328,10 +329,12 @@ void FileTree::make_private(Location& file, bool keeps_content) {
   if (!copies) return;
   std::error_code error;
   do {  // the Ticker's signal interrupts sendfile(2), even on a local disk
+    errno = 0;
     fs::copy_file(original, file.inode->content, fs::copy_options::overwrite_existing, error);
+    if (error == std::errc::io_error) note_host_error(errno);  // the library hides the reason
     chmod(file.inode->content.c_str(), 0700);
   } while (error == std::errc::interrupted);
-  if (error) throw CallError{error.value()};
+  if (error) throw CallError{note_host_error(error.value())};
 }
 
 void FileTree::link(const Location& file, const Location& absent) {

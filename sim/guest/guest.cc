@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/host_limits.h"
 #include "sim/core/guard.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/command.h"
@@ -49,9 +50,12 @@ std::unique_ptr<Kernel> boot(GuestOptions options, Port& port) {
   return kernel;
 }
 
+constinit Shortage shortage_of_probe = Shortage::kNone;
+
 // Takes a process as far as its execve, and tries what the supervisor does with it there.
 std::string find_obstacle() {
   if (!arch::is_ported()) return "the supervisor is not ported to this processor";
+  watch_for_shortages();
   try {
     const Vdso vdso;
     const Tracee tracee =
@@ -61,6 +65,7 @@ std::string find_obstacle() {
     Tracee::reap(tracee.id());
     return reads ? "" : "process_vm_readv: Operation not permitted";
   } catch (const std::system_error& error) {
+    shortage_of_probe = shortage_behind(error.code().value());
     return error.what();
   }
 }
@@ -152,8 +157,10 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
     if (kernel_->instruments != nullptr) kernel_->instruments->stalls().report_ended();
     throw;
   } catch (const CallError&) {
-    throw ChildFailure("was killed from outside");
+    note_shortage(Shortage::kKilled);  // its memory is out of reach
+    throw failure_after(host_shortage());
   } catch (const std::system_error& error) {
+    note_host_error(error.code().value());
     throw ChildFailure(fmt::format("could not be supervised ({})", error.what()));
   }
   if (wait != Duration::zero() && kernel_->output->writer_closed)
@@ -240,9 +247,18 @@ void release_supervisor() {
   lift_traps();
 }
 
+Shortage shortage_behind_obstacle() { return shortage_of_probe; }
+
 const Support& support() {
   const ChildDoor door;
-  static const Support found{.obstacle = find_obstacle(), .fixes_addresses = can_fix_addresses()};
+  static const Support found = [] {
+    // A run that can do without the supervisor is not spoilt by what the probe has met.
+    const Shortage before = host_shortage();
+    Support probed{.obstacle = find_obstacle(), .fixes_addresses = can_fix_addresses()};
+    forget_shortage();
+    note_shortage(before);
+    return probed;
+  }();
   return found;
 }
 

@@ -11,6 +11,7 @@
 #include "sim/guest/net/stack.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/snapshot/restart_template.h"
+#include "sim/guest/trace/host_memory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -173,6 +174,7 @@ void Kernel::finish_call(Thread& thread, int64_t result) {
 
 void Kernel::end_process(Process& process, int status) {
   if (process.status) return;
+  judge_end_of_process(process.host_id, status, process.was_refused_reservation);
   const std::vector<Thread*> own_threads = threads_of(process);
   time_of_ended += processor_time_of(process.host_id);
   for (const Thread* thread : own_threads) {

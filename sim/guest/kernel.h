@@ -162,7 +162,8 @@ struct Process {
   int exit_signal = SIGCHLD;
   bool is_subreaper = false;
   bool is_stopped = false;
-  std::optional<int> job_status;  // a stop or continuation that wait(2) has yet to report
+  bool was_refused_reservation = false;  // by a limit of the host: see trace/host_memory.h
+  std::optional<int> job_status;         // a stop or continuation that wait(2) has yet to report
   Capabilities capabilities;
 
   // These are only stored.

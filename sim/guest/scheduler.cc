@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host_limits.h"
 #include "sim/core/check.h"
 #include "sim/guest/calls/descriptors.h"
 #include "sim/guest/calls/table.h"
@@ -262,6 +263,7 @@ bool run_threads(Kernel& kernel, Thread* thread) {
     if (kernel.options.data != nullptr && kernel.options.data->has_operation()) return false;
     if (period != tick_period(kernel)) ticker.emplace(period = tick_period(kernel));
     take_step(kernel, *thread);
+    require_no_shortage();
     if (kernel.instruments != nullptr) kernel.instruments->stalls().report_ended();
     check_output(kernel);
     sample_usage(kernel);

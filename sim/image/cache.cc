@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
 #include "sim/guest/code/user_cache.h"
 
 namespace seedbed::container {
@@ -22,12 +23,26 @@ fs::path image_cache() {
 
 }  // namespace
 
+void require_room_for_cache(int error) {
+  const Shortage shortage = shortage_behind(error);
+  if (shortage == Shortage::kNone) return;
+  const char* const why =
+      shortage == Shortage::kSpace
+          ? "it has no space or quota left (free some, or set XDG_CACHE_HOME to a larger folder)"
+          : describe_shortage(shortage);
+  throw HostExhausted(
+      fmt::format("the cache {} cannot take an image, because {}", image_cache().string(), why),
+      shortage);
+}
+
 UnfinishedFolder::UnfinishedFolder() : path_(image_cache() / "unfinished-XXXXXX") {
-  std::error_code ignored;
-  create_directories(image_cache(), ignored);
+  std::error_code of_parent;
+  create_directories(image_cache(), of_parent);
   if (mkdtemp(path_.data()) != nullptr) return;
+  const int error = of_parent ? of_parent.value() : errno;
+  require_room_for_cache(error);
   throw ConfigError(fmt::format("the cache {} cannot be written ({}): set XDG_CACHE_HOME",
-                                image_cache().string(), std::strerror(errno)));
+                                image_cache().string(), std::strerror(error)));
 }
 
 UnfinishedFolder::~UnfinishedFolder() {
@@ -42,6 +57,7 @@ fs::path cached_folder(const std::string& name, const std::function<void(const f
     const UnfinishedFolder folder;
     fill(folder.path());
     fs::rename(folder.path(), cache / name, error);  // fails if another process was faster
+    require_room_for_cache(error.value());
   }
   fs::path folder = canonical(cache / name, error);
   if (error) throw ConfigError(fmt::format("{}: {}", (cache / name).string(), error.message()));

@@ -27,4 +27,7 @@ class UnfinishedFolder {
 std::filesystem::path cached_folder(const std::string& name,
                                     const std::function<void(const std::filesystem::path&)>& fill);
 
+// Throws HostExhausted if the errno `error` of an access to the cache shows a shortage.
+void require_room_for_cache(int error);
+
 }  // namespace seedbed::container

@@ -56,6 +56,7 @@ void run_tool(const std::string& line, const fs::path& folder) {
     }
     if (tool.has_succeeded()) return;
   } catch (const std::system_error& error) {
+    require_room_for_cache(error.code().value());
     end = error.what();
   }
   output.erase(output.find_last_not_of('\n') + 1);

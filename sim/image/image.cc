@@ -5,6 +5,7 @@
 #include <map>
 
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
 #include "sim/image/fetch.h"
 #include "sim/image/manifest.h"
 #include "sim/image/overlay.h"
@@ -13,6 +14,7 @@ namespace seedbed::container {
 namespace {
 
 Image read_image(const std::filesystem::path& path) {
+  watch_for_shortages();
   const Manifest manifest = read_manifest(path);
   auto files = std::make_shared<guest::PackedFiles>(guest::PackedFiles{{"/", {}}});
   Allowance allowance;

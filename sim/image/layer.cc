@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <climits>
 #include <fstream>
 #include <utility>
@@ -20,7 +21,9 @@ constexpr int64_t kLatestTime = int64_t{1} << 32;
 
 void close_cache_file(std::ofstream& stream, const fs::path& path) {
   stream.close();
-  if (!stream) throw ConfigError(path.string() + " cannot be written: is the disk full?");
+  if (stream) return;
+  require_room_for_cache(errno);
+  throw ConfigError(path.string() + " cannot be written");
 }
 
 void store_content(Archive& tar, const fs::path& path) {
@@ -49,6 +52,7 @@ void store_entries(Archive& tar, const fs::path& folder, Allowance allowance) {
                          static_cast<uint32_t>(archive_entry_gid(entry)),
                          std::clamp<int64_t>(archive_entry_mtime(entry), 0, kLatestTime), size)
           << path << '\0' << target << '\0';
+    if (!index) break;
   }
   index << kEndOfIndex;
   close_cache_file(index, folder / "index");
@@ -95,6 +99,7 @@ std::vector<LayerEntry> entries_of_layer(const std::string& digest,
     unpack(open(), digest, empty, allowance);
   });
   std::ifstream index(folder / "index", std::ios::binary);
+  if (!index) require_room_for_cache(errno);
   std::vector<LayerEntry> entries;
   LayerEntry entry;
   guest::PackedFile& file = entry.file;

@@ -1,2 +1,4 @@
 # Limits and costs of programs on a busy machine, through the command line.
 seedbed_python_suites(Load load_test.py QUICK Memory SLOW Starved Backstop Hangs Costs)
+# Shortages of the host. FullFolder and Kills exit with 77 where user namespaces are refused.
+seedbed_python_suites(Host host_test.py QUICK Limits SLOW FullFolder Kills)

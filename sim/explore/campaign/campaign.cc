@@ -25,6 +25,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/child/host_limits.h"
 #include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/explore/campaign/channel.h"
@@ -58,6 +59,7 @@ struct Worker {
   std::chrono::nanoseconds sampled{};   // processor time of its life, at the last sample of `clock`
   std::optional<Ending> ended;  // hang, memory or inconclusive: the campaign has killed it for that
   uint64_t memory = 0;          // bytes it held then
+  uint64_t kills_before = 0;    // out_of_memory_kills() at its start
   bool unreadable = false;      // it has sent what is no report, and was killed for that
 };
 
@@ -90,11 +92,12 @@ class Campaign {
 
  private:
   void start(Worker& worker);
+  void do_without(Worker& worker, int error);
   [[noreturn]] void become_worker(const Worker& worker, int pipe);
   void wait_for_reports();
   void take_reports(Worker& worker);
   void record(const explore::Report& report);
-  void record(RunRecord run, bool is_starved);
+  void record(RunRecord run, bool is_hosts_trouble);
   void spend(std::chrono::nanoseconds core_time);
   void keep_results();
   void bury(Worker& worker);
@@ -160,19 +163,31 @@ std::chrono::nanoseconds time_of_last_job(const Worker& worker, const rusage& us
 
 void Campaign::start(Worker& worker) {
   if (options_.store != nullptr) options_.store->close();
+  worker = {.kills_before = out_of_memory_kills()};
   int ends[2];
-  CHECK(pipe(ends) == 0);
-  worker = {.pipe = ends[0], .output = memfd_create("output", MFD_CLOEXEC)};
-  CHECK(worker.output >= 0);
+  if (pipe(ends) != 0) return do_without(worker, errno);
+  worker.pipe = ends[0];
   worker.inbox.emplace(worker.pipe);
-  worker.pid = fork();
+  worker.output = memfd_create("output", MFD_CLOEXEC);
+  worker.pid = worker.output < 0 ? -1 : fork();
+  const int error = errno;
   if (worker.pid == 0) become_worker(worker, ends[1]);
   close(ends[1]);
-  if (worker.pid > 0) return;
-  result_.failure = fmt::format("no worker could be started: {}", std::strerror(errno));
-  close(worker.pipe);
-  close(worker.output);
+  if (worker.pid < 0) do_without(worker, error);
+}
+
+// The host has refused `worker` with that errno. Any other worker takes over its jobs.
+void Campaign::do_without(Worker& worker, int error) {
+  if (worker.pipe >= 0) close(worker.pipe);
+  if (worker.output >= 0) close(worker.output);
   worker = {};
+  if (std::ranges::any_of(workers_, [](const Worker& other) { return other.pid != 0; })) return;
+  const Shortage shortage = shortage_behind(error);
+  const bool is_short = shortage != Shortage::kNone;
+  result_.failure = fmt::format("no worker could be started: {}",
+                                is_short ? describe_shortage(shortage) : std::strerror(error));
+  if (is_short && result_.runs == result_.runs_before)
+    throw HostExhausted(result_.failure, shortage);
   give_up();
 }
 
@@ -246,7 +261,7 @@ void Campaign::record(const explore::Report& report) {
     result_.first_broken = std::min(result_.first_broken.value_or(UINT64_MAX), job.seed);
     shared_->stop.store(true);
   }
-  record(record_of(options_, report), from_wire(report.diagnosis()).cause == Cause::kStarved);
+  record(record_of(options_, report), lies_with_host(from_wire(report.diagnosis()).cause));
 }
 
 void Campaign::spend(std::chrono::nanoseconds core_time) {
@@ -257,8 +272,8 @@ void Campaign::spend(std::chrono::nanoseconds core_time) {
   shared_->stop.store(true);
 }
 
-// The store does not keep a run that the machine was too busy for, so the next hunt repeats it.
-void Campaign::record(RunRecord run, bool is_starved) {
+// The store does not keep a run that the host has spoilt, so the next hunt repeats it.
+void Campaign::record(RunRecord run, bool is_hosts_trouble) {
   if (enough_) return;
   ledger_.add(run);
   if (result_.endings[Ending::kHang] == kHopeless && result_.runs == kHopeless) {
@@ -269,7 +284,7 @@ void Campaign::record(RunRecord run, bool is_starved) {
   if (options_.until_bug && std::any_of(run.findings.begin(), run.findings.end(), tells_of_a_bug)) {
     shared_->stop.store(true);  // jobs are taken in order, as above
   }
-  if (options_.store != nullptr && !is_starved) options_.store->add(std::move(run));
+  if (options_.store != nullptr && !is_hosts_trouble) options_.store->add(std::move(run));
   if (!found || !options_.fail_fast) return;
   enough_ = true;
   give_up();
@@ -316,16 +331,23 @@ void Campaign::bury(Worker& worker) {
 
 void Campaign::record_death(const Worker& worker, int status, const rusage& usage) {
   const bool stuck = WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU;  // TurnWatch
-  const Ending ending = worker.ended.value_or(stuck ? Ending::kHang : Ending::kCrash);
+  // The code under test may raise SIGKILL itself.
+  const bool ran_out = !worker.ended && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL &&
+                       out_of_memory_kills() > worker.kills_before;
+  const Ending ending = ran_out ? ending_of(Verdict::kInconclusive)
+                                : worker.ended.value_or(stuck ? Ending::kHang : Ending::kCrash);
   const std::string said = last_line(worker.output);
-  const bool is_starved = ending == ending_of(Verdict::kInconclusive);
+  const bool is_hosts_trouble = ending == ending_of(Verdict::kInconclusive);
   const double seconds = std::chrono::duration<double>(options_.run_timeout).count();
   std::string message;
   if (stuck && !worker.ended) {
     message = said;
   } else if (ending == Ending::kHang) {
     message = fmt::format("the run was still going after {} s", seconds);
-  } else if (is_starved) {
+  } else if (ran_out) {
+    message =
+        fmt::format("the run was cut short, because {}", describe_shortage(Shortage::kKilled));
+  } else if (is_hosts_trouble) {
     message = fmt::format(
         "the run got too little processor time in {:g} s of real time (the machine is too busy; "
         "raise --run-timeout)",
@@ -342,10 +364,12 @@ void Campaign::record_death(const Worker& worker, int status, const rusage& usag
     message += fmt::format("; its last line was: {}", said);
   }
   RunRecord run = record_of_death(options_, worker.announcement, ending, message);
+  if (is_hosts_trouble)
+    run.findings.front().diagnosis.cause = ran_out ? Cause::kHostExhausted : Cause::kStarved;
   run.core_time = time_of_last_job(worker, usage);
   // Sleep counts too, or runs that hang asleep would never use up the budget.
   spend(run.core_time + worker.clock.slept());
-  record(std::move(run), is_starved);
+  record(std::move(run), is_hosts_trouble);
 }
 
 void Campaign::look_at_clocks() {

@@ -215,7 +215,7 @@ bool was_run_before(const CampaignOptions& options, const Job& job) {
   return !options.kept.empty() && options.kept[job.scenario].seeds.contains(job.seed);
 }
 
-// If memory runs out on this machine, the one to go is a worker, whose seed is then a finding.
+// If memory runs out on this machine, the one to go is a worker, whose run is then inconclusive.
 void volunteer() {
   const int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
   if (file < 0) return;

@@ -9,7 +9,6 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
 
 #include "sim/core/text/strings.h"
@@ -19,6 +18,7 @@
 #include "sim/guest/files/permissions.h"
 #include "sim/guest/image.h"
 #include "sim/guest/root/loader.h"
+#include "sim/guest/trace/host_file.h"
 
 namespace seedbed::guest {
 namespace {
@@ -44,7 +44,7 @@ std::string head_of_executable(const Call& call, const Location& file) {
   if (file.inode != nullptr)
     file_system_of(file).open(call, file, O_RDONLY)->path_to_map(call, false);
   std::string head(kExecutableHeadBytes, '\0');
-  std::ifstream(file.host_path()).read(head.data(), std::ssize(head) - 1);
+  read_from_host(file.host_path()).read(head.data(), std::ssize(head) - 1);
   return head;
 }
 
@@ -105,7 +105,7 @@ Address room_for_arguments(const Call& call, size_t bytes) {
   if (bytes <= kPageBytes) return call.kernel.vdso.stage("");
   const int64_t address = call.thread.tracee.execute(
       call.with(0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1).as(SYS_mmap));
-  if (address < 0) throw CallError{ENOMEM};
+  if (address < 0) throw CallError{note_host_error(ENOMEM)};
   return address;
 }
 

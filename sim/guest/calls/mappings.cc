@@ -7,6 +7,7 @@
 
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/open_file.h"
+#include "sim/guest/trace/host_memory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -44,6 +45,8 @@ Outcome sys_mmap(const Call& call) {
   }
   const int64_t address = call.thread.tracee.execute(
       call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw);
+  call.process.was_refused_reservation |=
+      judge_memory_call(call.process.host_id, call.raw, address);
   // A file that is open for writing cannot be executed.
   if (shares_writes) close_mapped_file(call);
   return address;

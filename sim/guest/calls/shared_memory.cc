@@ -11,6 +11,7 @@
 
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/host_copy.h"
+#include "sim/guest/trace/host_memory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -94,8 +95,10 @@ Outcome sys_shmat(const Call& call) {
   const Address path = call.kernel.vdso.stage(segment->file.content);
   const int64_t file = tracee.execute(call.with(AT_FDCWD, path, O_RDWR).as(SYS_openat));
   if (file < 0) return file;
-  const int64_t address = tracee.execute(
-      call.with(wanted, segment->size, access, MAP_SHARED | place, file).as(SYS_mmap));
+  const SystemCall mapping =
+      call.with(wanted, segment->size, access, MAP_SHARED | place, file).as(SYS_mmap);
+  const int64_t address = tracee.execute(mapping);
+  call.process.was_refused_reservation |= judge_memory_call(tracee.id(), mapping, address);
   tracee.execute(call.with(file).as(SYS_close));
   if (address < 0) return address == -EEXIST ? -EINVAL : address;
   call.process.segments[address] = segment;

@@ -7,6 +7,7 @@
 #include <cerrno>
 
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
 #include "sim/guest/code/byte_reader.h"
 
 namespace seedbed::guest::code {
@@ -14,11 +15,16 @@ namespace seedbed::guest::code {
 ElfFile::ElfFile(const std::string& path) {
   const auto descriptor =
       static_cast<int>(TEMP_FAILURE_RETRY(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)));
-  if (descriptor < 0) return;
+  if (descriptor < 0) {
+    note_host_error(errno);
+    return;
+  }
+  errno = 0;
   elf_version(EV_CURRENT);
   elf_ = elf_begin(descriptor, ELF_C_READ_MMAP, nullptr);
   size_t size = 0;
   if (const char* content = elf_rawfile(elf_, &size)) bytes_ = {content, size};
+  if (bytes_.empty()) note_host_error(errno);
   elf_cntl(elf_, ELF_C_FDDONE);
   ::close(descriptor);
   if (gelf_getclass(elf_) != ELFCLASS64 || value_at<char>(bytes_, EI_DATA) != ELFDATA2LSB) {

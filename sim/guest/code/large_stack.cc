@@ -4,6 +4,7 @@
 #include <exception>
 
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
 #include "sim/core/sanitizers.h"
 #include "sim/core/stack_pool.h"
 
@@ -37,6 +38,7 @@ void run_stack_job(fcontext::transfer_t caller) {
 
 void call_on_large_stack(const std::function<void()>& work) {
   static StackPool pool({.usable_bytes = size_t{8} << 20, .limit = 1, .base = 0});
+  if (!pool.prepare()) throw HostExhausted("no stack could be mapped", Shortage::kMemory);
   const StackPool::Stack stack = pool.acquire();
   StackJob job{work};
   void* fake_frames = nullptr;

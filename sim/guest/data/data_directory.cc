@@ -18,6 +18,7 @@
 #include "sim/guest/data/disk_callers.h"
 #include "sim/guest/data/host_copy.h"
 #include "sim/guest/file_tree.h"
+#include "sim/guest/trace/host_file.h"
 #include "sim/guest/trace/tracee.h"
 
 namespace seedbed::guest {
@@ -33,7 +34,7 @@ CachedFile copy_of_host_file(const Location& location, uint64_t max_bytes) {
                   .shows_host = S_ISDIR(location.mode)};
   if (!S_ISREG(location.mode)) return file;
   struct stat status {};
-  std::ifstream stream(location.host_path(), std::ios::binary);
+  std::ifstream stream = read_from_host(location.host_path());
   if (!stream || stat(location.host_path().c_str(), &status) != 0) throw CallError{EACCES};
   if (static_cast<uint64_t>(status.st_size) > max_bytes) throw CallError{ENOSPC};
   for (std::string chunk(kChunkBytes, '\0'); stream.read(chunk.data(), kChunkBytes).gcount() > 0;)

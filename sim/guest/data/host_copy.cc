@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/core/host/shortage.h"
 #include "sim/guest/trace/vdso.h"
 
 namespace seedbed::guest {
@@ -28,8 +29,9 @@ HostCopy::~HostCopy() { close(descriptor_); }
 
 void HostCopy::require(bool succeeded) const {
   if (succeeded) return;
+  const int error = note_host_error(errno);
   throw ChildFailure(fmt::format("lost a file, because Seedbed cannot use its copy {} ({}),", path_,
-                                 std::strerror(errno)));
+                                 std::strerror(error)));
 }
 
 void HostCopy::fill(const Content& content) {

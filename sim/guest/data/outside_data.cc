@@ -8,6 +8,7 @@
 #include "sim/core/text/strings.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
+#include "sim/guest/trace/host_file.h"
 
 namespace seedbed::guest {
 namespace {
@@ -29,7 +30,7 @@ bool is_in_cache(const std::string& path) {
 bool holds_data(const Location& file, int writer) {
   constexpr size_t kEnoughBytes = 16;
   std::string start(kEnoughBytes, '\0');
-  std::ifstream stream(file.host_path(), std::ios::binary);
+  std::ifstream stream = read_from_host(file.host_path());
   start.resize(stream.read(start.data(), kEnoughBytes).gcount());
   return !start.empty() && start.substr(0, start.find('\n')) != std::to_string(writer);
 }

@@ -7,13 +7,14 @@
 #include <array>
 #include <cstdio>
 
+#include "sim/core/host/shortage.h"
 #include "sim/guest/files/host_handle.h"
 
 namespace seedbed::guest {
 namespace {
 
 Outcome finish_unless_failed(int result, const Finish& finish) {
-  return result < 0 ? -errno : finish();
+  return result < 0 ? -note_host_error(errno) : finish();
 }
 
 class HostFiles final : public FileSystem {
@@ -37,11 +38,12 @@ class HostFiles final : public FileSystem {
                       const Attributes& wanted) const override {
     if (wanted.user || wanted.group) call.refuse("in a shared path", EPERM);
     if (!wanted.extended.empty()) call.refuse("in a shared path", EOPNOTSUPP);
-    if (!S_ISLNK(mode) && chmod(file.path.c_str(), mode & ACCESSPERMS) != 0) throw CallError{errno};
+    if (!S_ISLNK(mode) && chmod(file.path.c_str(), mode & ACCESSPERMS) != 0)
+      throw CallError{note_host_error(errno)};
     if (wanted.modified == attributes(file).modified) return;
     const std::array times{to_timespec(wanted.accessed), to_timespec(wanted.modified)};
     if (utimensat(AT_FDCWD, file.path.c_str(), times.data(), AT_SYMLINK_NOFOLLOW) != 0)
-      throw CallError{errno};
+      throw CallError{note_host_error(errno)};
   }
 
   Outcome create(const Call& call, const Location& absent, const NewFile& file,
@@ -54,7 +56,7 @@ class HostFiles final : public FileSystem {
     if (!S_ISREG(file.mode)) return call.unsupported("in a shared path", EPERM);
     // Another process of the host may have created the file since the path was resolved.
     if (mknod(path, S_IFREG | S_IRUSR | S_IWUSR, 0) != 0)
-      return errno == EEXIST ? kRestartCall : -errno;
+      return errno == EEXIST ? kRestartCall : -note_host_error(errno);
     // The creator may open the file whatever its mode.
     const int64_t result = finish();
     chmod(path, file.mode & ACCESSPERMS);

@@ -3,41 +3,32 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/host_limits.h"
 #include "sim/core/guard.h"
 
 namespace seedbed::guest {
 namespace {
 
-// Makes a call on the host and returns its result, or throws its error. A shortage of the host is
-// reported. The call is repeated if the Ticker's signal interrupts it, as it can on NFS or FUSE.
+// Makes a call on the host and returns its result, or throws its error. The call is repeated if the
+// Ticker's signal interrupts it, as it can on NFS or FUSE.
 template <class HostCall>
-int64_t require_on_host(const Call& call, const HostCall& host_call) {
+int64_t require_on_host(const HostCall& host_call) {
   int64_t result = host_call();
   while (result < 0 && errno == EINTR) result = host_call();
-  if (result >= 0) return result;
-  const int error = errno;
-  if (error == EMFILE || error == ENFILE) call.refuse("the host's limit of open files", ENFILE);
-  if (error == ENOSPC || error == EDQUOT) call.refuse("the host's disk is full", error);
-  throw CallError{error};
+  if (result < 0) throw CallError{note_host_error(errno)};
+  return result;
 }
 
-// The same for a new descriptor. The supervisor holds the files of all nodes, so it raises its own
-// limit well before it gets there.
+// The same for a new descriptor.
 template <class HostCall>
-int require_descriptor(const Call& call, const HostCall& host_call) {
-  const auto descriptor = static_cast<int>(require_on_host(call, host_call));
-  rlimit limit{};
-  if (getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
-      static_cast<rlim_t>(descriptor) > limit.rlim_cur / 2) {
-    limit.rlim_cur = std::min(limit.rlim_max, 2 * limit.rlim_cur);
-    setrlimit(RLIMIT_NOFILE, &limit);
-  }
+int require_descriptor(const HostCall& host_call) {
+  const auto descriptor = static_cast<int>(require_on_host(host_call));
+  note_descriptor(descriptor);
   return descriptor;
 }
 
@@ -62,26 +53,35 @@ class HostHandle final : public FileHandle {
     note_read(call);
     if (range.size > kSmallRead) range.size = std::min(range.size, size());
     std::string bytes(range.size, '\0');
-    bytes.resize(require_on_host(call, [&] {
+    bytes.resize(require_on_host([&] {
       return pread(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(range.offset));
     }));
     return bytes;
   }
 
-  Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
-    // Other processes of the host may append to a shared file at the same time.
-    // The flag does not stay, because the branches of a snapshot share the descriptor.
-    return finish(require_on_host(call, [&] {
+  Outcome write(const Call& /*call*/, FileWrite&& write, const FinishWrite& finish) override {
+    const auto write_from = [&](size_t done) {
+      // Other processes of the host may append to a shared file at the same time.
+      // The flag does not stay, because the branches of a snapshot share the descriptor.
       if (write.appends) fcntl(descriptor_, F_SETFL, O_APPEND);
-      const ssize_t written = pwrite(descriptor_, write.bytes.data(), write.bytes.size(),
-                                     static_cast<off_t>(write.offset));
+      const ssize_t written =
+          pwrite(descriptor_, write.bytes.data() + done, write.bytes.size() - done,
+                 static_cast<off_t>(write.offset + done));
       if (write.appends) fcntl(descriptor_, F_SETFL, 0);
       return written;
-    }));
+    };
+    int64_t done = require_on_host([&] { return write_from(0); });
+    // Only the write after a short one says why that was short.
+    for (ssize_t more = done; more > 0 && done < std::ssize(write.bytes);) {
+      more = write_from(done);
+      if (more < 0) note_host_error(errno);
+      done += std::max<ssize_t>(more, 0);
+    }
+    return finish(done);
   }
 
   Outcome resize(const Call& call, uint64_t size, const Finish& finish) override {
-    require_on_host(call, [&] { return ftruncate(descriptor_, static_cast<off_t>(size)); });
+    require_on_host([&] { return ftruncate(descriptor_, static_cast<off_t>(size)); });
     if (size == 0) call.files().outside_data().note_truncation(file_);
     return finish();
   }
@@ -89,7 +89,7 @@ class HostHandle final : public FileHandle {
   // Only holes are asked of the host, because its file systems differ in the other modes.
   Outcome allocate(const Call& call, int mode, ByteRange range, const Finish& finish) override {
     if ((mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0) {
-      require_on_host(call, [&] {
+      require_on_host([&] {
         return fallocate(descriptor_, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
                          static_cast<off_t>(range.offset), static_cast<off_t>(range.size));
       });
@@ -124,7 +124,7 @@ std::shared_ptr<FileHandle> open_on_host(const Call& call, const Location& file,
   if (S_ISDIR(file.mode)) return std::make_shared<FileHandle>();
   const int access = flags & O_ACCMODE;
   const int descriptor =
-      require_descriptor(call, [&] { return open(file.host_path().c_str(), access | O_CLOEXEC); });
+      require_descriptor([&] { return open(file.host_path().c_str(), access | O_CLOEXEC); });
   if (access != O_RDONLY && (file.inode == nullptr || file.inode->memory < 0))
     call.files().outside_data().note_write(file, call.process.id);
   return std::make_shared<HostHandle>(file, descriptor);
@@ -140,8 +140,7 @@ StoredFile measure_on_host(const Location& file) {
 }
 
 void provide_memory(const Call& call, Inode& inode, uint32_t flags) {
-  inode.memory =
-      require_descriptor(call, [&] { return memfd_create("file", flags | MFD_CLOEXEC); });
+  inode.memory = require_descriptor([&] { return memfd_create("file", flags | MFD_CLOEXEC); });
   inode.content = path_of_descriptor(call, inode.memory);
 }
 

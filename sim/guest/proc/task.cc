@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "sim/guest/signals.h"
+#include "sim/guest/trace/host_file.h"
 #include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest::proc {
@@ -74,7 +75,7 @@ std::string mapping_name(const Kernel& kernel, const std::string& on_host) {
 
 std::string Task::host_text(std::string_view file) const {
   if (!has_memory()) return "";
-  std::ifstream stream(fmt::format("/proc/{}/{}", process.host_id, file));
+  std::ifstream stream = read_from_host(fmt::format("/proc/{}/{}", process.host_id, file));
   return {std::istreambuf_iterator<char>(stream), {}};
 }
 

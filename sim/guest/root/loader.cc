@@ -11,6 +11,8 @@
 #include <fstream>
 #include <vector>
 
+#include "sim/guest/trace/host_file.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -26,7 +28,7 @@ struct ElfHeaders {
 // Has no segments unless the file is a 64-bit program.
 ElfHeaders elf_headers_of(const Location& file) {
   ElfHeaders headers;
-  std::ifstream stream(file.host_path(), std::ios::binary);
+  std::ifstream stream = read_from_host(file.host_path());
   stream.read(reinterpret_cast<char*>(&headers.file), sizeof(headers.file));
   if (!stream || std::memcmp(headers.file.e_ident, ELFMAG, SELFMAG) != 0 ||
       headers.file.e_ident[EI_CLASS] != ELFCLASS64 ||
@@ -88,7 +90,7 @@ std::string loader_named_by(const Location& file) {
     if (headers.file.e_machine != EM_X86_64 || segment.p_filesz > PATH_MAX)
       throw CallError{ENOEXEC};
     std::string path(segment.p_filesz, '\0');
-    std::ifstream stream(file.host_path(), std::ios::binary);
+    std::ifstream stream = read_from_host(file.host_path());
     stream.seekg(static_cast<std::streamoff>(segment.p_offset)).read(path.data(), std::ssize(path));
     path.resize(std::strlen(path.c_str()));
     if (path.empty()) throw CallError{ENOEXEC};

@@ -12,6 +12,7 @@
 
 #include "sim/core/check.h"
 #include "sim/guest/trace/arch.h"
+#include "sim/guest/trace/host_memory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -101,6 +102,7 @@ std::vector<sock_filter> make_filter(bool for_instruments) {
   using enum WordTest;
   const Bpf trace = decide(SECCOMP_RET_TRACE);
   const Bpf allow = for_instruments ? trace : decide(SECCOMP_RET_ALLOW);
+  const Bpf allow_memory = host_limits_memory() ? trace : allow;
   Bpf filter = in_sequence(
       {load_word(offsetof(seccomp_data, arch)),
        only_if(kDiffersFrom, arch::audit_architecture(), {decide(SECCOMP_RET_ERRNO | ENOSYS)}),
@@ -108,11 +110,11 @@ std::vector<sock_filter> make_filter(bool for_instruments) {
   const auto on_call = [&](std::string_view name, std::initializer_list<Bpf> body) {
     filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
   };
-  on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow}), trace});
+  on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow_memory}), trace});
   for (const FilterRule& rule : kFilterRules) {
     const SystemCall call{.number = arch::call_number(rule.call)};
-    on_call(rule.call,
-            {changes_only_memory(call) || changes_signal_mask(call) ? allow : decide(rule.action)});
+    const Bpf other = changes_signal_mask(call) ? allow : decide(rule.action);
+    on_call(rule.call, {changes_only_memory(call) ? allow_memory : other});
   }
   // After MADV_FREE a page keeps or loses its content, depending on the host's memory pressure.
   on_call("madvise", {load_argument(2),

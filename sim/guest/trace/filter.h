@@ -21,6 +21,7 @@ struct FilterRule {
 std::vector<FilterRule> filter_rules();
 
 // The kernel executes these two kinds of call. A filter `for_instruments` first stops the thread.
+// So does any filter before the first kind, if host_limits_memory().
 bool changes_only_memory(const SystemCall& call);
 bool changes_signal_mask(const SystemCall& call);
 

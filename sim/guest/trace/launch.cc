@@ -15,6 +15,7 @@
 #include <csignal>
 #include <system_error>
 
+#include "sim/core/host/shortage.h"
 #include "sim/guest/trace/filter.h"
 #include "sim/guest/trace/vdso.h"
 
@@ -69,7 +70,7 @@ void reset_process_state() {
 }
 
 [[noreturn]] void fail_launch(const char* call, int error) {
-  throw std::system_error(error, std::generic_category(), call);
+  throw std::system_error(note_host_error(error), std::generic_category(), call);
 }
 
 }  // namespace

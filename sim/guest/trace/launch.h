@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/core/host/shortage.h"
 #include "sim/guest/trace/tracee.h"
 
 namespace seedbed::guest {
@@ -21,6 +22,9 @@ struct Launch {
 // and its descendants when the calling thread ends. Throws std::system_error, whose text names the
 // system call that failed.
 Tracee launch(const Launch& launch);
+
+// The shortage of the host, if any, that is the obstacle of support() (sim/guest/guest.h).
+Shortage shortage_behind_obstacle();
 
 // Becomes the tracer of `process`, with the options of launch(). Returns false and sets errno if
 // the system refuses.

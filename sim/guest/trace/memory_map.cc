@@ -7,6 +7,8 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "sim/guest/trace/host_file.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -53,12 +55,12 @@ std::vector<MemoryRegion> parse_memory_map(std::istream& lines) {
 }
 
 std::vector<MemoryRegion> memory_map_of(pid_t thread) {
-  std::ifstream lines(fmt::format("/proc/{}/maps", thread));
+  std::ifstream lines = read_from_host(fmt::format("/proc/{}/maps", thread));
   return parse_memory_map(lines);
 }
 
 std::vector<MemoryRegion> detailed_memory_map_of(pid_t thread) {
-  std::ifstream lines(fmt::format("/proc/{}/smaps", thread));
+  std::ifstream lines = read_from_host(fmt::format("/proc/{}/smaps", thread));
   std::vector<MemoryRegion> regions = parse_memory_map(lines);
   if (regions.empty()) throw std::runtime_error("/proc/PID/smaps cannot be read");
   return regions;

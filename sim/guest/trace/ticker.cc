@@ -8,6 +8,8 @@
 #include <ctime>
 #include <system_error>
 
+#include "sim/core/host/shortage.h"
+
 namespace seedbed::guest {
 namespace {
 
@@ -29,7 +31,7 @@ timer_t create_tick_timer() {
   event._sigev_un._tid = static_cast<pid_t>(syscall(SYS_gettid));
   timer_t timer{};
   if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0)
-    throw std::system_error(errno, std::generic_category(), "timer_create");
+    throw std::system_error(note_host_error(errno), std::generic_category(), "timer_create");
   return timer;
 }
 

@@ -13,8 +13,10 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/host_limits.h"
 #include "sim/child/usage_clock.h"
 #include "sim/guest/trace/affinity.h"
+#include "sim/guest/trace/host_memory.h"
 
 namespace seedbed::guest {
 namespace {
@@ -25,6 +27,18 @@ constexpr std::chrono::seconds kMaxTimeInKernel{20};
 
 // The kernel's internal results ERESTARTSYS to ERESTART_RESTARTBLOCK.
 bool asks_for_restart(int64_t result) { return result <= -512 && result >= -516; }
+
+// The errors of other calls, such as ENOMEM of msync(2), may be the program's mistake.
+void note_refusal_of_host(const SystemCall& call, int64_t result) {
+  const bool takes_resources =
+      call.number == SYS_clone || call.number == SYS_execve || call.number == SYS_openat;
+  if (takes_resources && result < 0) note_host_error(static_cast<int>(-result));
+}
+
+[[noreturn]] void fail_as_killed() {
+  note_shortage(Shortage::kKilled);
+  throw failure_after(host_shortage());
+}
 
 Stop stop_from(int status) {
   if (!WIFSTOPPED(status)) return {Stop::kEnded, status};
@@ -73,6 +87,8 @@ Stop Tracee::wait_with(int options) {
 Stop Tracee::wait() {
   const Stop stop = wait_with(0);
   if (stop.kind != Stop::kStillRunning && stop.kind != Stop::kEnded) registers_.load(id_);
+  // The supervisor reaps what it kills, and a program's signals never come as SIGKILL.
+  if (stop.kind == Stop::kEnded && stop.value == SIGKILL) note_shortage(Shortage::kKilled);
   at_call_entry_ = stop.kind == Stop::kCall;
   return stop;
 }
@@ -114,7 +130,7 @@ int Tracee::begin_call(const SystemCall& call) {
 Registers Tracee::run_to_exit(int boundaries) {
   for (;; proceed(PTRACE_SYSCALL, 0)) {
     const Stop stop = wait_for_stop();
-    if (stop.kind == Stop::kEnded) throw ChildFailure("was killed from outside");
+    if (stop.kind == Stop::kEnded) fail_as_killed();
     if (stop.kind == Stop::kCallBoundary && --boundaries == 0) return registers_;
     if (stop.kind == Stop::kNewThread) {
       unsigned long id = 0;
@@ -129,6 +145,7 @@ int64_t Tracee::execute(const SystemCall& call) {
   for (;;) {
     const int64_t result = run_to_exit(begin_call(call)).result();
     change_registers() = before;
+    note_refusal_of_host(call, result);
     // An interrupt() that came too late can still abort the next call.
     if (!asks_for_restart(result)) return result;
   }
@@ -144,7 +161,7 @@ int64_t Tracee::execute_execve(const SystemCall& call, pid_t leader,
     Stop stop = is_alone ? wait_for_stop() : wait_with(WNOHANG);
     if (id_ != leader && (stop.kind == Stop::kStillRunning || stop.kind == Stop::kEnded))
       stop = Tracee(leader).wait_with(WNOHANG);
-    if (stop.kind == Stop::kEnded) throw ChildFailure("was killed from outside");
+    if (stop.kind == Stop::kEnded) fail_as_killed();
     if (stop.kind == Stop::kNewImage) break;
     if (stop.kind == Stop::kStillRunning) {
       for (const pid_t sibling : siblings) {
@@ -156,6 +173,7 @@ int64_t Tracee::execute_execve(const SystemCall& call, pid_t leader,
     } else {
       registers_.load(id_);
       const int64_t result = std::exchange(change_registers(), before).result();
+      note_refusal_of_host(call, result);
       if (!asks_for_restart(result)) return result;
       boundaries = begin_call(call);
     }
@@ -175,6 +193,7 @@ int64_t Tracee::execute_at_entry_point(const SystemCall& call) {
   ptrace(PTRACE_POKETEXT, id_, entry, patched);
   change_registers().set_instruction_pointer(entry + instruction.size());
   const int64_t result = execute(call);
+  if (judge_memory_call(id_, call, result)) note_shortage(Shortage::kMemory);
   change_registers().set_instruction_pointer(entry);
   ptrace(PTRACE_POKETEXT, id_, entry, original);
   return result;

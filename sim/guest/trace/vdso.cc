@@ -12,6 +12,7 @@
 #include <new>
 #include <system_error>
 
+#include "sim/child/host_limits.h"
 #include "sim/core/check.h"
 
 namespace seedbed::guest {
@@ -132,10 +133,11 @@ void Vdso::map() {
   if (descriptor_ >= 0 && ftruncate(descriptor_, kVdsoBytes) == 0)
     memory = mmap(nullptr, kVdsoBytes, PROT_READ | PROT_WRITE, MAP_SHARED, descriptor_, 0);
   if (memory == MAP_FAILED) {
-    const int error = errno;
+    const int error = note_host_error(errno);
     close(descriptor_);
     throw std::system_error(error, std::generic_category(), "memfd_create");
   }
+  note_descriptor(descriptor_);
   memory_ = static_cast<char*>(memory);
 }
 

@@ -75,7 +75,7 @@ class UsersChecks final : public RecordsCheck {
     const auto fail = [&](const std::string& what, const char* due, Cause cause) {
       const std::string errors = child ? stderr_summary(child->take_errors()) : "";
       conclude(
-          cause == Cause::kStarved ? CheckStatus::kInconclusive : CheckStatus::kViolation,
+          lies_with_host(cause) ? CheckStatus::kInconclusive : CheckStatus::kViolation,
           fmt::format("the checker `{}` {}{}", command.line, what, quoted_output("stderr", errors)),
           {}, kNoEvent, {.expected = due, .diagnosis = {.cause = cause, .output = errors}});
       checks_.clear();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
+#include "sim/child/host_limits.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/guest/deadlock.h"
 #include "sim/run/plan/exec_names.h"
@@ -15,7 +16,7 @@ namespace seedbed::programs {
 Breakdown breakdown_of(const ChildFailure& failure) {
   using enum Breakdown::Kind;
   const auto* deadlock = dynamic_cast<const guest::Deadlock*>(&failure);
-  return {.kind = failure.cause == Cause::kStarved     ? kNotTested
+  return {.kind = lies_with_host(failure.cause)        ? kNotTested
                   : failure.cause == Cause::kOwnTimers ? kHasTimers
                                                        : kFailed,
           .cause = failure.cause,
@@ -36,6 +37,11 @@ Breakdown not_tested(std::string what, std::string due) {
 }
 
 void break_down(Env& env, const Dialect& dialect, const Breakdown& breakdown) {
+  // Whatever has gone wrong after a shortage of the host may be its effect.
+  if (host_shortage() != Shortage::kNone) {
+    dialect.emit(env, breakdown_of(failure_after(host_shortage())));
+    return env.scheduler().stop(RunEnd::kStopped);
+  }
   if (!breakdown.threads.empty())
     emit_observation(env, exec_names::kThreads, {.bytes = breakdown.threads});
   dialect.emit(env, breakdown);

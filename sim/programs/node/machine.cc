@@ -14,6 +14,7 @@
 #include "sim/guest/files/record_file.h"
 #include "sim/guest/snapshot/restart_template.h"
 #include "sim/guest/spin/spin_sites.h"
+#include "sim/guest/trace/launch.h"
 #include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/node/log_limits.h"
@@ -126,6 +127,7 @@ Machine::~Machine() = default;
 
 void Machine::boot() {
   if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
+    note_shortage(guest::shortage_behind_obstacle());
     break_down(not_tested(fmt::format("cannot be supervised ({})", obstacle), kNoSupervisor));
   }
   if (!guest::support().fixes_addresses)

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "sim/core/check.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/exec_names.h"
 #include "tools/cli/common/arguments.h"
@@ -46,7 +47,8 @@ ExecReport report_of_one_run(const Scenario& scenario, ObservedRunOptions option
   if (result.verdict != Verdict::kPass) {
     report.outcome = result.verdict == Verdict::kInconclusive ? kExitInconclusive : kExitFinding;
     if (report.outcome == kExitFinding) report.failing_seeds = {options.seed};
-    if (result.reason_check != exec_names::kSucceeds) report.headline = result.reason;
+    if (result.reason_check != exec_names::kSucceeds || was_starved(result))
+      report.headline = result.reason;
   }
   if (!result.stale.empty()) {
     report.notes.push_back(

@@ -9,6 +9,7 @@
 #include "sim/child/runtimes.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
@@ -98,8 +99,14 @@ class FailureSearch {
     } else {
       report_.seed = hunt_.options.first_seed;
       report_.run = observe_run(scenario_, {.seed = *report_.seed}, arguments_);
-      if (report_.run->result.verdict != Verdict::kPass)
-        report_difference("passed at first, but then " + report_.run->result.reason);
+      const RunResult& again = report_.run->result;
+      if (was_starved(again)) {
+        report_.outcome = kExitInconclusive;
+        report_.headline += fmt::format(", but a second run of seed {} is inconclusive: {}",
+                                        *report_.seed, again.reason);
+      } else if (again.verdict != Verdict::kPass) {
+        report_difference("passed at first, but then " + again.reason);
+      }
     }
   }
 
@@ -126,6 +133,10 @@ class FailureSearch {
     report_.run = observe_run(
         reproducer ? reproducer->scenario : scenario_,
         {.seed = finding.seed, .script = reproducer ? &reproducer->script : nullptr}, arguments_);
+    if (was_starved(report_.run->result)) {
+      report_.notes.push_back("The failure cannot be shown again: " + report_.run->result.reason);
+      return report_.run.reset();
+    }
     if (report_.run->result.verdict == Verdict::kPass)
       return report_difference("passes now, but at first " + finding.message);
     report_.headline = fmt::format("seed {} fails: {}", finding.seed, report_.run->result.reason);
