@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
 #include "sim/explore/last_words.h"
 #include "sim/history/printable.h"
 #include "sim/report/text.h"
@@ -196,6 +197,8 @@ int guarded(const std::string& name, const std::function<int()>& body) {
     return code;
   } catch (const ConfigError& error) {
     return fail("error", error.what(), kExitUsage);
+  } catch (const HostExhausted& error) {
+    return fail("error", error.what(), kExitInconclusive);
   } catch (const OutputError& error) {
     return fail("error", error.what(), kExitInternal);
   } catch (const std::system_error& error) {

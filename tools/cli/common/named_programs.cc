@@ -15,6 +15,7 @@
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/guest/guest.h"
+#include "sim/guest/trace/launch.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/program_roles.h"
@@ -160,7 +161,9 @@ std::optional<Objection> missing_for_roles(const run::Scenario& data,
 
 std::optional<Objection> missing_for_servers(const Scenario& scenario) {
   const run::Scenario& data = scenario.data;
-  if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
+  const std::string& obstacle = guest::support().obstacle;
+  // A shortage of the host is no mistake of the user's, and makes the runs inconclusive.
+  if (!obstacle.empty() && guest::shortage_behind_obstacle() == Shortage::kNone) {
     return Objection{
         "protocol",
         fmt::format("real servers need the supervisor, which cannot run here ({}): it takes x86-64 "

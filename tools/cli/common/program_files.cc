@@ -16,6 +16,7 @@
 #include "sim/core/hash.h"
 #include "sim/explore/child.h"
 #include "sim/explore/last_words.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
@@ -40,7 +41,8 @@ Paths files_opened_in_trial(Scenario scenario) {
                                                   "options.show_stderr=false"});
     leave_last_words();
     const TurnWatch watch;
-    Runner().run(scenario, 1);
+    // A trial that the host has cut short has not opened all files.
+    if (was_starved(Runner().run(scenario, 1))) return std::string();
     const guest::CallLog log = guest::take_last_log();
     std::string text;
     for (const std::string& path : log.inputs()) text += path + '\0';

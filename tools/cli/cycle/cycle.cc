@@ -8,6 +8,7 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/byte_comparison.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
@@ -69,6 +70,7 @@ Cycle::Confirmation Cycle::confirm(const CampaignFinding& finding, const Scenari
     return {parse_reproducer(finding.reproducer, "a finding", context_.protocols)};
   RunResult again;
   Reproducer recorded = record(runner(), scenario, finding.seed, context_.program.revision, &again);
+  if (was_starved(again)) return {};  // the host has spoilt the second run, so the first stands
   std::string difference;
   if (recorded.verdict != finding.verdict) {
     difference = "the second ended with " + recorded.verdict;

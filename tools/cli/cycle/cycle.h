@@ -40,7 +40,7 @@ class Cycle {
   enum class Comparison : uint8_t { kOfVerdicts, kOfWholeRuns };
   struct Confirmation {
     std::optional<Reproducer> reproducer = {};  // none if the finding does not repeat
-    std::string difference = {};                // then: how the runs differ
+    std::string difference = {};  // then: how the runs differ; empty if the host is why
   };
   struct ShrinkLimits {
     std::chrono::milliseconds time = ShrinkOptions().budget;

@@ -149,6 +149,9 @@ void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Con
         cycle.confirm(finding, selection.scenario, Cycle::Comparison::kOfVerdicts);
     if (reproducer) {
       keep_reproducer(cycle, std::move(*reproducer), selection, arguments, context);
+    } else if (difference.empty()) {
+      fmt::print(stderr, "not recorded: the host has spoilt the second run of seed {}\n",
+                 seed_text(finding.seed));
     } else {
       fmt::print(stderr, "not recorded: two runs of seed {} differ: {}\n", seed_text(finding.seed),
                  difference);

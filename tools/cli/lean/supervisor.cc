@@ -9,6 +9,7 @@
 #include "sim/guest/guest.h"
 #include "sim/guest/run_state.h"
 #include "sim/guest/strace/strace.h"
+#include "sim/guest/trace/launch.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
 #include "sim/programs/plan/program_plan.h"
@@ -31,6 +32,7 @@ Strace::Strace(std::string) { throw PartsNotLinked(); }
 void Strace::stop() {}
 
 const Support& support() { throw PartsNotLinked(); }
+Shortage shortage_behind_obstacle() { throw PartsNotLinked(); }
 std::span<const CallDeclaration> call_declarations() { throw PartsNotLinked(); }
 std::string_view name_of_support(CallSupport) { throw PartsNotLinked(); }
 bool is_within(const std::string&, const std::string&) { throw PartsNotLinked(); }

@@ -12,6 +12,7 @@
 
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
+#include "sim/explore/limit_endings.h"
 #include "sim/explore/record.h"
 #include "sim/report/event_log.h"
 #include "sim/report/sections.h"
@@ -359,7 +360,8 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
   print(replayed, same, recorded, arguments, context);
   page.write(recorded.scenario, replayed.result, replayed.trace, context,
              {.script = script_of(recorded), .reproduce = again});
-  if (replayed.differs() && same == SameCode::kYes) return kExitNondeterminism;
+  if (replayed.differs() && same == SameCode::kYes && !was_starved(replayed.result))
+    return kExitNondeterminism;
   if (!replayed.result.stale.empty()) return kExitNothing;
   return exit_code(judge(recorded.scenario, replayed.result));
 }

@@ -200,6 +200,7 @@ void shrink_and_keep(Cycle& cycle, const CampaignFinding& finding, const TestPla
       cycle.confirm(finding, scenario, Cycle::Comparison::kOfWholeRuns);
   if (!whole) {
     if (interrupted()) return;  // Ctrl-C may have struck the programs too
+    if (difference.empty()) return;
     fail_as_nondeterministic(finding, difference, test);
     test.message += "\n\nThe hunt had found: " + finding_headline(finding);
     return;
