@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/guest/cache.h"
+#include "sim/guest/trace/launch.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/runner/child_runner.h"
 #include "sim/programs/runner/supervised_runner.h"
@@ -25,6 +26,10 @@ const std::string& obstacle_to_supervisor(const RunnerOptions& options) {
 std::unique_ptr<ProgramRunner> start_runner(Env& env, const RunnerOptions& options) {
   if (wants_supervisor(options) && obstacle_to_supervisor(options).empty())
     return std::make_unique<SupervisedRunner>(env, options);
+  // The supervisor needs more descriptors than most programs do. What else it lacks, they lack too.
+  if (const Shortage lacked = guest::shortage_behind_obstacle();
+      wants_supervisor(options) && lacked != Shortage::kDescriptors)
+    note_shortage(lacked);
   guest::release_supervisor();
   return std::make_unique<ChildRunner>(options.command, options.limits, options.real_time);
 }
