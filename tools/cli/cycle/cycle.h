@@ -42,7 +42,7 @@ class Cycle {
   enum class Comparison : uint8_t { kOfVerdicts, kOfWholeRuns };
   struct Confirmation {
     std::optional<Reproducer> reproducer = {};  // none if the finding does not repeat
-    std::string difference = {};                // then: how the runs differ
+    std::string difference = {};  // then: how the runs differ; empty if the host is why
   };
   struct Hunted {
     CampaignResult result;
