@@ -122,6 +122,11 @@ std::optional<Objection> objection_to(const Setup& setup) {
                      "servers run only under the supervisor, which simulates their sockets and "
                      "files: leave real time and the level out"};
   }
+  if (options.has_kit()) {
+    return Objection{"options.kit",
+                     "options.kit takes effect when a file is loaded, so only the file and --set "
+                     "can change it"};
+  }
   if (auto objection = programs::objection_to_supervision(options.supervision())) return objection;
   if (auto objection = programs::objection_to_history(data)) return objection;
   if (auto objection = objection_to_exec(setup)) return objection;

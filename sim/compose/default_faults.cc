@@ -78,6 +78,16 @@ std::vector<std::string> add_default_faults(Tree& scenario) {
   const bool wants_faults = wanted.text() == "faults";
   if (!wants_faults && wanted.text() != "times") wanted.refuse(R"(expected "faults" or "times")");
   if (wants_faults && (scenario["swarm"].flag() || scenario["swarm_all"].flag())) return {};
+  if (!scenario["options"]["kit"].is_null()) {
+    // The kit for servers has defaults of its own, and any dose replaces its faults.
+    if (!wants_faults && scenario["faults"]["dose"].is_null()) {
+      Tree& dose =
+          scenario.entry("faults").entry("dose").append({Tree::Kind::kMapping, wanted.place});
+      dose.set("fault", "crash");
+      dose.set("slots", "0");
+    }
+    return {};
+  }
   add_default_times(scenario);
   if (!wants_faults) return {};
   std::vector<std::string> added = add_rates_and_doses(scenario);

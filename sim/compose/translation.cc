@@ -157,6 +157,19 @@ bool names_faults(const Tree& fields) {
          fields["swarm"].boolean(false) || fields["swarm_all"].boolean(false);
 }
 
+void add_all_defaults(Tree& scenario, const Tree& own, const Project& project) {
+  add_defaults(scenario, kDefaultFields);
+  if (!names_faults(own)) add_defaults(scenario, kDefaultFaults);
+  add_defaults(scenario, has_clients(scenario) || has_clients(own) ? kFieldsWithClients
+                                                                   : kFieldsWithoutClients);
+  if (!project.keys["x-seedbed"]["tests"].is_null() &&
+      project.keys["x-seedbed"]["clients"].is_null()) {
+    add_defaults(scenario, kFieldsWithTestsAlone);
+  } else if (!scenario["workload"].is_null() && !own["workload"]["vary"].boolean(false)) {
+    add_defaults(scenario, kSimultaneousTurns);
+  }
+}
+
 }  // namespace
 
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings) {
@@ -173,16 +186,8 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   check_volume_declarations(project, warnings);
 
   Tree own = own_fields(project.keys["x-seedbed"], services);
-  add_defaults(scenario, kDefaultFields);
-  if (!names_faults(own)) add_defaults(scenario, kDefaultFaults);
-  add_defaults(scenario, has_clients(scenario) || has_clients(own) ? kFieldsWithClients
-                                                                   : kFieldsWithoutClients);
-  if (!project.keys["x-seedbed"]["tests"].is_null() &&
-      project.keys["x-seedbed"]["clients"].is_null()) {
-    add_defaults(scenario, kFieldsWithTestsAlone);
-  } else if (!scenario["workload"].is_null() && !own["workload"]["vary"].boolean(false)) {
-    add_defaults(scenario, kSimultaneousTurns);
-  }
+  // The kit for servers has defaults of its own.
+  if (own["options"]["kit"].is_null()) add_all_defaults(scenario, own, project);
   // Without any set-up, the faults would not wait for the services that depend on others.
   if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
   merge(scenario, std::move(own));

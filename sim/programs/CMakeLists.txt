@@ -7,7 +7,7 @@ seedbed_library(programs
 target_link_libraries(seedbed_programs PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 # Every node finds the Python library in /proc/seedbed, so its text is compiled in.
-foreach(module seedbed seedbed_client)
+foreach(module seedbed seedbed_client seedbed_kit seedbed_server)
   set(file ${PROJECT_SOURCE_DIR}/nodes/python/${module}.py)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
   file(READ ${file} text_of_${module})

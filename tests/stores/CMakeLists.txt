@@ -1,2 +1,5 @@
 # The kit for embedded stores. A suite whose programs are not installed exits with 77.
 seedbed_python_suites(Stores stores_test.py QUICK Judge Mistakes SLOW PlantedBugs Templates Sqlite)
+# The kit for servers.
+seedbed_python_suites(ServerKit server_kit_test.py
+  QUICK Loading FinalReads SLOW Adapters Workloads Templates)

@@ -6,7 +6,8 @@
 
 namespace seedbed::programs {
 
-// The texts of seedbed.py and seedbed_client.py in nodes/python, by those names.
+// The texts of seedbed.py, seedbed_client.py, seedbed_kit.py and seedbed_server.py in nodes/python,
+// by those names.
 std::map<std::string, std::string> python_library();
 
 }  // namespace seedbed::programs

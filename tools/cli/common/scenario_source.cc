@@ -2,26 +2,39 @@
 
 #include "sim/compose/host_databases.h"
 #include "sim/compose/project.h"
+#include "sim/core/check.h"
+#include "sim/programs/plan/server_kit.h"
+#include "sim/run/assignment.h"
 #include "sim/run/field_place.h"
 #include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed {
 
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
-                                  const Context& context) {
-  if (compose_file::is_compose_file(file.path)) return load_compose_scenario(file, context);
-  if (file.path.extension() == kJsonScenarioSuffix) return load_json_scenario(file, place, context);
+                                  const Context& context, TypedSettings settings) {
+  if (compose_file::is_compose_file(file.path))
+    return load_compose_scenario(file, context, settings);
+  if (file.path.extension() == kJsonScenarioSuffix)
+    return load_json_scenario(file, place, context, settings);
   const std::string text = plain_text(read_file(file.path));
-  return {load_scenario_text(text, file, place, context),
+  return {load_scenario_text(text, file, place, context, settings),
           [text, place](std::string_view field) { return place_of_field(text, place, field); }};
 }
 
 Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
-                            const Context& context) {
+                            const Context& context, TypedSettings settings) {
   Scenario scenario = parse_unvalidated_scenario(text, file.name, place, context.protocols);
   const size_t line = std::stoul(place_of_field(text, "", "options").substr(1));  // ":LINE:COLUMN"
   compose_file::add_host_databases(scenario, absolute(file.path).parent_path(),
                                    {std::make_shared<const std::string>(place), line});
+  try {
+    for (const std::string& setting : settings) {
+      if (is_kit_setting(setting)) assign(scenario, split_assignment(setting));
+    }
+  } catch (const ConfigError& error) {
+    throw ConfigError(std::string("--set: ") + error.what());
+  }
+  programs::expand_server_kit(scenario, settings, place_of_field(text, place, "options"));
   finish_scenario(scenario, text, place);
   return scenario;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,15 +19,22 @@ struct LoadedScenario {
   std::vector<std::string> optional_faults{};  // added by default, so they need not fire
 };
 
+// The arguments of --set.
+using TypedSettings = std::span<const std::string>;
+
+// True for an assignment to options.kit. Loading applies those, and the caller all others.
+inline bool is_kit_setting(std::string_view setting) { return setting.starts_with("options.kit."); }
+
 // `place` is how messages call the file. Prints warnings to stderr, and throws ConfigError.
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
-                                  const Context& context);
+                                  const Context& context, TypedSettings settings = {});
 // The same for `text` in the text format, which stands for the content of `file`.
 Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
-                            const Context& context);
+                            const Context& context, TypedSettings settings);
 // The same for JSON, and for a Compose file. Defined with the optional parts, in tools/cli/compose.
 LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
-                                  const Context& context);
-LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context);
+                                  const Context& context, TypedSettings settings);
+LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context,
+                                     TypedSettings settings);
 
 }  // namespace seedbed

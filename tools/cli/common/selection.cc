@@ -127,7 +127,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
   const std::string place =
       file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
-  const LoadedScenario loaded = load_scenario_file(file, place, context);
+  const LoadedScenario loaded = load_scenario_file(file, place, context, arguments.settings);
   Selection selection{.scenario = loaded.scenario, .optional_faults = loaded.optional_faults};
   selection.file = file.path.string();
   selection.settings = arguments.settings;
@@ -140,7 +140,9 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   }
   locate_command(arguments, place, selection);
   choose_level(arguments, selection);
-  set_fields(selection.scenario, arguments.settings);
+  std::vector<std::string> unapplied = arguments.settings;
+  std::erase_if(unapplied, is_kit_setting);
+  set_fields(selection.scenario, unapplied);
   for (const std::string& setting : arguments.settings) {
     if (!selection.changes.empty()) selection.changes += ' ';
     selection.changes += "--set " + shell_word(setting);

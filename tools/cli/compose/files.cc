@@ -48,6 +48,13 @@ compose_file::ScenarioText translate_compose_files(const std::vector<std::filesy
   return {fields, *servers};
 }
 
+Scenario load_translation(const compose_file::ScenarioText& translation, const ScenarioFile& file,
+                          const Context& context, TypedSettings settings) {
+  return translation.parse_with(context.protocols, [&](auto text, auto place) {
+    return load_scenario_text(text, file, place, context, settings);
+  });
+}
+
 Json json_of_mount(const compose_file::Mount& mount) {
   if (mount.key != "volumes") {
     return {{"target", mount.target}, {"file", mount.source.empty() ? Json() : Json(mount.source)}};
@@ -86,9 +93,10 @@ Json json_of_service(const compose_file::Service& service) {
 
 }  // namespace
 
-LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context) {
+LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context,
+                                     TypedSettings settings) {
   const compose_file::ScenarioText text = translate_compose_files({file.path}, context);
-  return {text.parse(file.name, context.protocols),
+  return {load_translation(text, file, context, settings),
           [text](std::string_view field) { return text.place_of(field); }};
 }
 
@@ -102,7 +110,8 @@ int print_compose_project(const ComposeArguments& arguments, const Context& cont
     fmt::print("{}", dump(json));
   } else {
     const compose_file::ScenarioText scenario = translate_compose_files(files, context);
-    scenario.parse(arguments.files.front(), context.protocols);
+    load_translation(scenario, {.name = arguments.files.front(), .path = files.front()}, context,
+                     {});
     fmt::print("{}", scenario.text());
   }
   return kExitExpected;

@@ -98,7 +98,7 @@ class JsonTreeReader {
 }  // namespace
 
 LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
-                                  const Context& context) {
+                                  const Context& context, TypedSettings settings) {
   using compose_file::ScenarioText;
   constexpr std::string_view kManual = "docs/reference/scenarios.md";
   Tree fields = JsonTreeReader(plain_text(read_file(file.path)), place).read_object();
@@ -109,7 +109,9 @@ LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& p
         return parse_unvalidated_scenario(text, file.name, at, context.protocols);
       });
   const ScenarioText whole(fields, without_options.protocol, kManual);
-  const auto load = [&](auto text, auto at) { return load_scenario_text(text, file, at, context); };
+  const auto load = [&](auto text, auto at) {
+    return load_scenario_text(text, file, at, context, settings);
+  };
   return {whole.parse_with(context.protocols, load),
           [whole](std::string_view field) { return whole.place_of(field); },
           std::move(optional_faults)};

@@ -108,10 +108,11 @@ int create_project(const InitArguments& arguments, const Context& context) {
                                                         : arguments.language);
   const fs::path folder = root / "nodes" / language;
   const std::string name = arguments.template_name.value_or("project");
-  if (arguments.template_name &&
-      ((name != "application" && name != "store") || !fs::is_directory(folder / name))) {
+  if (arguments.template_name && ((name != "application" && name != "server" && name != "store") ||
+                                  !fs::is_directory(folder / name))) {
     throw ConfigError(
-        "the templates are 'application' in Python, and 'store' in Python, Go and Rust");
+        "the templates are 'application' in Python, 'server' in Python, Go and Java, and 'store' "
+        "in Python, Go and Rust");
   }
   Project project;
   learn::read_message(folder / (name + ".textproto"), &project);
@@ -156,8 +157,8 @@ void add_init(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--lang", arguments->language, "cpp, go, java, javascript, python or rust")
       ->type_name("LANGUAGE");
   verb.add_option("--template", arguments->template_name,
-                  "application: a service with a database and a Compose file; store: an embedded "
-                  "store with its adapter")
+                  "application: a service with a database and a Compose file; server: a server "
+                  "with its adapter; store: an embedded store with its adapter")
       ->type_name("NAME");
   verb.callback([=, &context] {
     *chosen = [=, &context] { return init::create_project(*arguments, context); };

@@ -25,11 +25,12 @@ int verify_certificate(const std::string&, const std::optional<std::string>&, bo
   throw PartsNotLinked();
 }
 
-LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&) {
+LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&, TypedSettings) {
   throw PartsNotLinked();
 }
 
-LoadedScenario load_json_scenario(const ScenarioFile&, const std::string&, const Context&) {
+LoadedScenario load_json_scenario(const ScenarioFile&, const std::string&, const Context&,
+                                  TypedSettings) {
   throw PartsNotLinked();
 }
 

@@ -12,6 +12,7 @@
 #include "sim/image/account.h"
 #include "sim/image/image.h"
 #include "sim/programs/plan/program_plan.h"
+#include "sim/programs/plan/server_kit.h"
 #include "tools/cli/common/partial_program.h"
 
 namespace seedbed::guest {
@@ -53,6 +54,7 @@ Account account_of(const std::string&, const guest::PackedFiles&) { throw PartsN
 namespace seedbed::programs {
 
 ProgramPlan plan_of(const run::Scenario&, const google::protobuf::Message*) { return {}; }
+void expand_server_kit(Scenario&, std::span<const std::string>, std::string_view) {}
 
 }  // namespace seedbed::programs
 

@@ -1,0 +1,203 @@
+// Connects an adapter to Seedbed's kit for servers:
+//
+//	func main() { Serve(func(address string) (Adapter, error) { ... }) }
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// Adapter is a connection to one node. Set Close, and the operations of your workloads. One
+// goroutine calls them, and none may send a request twice. An error leaves the outcome unknown, and
+// ends the connection. Any operation may answer Failed.
+type Adapter struct {
+	Read  func(key string) (Answer, error)                  // Value or Missing
+	Write func(key, value string) (Answer, error)           // OK
+	Cas   func(key, expected, value string) (Answer, error) // OK or Mismatch; optional
+
+	Add     func(key, value string) (Answer, error) // OK
+	Members func(key string) (Answer, error)        // Values or Missing
+
+	Enqueue     func(key, value string) (Answer, error) // OK
+	Dequeue     func(key string) (Answer, error)        // Value or Empty
+	Acknowledge func(key, value string) (Answer, error) // OK; for the latest Dequeue
+
+	Transact func(steps []Step) (Answer, error) // List, with an answer for each step
+
+	Close func() error
+}
+
+// Step is a part of a transaction. Its Kind is "read", "write" or "append".
+type Step struct{ Kind, Key, Value string }
+
+// Answer is what the server has said. The kit refuses the zero value.
+type Answer struct{ line string }
+
+// The answers without a value.
+var (
+	OK       = Answer{"ok"}       // the operation took effect
+	Missing  = Answer{"missing"}  // the key does not exist
+	Empty    = Answer{"empty"}    // the queue is empty
+	Mismatch = Answer{"mismatch"} // Cas found another value or none, and changed nothing
+)
+
+// Failed says that the operation had no effect, and never will have. After a timeout that is not
+// known.
+func Failed(reason any) Answer { return Answer{"failed " + oneLine(reason)} }
+
+// Value is a value that was read.
+func Value(text string) Answer {
+	return Answer{"=" + strings.Map(func(c rune) rune {
+		if c <= ' ' || c > '~' {
+			return '?'
+		}
+		return c
+	}, text)}
+}
+
+// Values are the members of a set.
+func Values(texts []string) Answer {
+	answers := make([]Answer, len(texts))
+	for i, text := range texts {
+		answers[i] = Value(text)
+	}
+	return List(answers)
+}
+
+// List has the answers to the steps of a committed transaction.
+func List(answers []Answer) Answer {
+	words := []string{"list"}
+	for _, answer := range answers {
+		words = append(words, answer.String())
+	}
+	return Answer{strings.Join(words, " ")}
+}
+
+func (answer Answer) String() string {
+	if answer.line == "" {
+		return "<Answer{}>"
+	}
+	return answer.line
+}
+
+// Serve answers the kit's requests, and never returns. connect gets the IP address of a node.
+func Serve(connect func(address string) (Adapter, error)) {
+	if os.Getenv("SEEDBED_RECORDS") == "" {
+		exitWith("name this adapter in a scenario's options.kit, and run: seedbed hunt SCENARIO")
+	}
+	output, err := syscall.Dup(1)
+	if err != nil || syscall.Dup3(2, 1, 0) != nil { // what the adapter prints goes to the log
+		exitWith("cannot redirect stdout")
+	}
+	replies, requests := os.NewFile(uintptr(output), "replies"), bufio.NewReader(os.Stdin)
+	connections := map[string]kitConnection{}
+	for reply := "adapter 1"; ; {
+		fmt.Fprintln(replies, reply)
+		line, err := requests.ReadString('\n')
+		if err != nil {
+			os.Exit(0)
+		}
+		words := strings.Fields(line)
+		address := words[1]
+		if words[0] == "connect" {
+			connections[address] = kitConnection{make(chan []string), make(chan string, 1)}
+			go connections[address].work(connect)
+		}
+		if reply = connections[address].call(words); strings.HasPrefix(reply, "error ") {
+			close(connections[address].requests)
+		}
+	}
+}
+
+// A kitConnection is closed by its own goroutine, once no call is in progress.
+type kitConnection struct {
+	requests chan []string
+	replies  chan string
+}
+
+func (connection kitConnection) call(request []string) string {
+	timeoutMs, _ := strconv.Atoi(request[2])
+	timer := time.NewTimer(time.Duration(timeoutMs) * time.Millisecond)
+	defer timer.Stop()
+	connection.requests <- request
+	select {
+	case reply := <-connection.replies:
+		return reply
+	case <-timer.C:
+		return fmt.Sprintf("error no answer within %d ms", timeoutMs)
+	}
+}
+
+func (connection kitConnection) work(connect func(string) (Adapter, error)) {
+	adapter, err := connect((<-connection.requests)[1])
+	if err != nil {
+		connection.replies <- "error " + oneLine(err)
+		return
+	}
+	if adapter.Close != nil {
+		defer adapter.Close()
+	}
+	connection.replies <- "ok" + adapter.operations()
+	for request := range connection.requests {
+		if answer, err := adapter.perform(request[0], request[3:]); err != nil {
+			connection.replies <- "error " + oneLine(err)
+		} else {
+			connection.replies <- answer.String()
+		}
+	}
+}
+
+func (a Adapter) operations() (names string) {
+	isSet := []bool{a.Read != nil, a.Write != nil, a.Cas != nil, a.Add != nil, a.Members != nil,
+		a.Enqueue != nil, a.Dequeue != nil, a.Acknowledge != nil, a.Transact != nil}
+	const all = "read write cas add members enqueue dequeue acknowledge transact"
+	for i, name := range strings.Fields(all) {
+		if isSet[i] {
+			names += " " + name
+		}
+	}
+	return names
+}
+
+func (a Adapter) perform(operation string, words []string) (Answer, error) {
+	switch operation {
+	case "read":
+		return a.Read(words[0])
+	case "write":
+		return a.Write(words[0], words[1])
+	case "cas":
+		return a.Cas(words[0], words[1], words[2])
+	case "add":
+		return a.Add(words[0], words[1])
+	case "members":
+		return a.Members(words[0])
+	case "enqueue":
+		return a.Enqueue(words[0], words[1])
+	case "dequeue":
+		return a.Dequeue(words[0])
+	case "acknowledge":
+		return a.Acknowledge(words[0], words[1])
+	}
+	var steps []Step
+	for ; len(words) > 0; words = words[3:] {
+		step := Step{Kind: words[0], Key: words[1]}
+		if step.Kind != "read" {
+			step.Value = words[2]
+		}
+		steps = append(steps, step)
+	}
+	return a.Transact(steps)
+}
+
+func oneLine(text any) string { return strings.Join(strings.Fields(fmt.Sprint(text)), " ") }
+
+func exitWith(message string) {
+	fmt.Fprintln(os.Stderr, message)
+	os.Exit(1)
+}

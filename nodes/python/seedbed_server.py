@@ -1,0 +1,174 @@
+"""Connects an adapter to Seedbed's kit for servers. Every node can import this module.
+
+    import redis, seedbed_server as kit
+
+    class Adapter:
+        def __init__(self, address):
+            self.redis = redis.Redis(address)
+
+        def read(self, key):
+            value = self.redis.get(key)
+            return kit.MISSING if value is None else value
+
+        def write(self, key, value):
+            self.redis.set(key, value)
+            return kit.OK
+
+        def close(self):
+            self.redis.close()
+
+    kit.serve(Adapter)
+
+An object is one connection, and has a thread of its own. Its methods may be async, and an optional
+connect() runs first. An exception leaves the outcome unknown, and ends the connection. Seedbed's
+page "The kit for servers" lists the operations and their answers.
+"""
+
+from __future__ import annotations
+
+import os
+import queue
+import sys
+import threading
+import types
+
+TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
+if TYPE_CHECKING:
+    import asyncio
+    from collections.abc import Callable
+    from typing import Any, NoReturn
+
+_OPERATIONS = ("read", "write", "cas", "add", "members", "enqueue", "dequeue", "acknowledge",
+               "transact")
+_PRINTABLE = bytes(byte if 32 < byte < 127 else ord("?") for byte in range(256))
+
+
+class Answer:
+    """What an operation returns if it has no value to return."""
+
+    def __init__(self, line: str) -> None:
+        self.line = line
+
+
+OK = Answer("ok")  # the operation took effect
+MISSING = Answer("missing")  # the server says that the key does not exist
+EMPTY = Answer("empty")  # the server says that the queue is empty
+MISMATCH = Answer("mismatch")  # a cas found another value or none, and changed nothing
+
+
+def failed(reason: object) -> Answer:
+    """The operation had no effect, and never will have. After a timeout that is not known."""
+    return Answer(f"failed {_one_line(reason)}")
+
+
+def serve(adapter: Callable[[str], object]) -> NoReturn:
+    """Answers the kit's requests. `adapter` gets an IP address, and connects to that node."""
+    if "SEEDBED_RECORDS" not in os.environ:
+        sys.exit("name this adapter in a scenario's options.kit, and run: seedbed hunt SCENARIO")
+    replies = open(os.dup(1), "wb")
+    os.dup2(2, 1)  # what the adapter prints goes to the log
+    connections: dict[str, _Connection] = {}
+    reply = "adapter 1"
+    while True:
+        replies.write(reply.encode(errors="replace") + b"\n")
+        replies.flush()
+        if not (request := sys.stdin.readline()):
+            os._exit(0)
+        operation, address, timeout_ms, *words = request.split()
+        if operation == "connect":
+            connections[address] = _Connection(adapter, address)
+        reply = connections[address].call(operation, words, int(timeout_ms))
+        if reply.startswith("error "):
+            connections.pop(address).close()
+
+
+class _Connection:
+    """An object of the adapter. It is closed by its own thread, once no call is in progress."""
+
+    def __init__(self, adapter: Callable[[str], object], address: str) -> None:
+        self._make = lambda: adapter(address)
+        self._object: Any = None
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._requests: queue.SimpleQueue[tuple[str, list[str]] | None] = queue.SimpleQueue()
+        self._replies: queue.SimpleQueue[str] = queue.SimpleQueue()
+        threading.Thread(target=self._work, daemon=True).start()
+
+    def call(self, operation: str, words: list[str], timeout_ms: int) -> str:
+        self._requests.put((operation, words))
+        try:
+            return self._replies.get(timeout=timeout_ms / 1000)
+        except queue.Empty:
+            return f"error no answer within {timeout_ms} ms"
+
+    def close(self) -> None:
+        self._requests.put(None)
+
+    def _work(self) -> None:
+        while request := self._requests.get():
+            self._replies.put(self._attempt(*request))
+        if hasattr(self._object, "close"):
+            self._attempt("close", [])
+        if self._loop:
+            self._loop.close()
+
+    def _attempt(self, operation: str, words: list[str]) -> str:
+        try:
+            return self._perform(operation, words)
+        except BaseException as error:
+            # close() may follow a connect() that failed before it had set the attributes.
+            if operation != "close" and _is_mistake(error):
+                sys.excepthook(type(error), error, error.__traceback__)
+                sys.stderr.flush()
+                os._exit(1)
+            return f"error {type(error).__name__}: {_one_line(error)}"
+
+    def _perform(self, operation: str, words: list[str]) -> str:
+        if operation == "connect":
+            self._object = self._make()
+            if hasattr(self._object, "connect"):
+                self._awaited(self._object.connect())
+            return " ".join(["ok", *(name for name in _OPERATIONS if hasattr(self._object, name))])
+        arguments: list[Any] = words
+        if operation == "transact":
+            steps = zip(words[::3], words[1::3], words[2::3], strict=True)
+            arguments = [[(f, key, None if f == "read" else value) for f, key, value in steps]]
+        return _line_of(self._awaited(getattr(self._object, operation)(*arguments)))
+
+    def _awaited(self, result: object) -> object:
+        if not isinstance(result, types.CoroutineType):
+            return result
+        import asyncio
+
+        self._loop = self._loop or asyncio.new_event_loop()
+        return self._loop.run_until_complete(result)
+
+
+def _is_mistake(error: BaseException) -> bool:
+    """A TypeError or the like is no mistake if a client library raises it, as under faults."""
+    if isinstance(error, (NameError, ImportError, SyntaxError, SystemExit)):
+        return True
+    trace = error.__traceback__
+    while trace and trace.tb_next:
+        trace = trace.tb_next
+    file = os.path.abspath(trace.tb_frame.f_code.co_filename if trace else __file__)
+    is_own = file == os.path.abspath(__file__) or (
+        os.path.dirname(file) == os.path.dirname(os.path.abspath(sys.argv[0])) and
+        os.path.exists(file))
+    return is_own and isinstance(error, (AssertionError, AttributeError, NotImplementedError,
+                                         TypeError))
+
+
+def _line_of(result: object) -> str:
+    if isinstance(result, Answer):
+        return result.line
+    if isinstance(result, str):
+        result = result.encode(errors="replace")
+    if isinstance(result, (bytes, bytearray, memoryview)):
+        return "=" + bytes(result).translate(_PRINTABLE).decode()
+    if isinstance(result, (list, tuple, set, frozenset)):
+        return " ".join(["list", *map(_line_of, result)])
+    return f"<{_one_line(repr(result))}>"  # the kit refuses it
+
+
+def _one_line(text: object) -> str:
+    return " ".join(str(text).split())[:300]
