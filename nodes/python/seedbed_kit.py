@@ -200,7 +200,7 @@ class Client:
         raise NotImplementedError
 
     def read_key(self, key: str) -> bool:
-        """Records all that `key` holds. False if that fails: in a final turn, up to the deadline."""
+        """Records all that `key` holds, or returns False. A final turn tries until its deadline."""
         raise NotImplementedError
 
     def final_keys(self) -> list[str]:

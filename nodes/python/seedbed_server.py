@@ -86,7 +86,7 @@ class _Connection:
     """An object of the adapter. It is closed by its own thread, once no call is in progress."""
 
     def __init__(self, adapter: Callable[[str], object], address: str) -> None:
-        self._make = lambda: adapter(address)
+        self._adapter, self._address = adapter, address
         self._object: Any = None
         self._loop: asyncio.AbstractEventLoop | None = None
         self._requests: queue.SimpleQueue[tuple[str, list[str]] | None] = queue.SimpleQueue()
@@ -124,7 +124,7 @@ class _Connection:
 
     def _perform(self, operation: str, words: list[str]) -> str:
         if operation == "connect":
-            self._object = self._make()
+            self._object = self._adapter(self._address)
             if hasattr(self._object, "connect"):
                 self._awaited(self._object.connect())
             return " ".join(["ok", *(name for name in _OPERATIONS if hasattr(self._object, name))])

@@ -332,11 +332,13 @@ class Etcd(Case):
 
     def test_the_guide_passes(self):
         guide = pathlib.Path(__file__).parents[2].joinpath("docs/guide/real_servers.md").read_text()
-        scenario, client = re.findall(r"(?s)```(?:textproto|python)\n(.*?)```", guide)
-        self.write("etcd.textproto", scenario)
+        with_kit, adapter, own, client = re.findall(r"(?s)```(?:textproto|python)\n(.*?)```", guide)
+        self.write("adapter.py", adapter)
         self.write("user.py", client)
-        ran = self.seedbed("run", "etcd.textproto", "--seed", "1")
-        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
+        for scenario in with_kit, with_kit.partition("options {")[0] + own:
+            self.write("etcd.textproto", scenario)
+            ran = self.seedbed("run", "etcd.textproto", "--seed", "1")
+            self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
 if __name__ == "__main__":

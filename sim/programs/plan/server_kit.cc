@@ -184,9 +184,10 @@ class KitExpansion {
       add_dose({.fault = "pause", .odds_percent = 30, .min_ms = 1500, .max_ms = 4000}, name)
           .set_leader(true);
     }
-    if (!role.add_member().empty())
+    if (role.spares() > 0)
       add_dose({.fault = "add_server", .slots = 2, .odds_percent = 70}, name).clear_duration_ms();
-    if (!role.remove_member().empty())
+    const int64_t majority = (count_of(role) - role.spares()) / 2 + 1;  // which must remain
+    if (!role.remove_member().empty() && count_of(role) > majority)
       add_dose({.fault = "remove_server", .odds_percent = 70}, name).clear_duration_ms();
   }
 
