@@ -13,6 +13,8 @@
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/gaps.h"
+#include "sim/run/plan/fault_bounds.h"
+#include "sim/run/plan/fault_commands.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/final_reads.h"
 #include "sim/run/plan/nodes.h"
@@ -132,23 +134,6 @@ size_t start_version(const Scenario& scenario) {
     if (earlier[i].name == name) return i;
   }
   return earlier.size();  // validated: it is the present one
-}
-
-Tolerance widened(Tolerance tolerance, const run::Bounds& bounds) {
-  if (bounds.has_servers_down()) {
-    tolerance.servers_down = static_cast<uint32_t>(bounds.servers_down());
-    tolerance.servers_lost.reset();
-    for (ServerBudget& budget : tolerance.budgets) budget.servers_down = tolerance.servers_down;
-  }
-  if (bounds.has_disks_lost()) {
-    tolerance.disks_lost = static_cast<uint32_t>(bounds.disks_lost());
-    for (ServerBudget& budget : tolerance.budgets) budget.disks_lost = tolerance.disks_lost;
-  }
-  if (bounds.has_goes_back()) tolerance.goes_back = bounds.goes_back();
-  if (bounds.has_power_loss()) tolerance.survives_power_loss = bounds.power_loss();
-  if (bounds.has_clock_drift_ppm()) tolerance.clock_drift_ppm = bounds.clock_drift_ppm();
-  if (bounds.has_clock_error_ms()) tolerance.clock_error = ms(bounds.clock_error_ms());
-  return tolerance;
 }
 
 // Ends a run when what somebody looks for has been seen, or will not be.
@@ -375,13 +360,13 @@ void Simulation::add_faults(const FaultPlan& more) {
   const FaultMix mix = fault_mix_of(scenario_.data);
   InjectorOptions options;
   options.promised = scenario_.protocol->survives(setup_);
-  options.allowed = widened(options.promised, faults.bounds());
-  options.topology = {.servers = setup_.servers,
-                      .clients = setup_.clients,
-                      .zones = static_cast<uint32_t>(VALUE_OR_DEFAULT(scenario_.data, zones))};
-  if (!scenario_.data.role().empty()) options.topology.roles = node_parts(scenario_);
+  options.allowed = with_bounds(options.promised, faults.bounds());
+  options.topology = topology_of(scenario_, setup_);
   options.leads = scenario_.protocol->leads;
-  if (subject_of(scenario_).has_own_io) options.programs = setup_.views->get<ProgramFaults>();
+  if (subject_of(scenario_).has_own_io) {
+    options.programs = setup_.views->get<ProgramFaults>();
+    scheduler_.stream().watch(*setup_.views->get<FaultCommands>());
+  }
   const bool branches = script_ != nullptr && script_->branch_size() > 0;
   options.takes_more = branches;
   FaultPlan plan = script_ != nullptr ? plan_from(*script_, NodeNames(scenario_))
@@ -636,6 +621,8 @@ void Simulation::report(RunResult& result) const {
   }
   if (faults_wait_for_setup(scenario_.data))
     count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);
+  if (subject_of(scenario_).has_own_io)
+    setup_.views->get<FaultCommands>()->add_signs(scenario_.data, result.gap_signs);
   // A script may leave out faults and operations on purpose.
   if (script_ == nullptr) warn_of_gaps(result, scenario_.data);
 }

@@ -7,6 +7,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/gaps.h"
+#include "sim/run/plan/futile_faults.h"
 #include "sim/run/rates.h"
 
 namespace seedbed {
@@ -114,15 +115,20 @@ void miss_drawn(const Scenario& scenario, const ScenarioTotals& totals, std::vec
 }
 
 // Gaps qualify the runs that passed. Without any, they would only repeat the findings.
-void miss_work(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
+bool has_passed_runs(const ScenarioTotals& totals) {
   const EndingCounts& endings = totals.endings;
-  if (endings[Verdict::kPass] + endings[Verdict::kExpectedWeakness] +
-          endings[Verdict::kAssumptionBroken] + endings[Ending::kExplored] ==
-      0)
-    return;
-  const GapEvidence evidence{
-      .signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()};
-  for (Gap& gap : gaps_in(scenario.data, evidence)) gaps.push_back(std::move(gap));
+  return endings[Verdict::kPass] + endings[Verdict::kExpectedWeakness] +
+             endings[Verdict::kAssumptionBroken] + endings[Ending::kExplored] >
+         0;
+}
+
+GapEvidence evidence_in(const ScenarioTotals& totals) {
+  return {.signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()};
+}
+
+void miss_work(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
+  if (!has_passed_runs(totals)) return;
+  for (Gap& gap : gaps_in(scenario.data, evidence_in(totals))) gaps.push_back(std::move(gap));
 }
 
 }  // namespace
@@ -132,6 +138,7 @@ std::vector<Gap> gaps_in(const Scenario& scenario, const ScenarioTotals& totals)
   if (totals.runs() == 0) return gaps;
   for (const auto find : {miss_verdict, miss_work, miss_probes, miss_configured, miss_drawn})
     find(scenario, totals, gaps);
+  if (has_passed_runs(totals)) add_futile_faults(scenario, evidence_in(totals), gaps);
   for (Gap& gap : gaps) gap.scenario = scenario.name;
   return gaps;
 }

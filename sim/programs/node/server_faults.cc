@@ -1,6 +1,7 @@
 #include "sim/programs/node/server_faults.h"
 
 #include <fmt/format.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <csignal>
@@ -8,6 +9,8 @@
 
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/placeholders.h"
+#include "sim/programs/records/values.h"
+#include "sim/run/plan/fault_commands.h"
 #include "sim/run/plan/phases.h"
 
 namespace seedbed::programs {
@@ -16,6 +19,7 @@ namespace {
 constexpr Duration kPauseUntilStarted = 10ms;
 constexpr Duration kPauseBetweenTests = 500ms;
 constexpr Duration kTimeoutOfTest = 5s;
+constexpr size_t kMaxNotedBytes = 300;  // of a command, and of its output
 
 // What a fault has begun must be over well before the final turns, and before the run ends.
 Duration time_left_for_faults(const Machine& machine) {
@@ -26,6 +30,24 @@ Duration time_left_for_faults(const Machine& machine) {
     after_healing = std::min<Duration>(after_healing, data.limits().early_final_ms() * 1ms);
   const Time healing = kStart + machine.shared().phase->origin() + faults_end(data);
   return healing + after_healing - machine.env().scheduler().now();
+}
+
+// `job` has run `command` since `begun`.
+void note_outcome(const Machine& machine, FaultCommands::Use use, const std::string& command,
+                  const Job& job, Time begun) {
+  constexpr int kNotExecutable = 126;  // as a shell reports it
+  constexpr int kNotFound = 127;
+  std::optional<FaultCommands::Failure> failure;
+  if (!job.succeeded()) {
+    const int code = job.status && WIFEXITED(*job.status) ? WEXITSTATUS(*job.status) : 0;
+    failure = FaultCommands::Failure{
+        .end = job.status ? guest::describe_status(*job.status) : "timed out",
+        .output = job.last_lines.empty() ? "" : one_line(job.last_lines.back(), kMaxNotedBytes),
+        .begun = begun,
+        .is_not_runnable = code == kNotExecutable || code == kNotFound};
+  }
+  machine.setup().views->get<FaultCommands>()->note(use, one_line(command, kMaxNotedBytes),
+                                                    std::move(failure));
 }
 
 }  // namespace
@@ -82,7 +104,8 @@ bool ServerFaults::has_got_ready() {
   if (!has_started_ || std::exchange(tests_readiness_, true)) return is_ready_;
   machine_.env().spawn("readiness after a restart", [this] {
     const std::string& test = machine_.role().ready();
-    while (server_ != nullptr && !test.empty() && !faults_->is_healed && !succeeds(test))
+    while (server_ != nullptr && !test.empty() && !faults_->is_healed &&
+           !run_test(test)->succeeded())
       machine_.env().sleep(kPauseBetweenTests);
     is_ready_ = true;
   });
@@ -108,7 +131,10 @@ void ServerFaults::execute(const std::string& command) {
     mistake = bad.what();
   }
   if (!mistake.empty()) machine_.break_down(not_tested("cannot run a fault's command: " + mistake));
+  const Time begun = machine_.env().scheduler().now();
   const std::shared_ptr<Job> job = machine_.run(options, time_left_for_faults(machine_));
+  // A command that is still running may be meant to, such as one that holds a lock.
+  if (job->status) note_outcome(machine_, FaultCommands::Use::kFault, command, *job, begun);
   if (job->succeeded()) return;
   if (!job->status) machine_.send_signal(*job, SIGKILL);
   const std::string what = fmt::format(
@@ -122,7 +148,10 @@ void ServerFaults::watch_leadership() {
   const run::Scenario& data = *machine_.setup().scenario;
   if (has_setup_phase(data) && !data.faults().during_setup()) machine_.shared().phase->await_end();
   for (bool led = false; !faults_->is_healed; machine_.env().sleep(kPauseBetweenTests)) {
-    const bool leads = succeeds(machine_.role().leader());
+    const Time begun = machine_.env().scheduler().now();
+    const std::shared_ptr<Job> job = run_test(machine_.role().leader());
+    note_outcome(machine_, FaultCommands::Use::kLeader, machine_.role().leader(), *job, begun);
+    const bool leads = job->succeeded();
     if (leads == std::exchange(led, leads)) continue;
     std::erase(faults_->leaders, self_);
     if (leads) faults_->leaders.push_back(self_);
@@ -131,12 +160,12 @@ void ServerFaults::watch_leadership() {
 }
 
 // Blocks.
-bool ServerFaults::succeeds(const std::string& command) {
+std::shared_ptr<Job> ServerFaults::run_test(const std::string& command) {
   JobOptions test = job_of_role(machine_, command);
   test.is_logged = false;
-  const std::shared_ptr<Job> job = machine_.run(test, kTimeoutOfTest);
+  std::shared_ptr<Job> job = machine_.run(test, kTimeoutOfTest);
   if (!job->status) machine_.send_signal(*job, SIGKILL);
-  return job->succeeded();
+  return job;
 }
 
 }  // namespace seedbed::programs

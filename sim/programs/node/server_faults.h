@@ -39,7 +39,7 @@ class ServerFaults final : public ServerControl {
   void stop_server();
   void execute(const std::string& command);
   void watch_leadership();
-  bool succeeds(const std::string& command);
+  std::shared_ptr<Job> run_test(const std::string& command);
 
   Machine& machine_;
   const std::shared_ptr<Job>& server_;

@@ -9,6 +9,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/twice.h"
+#include "sim/run/plan/futile_faults.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/interrupt.h"
@@ -56,6 +57,11 @@ RegressionResult Cycle::replay(const Reproducer& kept, const Scenario& present, 
 
 CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {
   runner_.reset();  // each worker needs the fixed address of a runner's stacks for its own
+  for (const Scenario& scenario : options.scenarios) {
+    for (const Gap& gap : futile_faults(scenario))
+      fmt::print(stderr, "{}: warning: {}: {}\n", context_.program.name, scenario.name,
+                 to_string(gap));
+  }
   Progress progress(context_.terminal);
   options.interrupted = interrupted;
   if (shows_progress)
