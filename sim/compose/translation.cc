@@ -159,6 +159,16 @@ bool names_faults(const Tree& fields) {
 
 }  // namespace
 
+std::vector<std::string> default_faults_of(const Project& project) {
+  if (names_faults(project.keys["x-seedbed"])) return {};
+  Tree defaults;
+  add_defaults(defaults, kDefaultFaults);
+  std::vector<std::string> names;
+  for (const Tree& dose : defaults["faults"]["dose"].children())
+    names.push_back(dose["fault"].text());
+  return names;
+}
+
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings) {
   const std::vector<Service> services = running_services(project);
   if (services.empty()) project.keys["services"].refuse("none has a replica");

@@ -11,6 +11,7 @@
 #include "sim/explore/campaign/detection.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/drawn_settings.h"
+#include "sim/run/plan/futile_faults.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/named_programs.h"
@@ -154,6 +155,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
     throw ConfigError(fmt::format("{}: {}", loaded.place_of(missing->field), missing->what));
   }
   draw_settings_of_templates(selection.scenario, loaded);
+  excuse_default_faults(selection.scenario, selection.optional_faults);
   note_obstacle(selection.scenario);
   warn_of_doubts(selection.scenario, arguments, loaded, context);
   return selection;

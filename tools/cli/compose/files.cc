@@ -35,8 +35,9 @@ compose_file::Project read_compose_project(const std::vector<std::filesystem::pa
 }
 
 // The scenario's paths count from the folder of the first file.
-compose_file::ScenarioText translate_compose_files(const std::vector<std::filesystem::path>& files,
-                                                   const Context& context) {
+compose_file::ScenarioText translate_compose_files(
+    const std::vector<std::filesystem::path>& files, const Context& context,
+    std::vector<std::string>* default_faults = nullptr) {
   const auto servers = std::ranges::find(context.protocols, "servers", &ProtocolSpec::name);
   if (servers == context.protocols.end())
     throw UnknownProtocol({.name = "servers", .place = files.front().native()}, {});
@@ -45,6 +46,7 @@ compose_file::ScenarioText translate_compose_files(const std::vector<std::filesy
   const compose_file::Tree fields = compose_file::translate(
       project, std::filesystem::absolute(files.front()).parent_path(), warnings);
   print_compose_warnings(warnings, context);
+  if (default_faults != nullptr) *default_faults = compose_file::default_faults_of(project);
   return {fields, *servers};
 }
 
@@ -87,9 +89,12 @@ Json json_of_service(const compose_file::Service& service) {
 }  // namespace
 
 LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context) {
-  const compose_file::ScenarioText text = translate_compose_files({file.path}, context);
+  std::vector<std::string> default_faults;
+  const compose_file::ScenarioText text =
+      translate_compose_files({file.path}, context, &default_faults);
   return {text.parse(file.name, context.protocols),
-          [text](std::string_view field) { return text.place_of(field); }};
+          [text](std::string_view field) { return text.place_of(field); },
+          std::move(default_faults)};
 }
 
 int print_compose_project(const ComposeArguments& arguments, const Context& context) {

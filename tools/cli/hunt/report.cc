@@ -436,7 +436,10 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
                      "see a kept run in which the planted bug shows"});
   }
   const bool lacks_shards = !hunt.merged.is_null() && !hunt.merged["missing_shards"].empty();
-  if (!result.missing.empty() && !lacks_shards && hunt.options.seeds < kEndlessSeeds / 4) {
+  const bool may_be_chance = std::ranges::any_of(result.gaps, [](const Gap& gap) {
+    return gap.kind != Gap::Kind::kNoFault || gap.subject.empty();
+  });
+  if (may_be_chance && !lacks_shards && hunt.options.seeds < kEndlessSeeds / 4) {
     steps.push_back({longer(hunt, context), "more seeds reach more"});
   }
   return steps;

@@ -12,6 +12,7 @@
 #include "sim/explore/reproducer/small_run.h"
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"
+#include "sim/run/plan/futile_faults.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/arguments.h"
@@ -97,6 +98,7 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
                                  std::move(options));
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
+  warn_of_futile_faults(executed.result, selection.scenario);
   tap.reset();
   strace.finish();
   kept.finish();

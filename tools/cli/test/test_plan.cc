@@ -8,6 +8,7 @@
 #include "sim/core/join.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps.h"
+#include "sim/run/plan/futile_faults.h"
 #include "tools/cli/test/failures.h"
 
 namespace seedbed {
@@ -75,8 +76,12 @@ void judge_inconclusive_runs(const TestPlan& plan, TestResult& test) {
 
 void judge_gaps(const TestPlan& plan, TestResult& test) {
   std::vector<std::string> failing;
+  const std::vector<Gap> futile = futile_faults(plan.hunt.options.scenarios.front());
+  // If every fault is futile, the optional ones are gaps too.
+  const bool has_fired = !shape_of_faults(plan.hunt.result.totals().faults).empty();
   for (Gap gap : plan.hunt.result.gaps) {
-    if (gap.kind == Gap::Kind::kSilentFault &&
+    const bool is_futile = has_fired && std::ranges::count(futile, gap.cause, &Gap::cause) > 0;
+    if ((gap.kind == Gap::Kind::kSilentFault || is_futile) &&
         std::ranges::count(plan.optional_faults, gap.subject) > 0) {
       test.warnings.push_back(fmt::format("the optional fault {} never fired", gap.subject));
       continue;
