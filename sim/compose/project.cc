@@ -238,6 +238,7 @@ Project read_project(const std::vector<std::filesystem::path>& files,
                      const Variables& environment) {
   Reading reading;
   MergedFiles merged = merge_files(files, environment, reading);
+  check_extension_keys(merged.tree);
   ServiceReader reader(merged, reading);
   Project project;
   for (const Tree& service : merged.tree["services"].entries()) {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/run/scenario.pb.h"
+
 namespace seedbed::compose_file {
 namespace {
 
@@ -26,6 +28,10 @@ constexpr std::string_view kRefusedKeys =
 // These are refused only if they join two services.
 constexpr std::string_view kNamespaceKeys = "ipc pid";
 
+// What the top-level x-seedbed has beside the fields of a scenario.
+constexpr std::string_view kProjectKeys = "clients checkers images never_logged no_rows tests";
+constexpr std::string_view kOwnKey = "x-seedbed";
+
 bool is_among(std::string_view key, std::string_view keys) {
   return fmt::format(" {} ", keys).find(fmt::format(" {} ", key)) != std::string::npos;
 }
@@ -48,7 +54,52 @@ void check_deploy_keys(const Tree& deploy, Warnings& warnings) {
   }
 }
 
+// Other extensions are not searched: they may hold fragments that aliases put in the right place.
+void refuse_own_keys_in(const Tree& tree) {
+  for (const Tree& child : tree.children()) {
+    if (!child.key.starts_with("x-")) {
+      refuse_own_keys_in(child);
+    } else if (child.is_mapping() && !child.has_anchor && resembles_own_key(child.key)) {
+      child.refuse("Seedbed reads 'x-seedbed' only at the top level, and directly in a service");
+    }
+  }
+}
+
+// `owner` is the project or a service. A value with an anchor, such as that of `x-seeder`, has a
+// use of its own.
+void refuse_misspelt_own_key(const Tree& owner) {
+  for (const Tree& entry : owner.entries()) {
+    if (entry.key != kOwnKey && !entry.has_anchor && resembles_own_key(entry.key))
+      entry.place.refuse(fmt::format("unknown key '{}'; did you mean '{}'?", entry.key, kOwnKey));
+  }
+}
+
+void refuse_project_keys_in(const Tree& extension) {
+  for (const Tree& entry : extension.entries()) {
+    if (run::Role::descriptor()->FindFieldByName(entry.key) == nullptr &&
+        (is_among(entry.key, kProjectKeys) ||
+         run::Scenario::descriptor()->FindFieldByName(entry.key) != nullptr))
+      entry.refuse("this key belongs in the top-level x-seedbed, and not in that of a service");
+  }
+}
+
 }  // namespace
+
+void check_extension_keys(const Tree& project) {
+  refuse_misspelt_own_key(project);
+  for (const Tree& section : project.entries()) {
+    if (section.key != "services" && !section.key.starts_with("x-")) refuse_own_keys_in(section);
+  }
+  for (const Tree& service : project["services"].entries()) {
+    if (service.key.starts_with("x-") && resembles_own_key(service.key))
+      service.refuse("this is no service: move 'x-seedbed' to the top level, or into a service");
+    refuse_misspelt_own_key(service);
+    refuse_project_keys_in(service[kOwnKey]);
+    for (const Tree& entry : service.entries()) {
+      if (!entry.key.starts_with("x-")) refuse_own_keys_in(entry);
+    }
+  }
+}
 
 void require_service_keys(const Tree& service) {
   service.require_keys(fmt::format("{} {} {} {} {}", kHonouredKeys, kIgnoredKeys, kKeysWithWarning,

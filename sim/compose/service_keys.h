@@ -15,4 +15,7 @@ void check_service_keys(const Tree& service, Warnings& warnings);
 // Adds the warning that `what` is not simulated.
 void warn_of_difference(const Place& place, std::string_view what, Warnings& warnings);
 
+// Throws if `x-seedbed` is misspelt, or stands where nothing reads it.
+void check_extension_keys(const Tree& project);
+
 }  // namespace seedbed::compose_file

@@ -109,8 +109,19 @@ void Tree::require_keys(std::string_view known) const {
   const std::vector<std::string> names = split(known, ' ');
   for (const Tree& child : entries()) {
     if (child.key.starts_with("x-") || std::ranges::count(names, child.key) > 0) continue;
+    if (resembles_own_key(child.key))
+      child.place.refuse(fmt::format("unknown key '{}'; did you mean 'x-seedbed'?", child.key));
     child.place.refuse(unknown_name("key", child.key, names, "docs/reference/compose.md"));
   }
+}
+
+bool resembles_own_key(std::string_view key) {
+  std::string name = ascii_lower(key);
+  std::erase_if(name, [](char c) { return c == '-' || c == '_' || c == '.' || c == ' '; });
+  if (name.starts_with('x')) name.erase(0, 1);
+  // nearest() allows more mistakes in longer names.
+  constexpr size_t kMaxLetters = 8;
+  return name.size() <= kMaxLetters && !nearest(name, {"seedbed"}).empty();
 }
 
 void Budget::spend_bytes(size_t bytes, const Place& place) {

@@ -92,7 +92,8 @@ class Tree {
   std::string key;  // in its mapping
   Place place;      // of the key, if it has one
   Tag tag = Tag::kNone;
-  bool is_plain = false;  // a scalar without quotes, which may be a number
+  bool is_plain = false;    // a scalar without quotes, which may be a number
+  bool has_anchor = false;  // it is there for aliases to repeat
 
  private:
   Kind kind_ = Kind::kNull;
@@ -100,6 +101,9 @@ class Tree {
   std::vector<Tree> children_;
   std::map<std::string, size_t, std::less<>> positions_;  // in children_, by key
 };
+
+// True if `key` is "x-seedbed", apart from case, punctuation, the prefix and two wrong letters.
+bool resembles_own_key(std::string_view key);
 
 // Limits what the files of one project may grow to through aliases, variables and `extends`.
 class Budget {

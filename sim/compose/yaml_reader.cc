@@ -111,6 +111,7 @@ class YamlReader {
     if (!anchor.empty()) {
       budget_.spend(value, place, depth);
       anchors_[anchor] = value;
+      value.has_anchor = true;
     }
     return value;
   }
