@@ -287,6 +287,9 @@ public final class Node {
    * `random` is seeded anew for each turn, so that the shrinker can remove the other turns.
    */
   public void onTurn(Consumer<Turn> handler) {
+    if (Thread.getDefaultUncaughtExceptionHandler() == null) {
+      Thread.setDefaultUncaughtExceptionHandler(Node::haltOnFailedAssertion);
+    }
     if (servers != null) {
       servers.onTurn = handler;
       return;
@@ -448,6 +451,13 @@ public final class Node {
   private static void misuse(String what) {
     System.err.println("seedbed: " + callerPlace() + ": " + what);
     Runtime.getRuntime().halt(2);
+  }
+
+  /** Java only prints what a thread throws. A fault may end a library's thread in other ways. */
+  private static void haltOnFailedAssertion(Thread thread, Throwable failure) {
+    System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+    failure.printStackTrace();
+    if (failure instanceof AssertionError) Runtime.getRuntime().halt(1);
   }
 
   /** The fields are names and values in turn, because Map.of takes no null. */

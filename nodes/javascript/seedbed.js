@@ -91,6 +91,26 @@ function checkCondition(method, condition) {
     `${method.name}() got a ${kind} as the condition, which is always true: ${remedy}`);
   if (typeof condition === "function") refuse("function", "call it");
   if (typeof condition?.then === "function") refuse("promise", "await it");
+  if (typeof condition?.next === "function" &&
+      (Symbol.iterator in condition || Symbol.asyncIterator in condition)) {
+    refuse("generator or iterator", "use every() or some() on its items");
+  }
+  if (condition instanceof Boolean) refuse("Boolean object", "use its valueOf()");
+  if (typeof condition === "string" && condition.trim().toLowerCase() === "false") {
+    refuse("string", "it spells false, so compare it or parse it");
+  }
+  if (Array.isArray(condition) || condition instanceof Set) {
+    // Only a list of conditions is refused. Any other may stand for "not null", as that of match().
+    for (const item of condition) {
+      if (item === false) refuse("list", "it holds a false, so use every() or some()");
+      if (item !== true) break;
+    }
+  }
+}
+
+// console.assert() only prints, so in a client its failure would go unnoticed.
+function assertOrExit(condition, ...words) {
+  if (!condition) misuse(assertOrExit, `console.assert() failed: ${words.join(" ")}`);
 }
 
 // The keys, values and operations that `workload { vary: true }` has drawn for this run. `keys`
@@ -218,6 +238,7 @@ class Node {
     if (/GeneratorFunction/.test(handler[Symbol.toStringTag])) {
       misuse(Node.prototype.onTurn, "the turn handler is a generator, so its code never runs");
     }
+    console.assert = assertOrExit;
     if (this.#servers) {
       this.#servers.onTurn = handler;
       return;
