@@ -2,3 +2,7 @@
 # where the supervisor cannot run.
 seedbed_python_suites(Gaps gaps_test.py QUICK Work
   SLOW Faults OutsideData DataPaths AfterSetup Roles)
+
+# Faults that cannot strike, and checks that cannot fail.
+seedbed_python_suites(Futile futile_test.py QUICK Doses Commands ComposeFiles
+  SLOW Checkers PythonClients JavaScriptClients JavaClients)
