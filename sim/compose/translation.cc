@@ -172,6 +172,16 @@ void add_all_defaults(Tree& scenario, const Tree& own, const Project& project) {
 
 }  // namespace
 
+std::vector<std::string> default_faults_of(const Project& project) {
+  if (names_faults(project.keys["x-seedbed"])) return {};
+  Tree defaults;
+  add_defaults(defaults, kDefaultFaults);
+  std::vector<std::string> names;
+  for (const Tree& dose : defaults["faults"]["dose"].children())
+    names.push_back(dose["fault"].text());
+  return names;
+}
+
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings) {
   const std::vector<Service> services = running_services(project);
   if (services.empty()) project.keys["services"].refuse("none has a replica");

@@ -3,3 +3,7 @@
 seedbed_python_suites(Gaps gaps_test.py QUICK Work
   SLOW Faults OutsideData DataPaths AfterSetup Roles)
 seedbed_python_suites(Controls controls_test.py QUICK Rollback SLOW Mistakes Claims Calm Stores)
+
+# Faults that cannot strike, and checks that cannot fail.
+seedbed_python_suites(Futile futile_test.py QUICK Doses Commands ComposeFiles
+  SLOW Checkers PythonClients JavaScriptClients JavaClients)

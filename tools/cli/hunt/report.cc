@@ -445,11 +445,12 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
                      "see a kept run in which the planted bug shows"});
   }
   const bool lacks_shards = !hunt.merged.is_null() && !hunt.merged["missing_shards"].empty();
-  const auto is_of_control = [](const Gap& gap) {
-    return gap.kind == Gap::Kind::kUnnoticedRollback || gap.kind == Gap::Kind::kUnnoticedOutage;
-  };
-  if (!std::ranges::all_of(result.gaps, is_of_control) && !lacks_shards &&
-      hunt.options.seeds < kEndlessSeeds / 4) {
+  const bool may_be_chance = std::ranges::any_of(result.gaps, [](const Gap& gap) {
+    return !can_be_declared(gap.kind) || gap.kind == Gap::Kind::kNeverOk ||
+           gap.kind == Gap::Kind::kClientLeft ||
+           (gap.kind == Gap::Kind::kNoFault && gap.subject.empty());
+  });
+  if (may_be_chance && !lacks_shards && hunt.options.seeds < kEndlessSeeds / 4) {
     steps.push_back({longer(hunt, context), "more seeds reach more"});
   }
   return steps;
