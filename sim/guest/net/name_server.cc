@@ -134,4 +134,21 @@ std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts,
   return answer(DnsStatus::kOk);
 }
 
+std::optional<std::string> unknown_host_in(const std::vector<Host>& hosts, std::string_view query) {
+  const std::string_view body = query.substr(std::min(query.size(), kDnsHeaderBytes));
+  const std::string_view labels = leading_dns_labels(body);
+  if (labels.size() <= 1 || body.size() < labels.size() + 4 ||
+      DnsType{dns_word_at(body, labels.size())} != DnsType::kA ||
+      !find_dns_records(hosts, labels).empty())
+    return std::nullopt;
+  std::string name;
+  for (std::string_view rest = labels; rest.size() > 1;) {
+    const size_t size = static_cast<uint8_t>(rest.front());
+    (name += name.empty() ? "" : ".") += ascii_lower(rest.substr(1, size));
+    rest.remove_prefix(1 + size);
+  }
+  if (name.ends_with(".localhost") || name.ends_with(".localdomain")) return std::nullopt;
+  return name;
+}
+
 }  // namespace seedbed::guest::net

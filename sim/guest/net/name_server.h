@@ -17,4 +17,8 @@ inline constexpr Endpoint kNameServer{0x7f000035, 53};
 // The answer, of at most 512 bytes. Nothing if `query` lacks a header, or is itself an answer.
 std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts, std::string_view query);
 
+// The name, in small letters, whose IPv4 address `query` asks for in vain. Nothing for any other
+// query, since resolvers try those beside it, and for the reserved names of the loopback address.
+std::optional<std::string> unknown_host_in(const std::vector<Host>& hosts, std::string_view query);
+
 }  // namespace seedbed::guest::net

@@ -72,6 +72,7 @@ int NetworkStack::bind(Binding& binding, Endpoint wanted) {
   if (binding.options->ipv6_only != 0 && !wanted.is_ipv6()) return -EINVAL;
   if (!is_local(wanted) && binding.options->free_bind == 0) return -EADDRNOTAVAIL;
   if (binding.local.port != 0) return -EINVAL;
+  if (!binding.is_tcp && wanted.port != 0) options_.on_listen();
   for (uint32_t tries = 0; wanted.port == 0 && tries < kEphemeralPorts; ++tries) {
     const auto port = static_cast<uint16_t>(kFirstEphemeralPort + ports_tried_++ % kEphemeralPorts);
     if (!bindings_.contains(port)) wanted.port = port;
@@ -92,6 +93,7 @@ int NetworkStack::listen(Binding& binding, size_t backlog) {
   }
   if (!binding.backlog && is_taken(binding, binding.local)) return -EADDRINUSE;
   binding.backlog = backlog;
+  options_.on_listen();
   return 0;
 }
 
@@ -216,6 +218,8 @@ void NetworkStack::deliver(const Packet& packet, std::vector<Packet>& answers) {
 void NetworkStack::deliver_datagram(const Packet& packet, std::vector<Packet>& answers) {
   Binding* const receiver = find_receiver(false, packet.from, packet.to);
   if (packet.to == kNameServer && (receiver == nullptr || receiver->local != kNameServer)) {
+    if (const auto name = unknown_host_in(options_.hosts, packet.bytes))
+      options_.on_unknown_host(*name);
     if (std::optional<std::string> answer = answer_dns_query(options_.hosts, packet.bytes)) {
       answers.push_back({.kind = Packet::Kind::kDatagram,
                          .from = packet.to,

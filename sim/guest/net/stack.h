@@ -45,6 +45,9 @@ struct StackOptions {
   IpAddress address = kSubnet + 1;
   uint32_t incarnation = 1;  // keeps the connections of two incarnations apart
   std::vector<Host> hosts;   // all nodes, this one included
+  // Called when a socket begins to serve a port, and for each look-up of an unknown host.
+  std::function<void()> on_listen = [] {};
+  std::function<void(const std::string& name)> on_unknown_host = [](const std::string&) {};
 };
 
 // The port that a TCP or UDP socket holds.
