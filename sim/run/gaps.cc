@@ -10,6 +10,7 @@
 
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/test_evidence.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {
@@ -40,27 +41,10 @@ std::string without_numbers(std::string text) {
   return text;
 }
 
-// The counts of one sign by their subjects.
-std::map<std::string, uint64_t> counts_of_sign(const Tally& signs, GapSign sign) {
-  std::map<std::string, uint64_t> counts;
-  for (const auto& [name, count] : signs) {
-    if (name.starts_with(static_cast<char>(sign)))
-      counts[name.substr(1, name.find('\t') - 1)] += count;
-  }
-  return counts;
-}
-
 class GapFinder {
  public:
   GapFinder(const run::Scenario& data, const GapEvidence& evidence)
-      : data_(data), evidence_(evidence) {
-    for (const auto& [name, count] : evidence.signs) {
-      const size_t tab = name.find('\t');
-      if (tab == 0 || tab == std::string::npos) continue;
-      signs_[static_cast<GapSign>(name[0])][name.substr(1, tab - 1)].emplace_back(
-          name.substr(tab + 1), count);
-    }
-  }
+      : data_(data), evidence_(evidence), signs_(evidence.signs) {}
 
   std::vector<Gap> find() {
     find_operations_never_ok();
@@ -70,14 +54,16 @@ class GapFinder {
                       "Keep the data under /data, or name its folder in the role's data_path");
     find_outside_data(GapSign::kPrivateData,
                       "Keep the data in the service `disk`, or test with protocol: \"servers\"");
+    for (Gap& gap : gaps_of_evidence(data_, evidence_)) {
+      if (!is_declared(gap.kind, gap.subject)) add(std::move(gap));
+    }
+    find_missing_reads();
     return std::move(gaps_);
   }
 
  private:
-  uint64_t count(GapSign sign, const std::string& subject) {
-    uint64_t sum = 0;
-    for (const auto& [detail, times] : signs_[sign][subject]) sum += times;
-    return sum;
+  uint64_t count(GapSign sign, const std::string& subject) const {
+    return signs_.count(sign, subject);
   }
 
   bool is_declared(GapKind kind, std::string_view subject) const {
@@ -96,10 +82,9 @@ class GapFinder {
   }
 
   void find_operations_never_ok() {
-    for (const auto& entry : signs_[GapSign::kTried]) {
-      const std::string& kind = entry.first;
+    for (const std::string& kind : signs_.subjects(GapSign::kTried)) {
       if (count(GapSign::kOk, kind) > 0 || is_declared(GapKind::kNeverOk, kind)) continue;
-      const auto [error, times] = commonest_text(signs_[GapSign::kError][kind]);
+      const auto [error, times] = commonest_text(signs_.details(GapSign::kError, kind));
       add({.kind = GapKind::kNeverOk,
            .subject = kind,
            .cause = fmt::format(
@@ -113,13 +98,13 @@ class GapFinder {
   }
 
   void find_clients_that_left() {
-    for (const auto& [role, details] : signs_[GapSign::kClientLeft]) {
+    for (const std::string& role : signs_.subjects(GapSign::kClientLeft)) {
       if (is_declared(GapKind::kClientLeft, role)) continue;
       add({.kind = GapKind::kClientLeft,
            .subject = role,
            .cause = fmt::format("a client of the role {} left before its final turns ({}x{}), and "
                                 "no fault ended it, so it checked nothing after the faults",
-                                role, details.front().second, in_runs()),
+                                role, count(GapSign::kClientLeft, role), in_runs()),
            .remedy = "Let it go on after an error, until its turns end"});
     }
   }
@@ -156,9 +141,21 @@ class GapFinder {
                    "programs"});
   }
 
+  void find_missing_reads() {
+    const uint64_t writes = signs_.count(GapSign::kWrites);
+    if ((!data_.has_history() && data_.checker().empty()) || writes == 0 ||
+        signs_.count(GapSign::kReads) > 0 || is_declared(GapKind::kNeverRead, ""))
+      return;
+    add({.kind = GapKind::kNeverRead,
+         .cause = fmt::format("no operation read anything, so none could contradict a write ({} "
+                              "were acknowledged{})",
+                              writes, in_runs()),
+         .remedy = "Let the clients read what they have written, at least in their final turns"});
+  }
+
   void find_outside_data(GapSign sign, std::string_view remedy) {
-    for (const auto& [reader, files] : signs_[sign]) {
-      const std::string file = commonest_text(files).first;
+    for (const std::string& reader : signs_.subjects(sign)) {
+      const std::string file = commonest_text(signs_.details(sign, reader)).first;
       add({.kind = GapKind::kOutsideData,
            .subject = reader,
            .cause = fmt::format(
@@ -172,7 +169,7 @@ class GapFinder {
 
   const run::Scenario& data_;
   const GapEvidence& evidence_;
-  std::map<GapSign, std::map<std::string, Tally>> signs_;  // by subject: the details
+  SignTable signs_;
   std::vector<Gap> gaps_;
 };
 
@@ -182,10 +179,53 @@ std::string gap_sign(GapSign sign, std::string_view subject, std::string_view de
   return fmt::format("{}{}\t{}", static_cast<char>(sign), subject, detail);
 }
 
-uint64_t count_of_sign(const Tally& signs, GapSign sign) {
+uint64_t count_of_sign(const Tally& signs, GapSign sign) { return SignTable(signs).count(sign); }
+
+SignTable::SignTable(const Tally& signs) {
+  for (const auto& [name, count] : signs) {
+    const size_t tab = name.find('\t');
+    if (tab == 0 || tab == std::string::npos) continue;
+    counts_[{static_cast<GapSign>(name[0]), name.substr(1, tab - 1)}][name.substr(tab + 1)] +=
+        count;
+  }
+}
+
+const SignTable::Details& SignTable::find(GapSign sign, const std::string& subject) const {
+  static const Details kNone;
+  const auto found = counts_.find({sign, subject});
+  return found == counts_.end() ? kNone : found->second;
+}
+
+std::vector<std::string> SignTable::subjects(GapSign sign) const {
+  std::vector<std::string> all;
+  for (auto at = counts_.lower_bound({sign, ""}); at != counts_.end() && at->first.first == sign;
+       ++at)
+    all.push_back(at->first.second);
+  return all;
+}
+
+Tally SignTable::details(GapSign sign, const std::string& subject) const {
+  const Details& found = find(sign, subject);
+  return {found.begin(), found.end()};
+}
+
+uint64_t SignTable::count(GapSign sign) const {
   uint64_t sum = 0;
-  for (const auto& entry : counts_of_sign(signs, sign)) sum += entry.second;
+  for (const std::string& subject : subjects(sign)) sum += count(sign, subject);
   return sum;
+}
+
+uint64_t SignTable::count(GapSign sign, const std::string& subject) const {
+  uint64_t sum = 0;
+  for (const auto& entry : find(sign, subject)) sum += entry.second;
+  return sum;
+}
+
+uint64_t SignTable::count(GapSign sign, const std::string& subject,
+                          const std::string& detail) const {
+  const Details& all = find(sign, subject);
+  const auto found = all.find(detail);
+  return found == all.end() ? 0 : found->second;
 }
 
 std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
@@ -204,8 +244,10 @@ std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
 
 std::string_view to_string(Gap::Kind kind) {
   constexpr auto kNames = std::to_array<std::string_view>(
-      {"never_ok", "client_left", "no_fault", "outside_data", "never_read", "unnoticed_rollback",
-       "unnoticed_outage", "verdict", "probe", "silent_fault", "drawn_fault", "not_run"});
+      {"never_ok", "client_left", "no_fault", "outside_data", "never_read", "no_contact",
+       "stray_faults", "keeps_exiting", "unknown_host", "empty_log", "empty_tables",
+       "unnoticed_rollback", "unnoticed_outage", "verdict", "probe", "silent_fault", "drawn_fault",
+       "not_run"});
   static_assert(kNames.size() == static_cast<size_t>(GapKind::kNotRun) + 1);
   return kNames.at(static_cast<size_t>(kind));
 }
@@ -228,10 +270,11 @@ std::vector<Gap> gaps_in(const run::Scenario& data, const GapEvidence& evidence)
 }
 
 std::vector<std::string> busy_clients_in(const Tally& signs) {
-  std::map<std::string, uint64_t> taken = counts_of_sign(signs, GapSign::kTurnsTaken);
+  const SignTable table(signs);
   std::vector<std::string> sentences;
-  for (const auto& [role, skipped] : counts_of_sign(signs, GapSign::kTurnsSkipped)) {
-    const uint64_t due = skipped + taken[role];
+  for (const std::string& role : table.subjects(GapSign::kTurnsSkipped)) {
+    const uint64_t skipped = table.count(GapSign::kTurnsSkipped, role);
+    const uint64_t due = skipped + table.count(GapSign::kTurnsTaken, role);
     if (skipped * 3 <= due) continue;
     sentences.push_back(
         fmt::format("busy clients of the role {} skipped about {} % of their turns. For the full "
@@ -242,9 +285,7 @@ std::vector<std::string> busy_clients_in(const Tally& signs) {
 }
 
 std::vector<std::string> omitted_operations_in(const Tally& signs) {
-  std::vector<std::string> names;
-  for (const auto& entry : counts_of_sign(signs, GapSign::kOmitted)) names.push_back(entry.first);
-  return names;
+  return SignTable(signs).subjects(GapSign::kOmitted);
 }
 
 void warn_of_gaps(RunResult& result, const run::Scenario& data) {

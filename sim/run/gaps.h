@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,6 +27,13 @@ enum class Gap::Kind : uint8_t {
   kNoFault,      // no fault fired, or none of the kind `subject` could
   kOutsideData,  // the role `subject` kept the file `place` outside of the simulated disk
   kNeverRead,    // a model has seen writes, and no operation that could contradict them
+  // These follow from the evidence (plan/test_evidence.h):
+  kNoContact,     // no client exchanged data with a server
+  kStrayFaults,   // the doses can strike nothing that the clients use
+  kKeepsExiting,  // the servers of the role `subject` fail again and again, and never serve
+  kUnknownHost,   // the name `subject` did not resolve
+  kEmptyLog,      // only patterns judge, and the role `subject`, or each server, logged nothing
+  kEmptyTables,   // only queries judge, and the tables of the query `subject` never had a row
   // The controls of a hunt show these (sim/explore/controls), and they can be declared too:
   kUnnoticedRollback,  // acknowledged writes were thrown away, and no check objected
   kUnnoticedOutage,    // the clients could reach no server, and the run passed
@@ -50,6 +58,35 @@ enum class GapSign : char {
   kTurnsTaken = 'n',    // normal turns that clients of the role `subject` took
   kTurnsSkipped = 'k',  // and those that they were too busy for
   kOmitted = 'x',       // runs of a varied workload that left out the operation `subject`
+  // The evidence about a node, which is the `detail`. Its role is the `subject`:
+  kServer = 'v',       // runs in which it was a server
+  kClient = 'c',       // or a client
+  kStruck = 'f',       // faults that struck it; their kind follows the node after a space
+  kListens = 'h',      // runs in which it listened on a port
+  kConnections = 'a',  // that it accepted from other nodes
+  kMessages = 'b',     // that it received as datagrams, or on stdin
+  kExits = 'z',        // of its program, by itself
+  kLogLines = 'g',     // that its programs printed
+  // Further evidence. Unless a comment says otherwise, these count runs:
+  kHasMachines = 'w',   // in which listening, exits, logs and names were counted
+  kSentTo = 'j',        // the role `subject` sent anything to the role `detail`
+  kJudgedRole = 'r',    // a check sees the records, the log or the tables of the role `subject`
+  kContact = '0',       // a client exchanged data with a server
+  kContactDue = '1',    // the programs were made for that
+  kRefused = '2',       // the address `detail` refused clients, and served none
+  kExitLoop = '3',      // nodes of the role `subject` that only ever failed, at last with `detail`
+  kUnknown = 'u',       // operations that ended unknown
+  kUnknownError = 'y',  // those of them that had the commonest error of their run, `detail`
+  kUnresolved = '4',    // failed look-ups of the name `subject` by the role `detail`
+  kNeededName = '5',    // those of the name `subject` were no routine of a start
+  kOtherInvariant = 'i',  // something else than patterns and queries judged
+  kSearchedLog = '6',     // a pattern searched the log of the role `subject`, or all logs
+  kSearchedNotes = '7',   // a pattern is about the notes that Seedbed adds to logs
+  kQuery = 'q',           // the scenario has the query `subject`
+  kBlindQuery = '8',      // it filters the tables `detail`, which never had a row
+  kSeeingQuery = '9',     // its tables were examined, and that was not so
+  kEmptyTable = '-',      // a query read the table `subject`, and it had no rows
+  kFilledTable = '+',     // or it had some
   // What became of recorded writes (sim/programs/checks/write_signs.cc):
   kWrites = 'W',       // acknowledged writes
   kReads = 'R',        // ok operations whose result could contradict a write
@@ -66,6 +103,25 @@ std::string gap_sign(GapSign sign, std::string_view subject, std::string_view de
 
 // The sum of the counts of `sign`.
 uint64_t count_of_sign(const Tally& signs, GapSign sign);
+
+// The signs of a Tally, for looking them up. Subjects and details are in alphabetical order.
+class SignTable {
+ public:
+  explicit SignTable(const Tally& signs);
+
+  std::vector<std::string> subjects(GapSign sign) const;
+  Tally details(GapSign sign, const std::string& subject) const;
+  // The sum of all counts of `sign`, of those with `subject`, and of those with `detail` too.
+  uint64_t count(GapSign sign) const;
+  uint64_t count(GapSign sign, const std::string& subject) const;
+  uint64_t count(GapSign sign, const std::string& subject, const std::string& detail) const;
+
+ private:
+  using Details = std::map<std::string, uint64_t>;
+  const Details& find(GapSign sign, const std::string& subject) const;
+
+  std::map<std::pair<GapSign, std::string>, Details> counts_;
+};
 
 // The commonest of `texts`, with its count. Texts that differ only in numbers count as one.
 std::pair<std::string, uint64_t> commonest_text(const Tally& texts);

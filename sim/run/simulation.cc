@@ -21,6 +21,7 @@
 #include "sim/run/plan/settling.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/plan/test_evidence.h"
 #include "sim/run/rates.h"
 #include "sim/run/tallies.h"
 #include "sim/workload/sites.h"
@@ -636,6 +637,7 @@ void Simulation::report(RunResult& result) const {
   }
   if (faults_wait_for_setup(scenario_.data))
     count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);
+  count_further_targets(setup_, injector_->applied(), result.gap_signs);
   // A script may leave out faults and operations on purpose.
   if (script_ == nullptr) warn_of_gaps(result, scenario_.data);
 }

@@ -51,7 +51,8 @@ class HealthyCheck final : public programs::RecordsCheck {
     }
     conclude(CheckStatus::kLiveness, fmt::format("after the faults, {} {}", name, problem->text),
              {*problem}, problem->event,
-             {.expected = "a server that recovers; a slow one needs a larger limits.settle_ms"});
+             {.expected = "a server that recovers; a slow one needs a larger limits.settle_ms",
+              .diagnosis = {.role = run().role(server)}});
   }
 
  private:

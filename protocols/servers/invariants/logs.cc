@@ -11,6 +11,7 @@
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/world/log_line.pb.h"
 
@@ -18,6 +19,8 @@ namespace seedbed::servers {
 namespace {
 
 constexpr char kCutLinesProbe[] = "servers.cut_log_line";
+// A pattern that matches this note of Seedbed's can fail although the program prints nothing.
+constexpr char kNoteOfExit[] = "(the program exited with status 1, and restarts in 100 ms)";
 
 class LogsCheck final : public programs::RecordsCheck {
  public:
@@ -52,10 +55,8 @@ class LogsCheck final : public programs::RecordsCheck {
   // The pattern that occurred first comes first, because it is nearest to the mistake.
   std::vector<CheckResult> results() const override {
     std::vector<CheckResult> all;
-    for (const Rule& rule : rules_) {
-      CheckResult& result = all.emplace_back(rule.result);
-      result.evaluated = std::max<uint64_t>(result.evaluated, 1);  // an empty log passes
-    }
+    all.reserve(rules_.size());
+    for (const Rule& rule : rules_) all.push_back(rule.result);
     std::ranges::stable_sort(all, {}, &CheckResult::event);
     return all;
   }
@@ -63,6 +64,17 @@ class LogsCheck final : public programs::RecordsCheck {
   std::vector<std::pair<std::string, uint64_t>> goals() const override {
     if (cut_lines_ == 0) return {};
     return {{kCutLinesProbe, cut_lines_}};
+  }
+
+  Tally gap_signs() const override {
+    Tally signs;
+    for (const Rule& rule : rules_) {
+      const bool is_about_notes = RE2::PartialMatch(kNoteOfExit, *rule.pattern);
+      signs.emplace_back(
+          gap_sign(is_about_notes ? GapSign::kSearchedNotes : GapSign::kSearchedLog, rule.role), 1);
+      if (!rule.role.empty()) signs.emplace_back(gap_sign(GapSign::kJudgedRole, rule.role), 1);
+    }
+    return signs;
   }
 
  private:

@@ -13,6 +13,7 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
 
@@ -26,6 +27,12 @@ constexpr Duration kMinSettleTime = 1s;
 
 struct FinishedClients {
   std::set<NodeId> nodes;
+};
+
+// What the queries have read. No event shows it, so it is empty when a trace is judged.
+struct ExaminedTables {
+  std::set<NodeId> pending;                           // the nodes that are being examined
+  std::map<int, std::vector<QueriedTable>> by_query;  // of all nodes
 };
 
 const auto& queries_of(const Setup& setup) { return setup.options_as<wire::Options>().no_rows(); }
@@ -46,22 +53,58 @@ void await_settling_time(programs::Machine& server) {
   while (finished->nodes.size() < setup.clients.size()) server.shared().node_got_ready.wait();
 }
 
-// Blocks. Returns false if the query got no answer.
-bool ask(programs::Machine& server, int index) {
-  const wire::Query& query = queries_of(server.setup())[index];
+// Blocks.
+std::shared_ptr<programs::Job> run_sql_client(programs::Machine& server, const wire::Query& query,
+                                              std::string script) {
   programs::JobOptions options = job_of_role(server, query.client());
   options.line += options_of_sql_client(options.line);
-  options.input = script_of_query(query.sql());
+  options.input = std::move(script);
   options.is_logged = false;
-  wire::QueryAnswer answer = answer_of(*server.run(std::move(options)));
+  return server.run(std::move(options));
+}
+
+// Blocks.
+wire::QueryAnswer ask(programs::Machine& server, int index) {
+  const wire::Query& query = queries_of(server.setup())[index];
+  wire::QueryAnswer answer =
+      answer_of(*run_sql_client(server, query, script_of_query(query.sql())));
   answer.set_query(index);
   server.env().probe(answer);
-  return answer.failure().empty();
+  return answer;
+}
+
+// Blocks until each query has an answer. Returns true if one has rows.
+bool ask_until_answered(programs::Machine& server, std::vector<int> open) {
+  bool has_rows = false;
+  // The database may still be recovering.
+  for (Duration pause = kFirstPause;; pause = std::min(2 * pause, kMaxPause)) {
+    std::erase_if(open, [&](int index) {
+      const wire::QueryAnswer answer = ask(server, index);
+      has_rows |= !answer.row().empty();
+      return answer.failure().empty();
+    });
+    if (open.empty()) return has_rows;
+    server.env().sleep(pause);
+  }
+}
+
+// Blocks.
+void examine_tables(programs::Machine& server, const std::vector<int>& queries) {
+  const auto examined = server.setup().views->get<ExaminedTables>();
+  examined->pending.insert(server.env().self());
+  for (const int index : queries) {
+    const wire::Query& query = queries_of(server.setup())[index];
+    const std::string script = script_of_tables(server.filled(query.client()), query.sql());
+    for (QueriedTable& table : tables_of(*run_sql_client(server, query, script)))
+      examined->by_query[index].push_back(std::move(table));
+  }
+  examined->pending.erase(server.env().self());
 }
 
 class QueriesCheck final : public programs::RecordsCheck {
  public:
-  explicit QueriesCheck(const Setup& setup) : RecordsCheck("NoRows", setup) {
+  explicit QueriesCheck(const Setup& setup)
+      : RecordsCheck("NoRows", setup), examined_(setup.views->get<ExaminedTables>()) {
     for (int i = 0; i < queries_of(setup).size(); ++i) {
       results_.push_back({.name = name_of(queries_of(setup)[i]), .status = CheckStatus::kPass});
       for (const NodeId server : setup.servers) {
@@ -73,7 +116,7 @@ class QueriesCheck final : public programs::RecordsCheck {
 
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
   bool needs(Topic topic) const override { return is_about<wire::QueryAnswer>(topic); }
-  bool has_settled() const override { return unanswered_.empty(); }
+  bool has_settled() const override { return unanswered_.empty() && examined_->pending.empty(); }
 
   void on_event(const TraceEvent& event) override {
     const auto* answer = payload_as<wire::QueryAnswer>(event);
@@ -95,6 +138,8 @@ class QueriesCheck final : public programs::RecordsCheck {
     result.event = event.index;
     result.facts = {fact(event, "has the row " + answer->row(0))};
     result.contrast.expected = "no rows";
+    result.contrast.diagnosis = {.role = run().role(event.node),
+                                 .output = join_with(answer->row(), "\n")};
   }
 
   std::vector<CheckResult> results() const override {
@@ -109,7 +154,39 @@ class QueriesCheck final : public programs::RecordsCheck {
     return all;
   }
 
+  Tally gap_signs() const override {
+    Tally signs;
+    for (int i = 0; i < std::ssize(results_); ++i) {
+      const wire::Query& query = queries_of(run().setup())[i];
+      signs.emplace_back(gap_sign(GapSign::kQuery, results_[i].name), 1);
+      signs.emplace_back(gap_sign(GapSign::kJudgedRole, query.role()), 1);
+      const auto tables = examined_->by_query.find(i);
+      if (results_[i].status == CheckStatus::kViolation) {
+        signs.emplace_back(gap_sign(GapSign::kSeeingQuery, results_[i].name), 1);
+      } else if (examined_->pending.empty() && tables != examined_->by_query.end()) {
+        count_tables(query, tables->second, signs);
+      }
+    }
+    return signs;
+  }
+
  private:
+  static void count_tables(const wire::Query& query, const std::vector<QueriedTable>& tables,
+                           Tally& signs) {
+    bool is_blind = selects_some_rows(query.sql(), tables);
+    std::vector<std::string> names;
+    for (const QueriedTable& table : tables) {
+      is_blind &= !table.has_rows && !table.had_rows;
+      signs.emplace_back(
+          gap_sign(table.has_rows ? GapSign::kFilledTable : GapSign::kEmptyTable, table.name), 1);
+      if (std::ranges::count(names, table.name) == 0) names.push_back(table.name);
+    }
+    signs.emplace_back(gap_sign(is_blind ? GapSign::kBlindQuery : GapSign::kSeeingQuery,
+                                name_of(query), join_with(names, ", ")),
+                       1);
+  }
+
+  std::shared_ptr<ExaminedTables> examined_;
   std::vector<CheckResult> results_;                          // of each query
   std::map<std::pair<int, NodeId>, std::string> unanswered_;  // with the latest reason
 };
@@ -133,14 +210,9 @@ void ask_queries_at_end(programs::Machine& server) {
     if (queries_of(server.setup())[i].role() == server.role().name()) open.push_back(i);
   }
   if (open.empty()) return;
-  server.env().spawn("queries", [&server, open]() mutable {
+  server.env().spawn("queries", [&server, open] {
     await_settling_time(server);
-    // The database may still be recovering.
-    for (Duration pause = kFirstPause;; pause = std::min(2 * pause, kMaxPause)) {
-      std::erase_if(open, [&](int index) { return ask(server, index); });
-      if (open.empty()) return;
-      server.env().sleep(pause);
-    }
+    if (!ask_until_answered(server, open)) examine_tables(server, open);
   });
 }
 

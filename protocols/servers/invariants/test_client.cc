@@ -101,7 +101,8 @@ class TestsCheck final : public programs::RecordsCheck {
             fmt::format("{}, the command of {} {}{}",
                         fault_has_fired_ ? "after the faults were over" : "without any fault",
                         run().name_with_role(event.node), end->status(), end->output()),
-            {fact(event, in_words(*end))}, {.expected = "exit status 0"});
+            {fact(event, in_words(*end))},
+            {.expected = "exit status 0", .diagnosis = {.role = run().role(event.node)}});
   }
 
   void finish() override {

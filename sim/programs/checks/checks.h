@@ -32,6 +32,9 @@ std::unique_ptr<Checker> make_progress_check(const Setup& setup);
 // True if `event` begins a fault, or is the loss of a message.
 bool shows_fired_fault(const TraceEvent& event);
 
+// True if `event` evaluates an `always`, or is about an `unreachable`.
+bool is_invariant(const TraceEvent& event);
+
 // The first mistake in the scenario's `history`.
 std::optional<Objection> objection_to_history(const run::Scenario& data);
 

@@ -5,6 +5,7 @@
 
 #include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/contacts.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/run/plan/nodes.h"
@@ -18,18 +19,16 @@ class Exercised final : public RecordsCheck {
   Exercised(const Setup& setup, bool has_other_judge)
       : RecordsCheck("Exercised", setup),
         scenario_(*setup.scenario),
-        has_invariant_(has_other_judge) {}
+        has_invariant_(has_other_judge),
+        contacts_(setup.views->get<Contacts>(setup)) {}
 
-  EventKinds interests() const override { return RecordsView::interests().with(EventKind::kSend); }
+  EventKinds interests() const override { return Contacts::interests(RecordsView::interests()); }
 
   void on_event(const TraceEvent& event) override {
     RecordsCheck::on_event(event);
+    contacts_->follow(event);
     const auto* assertion = payload_as<wire::Assertion>(event);
-    if (assertion != nullptr) {
-      has_invariant_ |=
-          assertion->kind() == wire::Assertion::UNREACHABLE ||
-          (assertion->kind() == wire::Assertion::ALWAYS && !assertion->is_declaration());
-    }
+    has_invariant_ |= is_invariant(event);
     const bool acts =
         event.kind == EventKind::kSend || event.kind == EventKind::kInvoke ||
         (event.kind == EventKind::kProbe && (assertion == nullptr || !assertion->is_declaration()));
@@ -39,8 +38,13 @@ class Exercised final : public RecordsCheck {
 
   void finish() override {
     evaluated();
-    const std::string lack = what_lacks();
-    if (!lack.empty()) conclude(CheckStatus::kInconclusive, lack);
+    if (const std::string lack = what_lacks(); !lack.empty())
+      return conclude(CheckStatus::kInconclusive, lack);
+    const std::string too_few = why_too_few_ended_ok();
+    if (too_few.empty()) return;
+    if (const std::optional<CheckResult> late = contacts_->late_start())
+      return conclude(late->status, late->message, {}, kNoEvent, late->contrast);
+    conclude(CheckStatus::kInconclusive, too_few + contacts_->mention_of_refusal());
   }
 
  private:
@@ -57,6 +61,10 @@ class Exercised final : public RecordsCheck {
       return "nothing judged this run: no `always` was reached, no `unreachable` is declared, and "
              "the scenario has neither `history` nor `checker`";
     }
+    return "";
+  }
+
+  std::string why_too_few_ended_ok() const {
     uint64_t ok = 0;
     uint64_t unknown = 0;
     for (const RecordedOperation& operation : run().operations) {
@@ -73,10 +81,18 @@ class Exercised final : public RecordsCheck {
 
   const run::Scenario& scenario_;
   bool has_invariant_;
+  std::shared_ptr<Contacts> contacts_;
   std::set<std::string_view> active_roles_;
 };
 
 }  // namespace
+
+bool is_invariant(const TraceEvent& event) {
+  const auto* assertion = payload_as<wire::Assertion>(event);
+  return assertion != nullptr &&
+         (assertion->kind() == wire::Assertion::UNREACHABLE ||
+          (assertion->kind() == wire::Assertion::ALWAYS && !assertion->is_declaration()));
+}
 
 CheckSpec check_of_work(bool (*has_other_judge)(const Setup&)) {
   return {"Exercised", "the programs did work, and an assertion, a model or a checker judged it",

@@ -5,6 +5,7 @@
 
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/evidence_signs.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/skipped_turns.h"
 #include "sim/programs/node/world_port.h"
@@ -34,14 +35,17 @@ class GapSigns final : public RecordsCheck {
       : RecordsCheck("Gaps", setup),
         scenario_(*setup.scenario),
         outside_data_(outside_data),
-        turns_(scenario_) {}
+        turns_(scenario_),
+        evidence_(run()) {}
 
   EventKinds interests() const override {
-    return RecordsView::interests().with(EventKind::kChoice).with(EventKind::kCrash);
+    return EvidenceSigns::interests(
+        RecordsView::interests().with(EventKind::kChoice).with(EventKind::kCrash));
   }
 
   void on_event(const TraceEvent& event) override {
     RecordsCheck::on_event(event);
+    evidence_.on_event(event);
     if (event.kind == EventKind::kCrash && event.bytes != kProcessKilled)
       last_power_cut_[event.node] = event.id;
     if (event.kind != EventKind::kChoice) return;
@@ -75,6 +79,7 @@ class GapSigns final : public RecordsCheck {
       signs_[gap_sign(GapSign::kError, name, error)] = times;
     }
     count_turns();
+    signs_.merge(evidence_.finish());
     for (const RecordedObservation& observation : run().observations) {
       if (observation.name == kOmittedOperation)
         signs_[gap_sign(GapSign::kOmitted, one_line(observation.value, kMaxSignBytes))] = 1;
@@ -111,6 +116,7 @@ class GapSigns final : public RecordsCheck {
   const run::Scenario& scenario_;
   GapSign outside_data_;
   SkippedTurns turns_;
+  EvidenceSigns evidence_;
   std::map<NodeId, uint64_t> last_power_cut_;  // the incarnation that it ended
   std::map<std::string, std::string> files_;   // by reader
   std::map<std::string, uint64_t> signs_;

@@ -6,6 +6,7 @@
 
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/contacts.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/setup_phase.h"
@@ -18,16 +19,19 @@ class TurnsProgress final : public RecordsCheck {
  public:
   explicit TurnsProgress(const Setup& setup)
       : RecordsCheck("Progress", setup),
-        finals_begin_(kStart + faults_end(*setup.scenario) + setup.liveness_bound / 2) {
+        finals_begin_(kStart + faults_end(*setup.scenario) + setup.liveness_bound / 2),
+        contacts_(setup.views->get<Contacts>(setup)) {
     for (const NodeId client : setup.clients) unfinished_[client] = std::nullopt;
   }
 
   EventKinds interests() const override {
-    return RecordsView::interests().with(EventKind::kChoice).with(EventKind::kOutside);
+    return Contacts::interests(
+        RecordsView::interests().with(EventKind::kChoice).with(EventKind::kOutside));
   }
 
   void on_event(const TraceEvent& event) override {
     RecordsCheck::on_event(event);
+    contacts_->follow(event);
     if (event.kind == EventKind::kOutside) outside_.push_back(event.node);
     if (event.kind != EventKind::kChoice) return;
     finals_begin_ += origin_in(event).value_or(Duration::zero());
@@ -47,15 +51,29 @@ class TurnsProgress final : public RecordsCheck {
     for (const auto& [client, turn] : unfinished_) {
       if (is_outside(client)) continue;
       const std::string name = run().name_with_role(client);
-      if (!turn) return conclude(CheckStatus::kLiveness, name + " did not finish its turns");
-      return conclude(
-          CheckStatus::kLiveness, name + " never finished a turn", {*turn}, turn->event,
-          {.expected = "a reply to each `turn`, and a timeout on each request within it; "
-                       "long turns need a larger limits.finish_ms"});
+      if (!turn) return report(name + " did not finish its turns");
+      return report(name + " never finished a turn", {*turn}, turn->event,
+                    {.expected = "a reply to each `turn`, and a timeout on each request within it; "
+                                 "long turns need a larger limits.finish_ms"});
     }
   }
 
+  // A late start also explains why the clients were not done when the time was over.
+  std::vector<CheckResult> results() const override {
+    CheckResult own = result();
+    if (own.contrast.diagnosis.cause == Cause::kLateSetup) own.excused = CheckStatus::kLiveness;
+    return {own};
+  }
+
  private:
+  void report(const std::string& message, std::vector<Fact> facts = {}, EventIndex at = kNoEvent,
+              Contrast contrast = {}) {
+    if (const std::optional<CheckResult> late = contacts_->late_start())
+      return conclude(late->status, late->message, {}, kNoEvent, late->contrast);
+    conclude(CheckStatus::kLiveness, message + contacts_->mention_of_refusal(), std::move(facts),
+             at, std::move(contrast));
+  }
+
   bool is_outside(NodeId node) const {
     return std::find(outside_.begin(), outside_.end(), node) != outside_.end();
   }
@@ -79,8 +97,7 @@ class TurnsProgress final : public RecordsCheck {
     for (const auto& [node, finals] : by_node) {
       if (any_ok && finals.any_known) continue;
       const Fact& last = finals.last->ended ? *finals.last->ended : finals.last->invoked;
-      return conclude(
-          CheckStatus::kLiveness,
+      return report(
           fmt::format("long after the faults were over, no operation of {} ended ok",
                       any_ok ? run().name_with_role(node) : "any client"),
           {last}, last.event,
@@ -89,6 +106,7 @@ class TurnsProgress final : public RecordsCheck {
   }
 
   Time finals_begin_;
+  std::shared_ptr<Contacts> contacts_;
   // The clients that are not done, each with the beginning of its open turn.
   std::map<NodeId, std::optional<Fact>> unfinished_;
   std::vector<NodeId> outside_;  // cut off permanently

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/network/messages.h"
+#include "sim/programs/node/program_counts.h"
+#include "sim/programs/records/values.h"
 
 namespace seedbed::programs {
 namespace {
@@ -17,6 +20,22 @@ namespace net = guest::net;
 constexpr Site kSplitSegment("tcp.split_segment", ChoiceClass::kFault);
 constexpr uint64_t kSplitPoints = 16;
 
+void count_for_evidence(net::StackOptions& options, const std::shared_ptr<ProgramCounts>& counts,
+                        NodeId self) {
+  constexpr size_t kMaxUnresolvedNames = 8;
+  counts->nodes.try_emplace(self);
+  options.on_listen = [counts, self] { counts->nodes[self].listens = true; };
+  options.on_unknown_host = [counts, self, since_start = std::map<std::string, uint64_t>()](
+                                const std::string& asked) mutable {
+    auto& unresolved = counts->nodes[self].unresolved;
+    const std::string name = clean_name(asked);
+    if (unresolved.size() == kMaxUnresolvedNames && !unresolved.contains(name)) return;
+    ProgramCounts::FailedLookUps& look_ups = unresolved[name];
+    ++look_ups.total;
+    look_ups.max_in_one_start = std::max(look_ups.max_in_one_start, ++since_start[name]);
+  };
+}
+
 net::StackOptions stack_options_of(const Env& env, const Setup& setup, const HostNames& names) {
   net::StackOptions options{.address = ip_address_of(env.self()),
                             .incarnation = number(env.incarnation())};
@@ -25,6 +44,7 @@ net::StackOptions stack_options_of(const Env& env, const Setup& setup, const Hos
   for (const NodeId client : setup.clients)
     options.hosts.push_back({fmt::format("c{}", number(client)), ip_address_of(client)});
   for (const auto& [name, node] : names) options.hosts.push_back({name, ip_address_of(node)});
+  count_for_evidence(options, setup.views->get<ProgramCounts>(), env.self());
   return options;
 }
 

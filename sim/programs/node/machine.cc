@@ -333,6 +333,8 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
     line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
     if (line.empty()) continue;
     if (job.options.is_logged) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
+    if (job.options.is_logged && network_ && (job.follows_daemon || role().client()))
+      ++run_->counts->nodes[env_.self()].log_lines;
     line.remove_prefix(line.find_first_not_of(" \t"));
     job.last_lines.push_back(one_line(line, kMaxLastLineBytes));
     if (job.last_lines.size() > kLinesSearchedForCrash) job.last_lines.pop_front();

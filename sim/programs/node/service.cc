@@ -27,6 +27,23 @@ SharedRun::NodeState& state_of(const Machine& machine) {
   return machine.shared().nodes[machine.env().self()];
 }
 
+ProgramCounts::Node& counts_of(const Machine& machine) {
+  return machine.shared().counts->nodes[machine.env().self()];
+}
+
+void count_exit(const Machine& machine, const Job& server) {
+  ProgramCounts::Node& counts = counts_of(machine);
+  const Time now = machine.env().scheduler().now();
+  const Duration life = counts.end_life(now);
+  ++counts.exits;
+  if (server.succeeded() || state_of(machine).had_disk_error || state_of(machine).disk_is_damaged)
+    return;
+  counts.failures.push_back(now);
+  counts.shortest_failed_life = std::min(counts.shortest_failed_life, life);
+  counts.last_failure = "it " + guest::describe_status(*server.status);
+  if (!server.last_lines.empty()) counts.last_failure += " after: " + server.last_lines.back();
+}
+
 bool is_met(const Machine& machine, const RolePlan::Dependency& dependency) {
   return std::ranges::all_of(machine.setup().servers, [&](NodeId node) {
     if (role_of(*machine.setup().scenario, node)->name() != dependency.role) return true;
@@ -93,9 +110,14 @@ void announce_start(Machine& machine) {
 
 bool has_completed(const Machine& machine) { return state_of(machine).has_completed; }
 
+Restarts::Restarts(Machine& machine) : machine_(machine) {
+  counts_of(machine).life_began = machine.env().scheduler().now();
+}
+
 bool Restarts::has_policy() const { return machine_.plan().restart != RolePlan::Restart::kNo; }
 
 bool Restarts::await_restart(const Job& server, Duration lifetime) {
+  count_exit(machine_, server);
   if (server.succeeded() && is_awaited_to_complete(machine_)) {
     state_of(machine_).has_completed = true;
     machine_.shared().node_got_ready.notify_all();
@@ -113,6 +135,7 @@ bool Restarts::await_restart(const Job& server, Duration lifetime) {
                            guest::describe_status(*server.status), delay_ / 1ms));
   reach(machine_.env(), kRestartProbe);
   machine_.env().sleep(delay_);
+  counts_of(machine_).life_began = machine_.env().scheduler().now();
   return true;
 }
 

@@ -32,7 +32,8 @@ bool has_completed(const Machine& machine);
 // The restart policy of a server, for one incarnation of its node.
 class Restarts {
  public:
-  explicit Restarts(Machine& machine) : machine_(machine) {}
+  // The server has just been started.
+  explicit Restarts(Machine& machine);
 
   bool has_policy() const;
   // `server` has ended after `lifetime`. If it is to start again, blocks until then, and returns

@@ -34,6 +34,7 @@ SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_
       programs(setup.views->get<guest::RunState>()),
       phase(setup.views->get<SetupPhase>(scheduler)),
       attempt(setup.views->get<Attempt>()),
+      counts(setup.views->get<ProgramCounts>()),
       node_got_ready(*scheduler),
       scheduler_(*scheduler) {
   scheduler->stream().watch(*this);

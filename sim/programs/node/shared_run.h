@@ -15,6 +15,7 @@
 #include "sim/programs/network/orphaned_connections.h"
 #include "sim/programs/node/mount_watch.h"
 #include "sim/programs/node/node_options.h"
+#include "sim/programs/node/program_counts.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/attempts.h"
 #include "sim/run/plan/setup_phase.h"
@@ -53,6 +54,7 @@ class SharedRun final : public EventSink {
   std::shared_ptr<guest::RunState> programs;
   std::shared_ptr<SetupPhase> phase;
   std::shared_ptr<Attempt> attempt;
+  std::shared_ptr<ProgramCounts> counts;
   std::shared_ptr<LatestTurns> turns = std::make_shared<LatestTurns>();
   std::map<NodeId, NodeState> nodes;
   OrphanedConnections orphans;

@@ -142,6 +142,7 @@ class ClientHost final : public Process {
     client_ = machine_.start(std::move(options));
     machine_.env().spawn("exit", [this] {
       machine_.wait_until([&] { return client_->status.has_value(); });
+      ++machine_.shared().counts->nodes[machine_.env().self()].exits;
       if (!client_->succeeded()) fail_with(machine_, *client_);
       machine_.shared().nodes[machine_.env().self()].client_exited = true;
     });

@@ -1,9 +1,148 @@
 #include "tools/cli/hunt/evidence.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "sim/core/join.h"
+#include "sim/run/plan/test_evidence.h"
+
 namespace seedbed {
+namespace {
 
-Json evidence_json(const Hunt& /*hunt*/) { return Json::array(); }
+constexpr size_t kEvidenceColumns = 84;  // of a line, without its label
 
-void add_evidence(Page& /*page*/, const Hunt& /*hunt*/) {}
+uint64_t faults_on(const NodeEvidence& node) {
+  uint64_t sum = 0;
+  for (const auto& [fault, times] : node.faults) sum += times;
+  return sum;
+}
+
+// The sums of each role of servers, under the role's name and in the order of their nodes.
+std::vector<NodeEvidence> evidence_of_roles(const TestEvidence& evidence) {
+  std::vector<NodeEvidence> roles;
+  for (const NodeEvidence& node : evidence.nodes) {
+    if (node.is_client) continue;
+    auto sum = std::ranges::find(roles, node.role, &NodeEvidence::role);
+    if (sum == roles.end())
+      sum =
+          roles.insert(sum, {.role = node.role, .name = node.role.empty() ? "servers" : node.role});
+    for (const auto& [fault, times] : node.faults) sum->faults[fault] += times;
+    sum->connections += node.connections;
+    sum->messages += node.messages;
+    sum->exits += node.exits;
+    sum->log_lines += node.log_lines;
+  }
+  return roles;
+}
+
+// What the runs have not exercised, whether or not that is a gap.
+std::vector<std::string> notes_on(const TestEvidence& evidence) {
+  std::vector<std::string> notes;
+  const std::vector<NodeEvidence> roles = evidence_of_roles(evidence);
+  const bool has_faults = std::ranges::any_of(
+      evidence.nodes, [](const NodeEvidence& node) { return !node.faults.empty(); });
+  const bool has_clients = std::ranges::any_of(evidence.nodes, &NodeEvidence::is_client);
+  for (const NodeEvidence& role : roles) {
+    if (has_faults && role.faults.empty()) notes.push_back("no fault struck " + role.name);
+  }
+  for (const NodeEvidence& node : evidence.nodes) {
+    const bool could_serve = !node.is_client && (node.listens || !evidence.has_machines);
+    if (!has_clients || !could_serve || node.connections + node.messages > 0) continue;
+    notes.push_back(fmt::format("{}{} served nobody", node.name,
+                                node.role.empty() ? "" : " (" + node.role + ")"));
+  }
+  for (const std::string& table : evidence.empty_tables)
+    notes.push_back(fmt::format("the table {} was empty", table));
+  for (const NodeEvidence& role : roles) {
+    if (evidence.has_machines && role.log_lines == 0)
+      notes.push_back(role.name + " logged nothing");
+  }
+  return notes;
+}
+
+Json node_evidence_json(const NodeEvidence& node, bool has_machines) {
+  return {{"role", node.role},
+          {"node", node.name},
+          {"client", node.is_client},
+          {"runs", node.runs},
+          {"faults", to_json(Tally(node.faults.begin(), node.faults.end()))},
+          {"connections", node.connections},
+          {"messages", node.messages},
+          {"exits", has_machines ? Json(node.exits) : Json()},
+          {"log_lines", has_machines ? Json(node.log_lines) : Json()}};
+}
+
+// "kv: 6 faults, 85 connections, 2 exits, 12 lines of log"
+std::string role_evidence_text(const NodeEvidence& role, bool has_machines) {
+  std::string text = fmt::format("{}: {}", role.name, count_text(faults_on(role), "fault"));
+  if (has_machines) text += ", " + count_text(role.connections, "connection");
+  if (!has_machines || role.messages > 0) text += ", " + count_text(role.messages, "message");
+  if (role.exits > 0) text += ", " + count_text(role.exits, "exit");
+  if (role.log_lines > 0) text += ", " + count_text(role.log_lines, "log line");
+  return text;
+}
+
+}  // namespace
+
+Json evidence_json(const Hunt& hunt) {
+  Json scenarios = Json::array();
+  for (size_t i = 0; i < std::min(hunt.selections.size(), hunt.result.scenarios.size()); ++i) {
+    const TestEvidence evidence = evidence_in(hunt.result.scenarios[i].gap_signs);
+    if (evidence.nodes.empty()) continue;
+    Json nodes = Json::array();
+    for (const NodeEvidence& node : evidence.nodes)
+      nodes.push_back(node_evidence_json(node, evidence.has_machines));
+    Json names = Json::array();
+    for (const auto& [name, asked] : evidence.unresolved_names)
+      names.push_back({{"name", name}, {"roles", asked.roles}, {"look_ups", asked.look_ups}});
+    scenarios.push_back({{"scenario", hunt.selections[i].scenario.name},
+                         {"nodes", std::move(nodes)},
+                         {"writes", evidence.writes},
+                         {"reads", evidence.reads},
+                         {"read_back", evidence.read_back},
+                         {"unknown", evidence.unknown},
+                         {"unknown_error", evidence.unknown_error},
+                         {"unknown_error_count", evidence.unknown_error_count},
+                         {"unresolved_names", std::move(names)},
+                         {"empty_tables", evidence.empty_tables},
+                         {"notes", notes_on(evidence)}});
+  }
+  return scenarios;
+}
+
+void add_evidence(Page& page, const Hunt& hunt) {
+  if (std::ranges::any_of(hunt.result.findings, tells_of_a_bug)) return;
+  const TestEvidence evidence = evidence_in(hunt.result.totals().gap_signs);
+  if (evidence.nodes.empty()) return;
+  std::vector<std::string> roles;
+  for (const NodeEvidence& role : evidence_of_roles(evidence))
+    roles.push_back(role_evidence_text(role, evidence.has_machines));
+  constexpr size_t kMaxShownRoles = 3;
+  if (const size_t all = roles.size(); all > kMaxShownRoles) {
+    roles.resize(kMaxShownRoles);
+    roles.push_back(fmt::format("{} more in --json and --html", all - kMaxShownRoles));
+  }
+  page.item("evidence", join_with(roles, "; "));
+  if (evidence.writes > 0) {
+    page.item("read back", fmt::format("{} of {}, after a fault", count_text(evidence.read_back),
+                                       count_text(evidence.writes, "write")));
+  }
+  if (evidence.unknown > 0) {
+    std::string text = count_text(evidence.unknown, "operation");
+    if (evidence.unknown_error_count > 0)
+      text += fmt::format("; {}x {}", evidence.unknown_error_count, evidence.unknown_error);
+    page.item("unknown", cut(plain(text), kEvidenceColumns));
+  }
+  std::vector<std::string> names;
+  for (const auto& [name, asked] : evidence.unresolved_names) {
+    names.push_back(plain(fmt::format("{} (for {})", name, join_with(asked.roles, ", "))));
+  }
+  if (!names.empty()) page.item("unresolved", list_text(names, kEvidenceColumns));
+  if (const std::vector<std::string> notes = notes_on(evidence); !notes.empty())
+    page.item("notes", list_text(notes, 2 * kEvidenceColumns));
+}
 
 }  // namespace seedbed

@@ -1,0 +1,215 @@
+// The gaps that follow from a test's evidence (test_evidence.h).
+//
+// 1. Each needs a sign that is present. So runs that count less, such as those of a trace or of an
+//    earlier release, have none.
+// 2. None rests on the faults that a seed has drawn, so a short hunt has none by chance.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/core/join.h"
+#include "sim/fault/catalogue.h"
+#include "sim/run/defaults.h"
+#include "sim/run/plan/test_evidence.h"
+
+namespace seedbed {
+namespace {
+
+// True if a seed may get other doses than those that the scenario lists.
+bool draws_doses(const google::protobuf::RepeatedPtrField<run::Draw>& draws) {
+  const auto names_doses = [](const std::string& path) {
+    return path.starts_with("faults.dose") || path.starts_with("swarm");
+  };
+  for (const run::Draw& draw : draws) {
+    if (names_doses(draw.field())) return true;
+    for (const run::Variant& variant : draw.variant()) {
+      if (std::ranges::any_of(variant.set(), names_doses) || draws_doses(variant.draw()))
+        return true;
+    }
+  }
+  return false;
+}
+
+class EvidenceGaps {
+ public:
+  EvidenceGaps(const run::Scenario& data, const GapEvidence& given)
+      : data_(data), given_(given), signs_(given.signs), evidence_(evidence_in(given.signs)) {}
+
+  std::vector<Gap> find() {
+    find_missing_contact();
+    find_stray_faults();
+    find_exit_loops();
+    find_unresolved_names();
+    find_blind_invariants();
+    return std::move(gaps_);
+  }
+
+ private:
+  void find_missing_contact() {
+    if (signs_.count(GapSign::kContactDue) == 0 || signs_.count(GapSign::kContact) > 0) return;
+    const std::string refused = commonest_text(signs_.details(GapSign::kRefused, "")).first;
+    gaps_.push_back(
+        {.kind = Gap::Kind::kNoContact,
+         .cause = fmt::format("no client exchanged data with a server, so no server was tested{}",
+                              refused.empty() ? "" : "; the clients were refused at " + refused),
+         .remedy = refused.empty()
+                       ? "Point the clients at a server's role, and remove any stand-in for it"
+                       : "Correct the port, let the server listen on all addresses, and record "
+                         "the clients' errors"});
+  }
+
+  bool have_talked(const std::string& one, const std::string& other) const {
+    return signs_.count(GapSign::kSentTo, one, other) + signs_.count(GapSign::kSentTo, other, one) >
+           0;
+  }
+
+  // The roles of clients, those that a check sees directly, and all that are connected with them.
+  std::set<std::string> roles_under_test() const {
+    std::vector<std::string> open = signs_.subjects(GapSign::kClient);
+    for (const std::string& role : signs_.subjects(GapSign::kJudgedRole)) open.push_back(role);
+    std::set<std::string> roles;
+    while (!open.empty()) {
+      const std::string role = std::move(open.back());
+      open.pop_back();
+      if (!roles.insert(role).second) continue;
+      for (const std::string& sender : signs_.subjects(GapSign::kSentTo)) {
+        for (const auto& [receiver, runs] : signs_.details(GapSign::kSentTo, sender)) {
+          if (sender == role) open.push_back(receiver);
+          if (receiver == role) open.push_back(sender);
+        }
+      }
+    }
+    return roles;
+  }
+
+  void find_stray_faults() {
+    const auto has_fired = [](const auto& fault) { return fault.second > 0; };
+    if (signs_.count(GapSign::kContact) == 0 || std::ranges::none_of(given_.faults, has_fired) ||
+        data_.swarm() || data_.swarm_all() || draws_doses(data_.draw()))
+      return;
+    const std::set<std::string> tested = roles_under_test();
+    std::set<std::string> aims;
+    for (const run::Dose& dose : data_.faults().dose()) {
+      const FaultInfo* fault = find_fault(dose.fault());
+      if (fault == nullptr || fault->aim == Aim::kClient || VALUE_OR_DEFAULT(dose, slots) == 0 ||
+          VALUE_OR_DEFAULT(dose, odds_percent) == 0)
+        continue;
+      const bool has_traffic = dose.peer().empty() || have_talked(dose.role(), dose.peer());
+      if (dose.role().empty() || (tested.contains(dose.role()) && has_traffic)) return;
+      aims.insert(has_traffic ? dose.role()
+                              : fmt::format("the unused links between {} and {}", dose.role(),
+                                            dose.peer()));
+    }
+    if (aims.empty()) return;
+    std::set<std::string> used;
+    for (const std::string& role : signs_.subjects(GapSign::kServer)) {
+      if (tested.contains(role)) used.insert(role);
+    }
+    gaps_.push_back({.kind = Gap::Kind::kStrayFaults,
+                     .cause = fmt::format("the faults can strike only {}, and so nothing that the "
+                                          "clients use, directly or through other servers",
+                                          join_with(aims, ", ")),
+                     .remedy = fmt::format("Aim a dose at {}, or leave out its `role` and `peer`",
+                                           join_with(used, ", "))});
+  }
+
+  // A fault can lengthen the lives of a program in some run, so most runs decide.
+  void find_exit_loops() {
+    for (const run::Role& role : data_.role()) {
+      uint64_t runs = 0;
+      uint64_t exits = 0;
+      uint64_t served = 0;
+      for (const NodeEvidence& node : evidence_.nodes) {
+        if (node.role != role.name()) continue;
+        runs += node.runs;
+        exits += node.exits;
+        served += node.connections;
+      }
+      if (served > 0 || 2 * signs_.count(GapSign::kExitLoop, role.name()) <= runs) continue;
+      gaps_.push_back(
+          {.kind = Gap::Kind::kKeepsExiting,
+           .subject = role.name(),
+           .cause = fmt::format("{} keeps exiting by itself ({} exits), and never served a "
+                                "connection{}. Its last exit",
+                                role.name(), exits,
+                                role.ready().empty() ? ". It has no health check, so it counts as "
+                                                       "healthy between two exits"
+                                                     : ""),
+           .output = commonest_text(signs_.details(GapSign::kExitLoop, role.name())).first,
+           .remedy = role.ready().empty() ? "Repair it, and give it a healthcheck (`ready`)"
+                                          : "Repair it"});
+    }
+  }
+
+  void find_unresolved_names() {
+    for (const std::string& name : signs_.subjects(GapSign::kNeededName)) {
+      const auto found = evidence_.unresolved_names.find(name);
+      if (found == evidence_.unresolved_names.end()) continue;
+      gaps_.push_back(
+          {.kind = Gap::Kind::kUnknownHost,
+           .subject = name,
+           .cause = fmt::format("the name {} did not resolve for {} ({}x), so whatever needs that "
+                                "host was not tested",
+                                name, join_with(found->second.roles, ", "), found->second.look_ups),
+           .remedy = "Correct the name, or add a stand-in: a role with that `alias` in "
+                     "options.service, or a Compose service with it in its network's `aliases`"});
+    }
+  }
+
+  // `role` is empty for all servers.
+  bool has_logged(const std::string& role) const {
+    return std::ranges::any_of(evidence_.nodes, [&](const NodeEvidence& node) {
+      return node.log_lines > 0 && (role.empty() ? !node.is_client : node.role == role);
+    });
+  }
+
+  // An empty log or table is a gap only if no other kind of invariant has seen anything.
+  void find_blind_invariants() {
+    if (!evidence_.has_machines || signs_.count(GapSign::kOtherInvariant) > 0) return;
+    std::vector<std::string> silent = signs_.subjects(GapSign::kSearchedLog);
+    const bool patterns_see =
+        std::erase_if(silent, [&](const std::string& role) { return has_logged(role); }) > 0 ||
+        signs_.count(GapSign::kSearchedNotes) > 0;
+    const std::vector<std::string> queries = signs_.subjects(GapSign::kQuery);
+    const auto is_blind = [&](const std::string& query) {
+      return signs_.count(GapSign::kBlindQuery, query) > 0 &&
+             signs_.count(GapSign::kSeeingQuery, query) == 0;
+    };
+    if (!std::ranges::all_of(queries, is_blind)) return;
+    for (const std::string& role : silent) {
+      gaps_.push_back(
+          {.kind = Gap::Kind::kEmptyLog,
+           .subject = role,
+           .cause = fmt::format("{} logged nothing that never_logged could search, and no other "
+                                "kind of invariant has seen anything",
+                                role.empty() ? "the servers" : role),
+           .remedy = "If the log is in a file, send it to stdout or stderr. If the program is "
+                     "quiet, let it log a line when it starts, or add another invariant"});
+    }
+    if (patterns_see) return;
+    for (const std::string& query : queries) {
+      gaps_.push_back({.kind = Gap::Kind::kEmptyTables,
+                       .subject = query,
+                       .cause = fmt::format("no invariant has seen anything, and the tables of the "
+                                            "query `{}` never had a row",
+                                            query),
+                       .output = signs_.details(GapSign::kBlindQuery, query).front().first,
+                       .remedy = "Let the clients' requests reach these tables, or correct the "
+                                 "query's tables and database"});
+    }
+  }
+
+  const run::Scenario& data_;
+  const GapEvidence& given_;
+  SignTable signs_;
+  TestEvidence evidence_;
+  std::vector<Gap> gaps_;
+};
+
+}  // namespace
+
+std::vector<Gap> gaps_of_evidence(const run::Scenario& data, const GapEvidence& evidence) {
+  return EvidenceGaps(data, evidence).find();
+}
+
+}  // namespace seedbed

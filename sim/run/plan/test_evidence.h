@@ -1,0 +1,64 @@
+// TestEvidence: what runs of programs did to each node, and what their checks could see. It is read
+// from the signs of gaps (sim/run/gaps.h), so it describes one run or any number of them.
+//
+//   const TestEvidence evidence = evidence_in(totals.gap_signs);
+//   for (const NodeEvidence& node : evidence.nodes) print(node.name, node.connections);
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/fault/fault_plan.h"
+#include "sim/run/gaps.h"
+
+namespace seedbed {
+
+struct NodeEvidence {
+  std::string role;  // empty in a scenario without roles, and for a built-in client
+  std::string name;
+  bool is_client = false;
+  uint64_t runs = 0;                            // in which it took part
+  std::map<std::string, uint64_t> faults = {};  // that struck it
+  bool listens = false;                         // on a port, in some run
+  uint64_t connections = 0;                     // that it accepted from other nodes
+  uint64_t messages = 0;                        // that it received as datagrams, or on stdin
+  uint64_t exits = 0;                           // of its program, by itself
+  uint64_t log_lines = 0;                       // without Seedbed's notes
+};
+
+struct UnresolvedName {
+  std::set<std::string> roles;  // that asked for it
+  uint64_t look_ups = 0;
+};
+
+struct TestEvidence {
+  std::vector<NodeEvidence> nodes;  // the servers first; empty without programs
+  // True for real servers. Otherwise no node has connections, and exits and logs are not counted.
+  bool has_machines = false;
+  uint64_t writes = 0;  // see GapSign::kWrites, kReads and kReadBack
+  uint64_t reads = 0;
+  uint64_t read_back = 0;
+  uint64_t unknown = 0;       // operations that ended so
+  std::string unknown_error;  // the commonest; empty if none recorded an error
+  uint64_t unknown_error_count = 0;
+  std::map<std::string, UnresolvedName> unresolved_names;
+  std::vector<std::string> empty_tables;  // in every run in which a query read them
+};
+
+TestEvidence evidence_in(const Tally& signs);
+
+// The gaps that follow from the evidence, also those that the scenario declares.
+std::vector<Gap> gaps_of_evidence(const run::Scenario& data, const GapEvidence& evidence);
+
+// The name of a sign about `node`. Only GapSign::kStruck has a `fault`.
+std::string sign_of_node(GapSign sign, const Setup& setup, NodeId node,
+                         std::string_view fault = {});
+
+// Adds the nodes that the faults of `applied` have struck beside their first target, which is the
+// only one that events name.
+void count_further_targets(const Setup& setup, const FaultPlan& applied, Tally& signs);
+
+}  // namespace seedbed
