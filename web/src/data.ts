@@ -223,6 +223,41 @@ export interface Finding {
   guided?: boolean;
 }
 
+export interface NodeEvidence {
+  role: string;
+  node: string;
+  client: boolean;
+  faults: Record<string, number>;
+  connections: number;
+  messages: number;
+  /** Null for nodes on stdin, like `log_lines`. */
+  exits: number | null;
+  log_lines: number | null;
+}
+
+export interface Evidence {
+  scenario: string;
+  nodes: NodeEvidence[];
+  writes: number;
+  read_back: number;
+  unknown: number;
+  unknown_error: string;
+  unknown_error_count: number;
+  unresolved_names: { name: string; roles: string[]; look_ups: number }[];
+  empty_tables: string[];
+  notes: string[];
+}
+
+export interface Control {
+  scenario: string;
+  control: "calm" | "rollback" | "outage";
+  outcome: string;
+  /** The check that objected; empty if none did. */
+  check: string;
+  runs: number;
+  summary: string;
+}
+
 /** What `seedbed hunt --json` prints, as far as the page uses it. */
 export interface Hunt {
   revision: string;
@@ -235,6 +270,8 @@ export interface Hunt {
   missing: string[];
   verdicts: Record<string, number>;
   groups: Finding[];
+  evidence: Evidence[];
+  controls?: Control[];
   faults: Record<string, number>;
   probes: Record<string, number>;
   strategies?: { name: string; runs: number; core_ns: number; findings: number }[];

@@ -2,6 +2,7 @@
 import type { CampaignData, Finding, Hunt } from "../data";
 import { count, duration, percent, plural, tone } from "../format";
 import { Command } from "../parts/command";
+import { Controls, Evidence } from "../parts/evidence";
 import { useTheme } from "../theme";
 
 function Verdicts({ data: { hunt, lost } }: { data: CampaignData }) {
@@ -175,6 +176,10 @@ export function CampaignView({ data }: { data: CampaignData }) {
             ))}
           </section>
         )}
+        {hunt.controls && hunt.controls.length > 0 && <Controls controls={hunt.controls} />}
+        {hunt.evidence.map((evidence) => (
+          <Evidence evidence={evidence} />
+        ))}
         <div class="sides">
           {hunt.strategies && <Strategies strategies={hunt.strategies} />}
           {hunt.estimate && <Estimate estimate={hunt.estimate} />}
