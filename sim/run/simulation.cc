@@ -24,6 +24,7 @@
 #include "sim/run/plan/settling.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/plan/test_evidence.h"
 #include "sim/run/rates.h"
 #include "sim/run/tallies.h"
 #include "sim/workload/sites.h"
@@ -632,6 +633,7 @@ void Simulation::report(RunResult& result) const {
     count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);
   if (subject_of(scenario_).has_own_io)
     setup_.views->get<FaultCommands>()->add_signs(scenario_.data, result.gap_signs);
+  count_further_targets(setup_, injector_->applied(), result.gap_signs);
   // A script may leave out faults and operations on purpose.
   if (script_ == nullptr) warn_of_gaps(result, scenario_.data);
 }

@@ -7,3 +7,5 @@ seedbed_python_suites(Controls controls_test.py QUICK Rollback SLOW Mistakes Cla
 # Faults that cannot strike, and checks that cannot fail.
 seedbed_python_suites(Futile futile_test.py QUICK Doses Commands ComposeFiles
   SLOW Checkers PythonClients JavaScriptClients JavaClients)
+seedbed_python_suites(Evidence evidence_test.py QUICK Table Contact
+  SLOW Logs Exits Names LateStart Postgres MariaDB)

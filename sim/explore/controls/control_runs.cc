@@ -141,7 +141,7 @@ class MissedRollbacks {
       ++unnoticed_runs_;
       destroyed_ += destroyed;
       read_back_ += count_of_sign(signs, GapSign::kReadBack);
-      for (auto& error : details_of_sign(signs, GapSign::kUnanswered))
+      for (auto& error : SignTable(signs).details(GapSign::kUnanswered, ""))
         errors_.push_back(std::move(error));
     }
   }

@@ -5,6 +5,7 @@
 
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/evidence_signs.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/skipped_turns.h"
 #include "sim/programs/checks/write_signs.h"
@@ -35,15 +36,17 @@ class GapSigns final : public RecordsCheck {
       : RecordsCheck("Gaps", setup),
         scenario_(*setup.scenario),
         outside_data_(outside_data),
-        turns_(scenario_) {}
+        turns_(scenario_),
+        evidence_(run()) {}
 
   EventKinds interests() const override {
-    return WriteSigns::with_interests(RecordsView::interests());
+    return EvidenceSigns::interests(WriteSigns::with_interests(RecordsView::interests()));
   }
 
   void on_event(const TraceEvent& event) override {
     RecordsCheck::on_event(event);
     writes_.on_event(event);
+    evidence_.on_event(event);
     if (event.kind == EventKind::kCrash && event.bytes != kProcessKilled)
       last_power_cut_[event.node] = event.id;
     if (event.kind != EventKind::kChoice) return;
@@ -78,6 +81,7 @@ class GapSigns final : public RecordsCheck {
     }
     count_turns();
     writes_.add_to(signs_);
+    signs_.merge(evidence_.finish());
     for (const RecordedObservation& observation : run().observations) {
       if (observation.name == kOmittedOperation)
         signs_[gap_sign(GapSign::kOmitted, one_line(observation.value, kMaxSignBytes))] = 1;
@@ -115,6 +119,7 @@ class GapSigns final : public RecordsCheck {
   GapSign outside_data_;
   SkippedTurns turns_;
   WriteSigns writes_{run()};
+  EvidenceSigns evidence_;
   std::map<NodeId, uint64_t> last_power_cut_;  // the incarnation that it ended
   std::map<std::string, std::string> files_;   // by reader
   std::map<std::string, uint64_t> signs_;

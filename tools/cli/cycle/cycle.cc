@@ -58,11 +58,6 @@ RegressionResult Cycle::replay(const Reproducer& kept, const Scenario& present, 
 
 CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {
   runner_.reset();  // each worker needs the fixed address of a runner's stacks for its own
-  for (const Scenario& scenario : options.scenarios) {
-    for (const Gap& gap : futile_faults(scenario))
-      fmt::print(stderr, "{}: warning: {}: {}\n", context_.program.name, scenario.name,
-                 to_string(gap));
-  }
   Progress progress(context_.terminal);
   options.interrupted = interrupted;
   if (shows_progress)
@@ -73,6 +68,11 @@ CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {
 Cycle::Hunted Cycle::hunt_with_controls(CampaignOptions options,
                                         const std::function<void()>& before_seeds) {
   runner_.reset();
+  for (const Scenario& scenario : options.scenarios) {
+    for (const Gap& gap : futile_faults(scenario))
+      fmt::print(stderr, "{}: warning: {}: {}\n", context_.program.name, scenario.name,
+                 to_string(gap));
+  }
   Progress progress(context_.terminal);
   options.interrupted = interrupted;
   options.progress = [&, time = options.time](const CampaignResult& so_far) {
