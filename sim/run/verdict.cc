@@ -11,10 +11,16 @@ namespace seedbed {
 namespace {
 
 const CheckResult* first_with(const RunResult& result, CheckStatus status) {
+  const CheckResult* first = nullptr;
   for (const CheckResult& check : result.checks) {
-    if (check.status == status) return &check;
+    if (check.status != status) continue;
+    if (first == nullptr) first = &check;
+    // A server that had not started explains why earlier checks had nothing to judge.
+    if (status == CheckStatus::kInconclusive && first->contrast.diagnosis.cause == Cause::kCheck &&
+        check.contrast.diagnosis.cause == Cause::kLateSetup)
+      return &check;
   }
-  return nullptr;
+  return first;
 }
 
 // The id under which the protocol documents what comes of it; empty if it does not.
