@@ -166,7 +166,8 @@ class Work(Case):
                 sim.always(True, "runs")""",
         )
         self.write("s.textproto", (self.folder / "no_check.textproto").read_text())
-        self.assertIn("no `txn that writes` ended ok", self.gap("s", seeds=1))
+        sentence = self.gap("s", "expect.gap=no_contact", seeds=1)
+        self.assertIn("no `txn that writes` ended ok", sentence)
 
     def test_a_client_that_gives_up_is_a_gap(self):
         sentence = self.gap("kv", SYNCED, client("gives_up"), seeds=4)
@@ -180,9 +181,10 @@ class Work(Case):
                 sim.invoke("read", key="x").ok(None)
                 if turn.final: break"""
         self.write("client.py", loop.format(early=False))
-        self.assertEqual(self.run_once("kv")["warnings"], [])
+        alone = "expect.gap=no_contact"
+        self.assertEqual(self.run_once("kv", alone)["warnings"], [])
         self.assertEqual(
-            self.run_once("kv", "faults.dose[client_crash].odds_percent=100")["warnings"], []
+            self.run_once("kv", alone, "faults.dose[client_crash].odds_percent=100")["warnings"], []
         )
         self.write("client.py", loop.format(early=True))
         self.assertIn("left before its final turns", self.run_once("kv")["warnings"][0])
