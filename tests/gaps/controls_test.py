@@ -163,7 +163,7 @@ class Calm(KeysCase):
         self.scenario("rejects_third")
         (group,) = self.hunt(FOUND, "s", seeds=20)["groups"]
         self.assertEqual((group["count"], group["faults_of_all"]), (1, []))
-        replayed = self.seedbed(PASS, "replay", group["reproducer"], "--json")
+        replayed = self.seedbed(FOUND, "replay", group["reproducer"], "--json")
         self.assertEqual(replayed["verdict"], "violation")
         self.assertNotIn("fault {", (self.folder / group["reproducer"]).read_text())
         self.assertIn("seed 1, without any fault: the third key", self.text(FOUND, "test", "s.textproto"))

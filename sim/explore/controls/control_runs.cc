@@ -316,9 +316,10 @@ ControlRecord ControlRuns::outage() {
   if (record.is_transient()) {
     record.set_outcome(ControlRecord::UNDECIDED);
   } else if (result.verdict != Verdict::kPass) {
-    record.set_check(result.reason_check.empty() ? "Progress" : result.reason_check);
+    record.set_check(result.reason_check);
+    record.set_cause(fmt::format("the verdict {}", to_string(result.verdict)));
   } else if (std::ranges::count(gaps, Gap::Kind::kNeverOk, &Gap::kind) > 0) {
-    record.set_check(std::string(to_string(Gap::Kind::kNeverOk)));
+    record.set_cause(fmt::format("the gap {}", to_string(Gap::Kind::kNeverOk)));
   } else if (succeeded == 0) {
     record.set_outcome(ControlRecord::NOT_CLAIMED);
     record.set_cause("the clients record no operation that needs a server");

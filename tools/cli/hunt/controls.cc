@@ -22,14 +22,17 @@ constexpr std::array kControlOutcomes{"undecided", "passed",      "failed",  "no
 std::string summary_of_control(const ControlRecord& record) {
   const char* const damage = record.control() == ControlRecord::ROLLBACK
                                  ? "the loss of acknowledged writes"
-                                 : "servers that no client can reach";
+                                 : "unreachable servers";
   const std::string cause =
       record.cause() + (record.output().empty() ? "" : ": " + record.output());
   switch (record.outcome()) {
     case ControlRecord::PASSED: return "the run without faults passed";
     case ControlRecord::FAILED:
       return "the run without faults failed, so the other seeds were not run";
-    case ControlRecord::NOTICED: return fmt::format("`{}` noticed {}", record.check(), damage);
+    case ControlRecord::NOTICED:
+      return record.control() == ControlRecord::ROLLBACK
+                 ? fmt::format("`{}` noticed {}", record.check(), damage)
+                 : fmt::format("{} gave {}", damage, cause);
     case ControlRecord::UNNOTICED: return cause;
     case ControlRecord::NOT_CLAIMED: return fmt::format("{}, since {}", damage, cause);
     case ControlRecord::DECLARED: return fmt::format("{}, as expect.gap declares", damage);
