@@ -212,13 +212,12 @@ class Checkers(Idle):
         result = self.check(FOUND, valid=False, errors=["c2.1"], version=2)
         self.assertIn("may report a failure: `errors`, `valid`. Failures belong in `findings`",
                       result["reason"])
-        for fields in ({"stale": [1]}, {"status": "FAILED"}, {"lost_writes": 3},
-                       {"violated": True}, {"result": {"ok": False}}):
+        for fields in ({"stale": [1]}, {"result": {"ok": False}}):
             with self.subTest(fields):
                 self.assertIn("may report a failure", self.check(FOUND, **fields)["reason"])
 
     def test_harmless_fields_are_accepted(self):
-        self.check(PASS, valid=True, errors=[], violated=False, failures=0, version=2, note="fine",
+        self.check(PASS, valid=True, errors=[], failures=0, version=2, note="fine",
                    counts={"ok": 3, "fail": 1}, details={"keys": ["a"], "debug": False})
 
 

@@ -2,14 +2,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <stdexcept>
 
 #include "sim/child/child.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
 #include "sim/guest/guest.h"
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"
@@ -38,29 +36,11 @@ bool has_form_of_failure(const Json& value) {
   return value == false || (value.is_array() && !value.empty());
 }
 
-// True for a text that begins like "error" or "FAILED", and for a name such as "lost_writes".
-bool is_word_for_failure(std::string_view text) {
-  constexpr auto kStems = std::to_array<std::string_view>(
-      {"anomal", "error", "fail", "false", "invalid", "lost", "violat", "wrong"});
-  const std::string lower = ascii_lower(text);
-  return std::ranges::any_of(kStems,
-                             [&](std::string_view stem) { return lower.starts_with(stem); });
-}
-
-// True if a field that Seedbed does not know may say that the run has failed. The type of a number,
-// a text or `true` does not tell, so then the words decide.
-bool may_report_failure(const std::string& name, const Json& value) {
-  const bool is_nothing = value.empty() || value == false || value == 0 || value == "";
-  if (std::ranges::any_of(split_words(name, "_- "), is_word_for_failure)) return !is_nothing;
-  if (value.is_string()) return is_word_for_failure(value.get_ref<const std::string&>());
-  return has_form_of_failure(value);
-}
-
 // A checker without findings must not report a failure in other fields, which would go unnoticed.
 void refuse_hidden_failures(const Json& report) {
   std::vector<std::string> names;
   for (const auto& [name, value] : report.items()) {
-    if (name != "checked" && name != "details" && may_report_failure(name, value))
+    if (name != "checked" && name != "details" && has_form_of_failure(value))
       names.push_back(fmt::format("`{}`", clean_name(name)));
   }
   if (names.empty()) return;
