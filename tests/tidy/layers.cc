@@ -47,7 +47,7 @@ std::vector<Layer> layers_of_sim() {
         "sim/workload/"},
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
-      {"sim/programs/plan/", {"sim/core/", "sim/run/", "sim/image/image_name.h"}, {}},
+      {"sim/programs/plan/", {"sim/core/", "sim/run/", "sim/image/image_name.h"}, {"fmt/"}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",
@@ -63,6 +63,12 @@ std::vector<Layer> layers_of_sim() {
        {"sim/core/", "sim/child/", "sim/world/", "sim/fault/", "sim/history/", "sim/check/",
         "sim/workload/", "sim/run/"},
        {"boost/asio/", "fmt/", "google/protobuf/", "netinet/", "sys/", "fcntl.h", "unistd.h"}},
+  };
+}
+
+// What makes many runs, and what reports them.
+std::vector<Layer> layers_over_runs() {
+  return {
       {"sim/explore/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
         "sim/workload/", "sim/run/", "sim/guest/run_state.h", "sim/child/process_tree.h",
@@ -139,6 +145,7 @@ std::vector<Layer> layers_above_sim() {
 const std::vector<Layer>& layers() {
   static const std::vector<Layer> kLayers = [] {
     std::vector<Layer> all = layers_of_sim();
+    for (Layer& layer : layers_over_runs()) all.push_back(std::move(layer));
     for (const Layer& layer : layers_above_sim()) all.push_back(layer);
     return all;
   }();

@@ -11,7 +11,7 @@
 
 #include "sim/programs/checks/contacts.h"
 #include "sim/programs/checks/records_view.h"
-#include "sim/programs/node/program_counts.h"
+#include "sim/programs/records/program_counts.h"
 #include "sim/run/gaps.h"
 
 namespace seedbed::programs {

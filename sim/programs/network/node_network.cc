@@ -8,7 +8,7 @@
 
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/network/messages.h"
-#include "sim/programs/node/program_counts.h"
+#include "sim/programs/records/program_counts.h"
 #include "sim/programs/records/values.h"
 
 namespace seedbed::programs {

@@ -12,9 +12,9 @@
 
 namespace seedbed::programs {
 
-// Replaces options.kit by ordinary fields, before `scenario` is validated. A field that is set keeps
-// its value. Of `settings`, the arguments of --set, it applies those on which its own fields depend;
-// the caller applies them again. Throws ConfigError, which begins with `place`.
+// Replaces options.kit by ordinary fields, before `scenario` is validated. A field that is set
+// keeps its value. Of `settings`, the arguments of --set, it applies those on which its own fields
+// depend; the caller applies them again. Throws ConfigError, which begins with `place`.
 void expand_server_kit(Scenario& scenario, std::span<const std::string> settings,
                        std::string_view place);
 

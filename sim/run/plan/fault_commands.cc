@@ -32,12 +32,12 @@ std::set<std::string> faults_that_need(FaultCommands::Use use, const run::Scenar
   return faults;
 }
 
-Gap gap_of_command(const std::string& subject, const std::string& failure, uint64_t runs) {
+Gap gap_of_command(const std::string& subject, const std::string& detail, uint64_t runs) {
   const size_t blank = subject.find(' ');
   const std::string fault = subject.substr(0, blank);
   const bool is_leader = subject.at(blank + 1) == static_cast<char>(FaultCommands::Use::kLeader);
-  const size_t bar = failure.find('|');
-  const std::string output = failure.substr(bar + 1);
+  const size_t bar = detail.find('|');
+  const std::string output = detail.substr(bar + 1);
   return {.kind = Gap::Kind::kNoFault,
           .subject = fault,
           .cause = fmt::format(
@@ -45,7 +45,7 @@ Gap gap_of_command(const std::string& subject, const std::string& failure, uint6
               is_leader ? "the leader command" : "the fault's command", subject.substr(blank + 2),
               runs == 1 ? "" : fmt::format(" in {} runs", runs),
               is_leader ? fmt::format(", so no {} could strike the leader", fault) : "",
-              failure.substr(0, bar), output.empty() ? " without any output" : ", and printed"),
+              detail.substr(0, bar), output.empty() ? " without any output" : ", and printed"),
           .output = output,
           .remedy = is_leader ? "Let it exit with 0 on the node that leads, before the faults end"
                               : "Repair the command, so that it exits with 0 if it had its effect"};

@@ -1,4 +1,4 @@
-// The evidence of a hunt of programs: what its runs did to each node, and what the checks could see.
+// The evidence of a hunt of programs: what its runs did to each node, and what the checks saw.
 #pragma once
 
 #include "sim/report/text.h"
