@@ -90,6 +90,10 @@ enum class GapSign : char {
   kSeeingQuery = '9',     // its tables were examined, and that was not so
   kEmptyTable = '-',      // a query read the table `subject`, and it had no rows
   kFilledTable = '+',     // or it had some
+  // Doubts, which are no gaps (sim/programs/checks/doubts.h). The `subject` is a sentence:
+  kDoubtedRun = 'N',  // runs that were examined for doubts
+  kDoubt = 'D',       // it stands if all of those runs had it
+  kNearMatch = 'X',   // it stands if any run had it
   // What became of recorded writes (sim/programs/checks/write_signs.cc):
   kWrites = 'W',           // acknowledged writes
   kReads = 'R',            // ok operations whose result could contradict a write
@@ -104,6 +108,9 @@ enum class GapSign : char {
 // The subjects of kBusyUntilMs.
 inline constexpr std::string_view kLastWrite = "the last write";
 inline constexpr std::string_view kLastOperation = "the last operation";
+
+// With this among a scenario's settings, its checkers get forged records instead of the true ones.
+inline constexpr std::string_view kForgerySetting = "seedbed.forgery";
 
 // The name of a sign in a Tally. Neither text may contain a tab.
 std::string gap_sign(GapSign sign, std::string_view subject, std::string_view detail = {});

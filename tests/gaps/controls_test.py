@@ -81,7 +81,7 @@ class Mistakes(KeysCase):
     def test_a_client_that_never_reads(self):
         self.scenario("no_reads")
         kinds = [gap["kind"] for gap in self.hunt(INCOMPLETE, "s", seeds=1)["gap_details"]]
-        self.assertEqual(kinds, ["never_read", "unnoticed_rollback"])
+        self.assertEqual(kinds, ["never_read"])
 
     def test_a_client_that_reads_each_key_only_at_once(self):
         self.scenario("reads_at_once")

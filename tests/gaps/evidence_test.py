@@ -74,7 +74,7 @@ class Table(Evidence):
         self.assertEqual(evidence["notes"],
                          ["no fault struck job", "n2 (kv) served nobody", "job logged nothing"])
         self.assertRegex(self.text(PASS), r"evidence kv: 2 faults, \d+ connections, 8 log lines; "
-                                          "job: 0 faults, 0 connections, 1 exit unknown ")
+                                          "job: 0 faults, 0 connections, 1 exit read back ")
 
     def test_a_hunt_with_a_finding_keeps_its_evidence_out_of_the_terminal(self):
         self.write("kv.sh", f"echo PANIC; exec {SERVER}")

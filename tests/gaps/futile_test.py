@@ -199,7 +199,7 @@ class ComposeFiles(Case):
         self.seedbed(PASS, "merge", "s.sqlite")
         self.seedbed(INCOMPLETE, *hunt, "--store=none", "--set=faults.end_ms=400")
         self.write("compose.yaml", self.SERVICE + "x-seedbed: {faults: {dose: {fault: partition}}}")
-        self.assertIn("two sides", self.seedbed(INCOMPLETE, *hunt, "--store=none"))
+        self.assertRegex(self.seedbed(INCOMPLETE, *hunt, "--store=none"), r"two\s+sides")
 
 
 class Checkers(Idle):

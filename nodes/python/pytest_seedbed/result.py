@@ -34,6 +34,19 @@ def counts_of(result: Mapping[str, Any]) -> Counter[str]:
     return +Counter(counts)
 
 
+def reservations_of(result: Mapping[str, Any]) -> list[str]:
+    """What a test that has passed did not test, or may not have."""
+    hunt = result["hunt"] or {}
+    labels = {"not_claimed": "not tested", "undecided": "not shown"}
+    lines = [
+        f"{labels[control['outcome']]}: {control['summary']}"
+        for control in hunt.get("controls", [])
+        if control["outcome"] in labels and control["control"] != "calm"
+    ]
+    doubts = [doubt for evidence in hunt.get("evidence", []) for doubt in evidence["doubts"]]
+    return lines + [f"doubt: {doubt}" for doubt in doubts]
+
+
 def failure_message(result: Mapping[str, Any], folder: Path, test_id: str) -> str:
     """`folder` is where the command ran. `test_id` selects the test on pytest's command line."""
     commands = []

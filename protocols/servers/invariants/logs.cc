@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
@@ -45,7 +46,9 @@ class LogsCheck final : public programs::RecordsCheck {
     if (line == nullptr || role == nullptr) return;
     bool is_watched = false;
     for (Rule& rule : rules_) {
-      if (!rule.role.empty() && rule.role != role->name()) continue;
+      const bool applies = rule.role.empty() || rule.role == role->name();
+      note_near_match(rule, applies, role->name(), line->text());
+      if (!applies) continue;
       is_watched = true;
       if (rule.result.status != CheckStatus::kViolation) judge(rule, event, line->text());
     }
@@ -68,6 +71,8 @@ class LogsCheck final : public programs::RecordsCheck {
 
   Tally gap_signs() const override {
     Tally signs;
+    for (const std::string& sentence : near_matches_)
+      signs.emplace_back(gap_sign(GapSign::kNearMatch, sentence), 1);
     for (const Rule& rule : rules_) {
       const bool is_about_notes = RE2::PartialMatch(kNoteOfExit, *rule.pattern);
       signs.emplace_back(
@@ -83,6 +88,19 @@ class LogsCheck final : public programs::RecordsCheck {
     std::string role;
     CheckResult result;
   };
+
+  // A line that the pattern's author has probably meant, and that is no finding.
+  void note_near_match(const Rule& rule, bool applies, const std::string& role,
+                       const std::string& line) {
+    const std::string& text = rule.pattern->pattern();
+    if (applies ? line.find(text) == std::string::npos || RE2::PartialMatch(line, *rule.pattern)
+                : !RE2::PartialMatch(line, *rule.pattern))
+      return;
+    near_matches_.insert(
+        fmt::format("{} logged `{}`, but {}", role, programs::clean_name(text),
+                    applies ? "as a regular expression that pattern does not match its own text"
+                            : "that pattern only searches the log of " + rule.role));
+  }
 
   void judge(Rule& rule, const TraceEvent& event, const std::string& line) const {
     CheckResult& result = rule.result;
@@ -102,6 +120,7 @@ class LogsCheck final : public programs::RecordsCheck {
   }
 
   std::vector<Rule> rules_;
+  std::set<std::string> near_matches_;
   uint64_t cut_lines_ = 0;
 };
 

@@ -255,7 +255,8 @@ RunResult ControlRuns::run(FaultPlan faults, ControlRecord& record) {
 }
 
 ControlRecord ControlRuns::rollback() {
-  if (declares_gap(scenario_.data, Gap::Kind::kUnnoticedRollback))
+  if (declares_gap(scenario_.data, Gap::Kind::kUnnoticedRollback) ||
+      declares_gap(scenario_.data, Gap::Kind::kNeverRead))
     return record_of_control(ControlRecord::ROLLBACK, ControlRecord::DECLARED);
   ControlRecord record = record_of_control(ControlRecord::ROLLBACK, ControlRecord::UNDECIDED);
   std::set<std::string> roles;
@@ -297,7 +298,8 @@ ControlRecord ControlRuns::rollback() {
 }
 
 ControlRecord ControlRuns::outage() {
-  if (declares_gap(scenario_.data, Gap::Kind::kUnnoticedOutage))
+  if (declares_gap(scenario_.data, Gap::Kind::kUnnoticedOutage) ||
+      declares_gap(scenario_.data, Gap::Kind::kNoContact))
     return record_of_control(ControlRecord::OUTAGE, ControlRecord::DECLARED);
   ControlRecord record = record_of_control(ControlRecord::OUTAGE, ControlRecord::NOTICED);
   const Scenario& scenario = use_seed(kFirstControlSeed);
@@ -320,9 +322,10 @@ ControlRecord ControlRuns::outage() {
     record.set_cause(fmt::format("the verdict {}", to_string(result.verdict)));
   } else if (std::ranges::count(gaps, Gap::Kind::kNeverOk, &Gap::kind) > 0) {
     record.set_cause(fmt::format("the gap {}", to_string(Gap::Kind::kNeverOk)));
-  } else if (succeeded == 0) {
+  } else if (succeeded == 0 || count_of_sign(result.gap_signs, GapSign::kContactDue) == 0 ||
+             count_of_sign(result.gap_signs, GapSign::kOtherInvariant) == 0) {
     record.set_outcome(ControlRecord::NOT_CLAIMED);
-    record.set_cause("the clients record no operation that needs a server");
+    record.set_cause("no check judges an operation that needs a server");
   } else {
     record.set_outcome(ControlRecord::UNNOTICED);
     record.set_cause(fmt::format(
@@ -331,6 +334,27 @@ ControlRecord ControlRuns::outage() {
         succeeded));
     record.set_remedy(
         "Make sure that the clients use the servers, and that an error makes an operation unknown");
+  }
+  return record;
+}
+
+ControlRecord ControlRuns::forgery() {
+  ControlRecord record = record_of_control(ControlRecord::FORGERY, ControlRecord::UNDECIDED);
+  Scenario scenario = use_seed(kFirstControlSeed);
+  CHECK(!scenario.data.checker().empty());
+  scenario.data.add_setting()->set_name(std::string(kForgerySetting));
+  before_run_();
+  record.set_runs(1);
+  const RunResult result = brancher_.run(make_trunk(std::move(scenario), kFirstControlSeed), {});
+  record.set_is_transient(lies_with_host(result.diagnosis.cause));
+  if (result.verdict == Verdict::kViolation) {  // a checker that crashes has looked, too
+    record.set_outcome(ControlRecord::NOTICED);
+    record.set_check(result.reason_check);
+  } else if (result.verdict == Verdict::kPass) {
+    record.set_outcome(ControlRecord::NOT_CLAIMED);
+    record.set_cause("the checker accepted all results and observations that Seedbed falsified");
+  } else {
+    record.set_cause(result.reason);
   }
   return record;
 }

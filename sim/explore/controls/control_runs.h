@@ -30,6 +30,9 @@ class ControlRuns {
   explore::ControlRecord rollback();
   // Blocks. The clients can reach no server. The scenario must have clients.
   explore::ControlRecord outage();
+  // Blocks. The checkers, of which there must be one, get falsified results. This is never a gap,
+  // since a sound checker may judge other things.
+  explore::ControlRecord forgery();
 
  private:
   // Makes `trunk_` that of `seed`.

@@ -25,7 +25,8 @@ namespace {
 using explore::ControlRecord;
 
 constexpr std::array kWorkOfControl{"the calm run", "the control that puts all disks back",
-                                    "the control that cuts the clients off"};
+                                    "the control that cuts the clients off",
+                                    "the control that falsifies results"};
 
 // The worker's side. A request is a scenario's position and a control. The worker sends an empty
 // message before each run, and then the record.
@@ -49,7 +50,8 @@ void serve_controls(const CampaignOptions& options, const MessageSocket& parent)
         control == ControlRecord::CALM
             ? run_calmly(runner, scenario, options.first_seed, options.revision, before_run)
         : control == ControlRecord::ROLLBACK ? runs->rollback()
-                                             : runs->outage();
+        : control == ControlRecord::OUTAGE   ? runs->outage()
+                                             : runs->forgery();
     parent.send("=" + record.SerializeAsString());
   }
 }
@@ -72,6 +74,15 @@ bool may_pass(const CampaignResult& result, size_t scenario, bool ends_at_first_
   return std::ranges::none_of(result.findings, [&](const CampaignFinding& finding) {
     return finding.scenario == scenario && tells_of_a_bug(finding) &&
            (ends_at_first_bug || finding.calm || finding.verdict != to_string(Verdict::kLiveness));
+  });
+}
+
+// True if the rollback has shown that the checks object to wrong results, or that they do not.
+bool has_tried_checker(const ControlRecords& records) {
+  return std::ranges::any_of(records, [](const ControlRecord& record) {
+    return record.control() == ControlRecord::ROLLBACK &&
+           (record.outcome() == ControlRecord::NOTICED ||
+            record.outcome() == ControlRecord::UNNOTICED);
   });
 }
 
@@ -154,10 +165,17 @@ void HuntControls::run_controls(CampaignResult& result) {
   if (!result.came_to_its_end || !options_.first_twice) return;
   for (size_t i = 0; i < options_.scenarios.size(); ++i) {
     const Scenario& scenario = options_.scenarios[i];
-    if (!needs_controls(scenario) || !may_pass(result, i, options_.until_bug)) continue;
+    const auto spoils_test = [&](const Gap& gap) {
+      return gap.scenario == scenario.name && can_be_declared(gap.kind);
+    };
+    if (!needs_controls(scenario) || !may_pass(result, i, options_.until_bug) ||
+        std::ranges::any_of(result.gaps, spoils_test))
+      continue;
     // The outage comes first, because the rollback may go on to other seeds.
     if (nodes_in_roles(scenario.data, /*clients=*/true) > 0) obtain(i, ControlRecord::OUTAGE);
     obtain(i, ControlRecord::ROLLBACK);
+    if (!scenario.data.checker().empty() && !has_tried_checker(records_[i]))
+      obtain(i, ControlRecord::FORGERY);
     std::ranges::sort(records_[i], {}, &ControlRecord::control);
     if (options_.judge_coverage) add_gaps_of_controls(records_[i], scenario, result);
   }

@@ -1,5 +1,8 @@
 #include "sim/programs/checks/checker_input.h"
 
+#include <functional>
+#include <map>
+
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/nodes.h"
 
@@ -35,9 +38,7 @@ Json operation_json(const RecordsView& run, const RecordedOperation& operation) 
   return entry;
 }
 
-}  // namespace
-
-std::string checker_input(const RecordsView& run) {
+Json input_json(const RecordsView& run) {
   Json input{{"v", 1},
              {"completed", run.end == RunEnd::kCompleted},
              {"roles", nodes_by_role(run.setup())},
@@ -54,7 +55,63 @@ std::string checker_input(const RecordsView& run) {
   for (const RecordedFault& fault : run.faults)
     input["faults"].emplace_back(span_json(run, fault.begin, fault.end))["fault"] =
         fault.begin.text;
+  return input;
+}
+
+constexpr int64_t kForgedAmount = 1'000'000;
+
+// Each number is larger, and no text or truth is as it was.
+void inflate(Json& value) {
+  if (value.is_structured()) {
+    for (Json& part : value) inflate(part);
+  } else if (value.is_number_integer()) {
+    value = static_cast<int64_t>(value.get<uint64_t>() + kForgedAmount);
+  } else if (value.is_number()) {
+    value = value.get<double>() + kForgedAmount;
+  } else if (value.is_boolean()) {
+    value = !value.get<bool>();
+  } else {
+    value = (value.is_string() ? value.get<std::string>() : "") + "forged";
+  }
+}
+
+// Each number is negative, and each list and text is gone.
+void deflate(Json& value) {
+  if (value.is_object()) {
+    for (Json& part : value) deflate(part);
+  } else if (value.is_number()) {
+    value = -kForgedAmount;
+  } else {
+    value = value.is_array() ? Json::array() : Json();
+  }
+}
+
+// `forge` gets each result with its function, and each observation with its name.
+std::string forged(Json input, const std::function<void(const Json& kind, Json& value)>& forge) {
+  for (Json& operation : input["history"]) {
+    if (operation["outcome"] == "ok") forge(operation["f"], operation["result"]);
+  }
+  for (Json& observation : input["observations"]) forge(observation["name"], observation["value"]);
   return to_line(input);
+}
+
+}  // namespace
+
+std::string checker_input(const RecordsView& run) { return to_line(input_json(run)); }
+
+std::vector<std::string> forged_checker_inputs(const RecordsView& run) {
+  const Json input = input_json(run);
+  std::map<Json, Json> first;
+  const auto repeat_first = [&](const Json& kind, Json& value) {
+    value = first.try_emplace(kind, value).first->second;
+  };
+  const auto double_lists = [](const Json& /*kind*/, Json& value) {
+    const Json elements = value;
+    if (value.is_array()) value.insert(value.end(), elements.begin(), elements.end());
+  };
+  return {forged(input, repeat_first), forged(input, double_lists),
+          forged(input, [](const Json& /*kind*/, Json& value) { inflate(value); }),
+          forged(input, [](const Json& /*kind*/, Json& value) { deflate(value); })};
 }
 
 }  // namespace seedbed::programs

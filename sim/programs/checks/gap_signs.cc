@@ -5,6 +5,7 @@
 
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/doubts.h"
 #include "sim/programs/checks/evidence_signs.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/skipped_turns.h"
@@ -81,6 +82,7 @@ class GapSigns final : public RecordsCheck {
     }
     count_turns();
     writes_.add_to(signs_);
+    add_doubts(run(), writes_.origin(), signs_);
     signs_.merge(evidence_.finish());
     for (const RecordedObservation& observation : run().observations) {
       if (observation.name == kOmittedOperation)

@@ -12,6 +12,7 @@
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/gaps.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
@@ -74,11 +75,17 @@ class UsersChecks final : public RecordsCheck {
   void finish() override {
     if (run().end == RunEnd::kStopped)
       return;  // the history of a program that broke down is cut off
-    const std::string input = checker_input(run());
+    const run::Scenario& data = *run().setup().scenario;
+    const std::vector<std::string> inputs =
+        std::ranges::count(data.setting(), kForgerySetting, &run::Setting::name) > 0
+            ? forged_checker_inputs(run())
+            : std::vector{checker_input(run())};
     citable_ = citable_facts(run());
-    for (const run::CheckerProgram& checker : run().setup().scenario->checker()) {
+    for (const run::CheckerProgram& checker : data.checker()) {
       evaluated();
-      if (!consult(command_of(checker), input)) return;
+      for (const std::string& input : inputs) {
+        if (!consult(command_of(checker), input)) return;
+      }
     }
   }
 

@@ -80,6 +80,11 @@ TestEvidence evidence_in(const Tally& signs) {
   for (const std::string& name : table.subjects(GapSign::kEmptyTable)) {
     if (table.count(GapSign::kFilledTable, name) == 0) evidence.empty_tables.push_back(name);
   }
+  evidence.doubts = table.subjects(GapSign::kNearMatch);
+  for (const std::string& doubt : table.subjects(GapSign::kDoubt)) {
+    if (table.count(GapSign::kDoubt, doubt) == table.count(GapSign::kDoubtedRun))
+      evidence.doubts.push_back(doubt);
+  }
   return evidence;
 }
 

@@ -46,6 +46,7 @@ struct TestEvidence {
   uint64_t unknown_error_count = 0;
   std::map<std::string, UnresolvedName> unresolved_names;
   std::vector<std::string> empty_tables;  // in every run in which a query read them
+  std::vector<std::string> doubts;        // sentences; see sim/programs/checks/doubts.h
 };
 
 TestEvidence evidence_in(const Tally& signs);

@@ -15,14 +15,14 @@ namespace {
 using explore::ControlRecord;
 
 // By the numbers of controls.proto.
-constexpr std::array kControlNames{"calm", "rollback", "outage"};
+constexpr std::array kControlNames{"calm", "rollback", "outage", "forgery"};
+constexpr std::array kDamageOfControl{"nothing", "the loss of acknowledged writes",
+                                      "unreachable servers", "wrong results"};
 constexpr std::array kControlOutcomes{"undecided", "passed",      "failed",  "noticed",
                                       "unnoticed", "not_claimed", "declared"};
 
 std::string summary_of_control(const ControlRecord& record) {
-  const char* const damage = record.control() == ControlRecord::ROLLBACK
-                                 ? "the loss of acknowledged writes"
-                                 : "unreachable servers";
+  const char* const damage = kDamageOfControl.at(record.control());
   const std::string cause =
       record.cause() + (record.output().empty() ? "" : ": " + record.output());
   switch (record.outcome()) {
@@ -30,7 +30,7 @@ std::string summary_of_control(const ControlRecord& record) {
     case ControlRecord::FAILED:
       return "the run without faults failed, so the other seeds were not run";
     case ControlRecord::NOTICED:
-      return record.control() == ControlRecord::ROLLBACK
+      return record.control() != ControlRecord::OUTAGE
                  ? fmt::format("`{}` noticed {}", record.check(), damage)
                  : fmt::format("{} gave {}", damage, cause);
     case ControlRecord::UNNOTICED: return cause;

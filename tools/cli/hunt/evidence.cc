@@ -108,6 +108,7 @@ Json evidence_json(const Hunt& hunt) {
                          {"unknown_error_count", evidence.unknown_error_count},
                          {"unresolved_names", std::move(names)},
                          {"empty_tables", evidence.empty_tables},
+                         {"doubts", evidence.doubts},
                          {"notes", notes_on(evidence)}});
   }
   return scenarios;
@@ -143,6 +144,12 @@ void add_evidence(Page& page, const Hunt& hunt) {
   if (!names.empty()) page.item("unresolved", list_text(names, kEvidenceColumns));
   if (const std::vector<std::string> notes = notes_on(evidence); !notes.empty())
     page.item("notes", list_text(notes, 2 * kEvidenceColumns));
+  for (size_t i = 0; i < std::min(hunt.selections.size(), hunt.result.scenarios.size()); ++i) {
+    const std::string name =
+        hunt.selections.size() == 1 ? "" : hunt.selections[i].scenario.name + ": ";
+    for (const std::string& doubt : evidence_in(hunt.result.scenarios[i].gap_signs).doubts)
+      page.item("doubt", plain(name + doubt));
+  }
 }
 
 }  // namespace seedbed

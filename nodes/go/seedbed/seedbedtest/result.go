@@ -17,6 +17,10 @@ type result struct {
 		File, What string
 		OK         bool
 	}
+	Hunt struct {
+		Controls []struct{ Control, Outcome, Summary string }
+		Evidence []struct{ Doubts []string }
+	}
 }
 
 // What to do about an outcome, in the terms of this package.
@@ -50,6 +54,7 @@ func (r result) judge(t *testing.T, scenario Scenario) error {
 		warn(t, warning)
 	}
 	if r.Outcome == "pass" {
+		r.logReservations(t)
 		return nil
 	}
 	var parts []string
@@ -60,6 +65,22 @@ func (r result) judge(t *testing.T, scenario Scenario) error {
 		}
 	}
 	return errors.New(strings.Join(parts, "\n\n"))
+}
+
+// logReservations says what a test that has passed did not test, or may not have.
+func (r result) logReservations(t *testing.T) {
+	t.Helper()
+	labels := map[string]string{"not_claimed": "not tested", "undecided": "not shown"}
+	for _, control := range r.Hunt.Controls {
+		if label := labels[control.Outcome]; label != "" && control.Control != "calm" {
+			t.Logf("%s: %s", label, control.Summary)
+		}
+	}
+	for _, evidence := range r.Hunt.Evidence {
+		for _, doubt := range evidence.Doubts {
+			t.Log("doubt: " + doubt)
+		}
+	}
 }
 
 // commands are the lines that say how to see the failure again.
