@@ -150,6 +150,64 @@ class Claims(KeysCase):
         self.assertEqual(self.rollback()["check"], "Linearizable")
 
 
+class Doubts(KeysCase):
+    CHECKER = f'checker {{ command: "{PYTHON} checker.py" }}'
+    PAUSES = 'dose { fault: "pause" odds_percent: 100 }'
+
+    def doubts(self, *sets):
+        return " ".join(self.hunt(PASS, "s", *sets, seeds=1)["evidence"][0]["doubts"])
+
+    def write_checker(self, field):
+        self.write(
+            "checker.py",
+            f"""import json, sys
+            reads = [o for o in json.load(sys.stdin)["history"] if o["f"] == "read"]
+            wrong = [o for o in reads if o["outcome"] == "ok" and o["{field}"] != o["key"]]
+            print(json.dumps({{"findings": [{{"message": "wrong"}} for _ in wrong]}}))
+            """.replace("            ", ""),
+        )
+
+    def test_a_checker_that_ignores_results_accepts_forged_ones(self):
+        self.scenario(more=self.CHECKER, dose=self.PAUSES)
+        self.write_checker("result")
+        self.assertEqual(outcomes(self.hunt(PASS, "s", seeds=1))["forgery"], "noticed")
+        self.write_checker("key")
+        self.assertIn("not tested wrong results, since the checker accepted", self.text(PASS))
+
+    def test_a_sound_test_has_none(self):
+        self.scenario()
+        self.assertEqual(self.doubts(), "")
+
+    def test_kills_alone_show_no_missing_sync(self):
+        self.scenario(dose=CRASHES.replace("crash", "kill"))
+        self.assertIn("doubt no fault cuts the power", self.text(PASS))
+
+    def test_clients_that_are_done_before_the_faults(self):
+        self.scenario(dose=self.PAUSES)
+        self.assertIn("clients are idle", self.doubts("workload.think_ms=0"))
+
+    def test_a_replica_that_no_client_asks(self):
+        self.scenario(dose=self.PAUSES, role="count: 2")
+        self.assertIn("no client asked n2 (kv)", self.doubts())
+
+    def test_writes_that_are_all_alike(self):
+        self.scenario("same_value", dose=self.PAUSES)
+        self.assertIn("always writes the same value", self.doubts())
+
+    def test_a_checker_that_gets_no_result(self):
+        self.scenario("no_reads moves", more=self.CHECKER, dose=self.PAUSES)
+        self.write_checker("result")
+        self.assertIn("no operation has a result", self.doubts())
+
+    def test_patterns_that_miss_their_line(self):
+        talker = """role { name: "audit" command: "sh -c 'echo [ERROR] lost; sleep 99'" }"""
+        patterns = 'never_logged { pattern: "[ERROR] lost" } never_logged { pattern: "lost" role: "kv" }'
+        self.scenario(more=f"{HISTORY} {talker} options {{ {patterns} }}", dose=self.PAUSES)
+        doubts = self.doubts()
+        self.assertIn("does not match its own text", doubts)
+        self.assertIn("only searches the log of kv", doubts)
+
+
 class Calm(KeysCase):
     def test_a_set_up_that_cannot_work_is_reported_once(self):
         self.scenario(role='setup: "false"')

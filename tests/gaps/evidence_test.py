@@ -117,7 +117,7 @@ class Contact(Evidence):
                 port.recv(100)""")
         self.write("kv.sh", f"exec {PYTHON} udp.py")
         self.scenario(script("kv"), user(f"{PYTHON} fake.py udp"), HISTORY, faults())
-        self.assertGreater(self.passes()["nodes"][0]["messages"], 0)
+        self.assertGreater(self.passes("expect.gap=unnoticed_outage")["nodes"][0]["messages"], 0)
         self.write("kv.sh", "sleep 999")
         self.scenario(script("kv"), user(f"{PYTHON} fake.py"), HISTORY, faults())
         self.passes()

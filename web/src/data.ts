@@ -245,12 +245,13 @@ export interface Evidence {
   unknown_error_count: number;
   unresolved_names: { name: string; roles: string[]; look_ups: number }[];
   empty_tables: string[];
+  doubts: string[];
   notes: string[];
 }
 
 export interface Control {
   scenario: string;
-  control: "calm" | "rollback" | "outage";
+  control: "calm" | "rollback" | "outage" | "forgery";
   outcome: string;
   /** The check that objected; empty if none did. */
   check: string;

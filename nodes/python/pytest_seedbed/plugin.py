@@ -16,9 +16,10 @@ import pytest
 
 from . import Hunt, Role, SeedbedWarning, programs, scenario
 from .command import BadInput, Command, Failure, find_command
-from .result import counts_of, failure_message
+from .result import counts_of, failure_message, reservations_of
 
 _PROPERTY = "seedbed: "
+_NOTE = "seedbed-note"  # a property with what a passed test did not test
 _MAX_FOLDER_NAME = 80
 _SEED_LIMIT = 2**64
 
@@ -52,9 +53,11 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     counts: Counter[str] = Counter()
     for outcome in ("passed", "failed", "xfailed", "xpassed"):
         for report in terminalreporter.stats.get(outcome, []):
-            for name, count in getattr(report, "user_properties", []):
+            for name, value in getattr(report, "user_properties", []):
                 if str(name).startswith(_PROPERTY):
-                    counts[name.removeprefix(_PROPERTY)] += count
+                    counts[name.removeprefix(_PROPERTY)] += value
+                elif name == _NOTE:
+                    terminalreporter.write_line(f"Seedbed: {report.nodeid}: {value}")
     if counts:
         parts = [f"{name}: {count}" for name, count in sorted(counts.items(), reverse=True)]
         terminalreporter.write_line(f"Seedbed: {', '.join(parts)}")
@@ -112,6 +115,7 @@ class _Hunt:
         if result["outcome"] == "pass":
             for warning in result["warnings"]:
                 _warn(test, warning)
+            test.user_properties += [(_NOTE, line) for line in reservations_of(result)]
             return
         file = os.path.relpath(test.path, test.config.invocation_params.dir)
         message = failure_message(result, folder, "::".join([file, *names]))

@@ -127,6 +127,7 @@ class WriteCounter {
   }
 
   void finish() {
+    count(GapSign::kReadBack, read_back_.size());
     if (!data_.checker().empty()) count(GapSign::kReads, view_.observations.size());
     Tally errors;
     for (const auto& entry : keys_)
@@ -172,7 +173,7 @@ class WriteCounter {
 
   void read_back(Key& key, EventIndex strike) {
     const auto end = key.unread.lower_bound(strike);
-    count(GapSign::kReadBack, static_cast<uint64_t>(std::distance(key.unread.begin(), end)));
+    read_back_.insert(key.unread.begin(), end);
     key.unread.erase(key.unread.begin(), end);
     key.errors.clear();
   }
@@ -193,6 +194,7 @@ class WriteCounter {
   std::set<EventIndex> strikes_;
   std::vector<const RecordedFault*> rollbacks_;
   std::map<std::string, Key> keys_;
+  std::set<EventIndex> read_back_;  // a transaction counts once, whichever of its keys is read
   EventIndex strike_of_whole_read_ = kNoEvent;  // after which all keys were last read
 };
 

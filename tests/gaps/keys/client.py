@@ -42,8 +42,9 @@ for turn in node.turns():
             read(key)
         continue
     key = turn.unique_text
-    with node.invoke("move" if "moves" in manners else "write", key, key=key):
-        ask(key, key)
+    value = "same" if "same_value" in manners else key
+    with node.invoke("move" if "moves" in manners else "write", value, key=key):
+        ask(key, value)
         written.append(key)
     if "reads_at_once" in manners:
         read(key)

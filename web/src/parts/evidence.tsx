@@ -68,6 +68,9 @@ export function Evidence({ evidence }: { evidence: ScenarioEvidence }) {
         <dt>Empty tables that a query read</dt>
         <dd>{evidence.empty_tables.join(", ") || "none"}</dd>
       </dl>
+      {evidence.doubts.map((doubt) => (
+        <p>Doubt: {doubt}.</p>
+      ))}
       {evidence.notes.map((note) => (
         <p class="muted">Note: {note}.</p>
       ))}
