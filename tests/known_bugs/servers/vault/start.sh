@@ -5,8 +5,11 @@ api=http://127.0.0.1:8200/v1
 call() { curl -sf -m 60 -H "X-Vault-Token: ${token:-test}" "$@"; }
 text_after() { sed -n "s/.*\"$1\":\[\?\"\([^\"]*\)\".*/\1/p"; }
 pause() { sleep 0.5 && kill -0 $$ || exit; }
+# A newcomer unseals in the background. A second request would unseal it twice, and it would then
+# miss the loss of its leadership.
 unseal() {
-  until call -d "{\"key\": \"$key\"}" "$api/sys/unseal" | grep -q '"sealed":false'; do pause; done
+  until call -o /dev/null -d "{\"key\": \"$key\"}" "$api/sys/unseal"; do pause; done
+  until call "$api/sys/seal-status" | grep -q '"sealed":false'; do pause; done
 }
 
 found() {
