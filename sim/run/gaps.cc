@@ -146,6 +146,10 @@ class GapFinder {
     if ((!data_.has_history() && data_.checker().empty()) || writes == 0 ||
         signs_.count(GapSign::kReads) > 0 || is_declared(GapKind::kNeverRead, ""))
       return;
+    // Reads that never succeed are the gap never_ok.
+    for (const std::string& kind : signs_.subjects(GapSign::kTried)) {
+      if (signs_.count(GapSign::kOk, kind) == 0) return;
+    }
     add({.kind = GapKind::kNeverRead,
          .cause = fmt::format("no operation read anything, so none could contradict a write ({} "
                               "were acknowledged{})",

@@ -224,7 +224,7 @@ class Calm(KeysCase):
         replayed = self.seedbed(FOUND, "replay", group["reproducer"], "--json")
         self.assertEqual(replayed["verdict"], "violation")
         self.assertNotIn("fault {", (self.folder / group["reproducer"]).read_text())
-        self.assertIn("seed 1, without any fault: the third key", self.text(FOUND, "test", "s.textproto"))
+        self.assertIn("It fails without any fault", self.text(FOUND, "test", "s.textproto"))
 
     def test_the_other_scenarios_of_a_hunt_still_run(self):
         self.scenario(role='setup: "false"', name="broken")

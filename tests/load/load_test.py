@@ -274,6 +274,7 @@ class Costs(Case):
         before = seconds_of_children()
         hunt = self.hunt("--seeds", "3", "--store", "none", *words)
         reported = hunt["runs"] / hunt["runs_per_core_second"]
+        reported += sum(control["core_ns"] for control in hunt["controls"]) / 1e9
         # The rest is the hunt's main process, which also runs the program once to find its files.
         self.assertAlmostEqual(reported / (seconds_of_children() - before), 0.85, delta=0.17)
         return reported

@@ -52,7 +52,8 @@ def test_records_reach_a_checker_although_the_programs_print(project):
 
         def test_it(hunt):
             hunt(DURABLE, Role(recorder, client=True), checker=check, **CALM,
-                 expect={"gap": ["never_ok:refused", "never_ok:lost", "never_ok:open"]},
+                 expect={"gap": ["never_ok:refused", "never_ok:lost", "never_ok:open",
+                                 "no_contact"]},
                  options={"supervision": {"level": "SUPERVISED"}, "step_limit_ms": 60000})
         """
     )

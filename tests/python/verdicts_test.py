@@ -202,7 +202,8 @@ def test_inconclusive_runs_warn_up_to_a_limit_and_hide_no_later_finding(project)
         def run(hunt, level, **more):
             draw = {"field": "role[counter].count", "value": ["1", "2", "3"]}
             client = Role(functools.partial(moody, level=level), client=True)
-            hunt(Role(counter), client, **{**CALM, "seeds": 12}, draw=draw, **more)
+            hunt(Role(counter), client, **{**CALM, "seeds": 12}, draw=draw,
+                 expect={"gap": ["no_contact"]}, **more)
 
         def test_too_many(hunt): run(hunt, 4, max_inconclusive_percent=0)
         def test_few(hunt): run(hunt, 4, max_inconclusive_percent=99)

@@ -105,7 +105,9 @@ void add_calm_failure(const explore::ControlRecord& calm, size_t scenario, Kept&
   kept.seeds.add(calm.seed(), calm.seed());
   kept.by_ending[static_cast<size_t>(ending)].add(calm.seed(), calm.seed());
   kept.by_check_summary[failure.check_summary()].add(calm.seed(), calm.seed());
-  kept.totals.add({.ending = ending, .events = failure.events()});
+  kept.totals.add({.ending = ending,
+                   .events = failure.events(),
+                   .core_time = std::chrono::nanoseconds(calm.core_ns())});
 }
 
 }  // namespace seedbed

@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/process_tree.h"
 #include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
@@ -46,12 +47,16 @@ void serve_controls(const CampaignOptions& options, const MessageSocket& parent)
     const auto control = static_cast<ControlRecord::Control>(request->front());
     if (std::exchange(scenario_of_runs, &scenario) != &scenario)
       runs.emplace(runner, scenario, before_run);
-    const ControlRecord record =
+    const std::chrono::nanoseconds before = own_tree_processor_time();
+    ControlRecord record =
         control == ControlRecord::CALM
             ? run_calmly(runner, scenario, options.first_seed, options.revision, before_run)
         : control == ControlRecord::ROLLBACK ? runs->rollback()
         : control == ControlRecord::OUTAGE   ? runs->outage()
                                              : runs->forgery();
+    reap_orphans();
+    const std::chrono::nanoseconds spent = std::max(own_tree_processor_time(), before) - before;
+    record.set_core_ns(static_cast<uint64_t>(spent.count()));
     parent.send("=" + record.SerializeAsString());
   }
 }

@@ -54,6 +54,7 @@ Json controls_json(const Hunt& hunt) {
                           {"outcome", kControlOutcomes.at(record.outcome())},
                           {"check", record.check()},
                           {"runs", record.runs()},
+                          {"core_ns", record.core_ns()},
                           {"summary", summary_of_control(record)}});
     }
   }

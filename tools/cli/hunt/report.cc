@@ -110,7 +110,7 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
                fmt::format("{}{}  {}{}", selection.scenario.name,
                            finding.check.empty() ? "" : "  [" + finding.check + "]",
                            finding.calm && group.count == 1
-                               ? "the calm run"
+                               ? "once, without any fault"
                                : count_text(group.count, is_guided(hunt) ? "trial" : "seed"),
                            group.faults.empty()
                                ? ""
@@ -358,8 +358,7 @@ std::vector<std::string> lost_sentences(const Hunt& hunt) {
 }
 
 std::string name_of_run(const CampaignFinding& finding) {
-  return fmt::format("{} {}{}", finding.guided ? "trial" : "seed", seed_text(finding.seed),
-                     finding.calm ? ", without any fault" : "");
+  return fmt::format("{} {}", finding.guided ? "trial" : "seed", seed_text(finding.seed));
 }
 
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding) {

@@ -45,7 +45,7 @@ std::vector<std::string> lost_sentences(const Hunt& hunt);
 // The findings, grouped by probable bug.
 std::vector<Group> groups_of(const Hunt& hunt);
 
-// "seed 3", "trial 3", or "seed 3, without any fault".
+// "seed 3", or "trial 3".
 std::string name_of_run(const CampaignFinding& finding);
 // The command that reproduces the finding.
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding);

@@ -191,6 +191,7 @@ void shrink_and_keep(Cycle& cycle, const CampaignFinding& finding, const TestPla
   }
   test.outcome = TestOutcome::kFinding;
   test.message = finding_headline(finding);
+  if (finding.calm) test.message += "\nIt fails without any fault, so no other seed was run.";
   test.diagnosis = finding.diagnosis;
   const Scenario& scenario = plan.hunt.selections.front().scenario;
   if (!is_worth_shrinking(finding) || scenario.data.real_time() || interrupted()) return;
