@@ -201,7 +201,8 @@ class Doubts(KeysCase):
 
     def test_patterns_that_miss_their_line(self):
         talker = """role { name: "audit" command: "sh -c 'echo [ERROR] lost; sleep 99'" }"""
-        patterns = 'never_logged { pattern: "[ERROR] lost" } never_logged { pattern: "lost" role: "kv" }'
+        patterns = """never_logged { pattern: "[ERROR] lost" }
+                      never_logged { pattern: "lost" role: "kv" }"""
         self.scenario(more=f"{HISTORY} {talker} options {{ {patterns} }}", dose=self.PAUSES)
         doubts = self.doubts()
         self.assertIn("does not match its own text", doubts)
@@ -215,7 +216,7 @@ class Calm(KeysCase):
         (failure,) = hunt["failures"]
         self.assertEqual((hunt["runs"], hunt["runs_before"], hunt["missing"]), (1, 0, []))
         self.assertEqual((failure["calm"], failure["faults"]), (True, []))
-        self.assertIn("run s.textproto --seed 1", failure["reproduce"].replace(f"{self.folder}/", ""))
+        self.assertRegex(failure["reproduce"], r" run \S*s.textproto --seed 1$")
 
     def test_a_failure_without_faults_blames_none_and_replays(self):
         self.scenario("rejects_third")
@@ -253,7 +254,8 @@ class Stores(KeysCase):
         self.scenario("echoes")
         first = self.hunt(INCOMPLETE, "s", store="hunt.sqlite")
         self.assertEqual(self.sql("hunt.sqlite", "SELECT count(*) FROM findings"), [(0,)])
-        self.sql("hunt.sqlite", "UPDATE controls SET record = CAST(replace(record, 'threw', 'THREW') AS BLOB)")
+        marked = "CAST(replace(record, 'threw', 'THREW') AS BLOB)"
+        self.sql("hunt.sqlite", f"UPDATE controls SET record = {marked}")
         second = self.hunt(INCOMPLETE, "s", store="hunt.sqlite")
         self.assertEqual(second["missing"], [first["missing"][0].replace("threw", "THREW")])
 

@@ -100,7 +100,9 @@ print(json.dumps({"findings": [{"message": "there was " + ok[0]["f"]}]})))");
 }
 
 TEST_F(UsersChecker, AHuntStartsOverWhenTheCheckerHasChanged) {
-  const auto hunt = [&] { return seedbed("hunt s.textproto --seeds 2 --store kept").code; };
+  const auto hunt = [&] {
+    return seedbed("hunt s.textproto --seeds 2 --store kept --set expect.gap=no_contact").code;
+  };
   checker("print('{\"findings\": []}')");
   EXPECT_EQ(hunt(), 0);
   checker("print('{\"findings\": [{\"message\": \"new\"}]}')");

@@ -104,7 +104,7 @@ def turn(turn):
     random.choice([op.ok, op.ok, op.fail, op.unknown])(anything()))";
   write(code,
         "role { name: 'store' } role { name: 'user' client: true } history { } "
-        "workload { operations: 3 final_operations: 1 } "
+        "workload { operations: 3 final_operations: 1 } expect { accept: 'violation' } "
         "draw { field: 'history.consistency' value: ['', 'sequential', 'serializable'] }");
   const Ran hunt = seedbed("hunt s.textproto --seeds 300 --workers 1 --json");
   const nlohmann::json verdicts = hunt.json()["verdicts"];

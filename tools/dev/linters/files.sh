@@ -13,7 +13,8 @@ language_of() {
     tests/released/*) ;;                        # kept as users wrote them
     tests/consumer/*.cc | tests/consumer/*.h) ;;  # projects of their own, with their own flags
     tests/data_directory/programs/*.h) ;;       # C, linted with the files that include it
-    tests/known_bugs/*.go | tests/known_bugs/*.rs) ;;  # compile only with the library under test
+    # These compile only with the library under test.
+    tests/known_bugs/*.go | tests/known_bugs/*.rs | tests/known_bugs/*.java) ;;
     *.cc | *.h) echo cpp ;;
     *.c) echo c ;;
     *.java) echo java ;;
