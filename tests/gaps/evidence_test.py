@@ -144,8 +144,8 @@ class Contact(Evidence):
 class Logs(Evidence):
     def test_an_empty_log_is_a_gap_only_without_another_invariant(self):
         self.write("kv.sh", f"exec >/data/out 2>&1; echo PANIC; exec {SERVER}")
-        parts = script("kv", 'setup: "echo prepared"'), user(), faults(KILL)
-        parts += ('expect { gap: "unnoticed_rollback" }',)
+        pauses = faults('fault: "pause" odds_percent: 100')
+        parts = script("kv", 'setup: "echo prepared"'), user(), pauses
         self.scenario(*parts, 'options { never_logged { pattern: "PANIC" role: "kv" } }')
         self.assertIn("kv logged nothing", self.only_gap("empty_log", "kv"))
         self.assertIn("kv logged nothing", self.passes("history.model=register")["notes"])
