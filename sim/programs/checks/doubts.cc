@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include "sim/fault/catalogue.h"
@@ -113,17 +113,15 @@ class DoubtFinder {
   }
 
   void doubt_values() {
-    std::set<std::pair<NodeId, std::string>> values;
-    std::set<NodeId> writers;
+    std::map<NodeId, std::string_view> values;  // the first of each writer
     size_t writes = 0;
     for (const RecordedOperation& operation : run_.operations) {
       if (operation.function != kWrite && operation.function != kPut) continue;
       ++writes;
-      writers.insert(operation.invoked.node);
-      values.emplace(operation.invoked.node, operation.value);
+      const auto first = values.try_emplace(operation.invoked.node, operation.value).first;
+      if (first->second != operation.value) return;
     }
-    if (writes >= kEnoughOperations && writes > 2 * writers.size() &&
-        values.size() == writers.size())
+    if (writes >= kEnoughOperations && writes > 2 * values.size())
       add("each client always writes the same value, so a stale read looks like a fresh one");
   }
 

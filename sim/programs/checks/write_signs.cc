@@ -129,6 +129,7 @@ class WriteCounter {
   void finish() {
     count(GapSign::kReadBack, read_back_.size());
     if (!data_.checker().empty()) count(GapSign::kReads, view_.observations.size());
+    for (const auto& [sign, sum] : counts_) signs_[gap_sign(sign, "")] = sum;
     Tally errors;
     for (const auto& entry : keys_)
       errors.insert(errors.end(), entry.second.errors.begin(), entry.second.errors.end());
@@ -143,7 +144,7 @@ class WriteCounter {
   };
 
   void count(GapSign sign, uint64_t more) {
-    if (more > 0) signs_[gap_sign(sign, "")] += more;
+    if (more > 0) counts_[sign] += more;
   }
 
   void write(const RecordedOperation& operation, const KeyAccess& access) {
@@ -190,6 +191,7 @@ class WriteCounter {
   const run::Scenario& data_;
   Duration origin_;
   Signs& signs_;
+  std::map<GapSign, uint64_t> counts_;  // of the signs without a subject
   Duration documented_loss_ = longest_documented_loss(view_.setup());
   std::set<EventIndex> strikes_;
   std::vector<const RecordedFault*> rollbacks_;
