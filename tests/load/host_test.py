@@ -241,7 +241,7 @@ class FullFolder(Case):
 
 
 class Kills(Case):
-    """A file stands in for the kernel's count of the processes that it has killed."""
+    """A mock file replaces the kernel's counter of out-of-memory kills."""
 
     def setUp(self):
         super().setUp()

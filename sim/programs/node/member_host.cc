@@ -16,7 +16,7 @@ namespace {
 
 constexpr Duration kPauseOfNewcomer = 1s;
 
-// Blocks for ever.
+// Blocks, and never returns.
 [[noreturn]] void run_commands_of_changes(Machine& server) {
   Membership& membership = membership_of(server);
   Env& env = server.env();

@@ -19,7 +19,7 @@
 namespace seedbed {
 namespace {
 
-// So many draws of targets find one of 150 servers, except with odds of one in 800.
+// This number of draws misses a given server among 150 with a probability of about 1 in 800.
 constexpr uint32_t kSampledTargets = 999;
 
 // The dose with the magnitude and the duration that take least from the bounds.

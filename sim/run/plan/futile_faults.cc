@@ -15,9 +15,9 @@
 namespace seedbed {
 namespace {
 
-// The first so many drawn configurations are searched for futile faults. If there is one, the
-// search for a configuration in which it can strike goes on until the second number.
+// The number of drawn configurations that are searched for a fault that cannot strike.
 constexpr uint64_t kConfigurationsToSuspect = 16;
+// If there is such a fault, the number that are searched for one in which it can strike.
 constexpr uint64_t kConfigurationsToConfirm = 1000;
 
 bool is_a_swarm(const run::Scenario& data) { return data.swarm() || data.swarm_all(); }
