@@ -43,8 +43,6 @@ using RealClock = std::chrono::steady_clock;
 
 // A hang takes many seconds. If nothing but hangs has been seen so often, nothing else will be.
 constexpr uint64_t kHopeless = 10;
-// The real-time limit of a run, as a multiple of CampaignOptions::run_timeout.
-constexpr int kRealTimeFactor = 30;
 
 // A worker, as its parent sees it.
 struct Worker {

@@ -8,6 +8,9 @@
 
 namespace seedbed {
 
+// The real-time limit of a run, as a multiple of CampaignOptions::run_timeout.
+inline constexpr int kRealTimeFactor = 30;
+
 // In memory that all processes of a campaign share.
 struct SharedState {
   std::atomic<uint64_t> next_job{0};

@@ -15,6 +15,7 @@
 #include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
+#include "sim/explore/campaign/worker.h"
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/controls/control_runs.h"
 #include "sim/run/gaps.h"
@@ -232,7 +233,9 @@ ControlRecord HuntControls::ask_worker(size_t scenario, ControlRecord::Control c
   const auto must_stop = [&] {
     show_(fmt::format("{}: {}", options_.scenarios[scenario].name, kWorkOfControl.at(control)));
     if (clock.is_due()) clock.add(usage_of_trees({worker_->pid()}));
-    return is_interrupted() || clock.used() >= options_.run_timeout;
+    // A worker that is stopped, or gets no processor, uses no time.
+    return is_interrupted() ||
+           std::max(clock.used(), clock.real() / kRealTimeFactor) >= options_.run_timeout;
   };
   std::string cause = "a run was still going at the limit of --run-timeout";
   constexpr auto kSamplePeriod = std::chrono::milliseconds(200);
