@@ -57,6 +57,7 @@ struct GuestOptions {
   Duration uptime_offset = kUptimeAtStart;        // the machine's monotonic clock, minus the Port's
   bool finds_lock_cycles = false;                 // run() throws Deadlock (deadlock.h)
   Duration min_sleep{};                           // see Wait::slack
+  bool has_first_rules = false;                   // Supervision::FIRST, for old reproducers
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
 };

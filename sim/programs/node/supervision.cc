@@ -21,6 +21,7 @@ Supervision default_supervision() {
   settings.set_level(Supervision::AUTO);
   settings.set_switch_percent(5);
   settings.set_processors(4);
+  settings.set_rules(Supervision::SECOND);
   return settings;
 }
 
@@ -32,6 +33,8 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings) {
   if (!Supervision::Level_IsValid(settings.level()))
     return objection("level", " is none of AUTO, SUPERVISED, UNMODIFIED");
   if (settings.level() == Supervision::LEGACY) return std::nullopt;
+  if (!Supervision::Rules_IsValid(settings.rules()))
+    return objection("rules", " is neither FIRST nor SECOND");
   if (const int percent = settings.switch_percent(); percent < 0 || percent > 100)
     return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
   if (const int processors = settings.processors(); processors < 1 || processors > 64)
@@ -73,6 +76,7 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
+  options.has_first_rules = settings.rules() == Supervision::FIRST;
   options.log = run.log();
   options.finds_lock_cycles = settings.stall_percent() > 0;
   if (guest::Strace* const strace = guest::Strace::active())
