@@ -26,6 +26,7 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      .sonames = {"libjvm.so"},
      .entry_points = {"JLI_Launch"},
      .routine_calls = {kIpv6Probe},
+     .compiler_threads = {"C1 CompilerThre", "C2 CompilerThre", "JVMCI-native Co"},
      .panic_prefixes = {"Exception in thread "},
      .prints_stacks_on_quit = true,
      .code = KnownRuntime::Code::kNoStalls,

@@ -60,6 +60,10 @@ struct KnownRuntime {
   // The refused calls that the runtime tries and does without, as reports name them.
   Names routine_calls = {};
 
+  // The names that it gives to the threads that compile hot code in the background. They run before
+  // all others and never stall, or a thread that computes would never get its compiled code.
+  Names compiler_threads = {};
+
   Names panic_prefixes = {};  // of a line
   Names panic_phrases = {};   // anywhere in a line
   int panic_status = 0;       // of the exit after a panic; 0 if it has none of its own

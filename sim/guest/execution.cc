@@ -9,26 +9,29 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/guest/code/next_instruction.h"
 #include "sim/guest/resource_limits.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/spin/probe.h"
 #include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/filter.h"
 #include "sim/guest/trace/host_memory.h"
+#include "sim/guest/work/readings.h"
 
 namespace seedbed::guest {
 namespace {
 
 using std::chrono::microseconds;
 
-// A thread that reads the clock this often without a system call is waiting for time to pass.
-constexpr int64_t kClockReadsPerStep = 1000;
-// The search for a spin costs about as much as the computing that precedes it.
-constexpr microseconds kFirstSearch{50'000};
-constexpr std::chrono::seconds kLastSearch{5};
-constexpr microseconds kTimePerSearchStep{50};
+// A probe costs about half as much as the computing that precedes it in its stretch.
+constexpr microseconds kTimePerProbeStep{40};
+constexpr size_t kMaxStepsOfProbe = 100'000;
+// Before a loop becomes a site, a probe rules out each cycle that a survey could take for waiting.
+constexpr size_t kStepsOfProbeAfterSurvey = 4000;
 constexpr size_t kMaxReportedSpinners = 3;
-constexpr microseconds kFirstSurvey{300'000};
+constexpr microseconds kFirstSurvey{400'000};
+// A loop reads the clock if it has done so after this part of the step limit.
+constexpr int kPartsOfStepLimit = 16;
 // After this long, any loop is tried as one that waits.
 constexpr std::chrono::seconds kPatienceWithLoop{20};
 // A thread that yields in a spin loop sleeps for longer each time.
@@ -36,7 +39,6 @@ constexpr microseconds kSleepPerSpinYield{20};
 constexpr microseconds kLongestSpinSleep{5000};
 constexpr size_t kAtomicsTriedAtYield = 5;
 constexpr size_t kMaxStepsAtYield = 500;
-constexpr int kTrapOfDebugRegister = 4;  // TRAP_HWBKPT
 
 // One stretch of a thread's execution, from a resumption to the next system call.
 class Stretch {
@@ -47,24 +49,35 @@ class Stretch {
         tracee_(thread.tracee),
         instruments_(kernel.instruments.get()),
         spin_sites_(kernel.port->spin_sites()),
-        period_(tick_period(kernel)) {}
+        pace_(kernel.search_pace),
+        readings_(kernel, thread) {}
 
   void run() {
-    kernel_.vdso.clock().reads_left = kClockReadsPerStep;
+    if (begin()) {
+      while (advance()) {
+      }
+    }
+    readings_.finish();
+  }
+
+ private:
+  // Returns true if the thread is to go on.
+  bool begin() {
     thread_.blocked.reset();
     if (spin_sites_ != nullptr) spin_sites_->prepare(kernel_, thread_);
     const SpinState::Loop known = thread_.spin.resume();
     may_hold_lock_ = known.atomics > 0 || std::exchange(thread_.spin_watch.has_yielded, false);
-    if (instruments_ != nullptr &&
+    if (instruments_ != nullptr && !thread_.runs_first &&
         !handle_any(with_traps([&] { return instruments_->before_stretch(thread_); })))
-      return;
-    // A thread that was parked most likely still spins.
-    if (known.period > 0 && !park_or_go_on(probe_within(4 * known.period))) return;
-    while (advance()) {
-    }
+      return false;
+    if (known.period > 0) return retry_loop(known);
+    if (kernel_.options.has_first_rules) return true;
+    return handle_any(readings_.count_gaps([&] {
+      return instruments_ == nullptr ? step_once(tracee_)
+                                     : instruments_->step_without_visit(thread_);
+    }));
   }
 
- private:
   // Returns `execute()`, during which SIGTRAP is not blocked. Otherwise a trap would make the
   // kernel unblock it for good, and reset its handler. The thread stops before it can see the mask.
   template <class Function>
@@ -128,11 +141,24 @@ class Stretch {
       if (const Stop stop = tracee_.wait(); stop.kind != Stop::kStillRunning) return stop;
       const bool has_run = count_processor_time();
       if (sample_usage(kernel_) && !has_run) look_at_stalled_thread();
-      if (elapsed_ < next_look_ && elapsed_ < step_limit(kernel_)) continue;
+      if (readings_.are_new() && elapsed_ > period_) read_clock_at_ = elapsed_;
+      if (elapsed_ < step_limit(kernel_) && !is_time_to_look()) continue;
       tracee_.interrupt();
       is_interrupted_ = true;
     }
   }
+
+  bool is_time_to_look() {
+    if (elapsed_ < next_look_) return false;
+    next_look_ =
+        elapsed_ < kFirstSurvey ? std::min<Duration>(2 * elapsed_, kFirstSurvey) : 2 * elapsed_;
+    if (may_wait() && (pace_.may_search() || elapsed_ >= kPatienceWithLoop)) return true;
+    pace_.add_miss({});
+    return false;
+  }
+
+  // Only another thread or a signal can end a spin.
+  bool may_wait() const { return kernel_.threads.size() > 1 || !kernel_.timers.empty(); }
 
   // Called at a tick. Returns false if the thread has not run since the last one. Most stretches
   // see no tick, so the first one stands for a period.
@@ -141,6 +167,7 @@ class Stretch {
     const Duration used = time_at_tick_ ? now - *time_at_tick_ : Duration(period_);
     time_at_tick_ = now;
     elapsed_ += std::max(used, Duration::zero());
+    pace_.add_computing(std::max(used, Duration::zero()));
     return used > Duration::zero();
   }
 
@@ -175,7 +202,7 @@ class Stretch {
 
   bool arrive_at_call() {
     const SystemCall call = tracee_.registers().call();
-    if (instruments_ != nullptr) instruments_->at_call(thread_);
+    if (instruments_ != nullptr && !thread_.runs_first) instruments_->at_call(thread_);
     if (changes_only_memory(call) || changes_signal_mask(call)) return !thread_.held_until;
     thread_.state = Thread::State::kAtCall;
     if (may_hold_lock_ && call.number == SYS_futex) thread_.spin.leave();
@@ -202,8 +229,8 @@ class Stretch {
       return true;
     }
     if (info.si_code <= 0) return true;  // from outside of the simulation
-    if (number == SIGTRAP && info.si_code == kTrapOfDebugRegister && spin_sites_ != nullptr)
-      return !spin_sites_->visit(kernel_, thread_) || yield_in_loop();
+    if (is_trap_of_debug_register(info))
+      return spin_sites_ == nullptr || !spin_sites_->visit(kernel_, thread_) || yield_in_loop();
     if (number == SIGTRAP && info.si_code == SI_KERNEL && instruments_ != nullptr) {
       if (const auto hit = instruments_->recognise_breakpoint(thread_))
         return handle_any(with_traps([&] { return instruments_->at_breakpoint(thread_, *hit); }));
@@ -225,52 +252,83 @@ class Stretch {
     const Duration counter = kernel_.now() + kClockReadCost;
     const auto emulated = tracee_.change_registers().emulate_instruction(code, counter.count());
     if (emulated == Registers::Emulated::kCounter) {
-      kernel_.advance_clock(kClockReadCost);
+      kernel_.vdso.clock().pay_for_reading();
       --kernel_.vdso.clock().reads_left;
     }
     return emulated != Registers::Emulated::kNothing;
   }
 
   bool look_at_loop() {
-    next_look_ = 2 * elapsed_;
-    // Only another thread or a signal can end a spin.
-    const bool may_wait = kernel_.threads.size() > 1 || !kernel_.timers.empty();
-    const bool is_overdue = elapsed_ >= step_limit(kernel_);
-    if (may_wait && !is_overdue && elapsed_ < kLastSearch) {
-      const SpinProbe probe = probe_within(
-          std::max<size_t>(elapsed_ / kTimePerSearchStep, 4 * kernel_.longest_spin_period));
-      if (probe.stop || probe.period > 0) return park_or_go_on(probe);
+    const Duration before = processor_time_of(kernel_.supervisor);
+    SpinProbe probe = may_wait() ? probe_if_likely() : SpinProbe();
+    if (!probe.stop && probe.cycle.empty()) probe = survey();
+    // The kernel works about as long for the thread's stops as the supervisor does.
+    if (probe.cycle.empty()) pace_.add_miss(2 * (processor_time_of(kernel_.supervisor) - before));
+    time_at_tick_ = processor_time_of(thread_.process.host_id);
+    return park_or_go_on(std::move(probe));
+  }
+
+  SpinProbe probe_if_likely() {
+    const bool can_watch = pending_signals(thread_) == 0 && thread_.spin_watch.addresses.empty();
+    if (can_watch && !pace_.is_in_known_loop(tracee_.registers().instruction_pointer())) {
+      const Recurrence recurrence = with_traps([&] { return watch_for_recurrence(tracee_); });
+      if (!recurrence.is_seen) return {.stop = recurrence.stop};
     }
-    const bool may_repeat = may_wait && spin_sites_ != nullptr;
-    if (!is_overdue && (!may_repeat || elapsed_ < kFirstSurvey)) return true;
+    return probe_within(std::clamp<size_t>(elapsed_ / kTimePerProbeStep,
+                                           std::min(3 * pace_.longest_period(), kMaxStepsOfProbe),
+                                           kMaxStepsOfProbe));
+  }
+
+  // May make the loop a site, or end the program. Returns a cycle that it has found instead.
+  SpinProbe survey() {
+    const bool is_overdue = elapsed_ >= step_limit(kernel_);
+    const bool may_repeat = may_wait() && spin_sites_ != nullptr;
+    if (!is_overdue && (!may_wait() || elapsed_ < kFirstSurvey)) return {};
     const LoopSurvey loop =
         with_traps([&] { return survey_loop(tracee_, pending_signals(thread_)); });
+    if (may_wait() && !loop.stop && loop.waits) {
+      SpinProbe probe = probe_within(kStepsOfProbeAfterSurvey);
+      if (probe.stop || !probe.cycle.empty()) return probe;
+    }
+    const bool reads_clock = !kernel_.options.has_first_rules &&
+                             read_clock_at_ >= Duration(step_limit(kernel_)) / kPartsOfStepLimit;
+    if (is_overdue && reads_clock && !loop.waits) fail_as_untimed(kernel_, thread_);
     if (may_repeat && !loop.stop &&
         (loop.waits || is_overdue || elapsed_ >= kPatienceWithLoop || SpinSites::has_seen(loop)))
       spin_sites_->add(kernel_, thread_, loop);
     if (is_overdue) fail_as_hung(kernel_, thread_, "a loop without system calls");
-    time_at_tick_ = processor_time_of(thread_.process.host_id);
-    return handle_any(loop.stop);
+    return {.stop = loop.stop};
+  }
+
+  // The thread was parked in `loop`, and most likely still spins.
+  bool retry_loop(const SpinState::Loop& loop) {
+    if (loop.atomics > 0) return park_or_go_on(probe_within(3 * loop.period));
+    if (thread_.spin_inputs.have_changed(tracee_)) return true;
+    park(loop);
+    return false;
   }
 
   SpinProbe probe_within(size_t max_steps) {
-    const SpinProbe probe =
-        with_traps([&] { return probe_for_spin(tracee_, max_steps, pending_signals(thread_)); });
-    if (time_at_tick_) time_at_tick_ = processor_time_of(thread_.process.host_id);
-    return probe;
+    return with_traps([&] { return probe_for_spin(tracee_, max_steps, pending_signals(thread_)); });
   }
 
-  bool park_or_go_on(const SpinProbe& probe) {
-    if (probe.period == 0) return handle_any(probe.stop);
+  bool park_or_go_on(SpinProbe probe) {
+    if (probe.cycle.empty()) return handle_any(probe.stop);
     report_spinner();
-    const SpinState::Loop loop{probe.period, probe.atomics, tracee_.registers().hash()};
+    const SpinState::Loop loop{probe.cycle.size(), probe.atomics, tracee_.registers().hash()};
     const size_t atomic = thread_.spin.atomic_to_park_at(loop.atomics);
-    if (const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, probe.period); }))
+    if (const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, loop.period); }))
       return handle(*stop);
+    pace_.add_spin(probe.cycle);
+    thread_.spin_inputs = std::move(probe.inputs);
+    thread_.spin_inputs.remember(tracee_);
+    park(loop);
+    return false;
+  }
+
+  void park(const SpinState::Loop& loop) {
     thread_.state = Thread::State::kParked;
     thread_.spin.park(loop);
-    kernel_.longest_spin_period = std::max(kernel_.longest_spin_period, probe.period);
-    return false;
   }
 
   // The loop may hold a lock at its site, so the thread also yields before its atomic instructions.
@@ -279,8 +337,8 @@ class Stretch {
     SpinWatch& watch = thread_.spin_watch;
     const size_t atomic = watch.yields++ % kAtomicsTriedAtYield;
     const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, kMaxStepsAtYield); });
-    const bool is_back_at_site = stop && stop->kind == Stop::kSignal && stop->value == SIGTRAP &&
-                                 tracee_.signal_info().si_code == kTrapOfDebugRegister;
+    const bool is_back_at_site =
+        stop && stop->kind == Stop::kSignal && is_trap_of_debug_register(tracee_.signal_info());
     if (stop && !is_back_at_site) return handle(*stop);
     watch.has_yielded = true;
     thread_.held_until =
@@ -299,21 +357,19 @@ class Stretch {
   Tracee& tracee_;
   Instruments* instruments_;  // may be null
   SpinSites* spin_sites_;     // may be null
-  microseconds period_;
+  SearchPace& pace_;
+  Readings readings_;
+  microseconds period_ = pace_.tick_period();
   Duration elapsed_{};  // the thread's processor time, without that of the searches for a spin
   std::optional<Duration> time_at_tick_;  // of its process
-  Duration next_look_ = kernel_.longest_spin_period > 0 ? period_ * 3 / 2 : kFirstSearch;
+  Duration next_look_ = pace_.patience();
+  Duration read_clock_at_{};  // the last tick that has seen a new reading
   bool is_interrupted_ = false;
   bool may_hold_lock_ = false;  // it has resumed in a spin loop
   int signal_ = 0;              // to deliver at the next resumption
 };
 
 }  // namespace
-
-// A program that has spun once will do it again, so the supervisor then looks sooner.
-microseconds tick_period(const Kernel& kernel) {
-  return microseconds(kernel.longest_spin_period > 0 ? 250 : 10'000);
-}
 
 void run_until_call(Kernel& kernel, Thread& thread) {
   CHECK(thread.state == Thread::State::kReady && !thread.held_until);

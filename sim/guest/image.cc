@@ -102,9 +102,9 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
   const Location& file = image.file;
   Process& process = thread.process;
   for (Thread* other : kernel.threads_of(process)) {
-    if (other != &thread) other->state = Thread::State::kFinished;
+    if (other != &thread) kernel.finish_thread(*other);
   }
-  kernel.needs_sweep = true;
+  thread.runs_first = false;
   process.descriptors.close_on_exec();
   process.mapped_file = {};
   process.breakpoints = std::make_shared<Breakpoints>();

@@ -101,7 +101,7 @@ Duration Kernel::now(ClockKind clock) const {
 }
 
 Duration Kernel::read_clock(ClockKind clock) {
-  advance_clock(kClockReadCost);
+  vdso.clock().pay_for_reading();
   return now(clock);
 }
 
@@ -155,10 +155,26 @@ std::vector<Thread*> Kernel::threads_of(const Process& process) const {
   return found;
 }
 
+Thread* Kernel::sibling_of(const Thread& thread) const {
+  for (const auto& other : threads) {
+    if (other.get() != &thread && &other->process == &thread.process &&
+        other->state != Thread::State::kFinished)
+      return other.get();
+  }
+  return nullptr;
+}
+
 Thread& Kernel::add_thread(Process& process, int id, pid_t host_id) {
   Thread& thread = *threads.emplace_back(std::make_unique<Thread>(process, id, host_id));
   thread.ticket = ++next_ticket;
+  index.update(thread);
   return thread;
+}
+
+void Kernel::finish_thread(Thread& thread) {
+  thread.state = Thread::State::kFinished;
+  index.update(thread);
+  needs_sweep = true;
 }
 
 void Kernel::finish_call(Thread& thread, int64_t result) {
@@ -168,6 +184,7 @@ void Kernel::finish_call(Thread& thread, int64_t result) {
   thread.state = Thread::State::kReady;
   thread.futex.reset();
   thread.wait = {};
+  index.update(thread);
   if (result != kRestartCall) return thread.tracee.finish_call(result);
   thread.tracee.change_registers().repeat_call(thread.tracee.registers().call());
 }
@@ -182,7 +199,7 @@ void Kernel::end_process(Process& process, int status) {
     if (thread->id == process.id) process.name = thread->name;
   }
   kill_on_host(process, own_threads);
-  for (Thread* thread : own_threads) thread->state = Thread::State::kFinished;
+  for (Thread* thread : own_threads) finish_thread(*thread);
   process.status = status;
   process.descriptors.close_all();
   process.segments.clear();

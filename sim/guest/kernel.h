@@ -30,11 +30,15 @@
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/port.h"
+#include "sim/guest/spin/loop_inputs.h"
+#include "sim/guest/spin/search_pace.h"
 #include "sim/guest/spin/spin_sites.h"
 #include "sim/guest/spin/spin_state.h"
 #include "sim/guest/stream.h"
+#include "sim/guest/thread_index.h"
 #include "sim/guest/trace/tracee.h"
 #include "sim/guest/trace/vdso.h"
+#include "sim/guest/work/work_meter.h"
 
 namespace seedbed::guest {
 
@@ -54,8 +58,6 @@ inline constexpr int kInitProcess = 1;
 using Outcome = std::optional<int64_t>;
 // As a result, this makes the thread repeat its call. It is the kernel's ERESTARTNOINTR.
 inline constexpr int64_t kRestartCall = -513;
-
-enum class ClockKind { kMonotonic, kWall };
 
 struct Deadline {
   Duration time{};
@@ -195,6 +197,7 @@ struct ThreadAttributes {
   uint32_t children = 0;      // the threads and processes that it has started
   Address clear_on_exit = 0;  // set_tid_address(2)
   SchedulingSettings scheduling;
+  bool runs_first = false;  // see KnownRuntime::compiler_threads
 };
 
 // The fields that refer to the clock, counters or current call of one Kernel. A thread that is
@@ -226,7 +229,13 @@ struct ThreadActivity {
   std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
   mutable std::optional<uint64_t> blocked;  // the signal mask, if read since the thread last ran
 
+  ThreadIndex::Entry index_entry;
+  WorkMeter work;
+  std::optional<uint64_t> step_of_reading;  // in which it has last read the clock
+  bool polls_clock = true;                  // its call to read the clock is a fruitless poll
+
   SpinState spin;
+  LoopInputs spin_inputs;  // of the loop in which it was parked last
   SpinWatch spin_watch;
   std::optional<CallLog::Entry> logged;  // the current call
   std::string shown_call;                // its beginning, for --strace
@@ -275,7 +284,11 @@ struct Kernel {
   Process* find_process(int id) const;
   Thread* find_thread(int id) const;
   std::vector<Thread*> threads_of(const Process& process) const;
+  // The oldest other thread of the same process; null if there is none.
+  Thread* sibling_of(const Thread& thread) const;
   Thread& add_thread(Process& process, int id, pid_t host_id);
+  // Makes the next sweep() free `thread`.
+  void finish_thread(Thread& thread);
   // Ends the current call of `thread` with `result`.
   void finish_call(Thread& thread, int64_t result);
   // Adds the current call of `thread` to the log.
@@ -307,6 +320,7 @@ struct Kernel {
 
   std::vector<std::unique_ptr<Process>> processes;
   std::vector<std::unique_ptr<Thread>> threads;  // in the order of their creation
+  ThreadIndex index;
   std::vector<std::weak_ptr<Timer>> timers;
   int next_id = 0;
   std::vector<std::shared_ptr<Command>> commands;  // of Guest::start()
@@ -333,13 +347,15 @@ struct Kernel {
   bool stops_at_line = false;  // Guest::Until::kLine
   uint64_t next_ticket = 0;
   uint64_t calls = 0;
+  Duration time_of_work{};  // that the threads' WorkMeters have charged
   int64_t busy_slices = 0;  // in a row, also across input
   std::set<std::string> opened_host_files;
   SpinCounters spin_counters;
-  size_t longest_spin_period = 0;
+  SearchPace search_pace;
   std::set<int> reported_spinners;  // threads
 
   // Since the program was last idle, or got input:
+  Duration burst_began{};
   uint64_t burst_steps = 0;
   UsageClock burst_clock;
   uint64_t printed_before_burst = 0;

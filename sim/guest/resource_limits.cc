@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/guest/code/places.h"
+#include "sim/guest/work/untimed_work.h"
 
 namespace seedbed::guest {
 namespace {
@@ -12,6 +13,8 @@ namespace {
 // The supervisor's work for a step counts at this fixed rate. Its own processor time would include
 // its ticks, of which there are more while the program waits for a processor.
 constexpr std::chrono::microseconds kSupervisorTimePerStep{5};
+// A loop reads the clock if it does so at least once in this many steps.
+constexpr uint64_t kStepsOfTimedRound = 16;
 
 int start_factor(const Kernel& kernel) {
   const bool is_starting = kernel.first_process != 0 && kernel.output->bytes_written() == 0;
@@ -53,6 +56,13 @@ void fail_as_hung(const Kernel& kernel, const Thread& thread, const char* how) {
                      Cause::kHang);
 }
 
+void fail_as_untimed(const Kernel& kernel, const Thread& thread) {
+  throw UntimedWork(fmt::format(
+      "used {} ms of processor time in a loop that reads the clock ({}). The loop may wait for its "
+      "own work to show on the clock, but Seedbed does not measure how long work takes",
+      step_limit(kernel).count(), describe_thread(thread)));
+}
+
 void check_output(const Kernel& kernel) {
   const size_t limit = kernel.options.limits.output_bytes;
   const uint64_t printed = kernel.bytes_printed();
@@ -72,8 +82,12 @@ bool sample_usage(Kernel& kernel) {
 }
 
 void check_burst(const Kernel& kernel, const Thread& last) {
-  if (kernel.burst_clock.used() > step_limit(kernel) && last.state != Thread::State::kFinished)
-    fail_as_hung(kernel, last, "a loop that never waits");
+  const Duration used = kernel.burst_clock.used();
+  if (used <= step_limit(kernel) || last.state == Thread::State::kFinished) return;
+  const bool reads_clock =
+      last.step_of_reading && last.steps - *last.step_of_reading < kStepsOfTimedRound;
+  if (reads_clock && kernel.now() - kernel.burst_began < used) fail_as_untimed(kernel, last);
+  fail_as_hung(kernel, last, "a loop that never waits");
 }
 
 }  // namespace seedbed::guest

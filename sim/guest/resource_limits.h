@@ -13,6 +13,8 @@ namespace seedbed::guest {
 std::chrono::milliseconds step_limit(const Kernel& kernel);
 // Reports that `thread`, which is stopped, has exceeded step_limit(). `how` describes the loop.
 [[noreturn]] void fail_as_hung(const Kernel& kernel, const Thread& thread, const char* how);
+// The same for a loop that reads the clock. Throws UntimedWork.
+[[noreturn]] void fail_as_untimed(const Kernel& kernel, const Thread& thread);
 // "thread 17 (worker) at poll_flag (node+0x11a9)"
 std::string describe_thread(const Thread& thread);
 

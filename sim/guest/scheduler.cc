@@ -2,10 +2,12 @@
 // 1. Every thread is stopped, except the one in run_until_call().
 // 2. No decision depends on real time or processor time, except that a limit ends the program.
 // 3. A thread is parked exactly if its SpinState is, which asserts that.
-// 4. Only a runnable thread takes a step, and no finished thread is left when one is chosen.
+// 4. Kernel::index lists each thread as it now is, except the one that is taking a step.
+// 5. Only a runnable thread takes a step, and no finished thread is left when one is chosen.
 #include "sim/guest/scheduler.h"
 
 #include <algorithm>
+#include <array>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -27,6 +29,8 @@ namespace seedbed::guest {
 namespace {
 
 using State = Thread::State;
+
+constexpr std::array kClocks{ClockKind::kMonotonic, ClockKind::kWall};
 
 // Steps cost virtual time only in bulk. So the times of a run do not depend on a few calls more or
 // less, which the user's environment can cause; and still no thread can stop the clock.
@@ -50,11 +54,6 @@ constexpr Duration kMinLoadingTime = std::chrono::milliseconds(1);
 constexpr Duration kMaxLoadingTime = std::chrono::milliseconds(50);
 constexpr uint64_t kFirstStepsOfFork = 20'000;
 
-bool is_runnable(const Thread& thread) {
-  return (thread.state == State::kAtCall || thread.state == State::kReady) &&
-         !thread.process.is_stopped && !thread.loading_since && !thread.held_until;
-}
-
 // A stop suspends the waits that a signal could interrupt.
 bool has_active_wait(const Thread& thread) {
   return thread.state == State::kWaiting &&
@@ -74,10 +73,10 @@ bool is_due(const Kernel& kernel, const std::optional<Deadline>& deadline) {
 }
 
 std::optional<Deadline> deadline_of(const Kernel& kernel, const Wait& wait) {
-  const auto is_held_up = [](const auto& thread) {
-    return thread->held_until || thread->wait.on_signal == Wait::OnSignal::kGoOn;
+  const auto is_held_up = [](const auto& entry) {
+    return entry.second->held_until || entry.second->wait.on_signal == Wait::OnSignal::kGoOn;
   };
-  if (wait.slack == Duration::zero() || std::ranges::any_of(kernel.threads, is_held_up))
+  if (wait.slack == Duration::zero() || std::ranges::any_of(kernel.index.watched(), is_held_up))
     return wait.deadline;
   return Deadline{wait.deadline->time + wait.slack};
 }
@@ -105,29 +104,43 @@ Outcome attempt_to_finish(Thread& thread) {
   }
 }
 
+// `visit` may change any thread, and so which ones are watched.
+template <class Function>
+void visit_watched_threads(Kernel& kernel, const Function& visit) {
+  const auto& watched = kernel.index.watched();
+  for (auto entry = watched.begin(); entry != watched.end();) {
+    const auto [age, thread] = *entry;
+    visit(*thread);
+    kernel.index.update(*thread);
+    entry = watched.upper_bound(age);
+  }
+}
+
 // Ends the waits that can end.
 void wake_threads(Kernel& kernel) {
   send_io_signals(kernel);
-  for (const auto& thread : kernel.threads) {
-    if (thread->held_until && *thread->held_until <= kernel.now()) {
-      thread->held_until.reset();
-      thread->ticket = ++kernel.next_ticket;
+  for (const ClockKind clock : kClocks) kernel.index.watch_due_sleepers(clock, kernel.now(clock));
+  visit_watched_threads(kernel, [&](Thread& thread) {
+    if (thread.held_until && *thread.held_until <= kernel.now()) {
+      thread.held_until.reset();
+      thread.ticket = ++kernel.next_ticket;
     }
-    if (has_active_wait(*thread)) {
-      if (const Outcome result = attempt_to_finish(*thread)) {
-        kernel.finish_call(*thread, *result);
-      } else if (is_due(kernel, deadline_of(kernel, thread->wait))) {
-        kernel.finish_call(*thread, thread->wait.on_timeout);
+    if (has_active_wait(thread)) {
+      if (const Outcome result = attempt_to_finish(thread)) {
+        kernel.finish_call(thread, *result);
+      } else if (is_due(kernel, deadline_of(kernel, thread.wait))) {
+        kernel.finish_call(thread, thread.wait.on_timeout);
       }
     }
-    deliver_signal(kernel, *thread);
-  }
+    deliver_signal(kernel, thread);
+  });
 }
 
 void unpark(Kernel& kernel, Thread& thread) {
   thread.spin.unpark(kernel.spin_counters);
   thread.state = State::kReady;
   thread.ticket = ++kernel.next_ticket;
+  kernel.index.update(thread);
 }
 
 // Lets parked threads look at memory again, if another thread has run since they did. A loop may
@@ -136,68 +149,101 @@ void unpark(Kernel& kernel, Thread& thread) {
 void unpark_threads(Kernel& kernel) {
   std::vector<Thread*> unchanged;
   bool has_unparked = false;
-  for (const auto& thread : kernel.threads) {
-    if (thread->state != State::kParked) continue;
-    if (!thread->spin.has_news(kernel.spin_counters)) {
-      unchanged.push_back(thread.get());
-      continue;
-    }
-    unpark(kernel, *thread);
+  visit_watched_threads(kernel, [&](Thread& thread) {
+    if (thread.state != State::kParked) return;
+    if (!thread.spin.has_news(kernel.spin_counters)) return unchanged.push_back(&thread);
+    unpark(kernel, thread);
     has_unparked = true;
-  }
+  });
   if (has_unparked || unchanged.size() < 2) return;
   for (Thread* thread : unchanged) {
     if (thread->spin.can_turn() && !thread->process.is_stopped) return unpark(kernel, *thread);
   }
 }
 
-std::vector<Thread*> runnable_threads(Kernel& kernel) {
+void find_runnable_threads(Kernel& kernel) {
   wake_threads(kernel);
   kernel.sweep();
   if (kernel.instruments != nullptr) kernel.instruments->stalls().report_ended();
-  std::vector<Thread*> runnable;
-  for (const auto& thread : kernel.threads) {
-    CHECK(thread->state != State::kFinished);
-    if (thread->loading_since && has_loaded(kernel, *thread)) thread->loading_since.reset();
-    if (is_runnable(*thread)) runnable.push_back(thread.get());
+  for (auto entry = kernel.index.watched().begin(); entry != kernel.index.watched().end();) {
+    Thread& thread = *entry++->second;
+    if (!thread.loading_since || !has_loaded(kernel, thread)) continue;
+    thread.loading_since.reset();
+    kernel.index.update(thread);
   }
-  return runnable;
+}
+
+uint64_t priority_of(const Kernel& kernel, const Thread& thread) {
+  return kernel.port->priority(thread.id, thread.yields, thread.steps);
+}
+
+// The runnable thread at `position` in the order that Port::choose_thread() describes.
+Thread& runnable_at(const Kernel& kernel, size_t position) {
+  const auto& runnable = kernel.index.runnable();
+  if (priority_of(kernel, *runnable.begin()->second) != 0) {
+    std::vector<std::tuple<uint64_t, bool, uint64_t, Thread*>> ranked;
+    for (const auto& [turn, thread] : runnable)
+      ranked.emplace_back(priority_of(kernel, *thread), thread != kernel.current, thread->ticket,
+                          thread);
+    std::sort(ranked.begin(), ranked.end());  // no two tickets are equal
+    return *std::get<Thread*>(ranked.at(position));
+  }
+  if (kernel.current != nullptr && is_runnable(*kernel.current) && position-- == 0)
+    return *kernel.current;
+  const auto found = std::ranges::find_if(runnable, [&](const auto& entry) {
+    return entry.second != kernel.current && position-- == 0;
+  });
+  CHECK(found != runnable.end());
+  return *found->second;
+}
+
+// Null unless a thread that runs first is runnable.
+Thread* urgent_thread(const Kernel& kernel) {
+  const auto& runnable = kernel.index.runnable();
+  return !runnable.empty() && runnable.begin()->second->runs_first ? runnable.begin()->second
+                                                                   : nullptr;
 }
 
 Thread* choose_thread(Kernel& kernel) {
+  const auto& runnable = kernel.index.runnable();
   expire_timers(kernel);
-  std::vector<Thread*> runnable = runnable_threads(kernel);
+  find_runnable_threads(kernel);
   if (runnable.empty()) {
     // A second pass also finds a reader whom a waiting writer has served in the first.
     unpark_threads(kernel);
-    runnable = runnable_threads(kernel);
+    find_runnable_threads(kernel);
   }
-  if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.front();
-  const auto rank = [&](const Thread* thread) {
-    return std::tuple(kernel.port->priority(thread->id, thread->yields, thread->steps),
-                      thread != kernel.current, thread->ticket);
-  };
-  std::sort(runnable.begin(), runnable.end(),
-            [&](const Thread* a, const Thread* b) { return rank(a) < rank(b); });
-  const size_t chosen = kernel.port->choose_thread(runnable.size());
-  if (chosen != 0) ++runnable.front()->yields;
-  return runnable.at(chosen);
+  if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.begin()->second;
+  if (Thread* const urgent = urgent_thread(kernel)) return urgent;
+  Thread& first = runnable_at(kernel, 0);
+  const size_t position = kernel.port->choose_thread(runnable.size());
+  if (position == 0) return &first;
+  Thread& chosen = runnable_at(kernel, position);
+  ++first.yields;
+  return &chosen;
 }
 
 bool must_stop(const Kernel& kernel) { return kernel.stops_at_line && kernel.output->first_line(); }
 
-// Puts the thread that ran last behind the others.
+// A thread that waits for a futex keeps its place among the waiters.
+void put_behind_others(Kernel& kernel, Thread& thread) {
+  if (thread.futex) return;
+  thread.ticket = ++kernel.next_ticket;
+  kernel.index.update(thread);
+}
+
+// Ends the turn of the thread that ran last.
 void give_way(Kernel& kernel) {
   Thread* const last = std::exchange(kernel.current, nullptr);
   if (last == nullptr || last->state == State::kFinished) return;
   ++last->yields;
-  if (!last->futex) last->ticket = ++kernel.next_ticket;
+  put_behind_others(kernel, *last);
 }
 
 void take_step(Kernel& kernel, Thread& thread) {
   CHECK(is_runnable(thread) && !thread.tracee.is_running());
-  if (kernel.current != nullptr && kernel.current != &thread && !kernel.current->futex)
-    kernel.current->ticket = ++kernel.next_ticket;
+  if (kernel.current != nullptr && kernel.current != &thread)
+    put_behind_others(kernel, *kernel.current);
   kernel.current = &thread;
   ++thread.steps;
   if (kernel.instruments != nullptr) {
@@ -208,9 +254,12 @@ void take_step(Kernel& kernel, Thread& thread) {
   // A loop that has left its lock only to wake a waiter would take the lock again at once.
   const bool gives_way = thread.spin.finish_leaving();
   if (gives_way) give_way(kernel);
-  if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel) && !gives_way)
+  const bool is_preempted = !thread.runs_first && urgent_thread(kernel) != nullptr;
+  if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel) && !gives_way &&
+      !is_preempted)
     run_until_call(kernel, thread);
   thread.spin.end_step(kernel.spin_counters);
+  kernel.index.update(thread);
   CHECK(thread.state == State::kFinished || !thread.tracee.is_running());
 }
 
@@ -222,7 +271,11 @@ std::optional<Duration> time_to_next_deadline(const Kernel& kernel) {
     if (deadline->clock == ClockKind::kWall) left = std::min(left, kWallClockRecheck);
     nearest = std::min(nearest.value_or(Duration::max()), left + kTimerSlack);
   };
-  for (const auto& thread : kernel.threads) {
+  for (const ClockKind clock : kClocks) {
+    const auto& sleepers = kernel.index.sleepers(clock);
+    if (!sleepers.empty()) consider(sleepers.begin()->second->wait.deadline);
+  }
+  for (const auto& [age, thread] : kernel.index.watched()) {
     if (has_active_wait(*thread)) consider(deadline_of(kernel, thread->wait));
     if (thread->held_until) consider(Deadline{*thread->held_until});
     if (thread->loading_since) consider(Deadline{*thread->loading_since + kMinLoadingTime});
@@ -242,6 +295,14 @@ void end_busy_slice(Kernel& kernel) {
   give_way(kernel);
 }
 
+// The clock has moved while a thread worked, so it goes behind those whose waits have ended.
+void end_turn_of_work(Kernel& kernel) {
+  expire_timers(kernel);
+  wake_threads(kernel);
+  unpark_threads(kernel);
+  give_way(kernel);
+}
+
 // Chooses a thread, after sleeps that end by `horizon` if all threads wait.
 Thread* choose_thread_until(Kernel& kernel, Duration horizon) {
   for (;;) {
@@ -255,13 +316,15 @@ Thread* choose_thread_until(Kernel& kernel, Duration horizon) {
 // Takes steps, the first with `thread`. Returns true if all threads wait.
 bool run_threads(Kernel& kernel, Thread* thread) {
   const Duration horizon = kernel.now() + kMaxRunAhead;
+  const Duration end_of_turn = kernel.now() + kTurnOfWork;
   kernel.burst_clock.resume();
   std::optional<Ticker> ticker;
   std::chrono::microseconds period{};
   for (; thread != nullptr; thread = choose_thread_until(kernel, horizon)) {
     // The world sees a disk operation before anything that the program does later.
     if (kernel.options.data != nullptr && kernel.options.data->has_operation()) return false;
-    if (period != tick_period(kernel)) ticker.emplace(period = tick_period(kernel));
+    const std::chrono::microseconds wanted = kernel.search_pace.tick_period();
+    if (std::exchange(period, wanted) != wanted) ticker.emplace(period);
     take_step(kernel, *thread);
     require_no_shortage();
     if (kernel.instruments != nullptr) kernel.instruments->stalls().report_ended();
@@ -271,6 +334,10 @@ bool run_threads(Kernel& kernel, Thread* thread) {
     if (must_stop(kernel)) return false;
     if (++kernel.burst_steps % kStepsPerSlice == 0) {
       end_busy_slice(kernel);
+      return false;
+    }
+    if (kernel.now() >= end_of_turn && !kernel.options.has_first_rules) {
+      end_turn_of_work(kernel);
       return false;
     }
   }
@@ -287,6 +354,7 @@ void begin_burst(Kernel& kernel) {
 
 std::optional<Duration> run_slice(Kernel& kernel) {
   kernel.synchronize_clock();
+  if (kernel.burst_steps == 0) kernel.burst_began = kernel.now();
   if (Thread* const first = choose_thread(kernel)) {
     pin_supervisor();
     match_traps();
@@ -294,8 +362,8 @@ std::optional<Duration> run_slice(Kernel& kernel) {
   }
   kernel.busy_slices = 0;
   // Loading a program is work, so a loop that only starts programs still reaches the step limit.
-  const auto is_loading = [](const auto& thread) { return thread->loading_since.has_value(); };
-  if (std::none_of(kernel.threads.begin(), kernel.threads.end(), is_loading)) begin_burst(kernel);
+  const auto is_loading = [](const auto& entry) { return entry.second->loading_since.has_value(); };
+  if (std::ranges::none_of(kernel.index.watched(), is_loading)) begin_burst(kernel);
   return time_to_next_deadline(kernel);
 }
 

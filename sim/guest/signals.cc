@@ -43,12 +43,17 @@ bool is_orphaned_group(const Kernel& kernel, int group) {
   });
 }
 
+void update_index(Kernel& kernel, const Process& process) {
+  for (Thread* thread : kernel.threads_of(process)) kernel.index.update(*thread);
+}
+
 // Stops or continues `process`, and tells its parent. `status` is as wait(2) reports it.
 void change_job_status(Kernel& kernel, Process& process, int status) {
   const bool stops = status != kContinuedStatus;
   if (process.is_stopped == stops) return;
   process.is_stopped = stops;
   process.job_status = status;
+  update_index(kernel, process);
   Process* const parent = kernel.find_process(process.parent);
   if (parent != nullptr && (parent->actions[SIGCHLD].flags & SA_NOCLDSTOP) == 0)
     send_signal(kernel, *parent, signal_of_child(process, status));
@@ -150,6 +155,7 @@ void send_signal(Kernel& kernel, Process& process, const siginfo_t& info, Thread
                       std::any_of(pending.begin(), pending.end(),
                                   [&](const siginfo_t& one) { return one.si_signo == number; });
   if (!merges && pending.size() < kMaxPendingSignals) pending.push_back(info);
+  thread == nullptr ? update_index(kernel, process) : kernel.index.update(*thread);
 }
 
 uint64_t pending_signals(const Thread& thread) {

@@ -39,6 +39,10 @@ timeval to_timeval(Duration duration) {
 }
 
 // The vDSO answers most readings. A thread that gets here has made many in a row.
+Outcome after_reading(const Call& call, int64_t result) {
+  return call.thread.polls_clock ? call.fruitless(result) : result;
+}
+
 Outcome sys_clock_gettime(const Call& call) {
   const int id = call.integer(0);
   if (measures_processor_time(id)) {
@@ -46,19 +50,19 @@ Outcome sys_clock_gettime(const Call& call) {
     return 0;
   }
   call.write(call[1], to_timespec(call.kernel.read_clock(clock_kind(id))));
-  return call.fruitless(0);
+  return after_reading(call, 0);
 }
 
 Outcome sys_gettimeofday(const Call& call) {
   call.write(call[0], to_timeval(call.kernel.read_clock(ClockKind::kWall)));
   call.write(call[1], uint64_t{0});  // the time zone
-  return call.fruitless(0);
+  return after_reading(call, 0);
 }
 
 Outcome sys_time(const Call& call) {
   const time_t seconds = to_timespec(call.kernel.read_clock(ClockKind::kWall)).tv_sec;
   call.write(call[0], seconds);
-  return call.fruitless(seconds);
+  return after_reading(call, seconds);
 }
 
 Outcome sys_clock_getres(const Call& call) {
@@ -111,7 +115,9 @@ ClockKind clock_to_wait_on(const Call& call) {
   return clock_kind(id);
 }
 
-Duration processor_time(const Kernel& kernel) { return std::chrono::microseconds(kernel.calls); }
+Duration processor_time(const Kernel& kernel) {
+  return std::chrono::microseconds(kernel.calls) + kernel.time_of_work;
+}
 
 Family clock_calls() {
   return {{"clock_gettime", sys_clock_gettime},

@@ -11,18 +11,16 @@
 namespace seedbed::guest {
 namespace {
 
-// The waiters of `key` in the memory of `process`, in the order of their arrival.
+// The first `count` waiters of `key` in the memory of `process`, in the order of their arrival.
 std::vector<Thread*> futex_waiters(const Kernel& kernel, const Process& process,
-                                   const FutexWait& key) {
+                                   const FutexWait& key, int64_t count) {
+  const auto& all = kernel.index.futex_waiters();
+  const auto end = all.lower_bound({process.address_space, key.address + 1, 0});
   std::vector<Thread*> waiters;
-  for (const auto& thread : kernel.threads) {
-    const std::optional<FutexWait>& futex = thread->futex;
-    if (thread->state == Thread::State::kWaiting && futex && futex->address == key.address &&
-        (futex->bits & key.bits) != 0 && thread->process.address_space == process.address_space)
-      waiters.push_back(thread.get());
+  for (auto entry = all.lower_bound({process.address_space, key.address, 0});
+       entry != end && std::ssize(waiters) < count; ++entry) {
+    if ((entry->second->futex->bits & key.bits) != 0) waiters.push_back(entry->second);
   }
-  std::sort(waiters.begin(), waiters.end(),
-            [](const Thread* a, const Thread* b) { return a->ticket < b->ticket; });
   return waiters;
 }
 
@@ -53,10 +51,9 @@ Outcome wait_for_futex(const Call& call, const FutexWait& key,
 
 int64_t requeue_futex(const Call& call, const FutexWait& key) {
   int64_t affected = wake_futex(call.kernel, call.process, key, call.integer(2));
-  int64_t left = call.integer(3);
-  for (Thread* waiter : futex_waiters(call.kernel, call.process, key)) {
-    if (left-- <= 0) break;
+  for (Thread* waiter : futex_waiters(call.kernel, call.process, key, call.integer(3))) {
     waiter->futex->address = call[4];
+    call.kernel.index.update(*waiter);
     ++affected;
   }
   return affected;
@@ -155,12 +152,12 @@ Outcome sys_sched_yield(const Call& call) {
 
 int64_t wake_futex(Kernel& kernel, const Process& process, const FutexWait& key, int64_t count) {
   int64_t woken = 0;
-  for (Thread* waiter : futex_waiters(kernel, process, key)) {
-    if (woken >= count) break;
+  for (Thread* waiter : futex_waiters(kernel, process, key, count)) {
     kernel.finish_call(*waiter, 0);
     ++woken;
   }
-  if (!key.is_private) woken += wake_other_processes(kernel, process, key);
+  if (!key.is_private && kernel.processes.size() > 1)
+    woken += wake_other_processes(kernel, process, key);
   return std::min(woken, count);
 }
 

@@ -3,12 +3,21 @@
 #include <linux/securebits.h>
 #include <sys/prctl.h>
 
+#include <algorithm>
 #include <array>
 
 #include "sim/guest/calls/table.h"
+#include "sim/guest/code/runtime_files.h"
 
 namespace seedbed::guest {
 namespace {
+
+bool is_compiler(const Thread& thread) {
+  const auto has_it = [&](const KnownRuntime& runtime) {
+    return std::ranges::count(runtime.compiler_threads, thread.name) > 0;
+  };
+  return std::ranges::any_of(known_runtimes(), has_it) && uses_runtime(thread.tracee.id(), has_it);
+}
 
 // Programs try these options, which not every kernel has.
 constexpr int kPrctlNameMemory = 0x53564d41;
@@ -70,6 +79,7 @@ Outcome sys_prctl(const Call& call) {
   switch (call.integer(0)) {
     case PR_SET_NAME:
       call.thread.name = call.read_string(call[1]).substr(0, kMaxThreadNameBytes);
+      call.thread.runs_first = !call.kernel.options.has_first_rules && is_compiler(call.thread);
       return 0;
     case PR_GET_NAME: {
       std::array<char, kMaxThreadNameBytes + 1> name{};

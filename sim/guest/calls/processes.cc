@@ -129,7 +129,8 @@ Outcome sys_exit_group(const Call& call) {
 }
 
 Outcome sys_exit(const Call& call) {
-  if (call.kernel.threads_of(call.process).size() == 1) return sys_exit_group(call);
+  const Thread* const heir = call.kernel.sibling_of(call.thread);
+  if (heir == nullptr) return sys_exit_group(call);
   Tracee& tracee = call.thread.tracee;
   release_robust_futexes(call.kernel, call.thread);
   if (call.thread.id == call.process.id) call.process.name = call.thread.name;
@@ -144,12 +145,10 @@ Outcome sys_exit(const Call& call) {
       tracee.resume();
     } while (tracee.wait_for_stop().kind != Stop::kEnded);
   }
-  call.thread.state = Thread::State::kFinished;
-  call.kernel.needs_sweep = true;
-  const int heir = call.kernel.threads_of(call.process).front()->id;
+  call.kernel.finish_thread(call.thread);
   for (const auto& child : call.kernel.processes) {
     if (child->parent_thread != call.thread.id) continue;
-    child->parent_thread = heir;
+    child->parent_thread = heir->id;
     send_signal(call.kernel, *child,
                 signal_from(call.process, child->parent_death_signal, SI_USER));
   }

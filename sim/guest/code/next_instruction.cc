@@ -47,6 +47,7 @@ void add_operand(const Tracee& tracee, const ZydisDecodedInstruction& decoded,
   next.reads_memory |= operand.actions == ZYDIS_OPERAND_ACTION_READ &&
                        operand.visibility != ZYDIS_OPERAND_VISIBILITY_HIDDEN;
   if (is_read) {
+    next.inputs.push_back({address, operand.size / 8U});
     next.memory_values =
         quick_hash(tracee.read_available(address, operand.size / 8), next.memory_values);
   }
@@ -77,9 +78,12 @@ NextInstruction next_instruction(const Tracee& tracee) {
   std::array<ZydisDecodedOperand, ZYDIS_MAX_OPERAND_COUNT> operands{};
   const ZyanStatus status =
       ZydisDecoderDecodeFull(&decoder, code.data(), code.size(), &decoded, operands.data());
-  if (!ZYAN_SUCCESS(status) || decoded.mnemonic == ZYDIS_MNEMONIC_NOP) return {};
+  if (!ZYAN_SUCCESS(status)) return {};
+  const MemoryRange own_bytes{tracee.registers().instruction_pointer(), decoded.length};
+  if (decoded.mnemonic == ZYDIS_MNEMONIC_NOP) return {.inputs = {own_bytes}};
   NextInstruction next{.is_atomic = (decoded.attributes & ZYDIS_ATTRIB_HAS_LOCK) != 0,
-                       .is_pause = decoded.mnemonic == ZYDIS_MNEMONIC_PAUSE};
+                       .is_pause = decoded.mnemonic == ZYDIS_MNEMONIC_PAUSE,
+                       .inputs = {own_bytes}};
   if (const ZydisAccessedFlags* const flags = decoded.cpu_flags) {
     next.sets_flags = flags->modified != 0;
     next.tests_flags = (flags->tested & ~ZYDIS_CPUFLAG_OF) != 0;

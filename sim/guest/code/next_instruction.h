@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "sim/guest/trace/tracee.h"
 
@@ -14,6 +15,8 @@ struct NextInstruction {
   bool reads_memory = false;  // and does not write it; the stack does not count
   bool sets_flags = false;
   bool tests_flags = false;  // apart from the overflow flag
+
+  std::vector<MemoryRange> inputs = {};  // its own bytes, and the memory that it reads
 
   // Hashes of its operands.
   uint64_t addresses = 0;

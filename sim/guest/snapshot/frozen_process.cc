@@ -77,6 +77,7 @@ FrozenProcess::FrozenProcess(Kernel& kernel, const Process& process, Kernel& kee
 
 FrozenProcess::~FrozenProcess() {
   if (getpid() == keeper_.supervisor) keeper_.kill_processes();
+  keeper_.index = {};
   keeper_.threads.clear();
   keeper_.processes.clear();
 }
@@ -142,6 +143,7 @@ void FrozenProcess::thaw(Kernel& kernel, const std::shared_ptr<Command>& command
     static_cast<ThreadAttributes&>(thread) = frozen.attributes;
     thread.tracee = *tracee++;
     if (frozen.is_in_call) thread.state = Thread::State::kAtCall;
+    kernel.index.update(thread);
   }
   const Call call(kernel, *kernel.threads.back(), {});
   for (const FrozenDescription& frozen : descriptions_) {

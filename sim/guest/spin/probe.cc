@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -15,7 +16,10 @@ namespace seedbed::guest {
 namespace {
 
 constexpr size_t kStackBytesCompared = 512;
-constexpr size_t kMinRounds = 3;
+// Two rounds that read the same values write the same values, so every further round does too.
+constexpr size_t kRoundsOfCycle = 2;
+constexpr size_t kMinRounds = 3;  // of a survey
+constexpr size_t kMaxVisitsForRecurrence = 32;
 constexpr size_t kMinSteps = 24;
 constexpr size_t kStepsToSurveyLoop = 4000;
 
@@ -32,11 +36,11 @@ class StateSequence {
   }
   size_t size() const { return states_.size(); }
   size_t period() const { return size() - borders_.back(); }
-  bool repeats() const { return size() >= std::max(kMinSteps, kMinRounds * period()); }
+  bool repeats(size_t rounds) const { return size() >= std::max(kMinSteps, rounds * period()); }
 
   // The position in the cycle at which its least rotation begins.
   size_t canonical_phase() const {
-    CHECK(repeats());  // so every rotation lies within the sequence
+    CHECK(repeats(2));  // so every rotation lies within the sequence
     const auto rotation = [&](size_t phase) { return states_.data() + phase; };
     size_t least = 0;
     for (size_t phase = 1; phase < period(); ++phase) {
@@ -65,28 +69,65 @@ uint64_t state_of(const Tracee& tracee) {
                     mix(registers.hash(), arch::hash_vector_registers(tracee.id())));
 }
 
+// Stops the thread if a whole tick passes first.
+Stop run_briefly(Tracee& tracee) {
+  tracee.resume();
+  for (int ticks = 0; ticks < 2; ++ticks) {
+    if (const Stop stop = tracee.wait(); stop.kind != Stop::kStillRunning) return stop;
+  }
+  tracee.interrupt();
+  return tracee.wait_for_stop();
+}
+
 }  // namespace
+
+bool is_trap_of_debug_register(const siginfo_t& info) {
+  constexpr int kHardwareBreakpoint = 4;  // TRAP_HWBKPT
+  return info.si_signo == SIGTRAP && info.si_code == kHardwareBreakpoint;
+}
+
+Recurrence watch_for_recurrence(Tracee& tracee) {
+  if (!arch::set_debug_registers(tracee.id(), {tracee.registers().instruction_pointer()}))
+    return {.is_seen = true};
+  Recurrence recurrence;
+  for (std::set<uint64_t> states; !recurrence.is_seen && states.size() < kMaxVisitsForRecurrence;) {
+    const Stop stop = run_briefly(tracee);
+    if (stop.kind != Stop::kSignal || !is_trap_of_debug_register(tracee.signal_info())) {
+      if (stop.kind != Stop::kInterrupted) recurrence.stop = stop;
+      break;
+    }
+    recurrence.is_seen = !states.insert(state_of(tracee)).second;
+  }
+  arch::set_debug_registers(tracee.id(), {});
+  return recurrence;
+}
 
 SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps, uint64_t pending_signals) {
   StateSequence states;
+  StateSequence states_and_values;  // a counter in memory shows only in what the instructions read
+  SpinProbe probe;
+  std::vector<bool> is_atomic;
   do {
     if (states.size() > std::max(max_steps, kMinSteps)) return {};
-    if (const auto stop = step_unless_signalled(tracee, pending_signals)) return {.stop = stop};
-    states.add(state_of(tracee));
-  } while (!states.repeats());
-  const size_t period = states.period();
-  const size_t goal = states.canonical_phase();
-  // A counter in memory shows only in what the instructions read.
-  std::vector<uint64_t> values;
-  size_t atomics = 0;
-  for (size_t i = 0; i < 2 * period || (states.size() - 1 + i) % period != goal; ++i) {
     const NextInstruction next = next_instruction(tracee);
-    values.push_back(next.memory_values);
-    if (next.memory_values != values[i % period]) return {};
-    if (i < period && next.is_atomic) ++atomics;
+    probe.cycle.push_back(tracee.registers().instruction_pointer());
+    is_atomic.push_back(next.is_atomic);
+    for (const MemoryRange& range : next.inputs) probe.inputs.add(range);
+    if (const auto stop = step_unless_signalled(tracee, pending_signals)) return {.stop = stop};
+    const uint64_t state = state_of(tracee);
+    states.add(state);
+    states_and_values.add(mix(state, next.memory_values));
+  } while (!states_and_values.repeats(kRoundsOfCycle));
+  const size_t period = states.period();
+  if (period != states_and_values.period()) return {};  // then no state marks a point of the cycle
+  const size_t goal = states.canonical_phase();
+  for (size_t position = states.size() - 1; position % period != goal; ++position) {
     if (const auto stop = step_once(tracee)) return {.stop = stop};
   }
-  return {.period = period, .atomics = atomics};
+  probe.cycle.resize(period);
+  is_atomic.resize(period);
+  probe.atomics = static_cast<size_t>(std::ranges::count(is_atomic, true));
+  return probe;
 }
 
 std::optional<Stop> step_to_atomic(Tracee& tracee, size_t count, size_t max_steps) {
@@ -124,9 +165,9 @@ LoopSurvey survey_loop(Tracee& tracee, uint64_t pending_signals) {
   if (!std::all_of(visits.begin(), visits.end(), is_rare)) std::erase_if(visits, is_rare);
   CHECK(!visits.empty());
   const auto head = visits.begin()->first;
-  LoopSurvey loop{
-      .head = head.second,
-      .waits = pauses || (polls && branches && decisions.size() > 0 && decisions.repeats())};
+  LoopSurvey loop{.head = head.second,
+                  .waits = pauses || (polls && branches && decisions.size() > 0 &&
+                                      decisions.repeats(kMinRounds))};
   for (const auto& [where, count] : visits) loop.shape += scramble(where.second % kPageBytes);
   for (size_t step = 0; step < kStepsToSurveyLoop && place() != head && !loop.stop; ++step)
     loop.stop = step_unless_signalled(tracee, pending_signals);

@@ -8,16 +8,30 @@
 
 #include <cstddef>
 #include <optional>
+#include <vector>
 
+#include "sim/guest/spin/loop_inputs.h"
 #include "sim/guest/trace/tracee.h"
 
 namespace seedbed::guest {
 
 struct SpinProbe {
-  size_t period = 0;         // in instructions; 0: the thread does not spin
-  size_t atomics = 0;        // in one period
+  std::vector<Address> cycle = {};  // the instructions of one period; empty: it does not spin
+  size_t atomics = 0;               // in one period
+  LoopInputs inputs = {};
   std::optional<Stop> stop;  // set if the thread ran into a call, a signal or its end
 };
+
+struct Recurrence {
+  bool is_seen = false;
+  std::optional<Stop> stop;
+};
+
+// A cheap test before a probe: lets a stopped thread return to its present instruction a few times,
+// at full speed, and looks whether a state recurs there. Without debug registers that is assumed.
+// The thread must have neither pending signals nor spin sites.
+Recurrence watch_for_recurrence(Tracee& tracee);
+bool is_trap_of_debug_register(const siginfo_t& info);
 
 // Steps a stopped thread through about `max_steps` instructions, in search of a cycle.
 // A call that unblocks one of the `pending_signals` ends the probe with Stop::kCallBoundary.

@@ -119,6 +119,17 @@ std::optional<Stop> Instruments::step_for_walk(Thread& thread) {
   return step_once(thread.tracee);
 }
 
+std::optional<Stop> Instruments::step_without_visit(Thread& thread) {
+  thread.stalled_at = 0;
+  const std::optional<Breakpoints::Hit> hit =
+      thread.process.breakpoints->hit_at(thread.tracee.registers().instruction_pointer());
+  if (!hit || hit->site == nullptr) return step_for_walk(thread);
+  Breakpoints::lift(thread.tracee, *hit);
+  const std::optional<Stop> stop = step_once(thread.tracee);
+  Breakpoints::restore(thread.tracee, *hit);
+  return stop;
+}
+
 void Instruments::at_call(Thread& thread) {
   const SystemCall call = thread.tracee.registers().call();
   if (changes_signal_mask(call)) return;

@@ -36,6 +36,9 @@ class Instruments {
   std::optional<Breakpoints::Hit> recognise_breakpoint(Thread& thread);
   std::optional<Stop> at_breakpoint(Thread& thread, const Breakpoints::Hit& hit);
 
+  // Executes one instruction as if it had no breakpoint.
+  std::optional<Stop> step_without_visit(Thread& thread);
+
   // Call it right before a call takes effect.
   static void follow_memory_call(const Thread& thread);
 

@@ -20,7 +20,7 @@
 
 #include <cpuid.h>
 
-// The offsets 0, 8 and 16 from %r8 are the fields of ClockPage. The masks are sets of clock ids:
+// The offsets 0, 8, 16 and 24 from %r8 are the fields of ClockPage. The masks are sets of clock ids:
 // 0xf3 has those that need no system call, and 0x21 those that show the time of day.
 asm(R"(
   .pushsection .rodata
@@ -29,7 +29,11 @@ asm(R"(
     decq 16(%r8)
     js \slow
     addq $200, (%r8)
-    mov (%r8), %rax
+    decq 24(%r8)
+    jg 9f
+    movq $5, 24(%r8)
+    addq $1000, (%r8)
+9:  mov (%r8), %rax
   .endm
   .macro seedbed_split_seconds
     xor %edx, %edx
@@ -97,7 +101,8 @@ extern "C" {
 namespace seedbed::guest {
 namespace {
 
-static_assert(kClockPageAddress == 0x600000001000 && kClockReadCost.count() == 200,
+static_assert(kClockPageAddress == 0x600000001000 && kClockReadCost.count() == 200 &&
+                  kReadingsPerSlowOne == 5 && kDelayOfSlowReading.count() == 1000,
               "the code of the vDSO repeats these constants");
 
 // The words of user_regs_struct.

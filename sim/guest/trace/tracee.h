@@ -7,6 +7,7 @@
 
 #include <sys/types.h>
 
+#include <compare>
 #include <csignal>
 #include <cstddef>
 #include <cstdint>
@@ -21,6 +22,13 @@ namespace seedbed::guest {
 // Thrown to make the current system call of the program fail with this errno.
 struct CallError {
   int number = 0;
+};
+
+struct MemoryRange {
+  Address begin = 0;
+  size_t size = 0;
+
+  auto operator<=>(const MemoryRange&) const = default;
 };
 
 struct Stop {

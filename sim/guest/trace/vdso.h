@@ -24,10 +24,24 @@ inline constexpr int kVdsoDescriptor = 1023;
 // Each reading advances the clock, so that a loop that waits for a certain time ends.
 inline constexpr Duration kClockReadCost{200};
 
+// A program may repeat a loop until two readings show that it has taken measurable time. So every
+// so many readings, one takes longer.
+inline constexpr int64_t kReadingsPerSlowOne = 5;
+inline constexpr Duration kDelayOfSlowReading{1000};
+
 struct ClockPage {
+  // The code of the vDSO does the same.
+  void pay_for_reading() {
+    monotonic += kClockReadCost;
+    if (--until_slow_reading > 0) return;
+    until_slow_reading = kReadingsPerSlowOne;
+    monotonic += kDelayOfSlowReading;
+  }
+
   Duration monotonic{};
   Duration wall_offset{};  // the time of day minus `monotonic`
   int64_t reads_left = 0;  // further readings make a system call
+  int64_t until_slow_reading = kReadingsPerSlowOne;
 };
 
 class Vdso {

@@ -8,6 +8,7 @@
 #include "sim/child/host_limits.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/guest/deadlock.h"
+#include "sim/guest/work/untimed_work.h"
 #include "sim/run/plan/exec_names.h"
 #include "sim/run/plan/observations.h"
 
@@ -16,9 +17,10 @@ namespace seedbed::programs {
 Breakdown breakdown_of(const ChildFailure& failure) {
   using enum Breakdown::Kind;
   const auto* deadlock = dynamic_cast<const guest::Deadlock*>(&failure);
-  return {.kind = lies_with_host(failure.cause)        ? kNotTested
-                  : failure.cause == Cause::kOwnTimers ? kHasTimers
-                                                       : kFailed,
+  const bool is_untimed = dynamic_cast<const guest::UntimedWork*>(&failure) != nullptr;
+  return {.kind = lies_with_host(failure.cause) || is_untimed ? kNotTested
+                  : failure.cause == Cause::kOwnTimers        ? kHasTimers
+                                                              : kFailed,
           .cause = failure.cause,
           .what = failure.what(),
           .output = failure.output,
