@@ -23,9 +23,10 @@ namespace {
 
 using std::chrono::microseconds;
 
-// A probe costs about half as much as the computing that precedes it in its stretch.
-constexpr microseconds kTimePerProbeStep{40};
-constexpr size_t kMaxStepsOfProbe = 100'000;
+// A probe may take this many steps, or one for each kTimePerProbeStep of the stretch.
+constexpr size_t kStepsOfProbe = 6000;
+constexpr microseconds kTimePerProbeStep{200};
+constexpr size_t kReturnsOfProbe = 3;
 // Before a loop becomes a site, a probe rules out each cycle that a survey could take for waiting.
 constexpr size_t kStepsOfProbeAfterSurvey = 4000;
 constexpr size_t kMaxReportedSpinners = 3;
@@ -261,22 +262,30 @@ class Stretch {
   bool look_at_loop() {
     const Duration before = processor_time_of(kernel_.supervisor);
     SpinProbe probe = may_wait() ? probe_if_likely() : SpinProbe();
-    if (!probe.stop && probe.cycle.empty()) probe = survey();
+    if (!probe.stop && probe.cycle.instructions.empty()) probe = survey();
     // The kernel works about as long for the thread's stops as the supervisor does.
-    if (probe.cycle.empty()) pace_.add_miss(2 * (processor_time_of(kernel_.supervisor) - before));
+    if (probe.cycle.instructions.empty())
+      pace_.add_miss(2 * (processor_time_of(kernel_.supervisor) - before));
     time_at_tick_ = processor_time_of(thread_.process.host_id);
     return park_or_go_on(std::move(probe));
   }
 
   SpinProbe probe_if_likely() {
+    const SpinCycle& last = thread_.last_cycle;
     const bool can_watch = pending_signals(thread_) == 0 && thread_.spin_watch.addresses.empty();
-    if (can_watch && !pace_.is_in_known_loop(tracee_.registers().instruction_pointer())) {
+    const Address place = tracee_.registers().instruction_pointer();
+    if (can_watch && std::ranges::count(last.instructions, place) > 0) {
+      const Recurrence again = with_traps([&] { return return_to_cycle(tracee_, last); });
+      if (again.stop) return {.stop = again.stop};
+      if (again.is_seen) return {.cycle = last};
+    }
+    if (can_watch && !pace_.is_in_known_loop(place)) {
       const Recurrence recurrence = with_traps([&] { return watch_for_recurrence(tracee_); });
       if (!recurrence.is_seen) return {.stop = recurrence.stop};
     }
-    return probe_within(std::clamp<size_t>(elapsed_ / kTimePerProbeStep,
-                                           std::min(3 * pace_.longest_period(), kMaxStepsOfProbe),
-                                           kMaxStepsOfProbe));
+    const size_t steps = std::max({can_watch ? kStepsOfProbe : 0, 3 * pace_.longest_period(),
+                                   static_cast<size_t>(elapsed_ / kTimePerProbeStep)});
+    return probe_within({.steps = steps, .returns = kReturnsOfProbe});
   }
 
   // May make the loop a site, or end the program. Returns a cycle that it has found instead.
@@ -287,8 +296,8 @@ class Stretch {
     const LoopSurvey loop =
         with_traps([&] { return survey_loop(tracee_, pending_signals(thread_)); });
     if (may_wait() && !loop.stop && loop.waits) {
-      SpinProbe probe = probe_within(kStepsOfProbeAfterSurvey);
-      if (probe.stop || !probe.cycle.empty()) return probe;
+      SpinProbe probe = probe_within({.steps = kStepsOfProbeAfterSurvey});
+      if (probe.stop || !probe.cycle.instructions.empty()) return probe;
     }
     const bool reads_clock = !kernel_.options.has_first_rules &&
                              read_clock_at_ >= Duration(step_limit(kernel_)) / kPartsOfStepLimit;
@@ -302,26 +311,25 @@ class Stretch {
 
   // The thread was parked in `loop`, and most likely still spins.
   bool retry_loop(const SpinState::Loop& loop) {
-    if (loop.atomics > 0) return park_or_go_on(probe_within(3 * loop.period));
-    if (thread_.spin_inputs.have_changed(tracee_)) return true;
+    if (loop.atomics > 0) return park_or_go_on(probe_within({.steps = 3 * loop.period}));
+    if (thread_.last_cycle.inputs.have_changed(tracee_)) return true;
     park(loop);
     return false;
   }
 
-  SpinProbe probe_within(size_t max_steps) {
-    return with_traps([&] { return probe_for_spin(tracee_, max_steps, pending_signals(thread_)); });
+  SpinProbe probe_within(const ProbeLimits& limits) {
+    return with_traps([&] { return probe_for_spin(tracee_, limits, pending_signals(thread_)); });
   }
 
   bool park_or_go_on(SpinProbe probe) {
-    if (probe.cycle.empty()) return handle_any(probe.stop);
+    if (probe.cycle.instructions.empty()) return handle_any(probe.stop);
     report_spinner();
-    const SpinState::Loop loop{probe.cycle.size(), probe.atomics, tracee_.registers().hash()};
+    const SpinCycle& cycle = thread_.last_cycle = std::move(probe.cycle);
+    const SpinState::Loop loop{cycle.instructions.size(), cycle.atomics, cycle.registers};
     const size_t atomic = thread_.spin.atomic_to_park_at(loop.atomics);
     if (const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, loop.period); }))
       return handle(*stop);
-    pace_.add_spin(probe.cycle);
-    thread_.spin_inputs = std::move(probe.inputs);
-    thread_.spin_inputs.remember(tracee_);
+    pace_.add_spin(cycle.instructions);
     park(loop);
     return false;
   }

@@ -12,7 +12,7 @@ namespace seedbed::guest {
 class LoopInputs {
  public:
   void add(const MemoryRange& range) { ranges_.insert(range); }
-  // Call it where the thread is parked.
+  // Call it at the point of the cycle at which have_changed() will be called.
   void remember(const Tracee& tracee) { hash_ = hash_of_contents(tracee); }
   bool have_changed(const Tracee& tracee) const { return hash_ != hash_of_contents(tracee); }
 

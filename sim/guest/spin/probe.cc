@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -79,6 +80,23 @@ Stop run_briefly(Tracee& tracee) {
   return tracee.wait_for_stop();
 }
 
+// Nothing if the machine has no debug registers.
+std::optional<Recurrence> visit_until(Tracee& tracee, Address place,
+                                      const std::function<bool()>& is_goal) {
+  if (!arch::set_debug_registers(tracee.id(), {place})) return std::nullopt;
+  Recurrence recurrence;
+  for (size_t visit = 0; visit < kMaxVisitsForRecurrence && !recurrence.is_seen; ++visit) {
+    const Stop stop = run_briefly(tracee);
+    if (stop.kind != Stop::kSignal || !is_trap_of_debug_register(tracee.signal_info())) {
+      if (stop.kind != Stop::kInterrupted) recurrence.stop = stop;
+      break;
+    }
+    recurrence.is_seen = is_goal();
+  }
+  arch::set_debug_registers(tracee.id(), {});
+  return recurrence;
+}
+
 }  // namespace
 
 bool is_trap_of_debug_register(const siginfo_t& info) {
@@ -87,47 +105,52 @@ bool is_trap_of_debug_register(const siginfo_t& info) {
 }
 
 Recurrence watch_for_recurrence(Tracee& tracee) {
-  if (!arch::set_debug_registers(tracee.id(), {tracee.registers().instruction_pointer()}))
-    return {.is_seen = true};
-  Recurrence recurrence;
-  for (std::set<uint64_t> states; !recurrence.is_seen && states.size() < kMaxVisitsForRecurrence;) {
-    const Stop stop = run_briefly(tracee);
-    if (stop.kind != Stop::kSignal || !is_trap_of_debug_register(tracee.signal_info())) {
-      if (stop.kind != Stop::kInterrupted) recurrence.stop = stop;
-      break;
-    }
-    recurrence.is_seen = !states.insert(state_of(tracee)).second;
-  }
-  arch::set_debug_registers(tracee.id(), {});
-  return recurrence;
+  std::set<uint64_t> states;
+  const auto recurs = [&] { return !states.insert(state_of(tracee)).second; };
+  return visit_until(tracee, tracee.registers().instruction_pointer(), recurs)
+      .value_or(Recurrence{.is_seen = true});
 }
 
-SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps, uint64_t pending_signals) {
+Recurrence return_to_cycle(Tracee& tracee, const SpinCycle& cycle) {
+  const auto is_back = [&] {
+    return state_of(tracee) == cycle.state && !cycle.inputs.have_changed(tracee);
+  };
+  return visit_until(tracee, cycle.place, is_back).value_or(Recurrence());
+}
+
+SpinProbe probe_for_spin(Tracee& tracee, const ProbeLimits& limits, uint64_t pending_signals) {
   StateSequence states;
   StateSequence states_and_values;  // a counter in memory shows only in what the instructions read
-  SpinProbe probe;
+  SpinCycle cycle;
   std::vector<bool> is_atomic;
-  do {
-    if (states.size() > std::max(max_steps, kMinSteps)) return {};
+  const uint64_t first_state = state_of(tracee);
+  for (size_t returns = 0; !states_and_values.repeats(kRoundsOfCycle);) {
+    if (states.size() >= kMinSteps && (states.size() > limits.steps || returns >= limits.returns))
+      return {};
     const NextInstruction next = next_instruction(tracee);
-    probe.cycle.push_back(tracee.registers().instruction_pointer());
+    cycle.instructions.push_back(tracee.registers().instruction_pointer());
     is_atomic.push_back(next.is_atomic);
-    for (const MemoryRange& range : next.inputs) probe.inputs.add(range);
+    for (const MemoryRange& range : next.inputs) cycle.inputs.add(range);
     if (const auto stop = step_unless_signalled(tracee, pending_signals)) return {.stop = stop};
     const uint64_t state = state_of(tracee);
+    returns += state == first_state ? 1 : 0;
     states.add(state);
     states_and_values.add(mix(state, next.memory_values));
-  } while (!states_and_values.repeats(kRoundsOfCycle));
+  }
   const size_t period = states.period();
   if (period != states_and_values.period()) return {};  // then no state marks a point of the cycle
   const size_t goal = states.canonical_phase();
   for (size_t position = states.size() - 1; position % period != goal; ++position) {
     if (const auto stop = step_once(tracee)) return {.stop = stop};
   }
-  probe.cycle.resize(period);
+  cycle.instructions.resize(period);
   is_atomic.resize(period);
-  probe.atomics = static_cast<size_t>(std::ranges::count(is_atomic, true));
-  return probe;
+  cycle.atomics = static_cast<size_t>(std::ranges::count(is_atomic, true));
+  cycle.place = tracee.registers().instruction_pointer();
+  cycle.state = state_of(tracee);
+  cycle.registers = tracee.registers().hash();
+  cycle.inputs.remember(tracee);
+  return {.cycle = std::move(cycle)};
 }
 
 std::optional<Stop> step_to_atomic(Tracee& tracee, size_t count, size_t max_steps) {

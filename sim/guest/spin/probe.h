@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -15,27 +16,45 @@
 
 namespace seedbed::guest {
 
-struct SpinProbe {
-  std::vector<Address> cycle = {};  // the instructions of one period; empty: it does not spin
-  size_t atomics = 0;               // in one period
+// A cycle, and the point of it at which a probe has left the thread.
+struct SpinCycle {
+  std::vector<Address> instructions = {};  // of one period; empty: there is no cycle
+  size_t atomics = 0;                      // in one period
+  Address place = 0;
+  uint64_t state = 0;
+  uint64_t registers = 0;  // their hash
   LoopInputs inputs = {};
-  std::optional<Stop> stop;  // set if the thread ran into a call, a signal or its end
 };
+
+struct SpinProbe {
+  SpinCycle cycle = {};
+  std::optional<Stop> stop = {};  // set if the thread ran into a call, a signal or its end
+};
+
+struct ProbeLimits {
+  size_t steps = 0;
+  // To its first state. A loop that counts in memory returns there, but has no cycle.
+  size_t returns = SIZE_MAX;
+};
+
+// Steps a stopped thread in search of a cycle. A call that unblocks one of the `pending_signals`
+// ends the probe with Stop::kCallBoundary.
+SpinProbe probe_for_spin(Tracee& tracee, const ProbeLimits& limits, uint64_t pending_signals);
 
 struct Recurrence {
   bool is_seen = false;
-  std::optional<Stop> stop;
+  std::optional<Stop> stop = {};
 };
 
-// A cheap test before a probe: lets a stopped thread return to its present instruction a few times,
-// at full speed, and looks whether a state recurs there. Without debug registers that is assumed.
-// The thread must have neither pending signals nor spin sites.
-Recurrence watch_for_recurrence(Tracee& tracee);
-bool is_trap_of_debug_register(const siginfo_t& info);
+// These two let a stopped thread run at full speed to a few visits of one instruction, with a debug
+// register. The thread must have neither pending signals nor spin sites.
 
-// Steps a stopped thread through about `max_steps` instructions, in search of a cycle.
-// A call that unblocks one of the `pending_signals` ends the probe with Stop::kCallBoundary.
-SpinProbe probe_for_spin(Tracee& tracee, size_t max_steps, uint64_t pending_signals);
+// Looks whether a state recurs at the present instruction. That is assumed without debug registers.
+Recurrence watch_for_recurrence(Tracee& tracee);
+// Looks whether the thread is in `cycle` again. It is then where the probe has left it.
+Recurrence return_to_cycle(Tracee& tracee, const SpinCycle& cycle);
+
+bool is_trap_of_debug_register(const siginfo_t& info);
 
 // Steps a thread until it is before its `count`th atomic instruction, for at most `max_steps`. A
 // loop holds no lock before one of them. Returns the stop if anything else comes first.
