@@ -9,6 +9,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
+#include "sim/guest/trace/watchpoints.h"
 
 namespace seedbed::guest {
 namespace {
@@ -107,7 +108,12 @@ std::optional<Stop> step_once(Tracee& tracee) {
     const int cause = tracee.signal_info().si_code;
     if (cause != TRAP_TRACE && cause != TRAP_BRKPT) return stop;
     clear_pushed_trap_flag(tracee, before);
-    return std::nullopt;
+    if (cause != TRAP_TRACE || !arch::has_stepped_on_watched_data(tracee.id())) return std::nullopt;
+    // Real time decides when the search for spin loops steps, so a step must hide no watchpoint.
+    siginfo_t info = tracee.signal_info();
+    info.si_code = TRAP_HWBKPT;
+    tracee.set_signal_info(info);
+    return stop;
   }
 }
 

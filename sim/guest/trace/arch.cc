@@ -15,6 +15,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/trace/vdso.h"
+#include "sim/guest/trace/watchpoints.h"
 
 #if defined(__x86_64__)
 
@@ -352,18 +353,41 @@ uint64_t hash_vector_registers(pid_t thread) {
       {reinterpret_cast<const char*>(&registers), offsetof(user_fpregs_struct, padding)});
 }
 
-bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses) {
-  constexpr size_t kControl = 7;
+// The debug registers DR6 and DR7. The latter has four bits for the kind of each watchpoint.
+constexpr size_t kDebugStatus = 6;
+constexpr size_t kDebugControl = 7;
+constexpr uint64_t kWatchesDataByte = 3 << 16;
+
+bool set_watchpoints(pid_t thread, const std::vector<Watchpoint>& points) {
   const auto set = [&](size_t number, uint64_t value) {
     return ptrace(PTRACE_POKEUSER, thread, offsetof(user, u_debugreg) + number * sizeof(value),
                   value) == 0;
   };
   uint64_t enabled = 0;
-  for (size_t i = 0; i < addresses.size(); ++i) {
-    if (!set(i, addresses[i])) return false;
-    enabled |= uint64_t{1} << 2 * i;
+  for (size_t i = 0; i < points.size(); ++i) {
+    if (!set(i, points[i].address)) return false;
+    enabled |= uint64_t{1} << 2 * i | (points[i].is_data ? kWatchesDataByte << 4 * i : 0);
   }
-  return set(kControl, enabled);
+  return set(kDebugControl, enabled);
+}
+
+bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses) {
+  std::vector<Watchpoint> points;
+  for (const Address address : addresses) points.push_back({address});
+  return set_watchpoints(thread, points);
+}
+
+bool has_stepped_on_watched_data(pid_t thread) {
+  const auto get = [&](size_t number) {
+    const long value = ptrace(PTRACE_PEEKUSER, thread,
+                              offsetof(user, u_debugreg) + number * sizeof(uint64_t), nullptr);
+    return value == -1 ? 0 : static_cast<uint64_t>(value);
+  };
+  const uint64_t hits = get(kDebugStatus);
+  for (size_t i = 0; i < kDebugRegisters; ++i) {
+    if ((hits >> i & 1) != 0 && (get(kDebugControl) & kWatchesDataByte << 4 * i) != 0) return true;
+  }
+  return false;
 }
 
 void trap_time_stamp_counter(bool traps) {
@@ -440,6 +464,8 @@ std::string_view call_instruction() { return not_ported<std::string_view>(); }
 size_t clone_child_tid_argument() { return not_ported<size_t>(); }
 uint64_t hash_vector_registers(pid_t) { return not_ported<uint64_t>(); }
 bool set_debug_registers(pid_t, const std::vector<Address>&) { return not_ported<bool>(); }
+bool set_watchpoints(pid_t, const std::vector<Watchpoint>&) { return not_ported<bool>(); }
+bool has_stepped_on_watched_data(pid_t) { return not_ported<bool>(); }
 void trap_time_stamp_counter(bool) { not_ported(); }
 void trap_cpuid(bool) { not_ported(); }
 SystemCall call_that_traps_cpuid() { return not_ported<SystemCall>(); }
