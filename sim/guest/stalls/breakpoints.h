@@ -21,6 +21,8 @@
 
 namespace seedbed::guest {
 
+struct HotSpotLayout;
+
 class Breakpoints {
  public:
   struct StallSite {
@@ -79,6 +81,8 @@ class Breakpoints {
   bool has_stall_sites = false;  // as of the last scan
   bool is_shared = false;        // with another thread or, in part, another process
   bool generates_code = false;
+  std::shared_ptr<const HotSpotLayout> jvm;  // null unless JavaStalls has recognised one
+  Address java_loader = 0;  // of the program's class that has last started a thread
 
  private:
   std::optional<Hit> find(Address address);
