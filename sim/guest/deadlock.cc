@@ -10,6 +10,7 @@
 
 #include "sim/core/join.h"
 #include "sim/guest/code/call_stack.h"
+#include "sim/guest/frames/python_frames.h"
 #include "sim/guest/kernel.h"
 #include "sim/guest/net/stack.h"
 
@@ -151,7 +152,13 @@ std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*>
   for (size_t i = 0; i < threads.size(); ++i) {
     if (i == kMaxDumpedThreads) return fmt::format("{}and {} more\n", text, threads.size() - i);
     text += fmt::format("{} {}\n", title_in_dump(*threads[i]), activity_of(kernel, *threads[i]));
-    for (const Frame& frame : call_stack_of(threads[i]->tracee, kMaxDumpedFrames))
+    const Tracee& tracee = threads[i]->tracee;
+    const std::vector<Frame> native = call_stack_of(tracee, kMaxDumpedFrames);
+    if (!kernel.options.has_first_rules) {
+      for (const ScriptFrame& frame : python_frames_of(tracee, native, kMaxDumpedFrames))
+        text += fmt::format("  {}\n", frame.text());
+    }
+    for (const Frame& frame : native)
       text += fmt::format("  {}\n", source_place_of(frame, kernel.known_path(frame.path)).text());
   }
   return text;

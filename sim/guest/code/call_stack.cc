@@ -22,7 +22,7 @@ std::vector<Frame> call_stack_of(const Tracee& tracee, size_t max_frames) {
       continue;
     }
     const uint64_t offset = address - mapping->begin + mapping->offset;
-    frames.push_back({.path = mapping->path, .offset = offset});
+    frames.push_back({.path = mapping->path, .offset = offset, .address = address});
     code::with_binary(mapping->path, [&](code::Binary& binary) {
       state = binary.unwinder().caller_of(*state, binary.file.address_of(offset), tracee);
     });
@@ -34,6 +34,16 @@ SourcePlace source_place_of(const Frame& frame, const std::string& known_path) {
   SourcePlace place = source_place_of(frame.path, frame.offset);
   if (!known_path.empty()) place.binary = known_path.substr(known_path.rfind('/') + 1);
   return place;
+}
+
+Address exported_variable(const Frame& frame, std::string_view name) {
+  Address address = 0;
+  if (frame.path.empty()) return address;
+  code::with_binary(frame.path, [&](const code::Binary& binary) {
+    if (const uint64_t linked = binary.file.exported_variable(name))
+      address = linked + frame.address - binary.file.address_of(frame.offset);
+  });
+  return address;
 }
 
 }  // namespace seedbed::guest

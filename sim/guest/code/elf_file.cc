@@ -169,6 +169,23 @@ const std::vector<Relocation>& ElfFile::relocations() const {
   return relocations;
 }
 
+uint64_t ElfFile::exported_variable(std::string_view name) const {
+  if (!variables_) {
+    variables_.emplace();
+    const std::string_view names = dynamic_table(DT_STRTAB);
+    for (const Elf64_Shdr& section : sections_) {
+      if (section.sh_type != SHT_DYNSYM) continue;
+      for (ByteReader rows(bytes_of(section)); !rows.rest.empty();) {
+        const auto row = rows.read<Elf64_Sym>();
+        if (ELF64_ST_TYPE(row.st_info) == STT_OBJECT && row.st_shndx != SHN_UNDEF)
+          variables_->emplace(string_at(names, row.st_name), row.st_value);
+      }
+    }
+  }
+  const auto found = variables_->find(name);
+  return found == variables_->end() ? 0 : found->second;
+}
+
 uint64_t ElfFile::pointer_at(uint64_t address) const {
   const Relocation* relocation = find_range(relocations(), address);
   return relocation != nullptr ? relocation->target : value_at<uint64_t>(bytes_at(address));

@@ -8,6 +8,7 @@
 #include <libelf.h>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -56,6 +57,8 @@ class ElfFile {
   // Both are sorted by address. Among aliases, find_range() finds the first in the file.
   const std::vector<Symbol>& function_symbols() const;
   const std::vector<Relocation>& relocations() const;
+  // The address of a variable that the file defines for other files; 0 if there is none.
+  uint64_t exported_variable(std::string_view name) const;
   // The pointer that is stored at `address`, after relocation.
   uint64_t pointer_at(uint64_t address) const;
 
@@ -72,6 +75,7 @@ class ElfFile {
   std::string_view section_names_;
   mutable std::optional<std::vector<Symbol>> symbols_;
   mutable std::optional<std::vector<Relocation>> relocations_;
+  mutable std::optional<std::map<std::string_view, uint64_t>> variables_;
 };
 
 }  // namespace seedbed::guest::code

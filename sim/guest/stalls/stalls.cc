@@ -8,7 +8,10 @@
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/guest/code/call_stack.h"
+#include "sim/guest/frames/java_frames.h"
+#include "sim/guest/frames/python_frames.h"
 #include "sim/guest/kernel.h"
+#include "sim/guest/stalls/breakpoints.h"
 
 namespace seedbed::guest {
 namespace {
@@ -23,22 +26,61 @@ constexpr int64_t kMaxHalvings = 12;
 constexpr uint64_t kVisitsAtFullOdds = 32;
 constexpr size_t kFramesOfStall = 3;
 constexpr size_t kFramesSearchedForStall = 12;
+constexpr size_t kScriptFramesSearchedForStall = 48;
 constexpr size_t kMaxThreadsMeanwhile = 6;
 
 std::string lineage_and_name(const Thread& thread) {
   return fmt::format("{} ({})", thread.lineage, thread.name);
 }
 
+bool is_in_system_library(const SourcePlace& place) {
+  return place.is_library || place.binary.starts_with("libc.so") ||
+         place.binary.starts_with("libpthread");
+}
+
+// The frames in Java or Python; only the user's, if there are any.
+std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vector<Frame>& native) {
+  const std::shared_ptr<const HotSpotLayout>& jvm = thread.process.breakpoints->jvm;
+  std::vector<ScriptFrame> frames =
+      jvm == nullptr ? python_frames_of(thread.tracee, native, kScriptFramesSearchedForStall)
+                     : java_frames_of(HotSpot(*jvm, thread.tracee), thread.tracee.registers(),
+                                      kScriptFramesSearchedForStall);
+  if (!std::ranges::all_of(frames, &ScriptFrame::is_library))
+    std::erase_if(frames, [](const ScriptFrame& frame) { return frame.is_library; });
+  return frames;
+}
+
+// Begins with the user's native code that the script has called, if that has lines.
+std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& native,
+                            const std::vector<ScriptFrame>& script) {
+  std::vector<std::string> places;
+  for (const Frame& frame : native) {
+    if (places.size() + 1 == kFramesOfStall || frame.path.empty() || is_in_python(frame)) break;
+    const std::string& path = kernel.known_path(frame.path);
+    if (is_python_library(path)) continue;
+    const SourcePlace place = source_place_of(frame, path);
+    if (place.line > 0 && !is_in_system_library(place)) places.push_back(place.text());
+  }
+  for (const ScriptFrame& frame : script) {
+    if (places.size() < kFramesOfStall) places.push_back(frame.text());
+  }
+  return join_with(places, ", called from ");
+}
+
 // The innermost frames outside of standard libraries, if there are any.
 std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
+  const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
+  // The sentence is part of the run's hash.
+  if (!kernel.options.has_first_rules) {
+    const std::vector<ScriptFrame> script = script_frames_of(thread, native);
+    if (!script.empty()) return place_in_script(kernel, native, script);
+  }
   std::vector<std::string> places;
   std::string innermost;
-  for (const Frame& frame : call_stack_of(thread.tracee, kFramesSearchedForStall)) {
+  for (const Frame& frame : native) {
     const SourcePlace place = source_place_of(frame, kernel.known_path(frame.path));
     if (innermost.empty()) innermost = place.text();
-    if (place.is_library || place.binary.starts_with("libc.so") ||
-        place.binary.starts_with("libpthread"))
-      continue;
+    if (is_in_system_library(place)) continue;
     places.push_back(place.text());
     if (places.size() == kFramesOfStall || place.binary.empty()) break;
   }
@@ -86,7 +128,8 @@ Stalls::Choice Stalls::choose(const Point& point) {
   const int64_t halvings = std::min(2 * debt / plan_.limit, kMaxHalvings);
   const uint64_t one_in = (plan_.one_visit_in + visit / kVisitsAtFullOdds) * point.rarity
                           << halvings;
-  const Ratio odds(halvings < kMaxHalvings ? 1 : 0, std::min<uint64_t>(one_in, 1 << 30));
+  const Ratio odds(halvings < kMaxHalvings ? std::min<uint64_t>(point.weight, one_in) : 0,
+                   std::min<uint64_t>(one_in, 1 << 30));
   return {kernel_.port->choose_stall(name, visit, odds, plan_.longest),
           scramble(mix(mix(plan_.seed, key), visit))};
 }

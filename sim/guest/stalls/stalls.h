@@ -26,6 +26,7 @@ class Stalls {
     std::string_view thread;  // its lineage
     std::string_view place;
     uint64_t rarity = 1;  // divides the odds
+    uint32_t weight = 1;  // multiplies them, for a point that stands for many places
   };
 
   Stalls(Kernel& kernel, const StallPlan& plan) : kernel_(kernel), plan_(plan) {}
@@ -46,6 +47,9 @@ class Stalls {
   void begin(Thread& thread, Duration length, std::string_view occasion);
   // Does both for a place that is a system call. Returns true if the thread stalls.
   bool stall_at_call(Thread& thread, std::string_view place, uint64_t rarity);
+
+  // For the end of a runtime's start, whose stalls would leave none for the program's threads.
+  void cancel_debts() { lone_debt_ends_ = contended_debt_ends_ = {}; }
 
   void note_step(const Thread& thread);
   // Reports the stalls that are over, or whose threads are gone.

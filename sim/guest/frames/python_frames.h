@@ -1,0 +1,26 @@
+// The Python calls of a stopped thread, read from the structures of CPython 3.9 to 3.14.
+//
+//   for (const ScriptFrame& frame : python_frames_of(tracee, call_stack_of(tracee, 16), 8)) ...
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "sim/guest/code/call_stack.h"
+#include "sim/guest/frames/script_frame.h"
+#include "sim/guest/trace/tracee.h"
+
+namespace seedbed::guest {
+
+// True if the file of `frame` holds CPython.
+bool is_in_python(const Frame& frame);
+// True if the file at `path` belongs to Python's standard library or to an installed package.
+bool is_python_library(std::string_view path);
+
+// The innermost frame comes first. Empty unless one of the thread's `native` frames is in a CPython
+// of a known version. The result ends where the structures are not as expected.
+std::vector<ScriptFrame> python_frames_of(const Tracee& tracee, const std::vector<Frame>& native,
+                                          size_t max_frames);
+
+}  // namespace seedbed::guest
