@@ -34,6 +34,13 @@ bool binary_passes(const std::string& path, const std::function<bool(code::Binar
   return passes;
 }
 
+const KnownRuntime* runtime_in_file(const std::string& path, KnownRuntime::Code kind) {
+  const KnownRuntime* runtime = nullptr;
+  code::with_binary(path,
+                    [&](const code::Binary& binary) { runtime = runtime_in(binary.file, kind); });
+  return runtime;
+}
+
 }  // namespace
 
 const KnownRuntime* code::runtime_in(const ElfFile& file, KnownRuntime::Code kind) {
@@ -66,11 +73,11 @@ bool is_interpreter_binary(const std::string& path) {
 }
 
 const KnownRuntime* runtime_without_stalls_in(const std::string& path) {
-  const KnownRuntime* runtime = nullptr;
-  code::with_binary(path, [&](const code::Binary& binary) {
-    runtime = runtime_in(binary.file, KnownRuntime::Code::kNoStalls);
-  });
-  return runtime;
+  return runtime_in_file(path, KnownRuntime::Code::kNoStalls);
+}
+
+const KnownRuntime* runtime_without_breakpoints_in(const std::string& path) {
+  return runtime_in_file(path, KnownRuntime::Code::kNoBreakpoints);
 }
 
 bool is_go_test_binary(const std::string& path) {

@@ -23,6 +23,8 @@ bool uses_runtime(pid_t thread, const RuntimeFilter& filter);
 bool is_interpreter_binary(const std::string& path);
 // The runtime in the host's file at `path` whose own code gets no stalls; null if there is none.
 const KnownRuntime* runtime_without_stalls_in(const std::string& path);
+// The same for a runtime that gets no breakpoints at all.
+const KnownRuntime* runtime_without_breakpoints_in(const std::string& path);
 // True if the host's file at `path` is a Go program that runs tests.
 bool is_go_test_binary(const std::string& path);
 

@@ -6,6 +6,7 @@
 
 #include "sim/core/check.h"
 #include "sim/guest/code/next_instruction.h"
+#include "sim/guest/code/runtime_files.h"
 #include "sim/guest/stalls/breakpoints.h"
 #include "sim/guest/trace/code_mappings.h"
 
@@ -52,6 +53,16 @@ std::optional<Stop> stall_in_generated_code(Stalls& stalls, Thread& thread, std:
     if (const std::optional<Stop> stop = take_step()) return stop;
   }
   return std::nullopt;
+}
+
+std::optional<std::string> unseen_in_scripts(const Kernel& kernel, const std::string& path) {
+  if (kernel.options.has_first_rules) return std::nullopt;
+  const KnownRuntime* const runtime = runtime_without_breakpoints_in(path);
+  if (runtime == nullptr) return std::nullopt;
+  return fmt::format(
+      "in {}, a race between worker threads on shared memory stays unseen unless it is close to a "
+      "system call, and no stall names a line of the script",
+      runtime->name);
 }
 
 }  // namespace seedbed::guest
