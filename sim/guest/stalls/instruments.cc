@@ -55,6 +55,7 @@ void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
+  for_stalls = for_stalls && !java_.leaves_out(module.mapping.path);
   if (for_stalls || !module.reached.empty()) module.table = code_table_of(module.mapping.path);
   if (!for_stalls) return;
   if (!module.table->obstacle.empty())
@@ -62,6 +63,7 @@ void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
   if (const KnownRuntime* runtime = runtime_without_stalls_in(module.mapping.path))
     report_once(
         fmt::format("no thread stalls in {}: it is the code of {}", module.name, runtime->name));
+  if (const auto unseen = unseen_in_scripts(kernel_, module.mapping.path)) report_once(*unseen);
   const StallPlan& plan = stalls_.plan();
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
@@ -100,6 +102,7 @@ void Instruments::update_breakpoints(const Thread& thread) {
 std::optional<Stop> Instruments::before_stretch(Thread& thread) {
   update_breakpoints(thread);
   const std::string_view call = std::exchange(thread.last_call, {});
+  java_.before_stretch(thread, call);
   if (call.empty() || thread.raised || !stalls_.applies(~0U)) return std::nullopt;
   const std::string place = fmt::format("after {}", call);
   if (stalls_.applies(StallPlan::kCalls) &&
@@ -107,6 +110,10 @@ std::optional<Stop> Instruments::before_stretch(Thread& thread) {
     return std::nullopt;
   if (!thread.process.breakpoints->generates_code || !stalls_.applies(kStallsInCode))
     return std::nullopt;
+  if (java_.covers(thread)) {
+    java_.set_ambush(thread, place);
+    return std::nullopt;
+  }
   return stall_in_generated_code(stalls_, thread, place, [&] { return step_for_walk(thread); });
 }
 

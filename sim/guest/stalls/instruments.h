@@ -11,6 +11,7 @@
 
 #include "sim/guest/kernel.h"
 #include "sim/guest/stalls/breakpoints.h"
+#include "sim/guest/stalls/java_stalls.h"
 #include "sim/guest/stalls/stalls.h"
 
 namespace seedbed::guest {
@@ -24,6 +25,7 @@ class Instruments {
   Instruments(Kernel& kernel, const StallPlan& plan);
 
   Stalls& stalls() { return stalls_; }
+  JavaStalls& java() { return java_; }
 
   // Each of these may stall the thread, which then has Thread::held_until. Those that step it
   // return the stop, if one has come first.
@@ -50,6 +52,7 @@ class Instruments {
 
   Kernel& kernel_;
   Stalls stalls_;
+  JavaStalls java_{kernel_, stalls_};
   BlockWatcher* watcher_;
   int64_t credit_;  // the hits that the node can afford; it earns more with its calls
   std::set<std::string> reported_;
