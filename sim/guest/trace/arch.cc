@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstring>
 #include <map>
 #include <utility>
 
@@ -120,6 +121,9 @@ enum Word : size_t {
 };
 static_assert(offsetof(user_regs_struct, rsp) == kRsp * sizeof(uint64_t));
 constexpr std::array<Word, 6> kArgumentWords{kRdi, kRsi, kRdx, kR10, kR8, kR9};
+// rbp is word 4, r11 is word 6, and r12 to r15 are the words 3 to 0.
+constexpr size_t kDwarfWords[] = {kRax, kRdx, kRcx, kRbx, kRsi, kRdi, 4, kRsp, kR8,
+                                  kR9,  kR10, 6,    3,    2,    1,    0, kRip};
 constexpr uint64_t kArchGetCpuid = 0x1011;
 constexpr uint64_t kArchSetCpuid = 0x1012;
 constexpr uint64_t kTrapFlagBit = 0x100;
@@ -259,11 +263,16 @@ bool Registers::has_trap_flag() const { return (words_[kFlags] & kTrapFlagBit) !
 void Registers::clear_trap_flag() { words_[kFlags] &= ~kTrapFlagBit; }
 
 uint64_t Registers::by_dwarf_number(size_t number) const {
-  // rbp is word 4, r11 is word 6, and r12 to r15 are the words 3 to 0.
-  constexpr size_t kWords[] = {kRax, kRdx, kRcx, kRbx, kRsi, kRdi, 4, kRsp, kR8,
-                               kR9,  kR10, 6,    3,    2,    1,    0, kRip};
-  return number < std::size(kWords) ? words_[kWords[number]] : 0;
+  return number < std::size(kDwarfWords) ? words_[kDwarfWords[number]] : 0;
 }
+
+void Registers::set_by_dwarf_number(size_t number, uint64_t value) {
+  CHECK(number < std::size(kDwarfWords));
+  words_[kDwarfWords[number]] = value;
+}
+
+uint64_t Registers::flags() const { return words_[kFlags]; }
+void Registers::set_flags(uint64_t flags) { words_[kFlags] = flags; }
 
 bool Registers::is_64_bit() const { return words_[kCs] == 0x33; }
 int64_t Registers::result() const { return static_cast<int64_t>(words_[kRax]); }
@@ -347,6 +356,21 @@ uint64_t hash_vector_registers(pid_t thread) {
       {reinterpret_cast<const char*>(&registers), offsetof(user_fpregs_struct, padding)});
 }
 
+VectorRegister vector_register(pid_t thread, size_t number) {
+  user_fpregs_struct registers{};
+  ptrace(PTRACE_GETFPREGS, thread, nullptr, &registers);
+  VectorRegister value{};
+  std::memcpy(value.data(), &registers.xmm_space[4 * number], value.size());
+  return value;
+}
+
+bool set_vector_register(pid_t thread, size_t number, const VectorRegister& value) {
+  user_fpregs_struct registers{};
+  if (ptrace(PTRACE_GETFPREGS, thread, nullptr, &registers) != 0) return false;
+  std::memcpy(&registers.xmm_space[4 * number], value.data(), value.size());
+  return ptrace(PTRACE_SETFPREGS, thread, nullptr, &registers) == 0;
+}
+
 bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses) {
   constexpr size_t kControl = 7;
   const auto set = [&](size_t number, uint64_t value) {
@@ -413,6 +437,9 @@ Address Registers::thread_pointer() const { return not_ported<Address>(); }
 bool Registers::has_trap_flag() const { return not_ported<bool>(); }
 void Registers::clear_trap_flag() { not_ported(); }
 uint64_t Registers::by_dwarf_number(size_t) const { return not_ported<uint64_t>(); }
+void Registers::set_by_dwarf_number(size_t, uint64_t) { not_ported(); }
+uint64_t Registers::flags() const { return not_ported<uint64_t>(); }
+void Registers::set_flags(uint64_t) { not_ported(); }
 bool Registers::is_64_bit() const { return not_ported<bool>(); }
 SystemCall Registers::call() const { return not_ported<SystemCall>(); }
 int64_t Registers::result() const { return not_ported<int64_t>(); }
@@ -434,6 +461,8 @@ int64_t call_number(std::string_view) { return not_ported<int64_t>(); }
 std::string_view call_instruction() { return not_ported<std::string_view>(); }
 size_t clone_child_tid_argument() { return not_ported<size_t>(); }
 uint64_t hash_vector_registers(pid_t) { return not_ported<uint64_t>(); }
+VectorRegister vector_register(pid_t, size_t) { return not_ported<VectorRegister>(); }
+bool set_vector_register(pid_t, size_t, const VectorRegister&) { return not_ported<bool>(); }
 bool set_debug_registers(pid_t, const std::vector<Address>&) { return not_ported<bool>(); }
 void trap_time_stamp_counter(bool) { not_ported(); }
 void trap_cpuid(bool) { not_ported(); }

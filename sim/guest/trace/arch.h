@@ -34,6 +34,9 @@ class Registers {
   bool is_64_bit() const;
   // The general register with that number in DWARF, or the return address column; else 0.
   uint64_t by_dwarf_number(size_t number) const;
+  void set_by_dwarf_number(size_t number, uint64_t value);
+  uint64_t flags() const;
+  void set_flags(uint64_t flags);
   // The base of thread-local storage.
   Address thread_pointer() const;
   bool has_trap_flag() const;
@@ -78,6 +81,10 @@ size_t clone_child_tid_argument();
 
 // A hash of the floating-point and vector registers of a stopped thread.
 uint64_t hash_vector_registers(pid_t thread);
+// The lowest 128 bits of a stopped thread's vector register. The setter returns false if it fails.
+using VectorRegister = std::array<char, 16>;
+VectorRegister vector_register(pid_t thread, size_t number);
+bool set_vector_register(pid_t thread, size_t number, const VectorRegister& value);
 
 inline constexpr size_t kDebugRegisters = 4;
 // Makes a stopped thread raise SIGTRAP before it executes any of `addresses`, and no others.

@@ -58,6 +58,9 @@ Stop stop_from(int status) {
 
 void Tracee::proceed(int request, int signal) {
   if (std::exchange(registers_changed_, false)) registers_.store(id_);
+  mask_at_resumption_ = signal == 0 && !at_call_entry_ ? mask_ : std::nullopt;
+  mask_.reset();
+  trusts_mask_ = false;
   at_call_entry_ = false;
   is_running_ = request != PTRACE_DETACH;  // a debugger gets the thread stopped
   follow_supervisor(id_, &processor_);
@@ -213,13 +216,21 @@ Address Tracee::robust_list() const {
 }
 
 uint64_t Tracee::signal_mask() const {
+  if (trusts_mask_ && mask_) return *mask_;
   uint64_t mask = 0;
   ptrace(PTRACE_GETSIGMASK, id_, sizeof(mask), &mask);
+  mask_ = mask;
   return mask;
 }
 
 void Tracee::set_signal_mask(uint64_t mask) const {
   ptrace(PTRACE_SETSIGMASK, id_, sizeof(mask), &mask);
+  mask_ = mask;
+}
+
+void Tracee::assume_no_call() {
+  if (!mask_) mask_ = mask_at_resumption_;
+  trusts_mask_ = true;
 }
 
 siginfo_t Tracee::signal_info() const {

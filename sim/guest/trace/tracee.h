@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -90,6 +91,9 @@ class Tracee {
   Address robust_list() const;
   uint64_t signal_mask() const;
   void set_signal_mask(uint64_t mask) const;
+  // Declares that the thread has made no system call since it resumed. Until it resumes again,
+  // signal_mask() then need not ask the kernel for a mask that it knew before.
+  void assume_no_call();
   siginfo_t signal_info() const;
   void set_signal_info(const siginfo_t& info) const;
 
@@ -114,6 +118,9 @@ class Tracee {
   bool registers_changed_ = false;
   bool at_call_entry_ = false;
   bool is_running_ = false;
+  mutable std::optional<uint64_t> mask_;        // as read or set last in this stop
+  std::optional<uint64_t> mask_at_resumption_;  // unless that resumption may have changed it
+  bool trusts_mask_ = false;
   int processor_ = -1;  // to which the thread is pinned
 };
 
