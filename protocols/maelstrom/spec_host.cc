@@ -142,7 +142,8 @@ std::optional<Objection> objection_to_host(const Setup& setup) {
   if (auto objection = objection_to_level(setup)) return objection;
   if (auto objection = programs::objection_to_texts(setup, programs::BracesInCommand::kText))
     return objection;
-  return programs::objection_to_supervision(setup.options_as<wire::Options>().supervision());
+  return programs::objection_to_supervision(setup.options_as<wire::Options>().supervision(),
+                                            *setup.scenario);
 }
 
 ChildLimits limits_of(const Setup& setup) {

@@ -134,7 +134,8 @@ std::optional<Objection> objection_to(const Setup& setup) {
                      "options.kit takes effect when a file is loaded, so only the file and --set "
                      "can change it"};
   }
-  if (auto objection = programs::objection_to_supervision(options.supervision())) return objection;
+  if (auto objection = programs::objection_to_supervision(options.supervision(), data))
+    return objection;
   if (auto objection = programs::objection_to_history(data)) return objection;
   if (auto objection = objection_to_exec(setup)) return objection;
   if (auto objection = objection_to_composer(data)) return objection;

@@ -176,7 +176,9 @@ class Snapshots : public ::testing::Test {
         fmt::format("sh -c 'while cat in; do sleep 0.1; done | {}'", command));
   }
 
-  const char* stalls = "options { supervision { stall_percent: 100 max_stall_ms: 2 } }";
+  // Under the first rules, threads stall before the faults begin, where the snapshots are taken.
+  const char* stalls =
+      "options { supervision { rules: FIRST stall_percent: 100 max_stall_ms: 2 } }";
   std::shared_ptr<const Trunk> trunk;
   Runner runner;
   std::optional<Brancher> brancher{std::in_place, runner};
@@ -198,7 +200,8 @@ TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
 
 TEST_F(Snapshots, RestoreStalledThreadsAndBreakpoints) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
-    use("./stateful", "options { supervision { stall_percent: 100 max_stall_ms: 20 } }", seed);
+    use("./stateful",
+        "options { supervision { rules: FIRST stall_percent: 100 max_stall_ms: 20 } }", seed);
     expect_replays(40ms * static_cast<int64_t>(seed), 1);
   }
 }
@@ -208,7 +211,8 @@ TEST_F(Snapshots, RestoreAThreadAtTheEntryOfACall) {
   for (uint64_t seed = 1; !stall.middle || *stall.middle > 300ms; ++seed) {
     ASSERT_LT(seed, 200U);
     stall.middle.reset();
-    use("./stateful", R"(options { supervision { stall_percent: 100 stall_at: "calls" } })", seed);
+    use("./stateful",
+        R"(options { supervision { rules: FIRST stall_percent: 100 stall_at: "calls" } })", seed);
     runner.run(trunk->scenario, seed, {.watchers = {&stall}});
   }
   expect_replays(*stall.middle, 1);
@@ -236,7 +240,8 @@ TEST_F(Snapshots, RunJava) {
   if (!shell("test -x /usr/bin/javac")) GTEST_SKIP() << "needs a JDK";
   ASSERT_TRUE(shell("/usr/bin/javac -d . $TESTS/guest/programs/Ticker.java"));
   // Finding the sites for breakpoints in the JVM would take several seconds.
-  stalls = R"(options { supervision { stall_percent: 100 max_stall_ms: 2 stall_at: "calls" } })";
+  stalls = R"(options { supervision {
+      rules: FIRST stall_percent: 100 max_stall_ms: 2 stall_at: "calls" } })";
   expect_replays_of_ticker("/usr/bin/java Ticker");
 }
 

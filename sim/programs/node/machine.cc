@@ -112,8 +112,10 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   if (!run_->options.data) return;
   port_.label_switches(run_->turns);
   port_.use_spin_sites(&spin_sites_of(*run_->attempt));
-  port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), run_->options.supervision),
-                      time_for_stalls(env.scheduler(), setup));
+  const auto stalls = stall_settings_of(env.self(), *setup.scenario, run_->options.supervision);
+  port_.enable_stalls(
+      draw_stall_plan(env.scheduler().choices(), stalls),
+      time_for_stalls(env.scheduler(), setup, begin_of_stalls(stalls, *setup.scenario)));
   network_.emplace(env, setup, role_host_names(setup, run_->plan), run_->orphans,
                    [this] { pacer_.wake(); });
   disk_.emplace(env, disk_of_node(*run_->options.data, plan_, setup, env.self()),

@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <string_view>
+#include <vector>
 
+#include "sim/core/join.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/setup_phase.h"
 
 namespace seedbed::programs {
@@ -26,7 +29,8 @@ uint8_t stall_kind_named(std::string_view name) {
 
 }  // namespace
 
-std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision& settings) {
+std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision& settings,
+                                             const run::Scenario& data) {
   const auto objection = [](const std::string& name, const std::string& what) {
     const std::string path = "options.supervision." + name;
     return Objection{path, path + what};
@@ -41,7 +45,24 @@ std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision&
     if (stall_kind_named(name) == 0)
       return objection("stall_at", fmt::format(" = \"{}\" is none of calls, sync, memory", name));
   }
+  std::vector<std::string> roles;
+  for (const run::Role& role : data.role()) roles.push_back(role.name());
+  for (const std::string& name : settings.role_without_stalls()) {
+    if (std::ranges::count(roles, name) > 0) continue;
+    return objection("role_without_stalls",
+                     fmt::format(" = \"{}\" names no role: there are {}", name,
+                                 roles.empty() ? "none" : join_with(roles, ", ")));
+  }
   return std::nullopt;
+}
+
+maelstrom::wire::Supervision stall_settings_of(NodeId node, const run::Scenario& data,
+                                               maelstrom::wire::Supervision settings) {
+  const run::Role* const role = role_of(data, node);
+  const auto& names = settings.role_without_stalls();
+  if (role != nullptr && std::find(names.begin(), names.end(), role->name()) != names.end())
+    settings.set_stall_percent(0);
+  return settings;
 }
 
 // Swarm testing: no one density or length finds every race, so each run has its own.
@@ -71,12 +92,18 @@ StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& 
   return plan;
 }
 
-std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup) {
-  return
-      [&scheduler, phase = setup.views->get<SetupPhase>(&scheduler),
-       has_setup = has_setup_phase(*setup.scenario), end = kStart + faults_end(*setup.scenario)] {
-        return (!has_setup || phase->is_over()) && scheduler.now() < end + phase->origin();
-      };
+std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup, Duration begin) {
+  return [&scheduler, phase = setup.views->get<SetupPhase>(&scheduler),
+          has_setup = has_setup_phase(*setup.scenario), begin, end = faults_end(*setup.scenario)] {
+    const Duration time = scheduler.now() - kStart - phase->origin();
+    // The origin can be a little later than the end of the set-up.
+    return (!has_setup || phase->is_over()) && std::max(time, {}) >= begin && time < end;
+  };
+}
+
+Duration begin_of_stalls(const maelstrom::wire::Supervision& settings, const run::Scenario& data) {
+  return settings.rules() == maelstrom::wire::Supervision::FIRST ? Duration::zero()
+                                                                 : faults_begin(data);
 }
 
 }  // namespace seedbed::programs

@@ -11,12 +11,21 @@
 
 namespace seedbed::programs {
 
-std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision& settings);
+std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision& settings,
+                                             const run::Scenario& data);
 
 // The same for all nodes and branches of a run.
 guest::StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& settings);
 
-// Tells whether threads may stall now: from the end of the set-up until the faults end.
-std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup);
+// `settings` as they apply to `node`: without stalls if its role has opted out.
+maelstrom::wire::Supervision stall_settings_of(NodeId node, const run::Scenario& data,
+                                               maelstrom::wire::Supervision settings);
+
+// Tells whether threads may stall now: after the set-up, and from `begin` until the faults end.
+// `begin` counts from the origin, like the times of faults.
+std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup,
+                                      Duration begin = {});
+// The `begin` of a scenario of servers.
+Duration begin_of_stalls(const maelstrom::wire::Supervision& settings, const run::Scenario& data);
 
 }  // namespace seedbed::programs

@@ -25,7 +25,8 @@ Supervision default_supervision() {
   return settings;
 }
 
-std::optional<Objection> objection_to_supervision(const Supervision& settings) {
+std::optional<Objection> objection_to_supervision(const Supervision& settings,
+                                                  const run::Scenario& data) {
   const auto objection = [](const std::string& name, const std::string& what) {
     const std::string path = "options.supervision." + name;
     return Objection{path, path + what};
@@ -44,7 +45,7 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings) {
   for (const std::string& path : settings.shared_path()) {
     if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
   }
-  return objection_to_stalls(settings);
+  return objection_to_stalls(settings, data);
 }
 
 std::vector<ProbeSpec> supervision_probes(const std::string& protocol) {

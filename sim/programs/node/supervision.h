@@ -24,7 +24,8 @@ inline constexpr const char* kNoSupervisor =
 
 Supervision default_supervision();
 // The first mistake in `settings`, which a scenario has in `options.supervision`.
-std::optional<Objection> objection_to_supervision(const Supervision& settings);
+std::optional<Objection> objection_to_supervision(const Supervision& settings,
+                                                  const run::Scenario& data);
 // The probes that report the supervisor's limitations. Their names begin with `protocol`.
 std::vector<ProbeSpec> supervision_probes(const std::string& protocol);
 

@@ -67,6 +67,7 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
                     {.command = options.command, .limits = options.limits, .name = options.name});
   port_.watch(wanted.files);
   if (options.setup != nullptr) {
+    supervision = stall_settings_of(env.self(), *options.setup->scenario, supervision);
     port_.enable_stalls(draw_stall_plan(env.scheduler().choices(), supervision),
                         time_for_stalls(env.scheduler(), *options.setup));
   }
