@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <cstring>
+#include <set>
 #include <utility>
 
 #include "sim/core/hash.h"
 #include "sim/guest/code/binary.h"
+#include "sim/guest/code/byte_reader.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/code/site_finder.h"
 #include "sim/guest/code/table_store.h"
@@ -66,15 +68,48 @@ void fill_table(Binary& binary, CodeTable& table) {
   }
 }
 
+std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites) {
+  constexpr uint8_t kDirectCall = 0xe8;
+  constexpr uint64_t kCallBytes = 5;
+  std::optional<uint64_t> main_offset;
+  std::set<uint64_t> spawners;
+  for (const GoFunction& function : binary.go().functions()) {
+    const std::string_view name = binary.go().name_of(function);
+    // A library for C never runs main.main, and any thread may call it.
+    if (name == "_rt0_amd64_lib") return {};
+    if (name == "main.main") main_offset = binary.file.offset_of_code(function);
+    if (name == "runtime.newproc") spawners.insert(function.begin);
+  }
+  std::vector<uint32_t> starts;
+  bool has_main = false;
+  for (uint32_t i = 0; const CodeSite& site : sites) {
+    bool spawns = false;
+    if (site.first_byte == kDirectCall && (site.kinds & CodeSite::kSync) != 0) {
+      spawns = spawners.contains(binary.file.address_of(site.offset) + kCallBytes +
+                                 value_at<int32_t>(binary.file.bytes(), site.offset + 1));
+    }
+    const bool is_main = site.offset == main_offset;
+    if (spawns || is_main) starts.push_back(i);
+    has_main |= is_main;
+    ++i;
+  }
+  if (!has_main || spawners.empty()) starts.clear();
+  return starts;
+}
+
 CodeTable load_or_make_table(Binary& binary) {
   CodeTable table{.hash = fmt::format("{:016x}", hash_bytes(binary.file.bytes()))};
   if (binary.file.header().e_machine != EM_X86_64) {
     table.obstacle = "it is not a readable ELF file for x86-64";
     return table;
   }
-  if (std::optional<CodeTable> stored = load_table(table.hash)) return std::move(*stored);
-  fill_table(binary, table);
-  store_table(table);
+  if (std::optional<CodeTable> stored = load_table(table.hash)) {
+    table = std::move(*stored);
+  } else {
+    fill_table(binary, table);
+    store_table(table);
+  }
+  if (table.is_go) table.concurrency_starts = concurrency_starts_in(binary, table.sites);
   return table;
 }
 

@@ -31,6 +31,9 @@ struct CodeTable {
   // By offset. The C library, the loader, sanitizers and the runtimes of Go, Java and .NET have
   // no sites of the kinds kSync and kMemory.
   std::vector<CodeSite> sites;
+  // Of a Go program: the indices of the sites at its `go` statements and at the entry of main.main,
+  // in order. Until it reaches one, its own code has a single goroutine. Empty for any other file.
+  std::vector<uint32_t> concurrency_starts;
   // Why the file's code has no sites; otherwise empty.
   std::string obstacle;
 };

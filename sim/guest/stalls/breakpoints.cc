@@ -5,6 +5,7 @@
 //    restored or rests before the next hit. The program can write to its own code, so this is
 //    asserted of the site's state, and not of the memory.
 // 4. Each resting site has an entry in `resting_`. An entry may outlive its module.
+// 5. `instructions_` is emptied before the code of a module with stall sites can change.
 #include "sim/guest/stalls/breakpoints.h"
 
 #include <fmt/format.h>
@@ -86,20 +87,39 @@ class PageEditor {
   bool has_failed_ = false;
 };
 
+// The indices of the sites that have breakpoints for stalls, in order.
+std::vector<uint32_t> sites_for_stalls(const Breakpoints::Module& module) {
+  if (module.awaits_concurrency) return module.table->concurrency_starts;
+  std::vector<uint32_t> indices;
+  indices.reserve(module.stall_sites.size());
+  for (const Breakpoints::StallSite& site : module.stall_sites) indices.push_back(site.index);
+  return indices;
+}
+
 bool set_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) {
   CHECK(!module.mapping.path.empty() && !module.mapping.may_change);
   PageEditor editor(tracee, module.mapping);
   const std::vector<CodeSite>& sites = module.table->sites;
-  auto stall_site = module.stall_sites.begin();
-  for (size_t i = 0; i < sites.size(); ++i) {
-    const bool stalls = stall_site != module.stall_sites.end() && stall_site->index == i;
-    if (stalls) ++stall_site;
-    const bool is_new_block =
-        !module.reached.empty() && !module.reached[i] && (sites[i].kinds & CodeSite::kBlock) != 0;
-    if (stalls || is_new_block) editor.set_breakpoint(sites[i]);
+  std::vector<uint32_t> indices = sites_for_stalls(module);
+  const auto count_for_stalls = std::ssize(indices);
+  for (uint32_t i = 0; !module.reached.empty() && i < sites.size(); ++i) {
+    if (!module.reached[i] && (sites[i].kinds & CodeSite::kBlock) != 0) indices.push_back(i);
   }
-  CHECK(stall_site == module.stall_sites.end());
+  std::inplace_merge(indices.begin(), indices.begin() + count_for_stalls, indices.end());
+  for (const uint32_t index : indices) editor.set_breakpoint(sites[index]);
   return editor.flush();
+}
+
+void clear_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) {
+  PageEditor editor(tracee, module.mapping);
+  const std::vector<CodeSite>& sites = module.table->sites;
+  if (module.reached.empty()) {
+    for (const uint32_t index : sites_for_stalls(module)) editor.clear_breakpoint(sites[index]);
+  } else {
+    // A block that another process has reached still has its breakpoint in this one.
+    for (const CodeSite& site : sites) editor.clear_breakpoint(site);
+  }
+  editor.flush();
 }
 
 bool mapping_overlaps(const CodeMapping& mapping, Address begin, uint64_t size) {
@@ -118,9 +138,12 @@ bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>&
     if (is_known || mapping.path.empty() || mapping.may_change) continue;
     Module& module = modules_.emplace_back(Module{.mapping = mapping});
     select(module);
-    CHECK(module.table != nullptr || (module.stall_sites.empty() && module.reached.empty()));
-    if (module.stall_sites.empty() && module.reached.empty()) module.table = nullptr;
-    if (module.table != nullptr) succeeds &= set_breakpoints(tracee, module);
+    if (module.stall_sites.empty() && module.reached.empty() && !module.awaits_concurrency) {
+      module.table = nullptr;
+      continue;
+    }
+    CHECK(module.table != nullptr && (module.stall_sites.empty() || !module.awaits_concurrency));
+    succeeds &= set_breakpoints(tracee, module);
   }
   return succeeds;
 }
@@ -132,10 +155,10 @@ void Breakpoints::remove(const Tracee& tracee, Address begin, uint64_t size, Rea
   for (Module& module : modules_) {
     if (!is_affected(module) || module.table == nullptr) continue;
     if (std::exchange(module.mapping.may_change, true)) continue;
-    PageEditor editor(tracee, module.mapping);
-    for (const CodeSite& site : module.table->sites) editor.clear_breakpoint(site);
-    editor.flush();
+    clear_breakpoints(tracee, module);
     module.stall_sites.clear();
+    module.awaits_concurrency = false;
+    instructions_.clear();
   }
   if (reason == Reason::kReplaced) needs_scan |= std::erase_if(modules_, is_affected) > 0;
 }
@@ -167,6 +190,17 @@ std::optional<Breakpoints::Hit> Breakpoints::hit_at(Address address) {
   if (hit->site != nullptr && hit->site->state == StallSite::kResting) hit->site = nullptr;
   CHECK(hit->site == nullptr || (has_stall_sites && hit->site->state == StallSite::kArmed));
   return hit;
+}
+
+bool Breakpoints::emulate(Tracee& tracee, const Hit& hit) {
+  CHECK(hit.site != nullptr && hit.site->state == StallSite::kArmed);
+  const auto [entry, is_new] = instructions_.try_emplace(hit.address);
+  if (is_new) {
+    const std::string bytes = static_cast<char>(hit.code->first_byte) +
+                              tracee.read_available(hit.address + 1, kMaxInstructionBytes - 1);
+    entry->second = decode_for_emulation(bytes, hit.address);
+  }
+  return guest::emulate(entry->second, tracee);
 }
 
 void Breakpoints::lift(const Tracee& tracee, const Hit& hit) {

@@ -16,6 +16,7 @@
 
 #include "sim/core/time.h"
 #include "sim/guest/code/code_table.h"
+#include "sim/guest/code/emulation.h"
 #include "sim/guest/trace/code_mappings.h"
 #include "sim/guest/trace/tracee.h"
 
@@ -43,6 +44,8 @@ class Breakpoints {
     std::shared_ptr<const CodeTable> table;  // null: it has no breakpoints
     std::vector<StallSite> stall_sites;      // by index
     std::span<bool> reached;                 // see BlockWatcher; may be empty
+    // It has no stall sites yet, but breakpoints at the table's `concurrency_starts`.
+    bool awaits_concurrency = false;
   };
 
   struct Hit {
@@ -63,6 +66,9 @@ class Breakpoints {
   // The site at `address`, whose block has now run. The table decides, so that a breakpoint is also
   // recognised if the program has saved it and written it back.
   std::optional<Hit> hit_at(Address address);
+  // Executes the instruction of an armed site in place of the thread that has hit it. Returns false
+  // if the thread must do that itself.
+  bool emulate(Tracee& tracee, const Hit& hit);
   // These write the site's own byte, and the breakpoint. A stall site that is lifted must be
   // restored or rest before any other thread runs.
   static void lift(const Tracee& tracee, const Hit& hit);
@@ -79,12 +85,14 @@ class Breakpoints {
   bool has_stall_sites = false;  // as of the last scan
   bool is_shared = false;        // with another thread or, in part, another process
   bool generates_code = false;
+  bool may_be_initializing = true;  // it cannot have passed a start of concurrency unseen
 
  private:
   std::optional<Hit> find(Address address);
 
   std::vector<Module> modules_;
-  std::multimap<Duration, Address> resting_;  // by the end of the rest
+  std::multimap<Duration, Address> resting_;             // by the end of the rest
+  std::map<Address, EmulatedInstruction> instructions_;  // of the stall sites that were hit
 };
 
 }  // namespace seedbed::guest

@@ -51,7 +51,8 @@ void Instruments::report_once(const std::string& detail) {
   if (reported_.insert(detail).second) kernel_.port->report(Limitation::kBreakpoints, detail);
 }
 
-void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
+void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& breakpoints) {
+  const bool for_stalls = breakpoints.has_stall_sites;
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
@@ -62,6 +63,10 @@ void Instruments::select_sites(Breakpoints::Module& module, bool for_stalls) {
   if (const KnownRuntime* runtime = runtime_without_stalls_in(module.mapping.path))
     report_once(
         fmt::format("no thread stalls in {}: it is the code of {}", module.name, runtime->name));
+  // The initialization of Go's packages would use up the credit, and has nothing to race with.
+  module.awaits_concurrency = breakpoints.may_be_initializing && !kernel_.options.has_first_rules &&
+                              !module.table->concurrency_starts.empty();
+  if (module.awaits_concurrency) return;
   const StallPlan& plan = stalls_.plan();
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
@@ -83,18 +88,29 @@ void Instruments::update_breakpoints(const Thread& thread) {
     breakpoints.remove(thread.tracee, 0, UINT64_MAX, Breakpoints::Reason::kReplaced);
     breakpoints.needs_scan = true;
   }
-  const auto select = [&](Breakpoints::Module& module) {
-    select_sites(module, breakpoints.has_stall_sites);
-  };
+  const auto select = [&](Breakpoints::Module& module) { select_sites(module, breakpoints); };
   if (breakpoints.needs_scan && (breakpoints.has_stall_sites || watcher_ != nullptr) &&
       !breakpoints.scan(thread.tracee, select))
     report_once("this machine refuses writes to code through /proc/PID/mem");
+  if (breakpoints.may_be_initializing && breakpoints.is_shared)
+    breakpoints.may_be_initializing = !breakpoints.has_stall_sites && kernel_.port->may_stall();
   // Half of the credit is kept for the sites that have never rested, whose counts are exact.
   if (stalls) {
     credit_ -= breakpoints.wake(thread.tracee, kernel_.now() - kernel_.started,
                                 (credit_ - kMaxCredit / 2) / kVisitsBetweenRests) *
                kVisitsBetweenRests;
   }
+}
+
+void Instruments::lift_for_good(const Thread& thread, const Breakpoints::Hit& hit) {
+  const Breakpoints::Module& module = *hit.module;
+  const auto index = static_cast<uint32_t>(hit.code - module.table->sites.data());
+  if (!module.awaits_concurrency ||
+      !std::ranges::binary_search(module.table->concurrency_starts, index))
+    return Breakpoints::lift(thread.tracee, hit);
+  // The next scan sees the module as new, and sets its stall sites.
+  thread.process.breakpoints->remove(thread.tracee, hit.address, 1, Breakpoints::Reason::kReplaced);
+  update_breakpoints(thread);
 }
 
 std::optional<Stop> Instruments::before_stretch(Thread& thread) {
@@ -115,7 +131,7 @@ std::optional<Stop> Instruments::step_for_walk(Thread& thread) {
   const Address next = thread.tracee.registers().instruction_pointer();
   const std::optional<Breakpoints::Hit> hit = thread.process.breakpoints->hit_at(next);
   if (hit && hit->site == nullptr && thread.tracee.read_available(next, 1) == "\xcc")
-    Breakpoints::lift(thread.tracee, *hit);
+    lift_for_good(thread, *hit);
   return step_once(thread.tracee);
 }
 
@@ -162,6 +178,7 @@ std::optional<Breakpoints::Hit> Instruments::recognise_breakpoint(Thread& thread
   const std::optional<Breakpoints::Hit> hit = breakpoints.hit_at(address);
   if (hit) {
     thread.tracee.change_registers().set_instruction_pointer(address);
+    thread.tracee.assume_no_call();  // the filter stops every call that changes the mask
   } else if (breakpoints.generates_code && !breakpoints.is_empty()) {
     report_once("the program got a SIGTRAP, perhaps because it has copied code with a breakpoint");
   }
@@ -171,7 +188,7 @@ std::optional<Breakpoints::Hit> Instruments::recognise_breakpoint(Thread& thread
 std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints::Hit& hit) {
   CHECK(thread.tracee.registers().instruction_pointer() == hit.address);
   if (hit.site == nullptr) {
-    Breakpoints::lift(thread.tracee, hit);
+    lift_for_good(thread, hit);
     return std::nullopt;
   }
   Breakpoints::StallSite& site = *hit.site;
@@ -192,12 +209,17 @@ std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints
       return std::nullopt;
     }
   }
-  Breakpoints::lift(thread.tracee, hit);
   if (site.rests == 0) credit_ = std::max<int64_t>(credit_ - 1, 0);
   if (!kernel_.port->may_stall() || ++site.visits >= visits_before_rest(site, credit_)) {
+    Breakpoints::lift(thread.tracee, hit);
     thread.process.breakpoints->rest(hit, kernel_.now() - kernel_.started);
     return std::nullopt;
   }
+  // A debug register that watches a spin loop counts only what the processor executes.
+  if (std::ranges::count(thread.spin_watch.addresses, hit.address) == 0 &&
+      thread.process.breakpoints->emulate(thread.tracee, hit))
+    return std::nullopt;
+  Breakpoints::lift(thread.tracee, hit);
   const std::optional<Stop> stop = step_once(thread.tracee);
   Breakpoints::restore(thread.tracee, hit);
   return stop;

@@ -34,6 +34,7 @@ class Instruments {
   void at_call(Thread& thread);
   // Nothing if the thread's int3 is the program's own. Otherwise it is moved back to the site.
   std::optional<Breakpoints::Hit> recognise_breakpoint(Thread& thread);
+  // Stalls the thread, or lets it pass. It is then after the instruction, or still before it.
   std::optional<Stop> at_breakpoint(Thread& thread, const Breakpoints::Hit& hit);
 
   // Call it right before a call takes effect.
@@ -41,7 +42,9 @@ class Instruments {
 
  private:
   void update_breakpoints(const Thread& thread);
-  void select_sites(Breakpoints::Module& module, bool for_stalls);
+  void select_sites(Breakpoints::Module& module, const Breakpoints& breakpoints);
+  // Takes out a breakpoint that is no stall site.
+  void lift_for_good(const Thread& thread, const Breakpoints::Hit& hit);
   std::optional<Stop> step_for_walk(Thread& thread);
   void report_once(const std::string& detail);
 
