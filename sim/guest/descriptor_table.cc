@@ -1,6 +1,5 @@
 #include "sim/guest/descriptor_table.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace seedbed::guest {
@@ -10,23 +9,22 @@ Descriptor* DescriptorTable::find(int number) {
   return found == entries_.end() ? nullptr : &found->second;
 }
 
-int DescriptorTable::lowest_free(int minimum) {
-  int number = std::max(minimum, all_open_below_);
-  for (auto next = entries_.find(number); next != entries_.end() && next->first == number; ++next)
-    ++number;
-  if (minimum <= all_open_below_) all_open_below_ = number;
-  return number;
+int DescriptorTable::lowest_free(int minimum) const {
+  return entries_.contains(minimum) ? *gaps_.upper_bound(minimum) : minimum;
 }
 
 void DescriptorTable::put(int number, Descriptor descriptor) {
   close(number);
   entries_[number] = std::move(descriptor);
+  gaps_.erase(number);
+  if (!entries_.contains(number + 1)) gaps_.insert(number + 1);
 }
 
 bool DescriptorTable::close(int number) {
   const auto closed = entries_.extract(number);
   if (!closed) return false;
-  all_open_below_ = std::min(all_open_below_, number);
+  gaps_.erase(number + 1);
+  if (entries_.contains(number - 1)) gaps_.insert(number);
   const Description& description = *closed.mapped().description;
   if ((description.flags & O_PATH) == 0) record_locks_.erase(description.id);
   return true;

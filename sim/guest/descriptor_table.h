@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "sim/guest/description.h"
 
@@ -17,14 +18,14 @@ struct Descriptor {
 class DescriptorTable {
  public:
   DescriptorTable() = default;
-  DescriptorTable(const DescriptorTable& parent) : entries_(parent.entries_) {}
+  DescriptorTable(const DescriptorTable& parent) : entries_(parent.entries_), gaps_(parent.gaps_) {}
   DescriptorTable& operator=(const DescriptorTable&) = delete;
 
   const std::map<int, Descriptor>& entries() const { return entries_; }
   // Null unless `number` is open.
   Descriptor* find(int number);
   // The lowest number that is not open, from `minimum` on.
-  int lowest_free(int minimum);
+  int lowest_free(int minimum) const;
 
   // Closes `number` first, if it is open.
   void put(int number, Descriptor descriptor);
@@ -40,7 +41,7 @@ class DescriptorTable {
 
  private:
   std::map<int, Descriptor> entries_;
-  int all_open_below_ = 0;
+  std::set<int> gaps_;  // each n that is not open, while n - 1 is
   std::map<FileId, std::shared_ptr<HeldLocks>> record_locks_;
 };
 

@@ -4,10 +4,11 @@
 #include <sys/epoll.h>
 
 #include <algorithm>
-#include <list>
 #include <map>
+#include <utility>
 
 #include "sim/guest/calls/table.h"
+#include "sim/guest/net/socket.h"
 
 namespace seedbed::guest {
 namespace {
@@ -19,96 +20,136 @@ class Epoll final : public Description {
   int64_t control(int operation, int descriptor, const std::shared_ptr<Description>& target,
                   const epoll_event& event) {
     const auto found = find(descriptor, target);
-    const Watch watch{descriptor, target, event.events | EPOLLERR | EPOLLHUP, event.data.u64};
-    if (operation == EPOLL_CTL_ADD) {
-      if (found != by_descriptor_.end()) return -EEXIST;
-      const auto* nested = dynamic_cast<const Epoll*>(target.get());
-      if (nested != nullptr && nested->reaches(*this)) return nested == this ? -EINVAL : -ELOOP;
-      by_descriptor_.emplace(descriptor, watches_.insert(watches_.end(), watch));
+    if (operation == EPOLL_CTL_ADD)
+      return found == watches_.end() ? add(descriptor, target, event) : -EEXIST;
+    if (operation != EPOLL_CTL_MOD && operation != EPOLL_CTL_DEL) return -EINVAL;
+    if (found == watches_.end()) return -ENOENT;
+    if (operation == EPOLL_CTL_DEL) {
+      erase(found);
       return 0;
     }
-    if (operation != EPOLL_CTL_MOD && operation != EPOLL_CTL_DEL) return -EINVAL;
-    if (found == by_descriptor_.end()) return -ENOENT;
     // Otherwise the flag changes nothing, because it permits waking all waiters.
-    if (operation == EPOLL_CTL_MOD &&
-        ((watch.events | found->second->events) & EPOLLEXCLUSIVE) != 0)
-      return -EINVAL;
-    *found->second = watch;
-    if (operation == EPOLL_CTL_DEL) erase(found);
+    if (((event.events | found->second->events) & EPOLLEXCLUSIVE) != 0) return -EINVAL;
+    found->second->arm(event);
     return 0;
   }
 
   // Takes at most `max_events`. Their watches move to the end, so that none starves the others.
   std::vector<epoll_event> collect(const Thread& poller, size_t max_events) {
+    const std::vector<std::pair<Watch*, uint32_t>> due = find_due(poller, max_events);
     std::vector<epoll_event> events;
-    std::list<Watch> reported;
-    for (auto next = watches_.begin(); next != watches_.end() && events.size() < max_events;) {
-      const auto watch = next++;
-      const uint32_t due = watch->due(poller);
-      if (due == 0) continue;
-      events.push_back({due, {.u64 = watch->data}});
+    events.reserve(due.size());
+    for (const auto& [watch, due_events] : due) {
+      events.push_back({due_events, {.u64 = watch->data}});
       if ((watch->events & EPOLLET) != 0) watch->reported_at = watch->target.lock()->wakeups();
       if ((watch->events & EPOLLONESHOT) != 0) watch->events = 0;
-      reported.splice(reported.end(), watches_, watch);
+      active_.erase(watch->position);
+      watch->position = ++last_position_;
+      watch->activate();
     }
-    watches_.splice(watches_.end(), reported);
     return events;
   }
 
   uint32_t events(const Thread& poller) const override {
-    const auto is_due = [&](const Watch& watch) { return watch.due(poller) != 0; };
-    return std::any_of(watches_.begin(), watches_.end(), is_due) ? POLLIN : 0;
+    return find_due(poller, 1).empty() ? 0 : POLLIN;
   }
 
   uint64_t wakeups() const override {
     uint64_t sum = 0;
-    for (const Watch& watch : watches_) {
-      if (const auto target = watch.target.lock()) sum += 1 + target->wakeups();
+    for (const auto& [descriptor, watch] : watches_) {
+      if (const auto target = watch->target.lock()) sum += 1 + target->wakeups();
     }
     return sum;
   }
 
  private:
   // As in Linux, a watch lasts until the last descriptor of its target is closed.
-  struct Watch {
-    int descriptor;
-    std::weak_ptr<Description> target;
-    uint32_t events;
-    uint64_t data;
-    std::optional<uint64_t> reported_at = std::nullopt;  // the target's wakeups(), for EPOLLET
+  struct Watch final : net::SocketWatcher {
+    void on_socket_change() override { activate(); }
+    void activate() { epoll->active_.try_emplace(position, this); }
+
+    void arm(const epoll_event& event) {
+      events = event.events | EPOLLERR | EPOLLHUP;
+      data = event.data.u64;
+      reported_at.reset();
+      activate();
+    }
 
     uint32_t due(const Thread& poller) const {
       const std::shared_ptr<Description> open = target.lock();
       if (open == nullptr || (reported_at && *reported_at == open->wakeups())) return 0;
       return open->events(poller) & events;
     }
+
+    bool can_become_due_silently() const {
+      return !target.expired() && (socket == nullptr || !socket->notifies_watchers());
+    }
+
+    Epoll* epoll = nullptr;
+    std::weak_ptr<Description> target;
+    net::Socket* socket = nullptr;  // the target, if it is a socket
+    uint64_t position = 0;          // in the order in which events are reported
+    uint32_t events = 0;
+    uint64_t data = 0;
+    std::optional<uint64_t> reported_at;  // the target's wakeups(), for EPOLLET
   };
 
-  using Index = std::multimap<int, std::list<Watch>::iterator>;
+  using Watches = std::multimap<int, std::shared_ptr<Watch>>;  // by descriptor
 
-  Index::iterator erase(Index::iterator entry) {
-    watches_.erase(entry->second);
-    return by_descriptor_.erase(entry);
+  int64_t add(int descriptor, const std::shared_ptr<Description>& target,
+              const epoll_event& event) {
+    const auto* nested = dynamic_cast<const Epoll*>(target.get());
+    if (nested != nullptr && nested->reaches(*this)) return nested == this ? -EINVAL : -ELOOP;
+    const auto watch = std::make_shared<Watch>();
+    watch->epoll = this;
+    watch->target = target;
+    watch->socket = dynamic_cast<net::Socket*>(target.get());
+    watch->position = ++last_position_;
+    watch->arm(event);
+    if (watch->socket != nullptr) watch->socket->add_watcher(watch);
+    watches_.emplace(descriptor, watch);
+    return 0;
+  }
+
+  // The first `max_count` watches that are due, with their events. Deactivates the idle ones.
+  std::vector<std::pair<Watch*, uint32_t>> find_due(const Thread& poller, size_t max_count) const {
+    std::vector<std::pair<Watch*, uint32_t>> due;
+    for (auto next = active_.begin(); next != active_.end() && due.size() < max_count;) {
+      const auto entry = next++;
+      if (const uint32_t due_events = entry->second->due(poller)) {
+        due.emplace_back(entry->second, due_events);
+      } else if (!entry->second->can_become_due_silently()) {
+        active_.erase(entry);
+      }
+    }
+    return due;
+  }
+
+  Watches::iterator erase(Watches::iterator entry) {
+    active_.erase(entry->second->position);
+    return watches_.erase(entry);
   }
 
   // Also removes the watches of closed files that had this number.
-  Index::iterator find(int descriptor, const std::shared_ptr<Description>& target) {
-    for (auto [entry, end] = by_descriptor_.equal_range(descriptor); entry != end;) {
+  Watches::iterator find(int descriptor, const std::shared_ptr<Description>& target) {
+    for (auto [entry, end] = watches_.equal_range(descriptor); entry != end;) {
       if (entry->second->target.lock() == target) return entry;
       entry = entry->second->target.expired() ? erase(entry) : std::next(entry);
     }
-    return by_descriptor_.end();
+    return watches_.end();
   }
 
   bool reaches(const Epoll& other) const {
-    return this == &other || std::any_of(watches_.begin(), watches_.end(), [&](const Watch& watch) {
-             const auto nested = std::dynamic_pointer_cast<Epoll>(watch.target.lock());
+    return this == &other || std::any_of(watches_.begin(), watches_.end(), [&](const auto& entry) {
+             const auto nested = std::dynamic_pointer_cast<Epoll>(entry.second->target.lock());
              return nested != nullptr && nested->reaches(other);
            });
   }
 
-  std::list<Watch> watches_;
-  Index by_descriptor_;
+  Watches watches_;
+  // By position. It has every watch that is due, so a wait never visits idle connections.
+  mutable std::map<uint64_t, Watch*> active_;
+  uint64_t last_position_ = 0;
 };
 
 std::shared_ptr<Epoll> epoll_of(const Call& call) {

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/guest/description.h"
@@ -60,6 +61,14 @@ struct SocketStatus {
 
 inline constexpr ucred kNoCredentials{0, ~uid_t{0}, ~gid_t{0}};
 
+// Lets a poller skip a socket until that has changed.
+class SocketWatcher {
+ public:
+  virtual ~SocketWatcher() = default;
+  // The socket may be in the middle of its change, so this must not look at it.
+  virtual void on_socket_change() = 0;
+};
+
 class Socket : public Description {
  public:
   struct Kind {
@@ -100,13 +109,31 @@ class Socket : public Description {
   virtual ucred peer_credentials() const { return kNoCredentials; }
   // Describes a request that send() could not serve, once; otherwise empty.
   virtual std::string take_unsupported_request() { return {}; }
-  virtual void on_options_changed() {}
+  virtual void on_options_changed() { notify_watchers(); }
+
+  // True if the watchers are notified before wakeups() grows or events() gains an event, and before
+  // this becomes false.
+  virtual bool notifies_watchers() const { return false; }
+  void add_watcher(std::weak_ptr<SocketWatcher> watcher) {
+    std::erase_if(watchers_, [](const auto& earlier) { return earlier.expired(); });
+    watchers_.push_back(std::move(watcher));
+  }
 
   mode_t type() const final { return S_IFSOCK; }
 
   const Kind kind;
   SocketOptions options;
   ucred owner = kNoCredentials;  // the process that last created, connected or listened on it
+
+ protected:
+  void notify_watchers() const {
+    for (const std::weak_ptr<SocketWatcher>& weak : watchers_) {
+      if (const std::shared_ptr<SocketWatcher> watcher = weak.lock()) watcher->on_socket_change();
+    }
+  }
+
+ private:
+  std::vector<std::weak_ptr<SocketWatcher>> watchers_;
 };
 
 using SocketList = std::vector<const Socket*>;

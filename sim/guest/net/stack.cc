@@ -32,6 +32,12 @@ bool may_share_port(const Binding& newcomer, const Binding& holder) {
          (a.reuse_address != 0 && b.reuse_address != 0 && !holder.backlog);
 }
 
+// The range of the holders of `port`, in the order in which they took it.
+template <class Bindings>
+auto holders_of(const Bindings& bindings, uint16_t port) {
+  return std::pair(bindings.lower_bound({port, 0}), bindings.upper_bound({port, UINT64_MAX}));
+}
+
 }  // namespace
 
 NetworkStack::NetworkStack(StackOptions options)
@@ -58,7 +64,7 @@ int NetworkStack::route(const Binding& binding, Endpoint to) const {
 }
 
 bool NetworkStack::is_taken(const Binding& binding, Endpoint wanted) const {
-  const auto [first, last] = bindings_.equal_range(wanted.port);
+  const auto [first, last] = holders_of(bindings_, wanted.port);
   return std::any_of(first, last, [&](const auto& entry) {
     const Binding& holder = *entry.second;
     return &holder != &binding && holder.is_tcp == binding.is_tcp &&
@@ -75,7 +81,8 @@ int NetworkStack::bind(Binding& binding, Endpoint wanted) {
   if (!binding.is_tcp && wanted.port != 0) options_.on_listen();
   for (uint32_t tries = 0; wanted.port == 0 && tries < kEphemeralPorts; ++tries) {
     const auto port = static_cast<uint16_t>(kFirstEphemeralPort + ports_tried_++ % kEphemeralPorts);
-    if (!bindings_.contains(port)) wanted.port = port;
+    const auto [first, last] = holders_of(bindings_, port);
+    if (first == last) wanted.port = port;
   }
   if (wanted.port == 0 || is_taken(binding, wanted)) return -EADDRINUSE;
   share_port(binding, wanted);
@@ -84,7 +91,9 @@ int NetworkStack::bind(Binding& binding, Endpoint wanted) {
 
 void NetworkStack::share_port(Binding& binding, Endpoint local) {
   binding.local = local;
-  bindings_.emplace(local.port, &binding);
+  binding.serial = ++last_serial_;
+  bindings_[{local.port, binding.serial}] = &binding;
+  if (!binding.is_tcp) receivers_[{local.port, binding.serial}] = &binding;
 }
 
 int NetworkStack::listen(Binding& binding, size_t backlog) {
@@ -93,6 +102,7 @@ int NetworkStack::listen(Binding& binding, size_t backlog) {
   }
   if (!binding.backlog && is_taken(binding, binding.local)) return -EADDRINUSE;
   binding.backlog = backlog;
+  receivers_[{binding.local.port, binding.serial}] = &binding;
   options_.on_listen();
   return 0;
 }
@@ -108,9 +118,8 @@ void NetworkStack::stop_listening(Binding& binding) {
 
 void NetworkStack::release(Binding& binding) {
   stop_listening(binding);
-  const auto [first, last] = bindings_.equal_range(binding.local.port);
-  const auto own = std::find_if(first, last, [&](const auto& e) { return e.second == &binding; });
-  if (own != last) bindings_.erase(own);
+  bindings_.erase({binding.local.port, binding.serial});
+  receivers_.erase({binding.local.port, binding.serial});
 }
 
 std::pair<Endpoint, Endpoint> NetworkStack::ends(const Binding& binding, Endpoint to) const {
@@ -127,7 +136,7 @@ std::pair<Endpoint, Endpoint> NetworkStack::ends(const Binding& binding, Endpoin
 Binding* NetworkStack::find_receiver(bool is_tcp, Endpoint from, Endpoint to) const {
   std::vector<Binding*> best;
   int best_score = 0;
-  const auto [first, last] = bindings_.equal_range(to.port);
+  const auto [first, last] = holders_of(receivers_, to.port);
   for (auto entry = first; entry != last; ++entry) {
     Binding& binding = *entry->second;
     if (binding.is_tcp != is_tcp || !covers_address(binding, binding.local, to)) continue;
@@ -151,19 +160,30 @@ std::shared_ptr<TcpConnection> NetworkStack::connect(const Binding& binding, End
       TcpConnection::Identity{
           .local = local, .peer = peer, .number = number, .is_loopback = is_local(peer)},
       *binding.options);
-  connections_[{number, true}] = connection;
+  connections_[{number, true}].connection = connection;
   update(*connection);
   return connection;
 }
 
 void NetworkStack::update(TcpConnection& connection) {
   has_program_output_ = true;
-  if (!connection.identity().is_loopback) return;
+  if (!connection.identity().is_loopback) return note_change(connection);
   const bool had_news = has_news_;  // the program is running, so it needs no wake-up
   std::vector<Packet> segments;
   connection.poll(now_, segments);
+  note_change(connection);
   dispatch(std::move(segments));
   has_news_ = had_news;
+}
+
+void NetworkStack::note_change(const TcpConnection& connection) {
+  const auto found = connections_.find({connection.identity().number, connection.is_opener()});
+  if (found != connections_.end() && found->second.connection.get() == &connection) {
+    changed_.insert(found->first);
+    reschedule(found->first, found->second);
+  } else if (connection.on_change) {  // the stack has forgotten it, but its socket has not
+    connection.on_change();
+  }
 }
 
 void NetworkStack::send_datagram(Packet datagram) {
@@ -197,8 +217,10 @@ void NetworkStack::receive(const Packet& packet, Duration now) {
 void NetworkStack::deliver(const Packet& packet, std::vector<Packet>& answers) {
   if (packet.kind == Packet::Kind::kDatagram || packet.kind == Packet::Kind::kPortUnreachable)
     return deliver_datagram(packet, answers);
-  const auto found = connections_.find({packet.connection, !packet.from_opener});
-  TcpConnection* connection = found == connections_.end() ? nullptr : found->second.get();
+  const ConnectionKey key{packet.connection, !packet.from_opener};
+  const auto found = connections_.find(key);
+  TcpConnection* connection =
+      found == connections_.end() ? nullptr : found->second.connection.get();
   if (connection == nullptr && packet.kind == Packet::Kind::kSyn) {
     connection = accept(packet, answers);
   } else if (connection == nullptr || !connection->matches(packet)) {
@@ -210,9 +232,12 @@ void NetworkStack::deliver(const Packet& packet, std::vector<Packet>& answers) {
     const uint64_t wakeups = connection->wakeups();
     connection->receive(packet, now_);
     has_news_ |= connection->wakeups() != wakeups;
-    if (was_accepting && connection->was_established()) queue_for_accept(found->second);
+    if (was_accepting && connection->was_established()) queue_for_accept(found->second.connection);
   }
-  if (connection != nullptr && connection->identity().is_loopback) connection->poll(now_, answers);
+  if (connection == nullptr) return;
+  if (connection->identity().is_loopback) connection->poll(now_, answers);
+  changed_.insert(key);
+  reschedule(key, connections_.at(key));
 }
 
 void NetworkStack::deliver_datagram(const Packet& packet, std::vector<Packet>& answers) {
@@ -251,7 +276,9 @@ TcpConnection* NetworkStack::accept(const Packet& syn, std::vector<Packet>& answ
                               .acceptance = options_.incarnation << kCounterBits | counter,
                               .is_loopback = is_local(syn.from)},
       *listener->options);
-  return (connections_[{syn.connection, !syn.from_opener}] = std::move(connection)).get();
+  Entry& entry = connections_[{syn.connection, !syn.from_opener}];
+  entry.connection = std::move(connection);
+  return entry.connection.get();
 }
 
 void NetworkStack::queue_for_accept(const std::shared_ptr<TcpConnection>& connection) {
@@ -264,35 +291,59 @@ void NetworkStack::queue_for_accept(const std::shared_ptr<TcpConnection>& connec
 
 // --- Time ---
 
+void NetworkStack::reschedule(ConnectionKey key, Entry& entry) {
+  const TcpConnection& connection = *entry.connection;
+  if (const std::optional<Duration> next = connection.next_deadline(); next != entry.deadline) {
+    if (entry.deadline) deadlines_.erase({*entry.deadline, key});
+    if (next) deadlines_.insert({*next, key});
+    entry.deadline = next;
+  }
+  if (const std::optional<Duration> end = connection.forgettable_at()) closed_.insert({*end, key});
+  if (connection.on_change) connection.on_change();
+}
+
+void NetworkStack::forget_closed_connections() {
+  while (!closed_.empty() && closed_.begin()->first <= now_) {
+    const ConnectionKey key = closed_.extract(closed_.begin()).value().second;
+    const auto found = connections_.find(key);
+    if (found == connections_.end()) continue;
+    if (found->second.connection->forgettable_at().value_or(Duration::max()) > now_) continue;
+    connections_.erase(found);
+    changed_.erase(key);
+  }
+}
+
 std::vector<Packet> NetworkStack::poll(Duration now) {
   now_ = now;
   has_program_output_ = false;
   std::vector<Packet> packets;
-  for (const auto& [key, connection] : connections_) {
-    const uint64_t wakeups = connection->wakeups();
-    connection->poll(now, packets);
-    has_news_ |= connection->wakeups() != wakeups;
+  for (const auto& [deadline, key] : deadlines_) {
+    if (deadline > now) break;
+    changed_.insert(key);
+  }
+  for (const ConnectionKey& key : std::exchange(changed_, {})) {
+    Entry& entry = connections_.at(key);
+    const uint64_t wakeups = entry.connection->wakeups();
+    entry.connection->poll(now, packets);
+    has_news_ |= entry.connection->wakeups() != wakeups;
+    reschedule(key, entry);
   }
   dispatch(std::move(packets));
-  std::erase_if(connections_,
-                [now](const auto& entry) { return entry.second->can_be_forgotten(now); });
+  forget_closed_connections();
   return std::exchange(outgoing_, {});
 }
 
 std::optional<Duration> NetworkStack::next_deadline() const {
-  std::optional<Duration> nearest;
-  for (const auto& [key, connection] : connections_) {
-    const std::optional<Duration> deadline = connection->next_deadline();
-    if (deadline && (!nearest || *deadline < *nearest)) nearest = std::max(*deadline, now_);
-  }
-  return nearest;
+  if (deadlines_.empty()) return std::nullopt;
+  return std::max(deadlines_.begin()->first, now_);
 }
 
 std::vector<Packet> NetworkStack::farewells() const {
   std::vector<Packet> packets;
-  for (const auto& [key, connection] : connections_) {
-    if (connection->identity().is_loopback) continue;
-    if (std::optional<Packet> last = connection->farewell()) packets.push_back(std::move(*last));
+  for (const auto& [key, entry] : connections_) {
+    if (entry.connection->identity().is_loopback) continue;
+    if (std::optional<Packet> last = entry.connection->farewell())
+      packets.push_back(std::move(*last));
   }
   return packets;
 }

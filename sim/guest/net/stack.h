@@ -9,7 +9,7 @@
 //   if (stack->take_news()) guest.run(port);
 //
 // Packets between two sockets of the node arrive at once, and never reach the owner. No real socket
-// is involved.
+// is involved. No operation visits all connections, except farewells().
 #pragma once
 
 #include <cstddef>
@@ -19,6 +19,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,6 +56,7 @@ struct Binding {
   bool is_tcp = true;
   const SocketOptions* options = nullptr;  // of the socket
   Endpoint local;                          // port 0: not bound
+  uint64_t serial = 0;                     // orders the holders of a port by when they took it
   uint64_t wakeups = 0;
 
   // TCP:
@@ -103,6 +105,8 @@ class NetworkStack {
   std::shared_ptr<TcpConnection> connect(const Binding& binding, Endpoint to);
   // To be called after the program has changed `connection`.
   void update(TcpConnection& connection);
+  // To be called instead after a change that need not send anything before the next poll().
+  void note_change(const TcpConnection& connection);
   void send_datagram(Packet datagram);
 
   // The bound Unix sockets, by SocketAddress::key.
@@ -110,6 +114,12 @@ class NetworkStack {
 
  private:
   using ConnectionKey = std::pair<uint64_t, bool>;  // its number, and whether it was opened here
+  using Bindings = std::map<std::pair<uint16_t, uint64_t>, Binding*>;  // by port and serial
+  using Timetable = std::set<std::pair<Duration, ConnectionKey>>;
+  struct Entry {
+    std::shared_ptr<TcpConnection> connection;
+    std::optional<Duration> deadline = std::nullopt;  // under which it is in deadlines_
+  };
 
   bool is_local(Endpoint end) const;
   bool is_taken(const Binding& binding, Endpoint wanted) const;
@@ -121,11 +131,19 @@ class NetworkStack {
   void queue_for_accept(const std::shared_ptr<TcpConnection>& connection);
   // Delivers the local `packets` and their answers, and keeps the others for poll().
   void dispatch(std::vector<Packet> packets);
+  // Enters the times of a connection that has changed into the timetables, and tells its socket.
+  void reschedule(ConnectionKey key, Entry& entry);
+  void forget_closed_connections();
 
   StackOptions options_;
   Duration now_{};
-  std::multimap<uint16_t, Binding*> bindings_;  // by port
-  std::map<ConnectionKey, std::shared_ptr<TcpConnection>> connections_;
+  Bindings bindings_;
+  Bindings receivers_;  // those of bindings_ that use UDP or have listened
+  uint64_t last_serial_ = 0;
+  std::map<ConnectionKey, Entry> connections_;
+  std::set<ConnectionKey> changed_;  // since the last poll()
+  Timetable deadlines_;              // each connection's next_deadline()
+  Timetable closed_;  // each connection's forgettable_at(), and outdated values of it
   std::vector<Packet> outgoing_;
   uint32_t ports_tried_;
   uint32_t opened_ = 0;

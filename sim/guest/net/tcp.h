@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -64,6 +65,7 @@ class TcpConnection {
   State state() const { return state_; }
   // The state as Linux numbers it, such as TCP_CLOSE_WAIT.
   uint8_t linux_state() const;
+  bool is_opener() const { return is_opener_; }
   bool was_established() const { return was_established_; }
   const Identity& identity() const { return identity_; }
 
@@ -72,20 +74,23 @@ class TcpConnection {
   // False if `segment` belongs to another acceptance of the same SYN.
   bool matches(const Packet& segment) const;
   void receive(const Packet& segment, Duration now);
+  // A second call does nothing, until the connection has changed or next_deadline() is due.
   void poll(Duration now, std::vector<Packet>& segments);
   // When poll() has work again, unless something is written or received first.
   std::optional<Duration> next_deadline() const;
   // The answer to a segment that arrives after the connection was closed.
   Packet refusal(const Packet& segment) const;
-  // True once the connection is closed, and no refusal can overtake its last bytes.
-  bool can_be_forgotten(Duration now) const {
-    return state_ == State::kClosed && now >= remembered_until_;
+  // From when no refusal can overtake the last bytes. Nothing unless the connection is closed.
+  std::optional<Duration> forgettable_at() const {
+    return state_ == State::kClosed ? std::optional(remembered_until_) : std::nullopt;
   }
   // The last segment of a killed process: a FIN with the unacknowledged bytes. It is a reset if
   // bytes are unread, or if one segment cannot complete the stream.
   std::optional<Packet> farewell() const;
 
   SocketOptions options;
+  // Of the socket. The stack calls it whenever the connection may have changed. May be empty.
+  std::function<void()> on_change;
 
  private:
   bool is_writable() const;

@@ -21,6 +21,7 @@ class TcpSocket final : public Socket {
   ~TcpSocket() override {
     stack_->release(binding_);
     if (connection_ == nullptr) return;
+    connection_->on_change = nullptr;
     connection_->close();
     stack_->update(*connection_);
   }
@@ -38,7 +39,7 @@ class TcpSocket final : public Socket {
     if (const int error = stack_->route(binding_, address.endpoint)) return error;
     if (binding_.local.port == 0 && stack_->bind(binding_, binding_.local) != 0)
       return -EADDRNOTAVAIL;
-    connection_ = stack_->connect(binding_, address.endpoint);
+    attach(stack_->connect(binding_, address.endpoint));
     is_connecting_ = true;
     return -EINPROGRESS;
   }
@@ -51,7 +52,7 @@ class TcpSocket final : public Socket {
     if (!is_listening()) return -EINVAL;
     if (binding_.accept_queue.empty()) return -EAGAIN;
     const auto socket = std::make_shared<TcpSocket>(stack_, kind.family);
-    socket->connection_ = std::move(binding_.accept_queue.front());
+    socket->attach(std::move(binding_.accept_queue.front()));
     binding_.accept_queue.pop_front();
     socket->options = socket->connection_->options;
     stack_->share_port(socket->binding_, socket->connection_->identity().local);
@@ -120,8 +121,11 @@ class TcpSocket final : public Socket {
   }
   int take_error() override { return connection_ == nullptr ? 0 : connection_->take_error(); }
   void on_options_changed() override {
-    if (connection_ != nullptr) connection_->options = options;
+    if (connection_ == nullptr) return;
+    connection_->options = options;
+    stack_->note_change(*connection_);
   }
+  bool notifies_watchers() const override { return connection_ != nullptr; }
 
   uint32_t events(const Thread& /*poller*/) const override {
     if (connection_ != nullptr) return connection_->events();
@@ -133,6 +137,11 @@ class TcpSocket final : public Socket {
   }
 
  private:
+  void attach(std::shared_ptr<TcpConnection> connection) {
+    connection_ = std::move(connection);
+    connection_->on_change = [this] { notify_watchers(); };
+  }
+
   int64_t finish_connecting() {
     if (connection_->state() == TcpConnection::State::kConnecting) return -EALREADY;
     is_connecting_ = false;
@@ -148,6 +157,7 @@ class TcpSocket final : public Socket {
     connection_->abort();
     stack_->update(*connection_);
     binding_.wakeups += connection_->wakeups();
+    connection_->on_change = nullptr;
     connection_.reset();
     return 0;
   }

@@ -48,6 +48,7 @@ class UdpSocket final : public Socket {
     reading_ended_ |= reading;
     writing_ended_ |= writing;
     ++binding_.wakeups;
+    notify_watchers();
     return binding_.peer ? 0 : -ENOTCONN;
   }
 
@@ -108,6 +109,7 @@ class UdpSocket final : public Socket {
     return events;
   }
   uint64_t wakeups() const override { return binding_.wakeups; }
+  bool notifies_watchers() const override { return true; }
 
  private:
   // Checks the family of `address`, and binds the socket if it has no port yet.
@@ -128,6 +130,7 @@ class UdpSocket final : public Socket {
       inbox_.push({packet.bytes, std::move(envelope)});
     }
     ++binding_.wakeups;
+    notify_watchers();
   }
 
   std::shared_ptr<NetworkStack> stack_;

@@ -35,7 +35,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     peer_ = peer.weak_from_this();
     peer_address_ = peer.address_;
     if (has_connections() || !peer.is_bound_) peer_credentials_ = peer.owner;
-    ++wakeups_;
+    wake();
   }
 
   int64_t bind(const SocketAddress& address) override {
@@ -69,7 +69,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     accepted->join(*this);
     join(*accepted);
     target->accept_queue_.push_back(accepted);
-    ++target->wakeups_;
+    target->wake();
     return 0;
   }
 
@@ -114,7 +114,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     Message message{std::string(bytes), {.rights = envelope.rights, .sender = envelope.sender}};
     if (!address_.path.empty()) message.envelope.address = address_;
     target->inbox_.push(std::move(message));
-    ++target->wakeups_;
+    target->wake();
     return std::ssize(bytes);
   }
 
@@ -122,7 +122,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     if (has_connections() && !peer_address_) return kind.type == SOCK_STREAM ? -EINVAL : -ENOTCONN;
     if (inbox_.empty()) return error_ != 0 ? -take_error() : reading_ended_ ? 0 : -EAGAIN;
     const std::shared_ptr<UnixSocket> peer = peer_.lock();
-    if (peer != nullptr && !peer->is_writable()) ++peer->wakeups_;
+    if (peer != nullptr && !peer->is_writable()) peer->wake();
     if (kind.type == SOCK_STREAM && options.pass_credentials != 0)
       max_bytes = std::min(max_bytes, inbox_.bytes_of_first_sender());
     return kind.type == SOCK_STREAM ? inbox_.take_bytes(max_bytes, peeks, message)
@@ -151,9 +151,16 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     return is_writable() ? events | POLLOUT | POLLWRNORM | POLLWRBAND : events;
   }
   uint64_t wakeups() const override { return wakeups_; }
+  // The receiver of datagrams does not know all senders that wait for room in its queue.
+  bool notifies_watchers() const override { return has_connections(); }
 
  private:
   bool has_connections() const { return kind.type != SOCK_DGRAM; }
+
+  void wake() {
+    ++wakeups_;
+    notify_watchers();
+  }
 
   bool is_writable() const {
     const std::shared_ptr<UnixSocket> peer = peer_.lock();
@@ -163,7 +170,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   void end_directions(bool reading, bool writing) {
     reading_ended_ |= reading;
     writing_ended_ |= writing;
-    ++wakeups_;
+    wake();
   }
 
   int find(const SocketAddress& address, std::shared_ptr<UnixSocket>& target) const {

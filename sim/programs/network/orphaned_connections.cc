@@ -1,56 +1,47 @@
 #include "sim/programs/network/orphaned_connections.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "sim/programs/network/messages.h"
 
 namespace seedbed::programs {
-namespace {
 
 using guest::net::Packet;
-using Resets = std::map<NodeId, std::vector<Packet>>;
-
-bool is_same_end(const Packet& one, const Packet& other) {
-  return one.connection == other.connection && one.from_opener == other.from_opener;
-}
 
 // No bytes are repeated: a program that is killed at one of its steps has run past that step.
-void add_reset(std::vector<Packet>& resets, Packet last) {
-  if (std::ranges::any_of(resets, [&](const Packet& reset) { return is_same_end(reset, last); }))
-    return;
+void OrphanedConnections::Resets::add(Packet last) {
+  if (!serials_.try_emplace({last.connection, last.from_opener}, ++last_serial_).second) return;
   last.kind = Packet::Kind::kReset;
   last.fin = false;
   last.bytes.clear();
-  resets.push_back(std::move(last));
+  by_serial_.emplace(last_serial_, std::move(last));
 }
 
-void forget(Resets& resets, NodeId node, const Packet& arrived) {
-  const auto found = resets.find(node);
-  if (found == resets.end()) return;
-  std::erase_if(found->second, [&](const Packet& reset) { return is_same_end(reset, arrived); });
-  if (found->second.empty()) resets.erase(found);
+void OrphanedConnections::Resets::remove(const Packet& arrived) {
+  if (const auto entry = serials_.extract({arrived.connection, arrived.from_opener}))
+    by_serial_.erase(entry.mapped());
 }
 
-}  // namespace
-
-void OrphanedConnections::add(NodeId node, const Packet& farewell) {
-  add_reset(resets_[node], farewell);
+std::vector<Packet> OrphanedConnections::Resets::packets() const {
+  std::vector<Packet> all;
+  all.reserve(by_serial_.size());
+  for (const auto& [serial, reset] : by_serial_) all.push_back(reset);
+  return all;
 }
 
-void OrphanedConnections::note_fin(NodeId node, const Packet& fin) {
-  add_reset(closing_[node], fin);
-}
+void OrphanedConnections::add(NodeId node, const Packet& farewell) { resets_[node].add(farewell); }
+
+void OrphanedConnections::note_fin(NodeId node, const Packet& fin) { closing_[node].add(fin); }
 
 std::vector<Packet> OrphanedConnections::resets(NodeId node) const {
   const auto found = resets_.find(node);
-  return found == resets_.end() ? std::vector<Packet>() : found->second;
+  return found == resets_.end() ? std::vector<Packet>() : found->second.packets();
 }
 
 void OrphanedConnections::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kCrash) {
     if (const auto closing = closing_.extract(event.node)) {
-      for (const Packet& reset : closing.mapped()) add(event.node, reset);
+      for (const Packet& reset : closing.mapped().packets()) add(event.node, reset);
     }
     if (event.bytes != kProcessKilled) resets_.erase(event.node);
   }
@@ -60,8 +51,12 @@ void OrphanedConnections::on_event(const TraceEvent& event) {
   if (segment == nullptr) return;
   const Packet packet = packet_of(*segment);
   if (!packet.fin && packet.kind != Packet::Kind::kReset) return;
-  forget(resets_, event.peer, packet);
-  forget(closing_, event.peer, packet);
+  for (std::map<NodeId, Resets>* by_node : {&resets_, &closing_}) {
+    const auto found = by_node->find(event.peer);
+    if (found == by_node->end()) continue;
+    found->second.remove(packet);
+    if (found->second.empty()) by_node->erase(found);
+  }
 }
 
 }  // namespace seedbed::programs

@@ -5,7 +5,9 @@
 // forever.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "sim/core/event.h"
@@ -29,8 +31,23 @@ class OrphanedConnections final : public EventSink {
   void on_event(const TraceEvent& event) override;
 
  private:
-  std::map<NodeId, std::vector<guest::net::Packet>> resets_;
-  std::map<NodeId, std::vector<guest::net::Packet>> closing_;  // the resets that a kill would add
+  // At most one reset for each end of a connection.
+  class Resets {
+   public:
+    void add(guest::net::Packet last);
+    void remove(const guest::net::Packet& arrived);
+    bool empty() const { return by_serial_.empty(); }
+    // In the order in which they were added.
+    std::vector<guest::net::Packet> packets() const;
+
+   private:
+    std::map<std::pair<uint64_t, bool>, uint64_t> serials_;  // by connection and from_opener
+    std::map<uint64_t, guest::net::Packet> by_serial_;
+    uint64_t last_serial_ = 0;
+  };
+
+  std::map<NodeId, Resets> resets_;
+  std::map<NodeId, Resets> closing_;  // the resets that a kill would add
 };
 
 }  // namespace seedbed::programs
