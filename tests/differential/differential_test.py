@@ -76,6 +76,9 @@ class RandomCalls(Case):
     def test_sockets(self):
         self.compare("random_calls.py", f"sockets {{}} {SEEDS}")
 
+    def test_urgent_bytes(self):
+        self.compare("urgent_bytes.py", f"{SEEDS}")
+
     def test_signals(self):
         self.compare("random_calls.py", f"signals {{}} {SEEDS}")
 
@@ -195,6 +198,39 @@ class Nodes(Case):
             udp.sendto(b"", ("ip6-n2" if is_first else "ip6-n1", 9))
             show(lambda: [data[0] for _, _, data in udp.recvmsg(1, 99)[1]])""", count=2),
             ["[8, 8]", "[64, 0]"])
+
+    def test_an_urgent_byte_reaches_another_node(self):
+        self.assertEqual(self.results_of("""
+            import select
+            from socket import *
+            if gethostname() == "n1":
+                end = create_server(("n1", 9)).accept()[0]
+                select.select([], [], [end])
+                show(lambda: (end.recv(1, MSG_OOB), end.recv(9), end.recv(9)))
+            else:
+                time.sleep(1)
+                end = create_connection(("n1", 9))
+                end.send(b"ab!", MSG_OOB), end.send(b"c"), time.sleep(1)""", count=2),
+            ["(b'!', b'ab', b'c')"])
+
+    def test_probes_of_memory_and_of_landlock_are_answered_without_a_report(self):
+        script = """
+            import ctypes
+            libc, pages = ctypes.CDLL(None, use_errno=True), ctypes.create_string_buffer(3)
+            memory = mmap.mmap(-1, 8192)
+            start = ctypes.addressof(ctypes.c_char.from_buffer(memory))
+            def call(*words):
+                if libc.syscall(*map(ctypes.c_long, words)) < 0:
+                    raise OSError(ctypes.get_errno(), "")
+                return list(pages.raw)
+            for address in start, start + 1, 4096:
+                show(call, 27, address, 4097, ctypes.addressof(pages))
+            show(call, 444, 0, 0, 1)"""
+        self.assertEqual(self.results_of(script), ["[1, 1, 0]", "EINVAL", "ENOMEM", "ENOSYS"])
+        self.assertNotRegex(self.report, "mincore|landlock")
+        self.assertEqual(self.results_of(script, options="supervision { rules: FIRST }"),
+                         ["ENOSYS"] * 4)
+        self.assertRegex(self.report, "(?s)landlock.*mincore|mincore.*landlock")
 
     def test_the_limit_of_processes_counts_zombies(self):
         self.assertEqual(self.results_of("""

@@ -68,6 +68,24 @@ Outcome sys_dup2(const Call& call) {
                                             : sys_dup3(call.with(call[0], call[1]));
 }
 
+// With O_ASYNC a description sends SIGIO, and a socket with an owner sends SIGURG.
+bool can_send_signals(const Description& description) {
+  return (description.flags & O_ASYNC) != 0 ||
+         (description.signal_owner != 0 && description.type() == S_IFSOCK);
+}
+
+// Changes `description` with `change`, and then lets send_io_signals() look at it if it has to.
+template <class Change>
+void change_signals(Kernel& kernel, const std::shared_ptr<Description>& description,
+                    const Change& change) {
+  const bool could_send = can_send_signals(*description);
+  change();
+  if (could_send || !can_send_signals(*description)) return;
+  kernel.signal_driven.push_back({description, description->wakeups()});
+  if (auto* const socket = dynamic_cast<net::Socket*>(description.get()))
+    socket->take_urgent_notice();
+}
+
 // Sets the status flags in `mask` to those in `flags`.
 int64_t set_status_flags(const Call& call, int mask, int flags) {
   const std::shared_ptr<Description>& description = call.description(call.integer(0));
@@ -75,9 +93,8 @@ int64_t set_status_flags(const Call& call, int mask, int flags) {
   if ((added & O_DIRECT) != 0 && !S_ISREG(description->type()))
     return call.unsupported("O_DIRECT", EINVAL);
   if (open_file_of(call, call.integer(0)) != nullptr) mask &= ~O_ASYNC;
-  description->flags = (description->flags & ~mask) | (flags & mask);
-  if ((added & mask & O_ASYNC) != 0)
-    call.kernel.signal_driven.push_back({description, description->wakeups()});
+  change_signals(call.kernel, description,
+                 [&] { description->flags = (description->flags & ~mask) | (flags & mask); });
   return 0;
 }
 
@@ -96,10 +113,16 @@ int64_t control_pipe_size(const Call& call, Description& description) {
   return static_cast<int64_t>(size);
 }
 
-int64_t control_signal_owner(const Call& call, int& owner) {
+int64_t set_signal_owner(const Call& call, int owner) {
+  const std::shared_ptr<Description>& description = call.description(call.integer(0));
+  change_signals(call.kernel, description, [&] { description->signal_owner = owner; });
+  return 0;
+}
+
+int64_t control_signal_owner(const Call& call, int owner) {
   switch (call.integer(1)) {
     case F_GETOWN: return owner;
-    case F_SETOWN: owner = call.integer(2); return 0;
+    case F_SETOWN: return set_signal_owner(call, call.integer(2));
     case F_GETOWN_EX:
       call.write(call[2], f_owner_ex{owner < 0 ? F_OWNER_PGRP : F_OWNER_PID, std::abs(owner)});
       return 0;
@@ -107,8 +130,7 @@ int64_t control_signal_owner(const Call& call, int& owner) {
   }
   const auto wanted = call.read<f_owner_ex>(call[2]);
   if (wanted.type == F_OWNER_TID) return call.unsupported("F_OWNER_TID", EINVAL);
-  owner = wanted.type == F_OWNER_PGRP ? -wanted.pid : wanted.pid;
-  return 0;
+  return set_signal_owner(call, wanted.type == F_OWNER_PGRP ? -wanted.pid : wanted.pid);
 }
 
 // The commands of fcntl(2) that do not accept O_PATH.
@@ -175,6 +197,16 @@ Outcome sys_ioctl(const Call& call) {
   return bytes == 0 ? call.fruitless(0) : 0;
 }
 
+void signal_owner(Kernel& kernel, const Description& source, int number) {
+  siginfo_t info{};
+  info.si_signo = number;
+  info.si_code = SI_KERNEL;
+  for (const auto& process : kernel.processes) {
+    if (process->id == source.signal_owner || process->group == -source.signal_owner)
+      send_signal(kernel, *process, info);
+  }
+}
+
 }  // namespace
 
 int64_t unknown_ioctl(const Call& call) {
@@ -188,20 +220,16 @@ int64_t unknown_ioctl(const Call& call) {
 
 void send_io_signals(Kernel& kernel) {
   std::erase_if(kernel.signal_driven, [](const SignalDrivenIo& entry) {
-    return entry.description.expired() || (entry.description.lock()->flags & O_ASYNC) == 0;
+    return entry.description.expired() || !can_send_signals(*entry.description.lock());
   });
   for (SignalDrivenIo& entry : kernel.signal_driven) {
     const std::shared_ptr<Description> source = entry.description.lock();
     if (source == nullptr ||
         std::exchange(entry.signalled_at, source->wakeups()) == source->wakeups())
       continue;
-    siginfo_t info{};
-    info.si_signo = SIGIO;
-    info.si_code = SI_KERNEL;
-    for (const auto& process : kernel.processes) {
-      if (process->id == source->signal_owner || process->group == -source->signal_owner)
-        send_signal(kernel, *process, info);
-    }
+    auto* const socket = dynamic_cast<net::Socket*>(source.get());
+    if (socket != nullptr && socket->take_urgent_notice()) signal_owner(kernel, *source, SIGURG);
+    if ((source->flags & O_ASYNC) != 0) signal_owner(kernel, *source, SIGIO);
   }
 }
 

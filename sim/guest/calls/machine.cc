@@ -65,11 +65,17 @@ Outcome deny_privileged_call(const Call& call) {
   return call.process.capabilities.has(kCapability) ? call.unsupported("", EPERM) : -EPERM;
 }
 
+// Programs must be prepared for a kernel without Landlock, so this answer needs no report.
+Outcome sys_landlock_create_ruleset(const Call& call) {
+  return call.kernel.options.has_first_rules ? call.unsupported() : -ENOSYS;
+}
+
 }  // namespace
 
 Family machine_calls() {
   return {{"uname", sys_uname},
           {"sysinfo", sys_sysinfo},
+          {"landlock_create_ruleset", sys_landlock_create_ruleset},
           {"prlimit64", sys_prlimit64},
           {"getrlimit", [](const Call& c) { return sys_prlimit64(c.with(0, c[0], 0, c[1])); }},
           {"setrlimit", [](const Call& c) { return sys_prlimit64(c.with(0, c[0], c[1])); }},

@@ -1,8 +1,9 @@
-// mmap(2) of a file. The kernel knows none of the program's descriptors, so the thread first opens
-// the file on the host.
+// mmap(2) of a file, and mincore(2). The kernel knows none of the program's descriptors, so the
+// thread first opens the file on the host.
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/guest/calls/table.h"
@@ -52,8 +53,22 @@ Outcome sys_mmap(const Call& call) {
   return address;
 }
 
+// Which pages are resident depends on the host, so all count. msync(2) without flags only checks
+// that the range is aligned and mapped.
+Outcome sys_mincore(const Call& call) {
+  if (call.kernel.options.has_first_rules) return call.unsupported();
+  if (const int64_t error =
+          call.thread.tracee.execute(call.with(call[0], call[1], 0).as(SYS_msync)))
+    return error;
+  const uint64_t pages = call[1] / kPageBytes + (call[1] % kPageBytes == 0 ? 0 : 1);
+  const std::string resident(std::min<uint64_t>(pages, kPageBytes), 1);
+  for (uint64_t done = 0; done < pages; done += resident.size())
+    call.write_bytes(call[2] + done, std::string_view(resident).substr(0, pages - done));
+  return 0;
+}
+
 }  // namespace
 
-Family mapping_calls() { return {{"mmap", sys_mmap}}; }
+Family mapping_calls() { return {{"mmap", sys_mmap}, {"mincore", sys_mincore}}; }
 
 }  // namespace seedbed::guest

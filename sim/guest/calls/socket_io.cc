@@ -16,6 +16,7 @@
 #include "sim/guest/calls/sockets.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/net/raw_bytes.h"
+#include "sim/guest/signals.h"
 
 namespace seedbed::guest {
 namespace {
@@ -25,15 +26,18 @@ constexpr size_t kMaxControlBytes = 20 << 10;
 constexpr size_t kMaxBytesAtOnce = 1 << 20;
 constexpr size_t kMaxPassedDescriptors = 253;
 // Linux ignores those that belong to the other direction.
-constexpr uint32_t kKnownMessageFlags =
-    MSG_PEEK | MSG_DONTROUTE | MSG_CTRUNC | MSG_TRUNC | MSG_DONTWAIT | MSG_EOR | MSG_WAITALL |
-    MSG_CONFIRM | MSG_ERRQUEUE | MSG_NOSIGNAL | MSG_MORE | MSG_WAITFORONE | MSG_CMSG_CLOEXEC;
+constexpr uint32_t kKnownMessageFlags = MSG_OOB | MSG_PEEK | MSG_DONTROUTE | MSG_CTRUNC |
+                                        MSG_TRUNC | MSG_DONTWAIT | MSG_EOR | MSG_WAITALL |
+                                        MSG_CONFIRM | MSG_ERRQUEUE | MSG_NOSIGNAL | MSG_MORE |
+                                        MSG_WAITFORONE | MSG_CMSG_CLOEXEC;
 
 // The transfer of one message. attempt() continues it, and returns its result once it is complete.
 class Transfer {
  public:
   Transfer(const Call& call, int flags) : call_(call), socket_(socket_of(call)), flags_(flags) {
-    if ((flags & MSG_OOB) != 0) call.refuse("MSG_OOB", EOPNOTSUPP);
+    const bool has_urgent_data =
+        socket_->kind.protocol == IPPROTO_TCP && !call.kernel.options.has_first_rules;
+    if ((flags & MSG_OOB) != 0 && !has_urgent_data) call.refuse("MSG_OOB", EOPNOTSUPP);
     if (const uint32_t unknown = flags & ~kKnownMessageFlags)
       call.refuse(fmt::format("flags {:#x}", unknown), EOPNOTSUPP);
   }
@@ -64,6 +68,7 @@ class Sending final : public Transfer {
       call.refuse("MSG_MORE with UDP", EOPNOTSUPP);
     const Credentials& ids = call.process.credentials;
     if (!envelope_.sender) envelope_.sender = ucred{call.process.id, ids.user.real, ids.group.real};
+    envelope_.is_urgent = (flags & MSG_OOB) != 0;
     call.log_output(*socket_, bytes_);
   }
 
@@ -99,6 +104,9 @@ class Receiving final : public Transfer {
 
   Outcome attempt() override {
     if ((flags_ & MSG_ERRQUEUE) != 0) return std::nullopt;
+    if ((flags_ & MSG_OOB) != 0) return receive_urgent();
+    // The handler of SIGURG must find the urgent byte before a read skips it.
+    if (socket_->is_at_mark() && (done_ > 0 || has_unblocked_signal())) return partial();
     const bool is_stream = socket_->kind.type == SOCK_STREAM;
     const bool peeks = (flags_ & MSG_PEEK) != 0;
     // An error that follows some bytes is left for the next call.
@@ -118,7 +126,8 @@ class Receiving final : public Transfer {
     is_truncated = result > std::ssize(message.bytes);
     if (!is_stream && (flags_ & MSG_TRUNC) != 0) return result;
     const bool goes_on = is_stream && (flags_ & MSG_WAITALL) != 0 && !peeks && result > 0 &&
-                         done_ < capacity_ && envelope.rights.empty() && may_wait();
+                         done_ < capacity_ && envelope.rights.empty() && may_wait() &&
+                         !socket_->is_at_mark();
     return goes_on ? std::nullopt : Outcome(done_);
   }
   Duration timeout() const override { return socket_->options.receive_timeout; }
@@ -129,6 +138,21 @@ class Receiving final : public Transfer {
   bool is_truncated = false;
 
  private:
+  bool has_unblocked_signal() const {
+    return (pending_signals(call_.thread) & ~blocked_signals(call_.thread)) != 0;
+  }
+
+  int64_t receive_urgent() {
+    std::string byte;
+    const int64_t result = socket_->receive_urgent((flags_ & MSG_PEEK) != 0, byte);
+    if (result <= 0) return result;
+    envelope.is_urgent = true;
+    is_truncated = capacity_ == 0;
+    if (is_truncated) return 0;
+    if ((flags_ & MSG_TRUNC) == 0) scatter(call_, buffers_, byte, 0);
+    return result;
+  }
+
   Buffers buffers_;
   size_t capacity_;
 };
@@ -347,7 +371,8 @@ std::shared_ptr<Transfer> receiving_of(const Call& call, Address message, int fl
                        sender.substr(0, header.msg_namelen));
       header.msg_namelen = sender.size();
     }
-    header.msg_flags = (flags & MSG_CMSG_CLOEXEC) | (done.is_truncated ? MSG_TRUNC : 0);
+    header.msg_flags = (flags & MSG_CMSG_CLOEXEC) | (done.is_truncated ? MSG_TRUNC : 0) |
+                       (done.envelope.is_urgent ? MSG_OOB : 0);
     write_control_messages(call, done, flags, header);
     call.write(message, header);
   };

@@ -49,7 +49,7 @@ constexpr IntegerOption kIntegerOptions[] = {
     {SOL_SOCKET, SO_BUSY_POLL, nullptr, 0, INT_MAX},
     {SOL_SOCKET, SO_BROADCAST},
     {SOL_SOCKET, SO_DONTROUTE},
-    {SOL_SOCKET, SO_OOBINLINE},
+    {SOL_SOCKET, SO_OOBINLINE, &SocketOptions::urgent_inline},
     {SOL_SOCKET, SO_PRIORITY, nullptr, 0, 6},
     {IPPROTO_TCP, TCP_KEEPIDLE, &SocketOptions::keep_idle_seconds, 1, kMaxKeepAliveSeconds},
     {IPPROTO_TCP, TCP_KEEPINTVL, &SocketOptions::keep_interval_seconds, 1, kMaxKeepAliveSeconds},
@@ -296,8 +296,8 @@ Outcome control_socket(const Call& call) {
     // A program polls until there is something to read, or until all is acknowledged.
     return (bytes == 0) == (command == FIONREAD) ? call.fruitless(0) : 0;
   }
-  if (command == SIOCATMARK) {  // there is no urgent data
-    call.write(call[2], 0);
+  if (command == SIOCATMARK) {
+    call.write(call[2], socket->is_at_mark() ? 1 : 0);
     return 0;
   }
   if (call.kernel.options.network == nullptr) return unknown_ioctl(call);

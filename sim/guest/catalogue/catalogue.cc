@@ -14,7 +14,8 @@ constexpr std::string_view kFixedNote = "gives fixed values";
 constexpr std::string_view kIgnoredNote = "returns 0 and has no effect";
 constexpr std::string_view kItimerNote = "only ITIMER_REAL";
 constexpr std::string_view kMessageNote =
-    "no MSG_OOB, MSG_ZEROCOPY, error queue, or MSG_MORE with UDP; common control messages";
+    "no MSG_ZEROCOPY, error queue, MSG_MORE with UDP, or MSG_OOB without TCP; common control "
+    "messages";
 constexpr std::string_view kMknodNote = "no devices; no FIFOs in shared paths";
 constexpr std::string_view kNowaitNote = "no RWF_NOWAIT";
 constexpr std::string_view kOpenNote = "few devices, and only part of /proc and /sys";
@@ -59,7 +60,7 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {24, "sched_yield", "", kSupported},
     {25, "mremap", "pnnxp", kSupported},
     {26, "msync", "pnx", kSupported},
-    {27, "mincore", "pnp", kUnsupported},
+    {27, "mincore", "pnp", kPartial, "every mapped page counts as resident"},
     {28, "madvise", "pni", kPartial, "MADV_FREE fails with EINVAL"},
     {29, "shmget", "inx", kSupported},
     {30, "shmat", "ipx", kSupported},
@@ -389,7 +390,8 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {441, "epoll_pwait2", "dpitpn", kSupported},
     {442, "mount_setattr", "dsxpn", kUnsupported},
     {443, "quotactl_fd", "dxip", kUnsupported},
-    {444, "landlock_create_ruleset", "pnx", kUnsupported},
+    {444, "landlock_create_ruleset", "pnx", kPartial,
+     "fails with ENOSYS, as in Linux without Landlock"},
     {445, "landlock_add_rule", "dipx", kUnsupported},
     {446, "landlock_restrict_self", "dx", kUnsupported},
     {447, "memfd_secret", "x", kUnsupported},

@@ -19,6 +19,7 @@ struct SocketOptions {
   Duration receive_timeout{};
   int lingers = 0;
   int linger_seconds = 0;
+  int urgent_inline = 0;
 
   int keep_alive = 0;
   int keep_idle_seconds = 7200;

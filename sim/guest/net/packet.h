@@ -77,6 +77,7 @@ struct Packet {
   uint64_t acknowledged = 0;  // the sender has received everything below
   uint64_t window_end = 0;    // the sender has room for everything below
   bool fin = false;
+  uint64_t urgent_end = 0;  // behind the sender's unacknowledged urgent byte; 0 if it has none
 };
 
 // The answer to a packet that no socket takes: a reset, or "port unreachable".

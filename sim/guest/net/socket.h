@@ -45,6 +45,7 @@ struct Envelope {
   std::optional<Endpoint> local;                     // IP_PKTINFO: the address of this end
   IpFields ipv4;                                     // IP_TTL and IP_TOS
   IpFields ipv6;                                     // IPV6_HOPLIMIT and IPV6_TCLASS
+  bool is_urgent = false;                            // MSG_OOB of TCP: the last byte that is taken
 };
 
 struct Message {
@@ -92,6 +93,13 @@ class Socket : public Description {
   // Returns the size of `message`, or that of the whole datagram if it was cut to `max_bytes`.
   virtual int64_t receive(size_t max_bytes, bool peeks, Message& message) = 0;
 
+  // The urgent byte of TCP. receive_urgent() is recv(2) with MSG_OOB, for which nobody waits.
+  virtual int64_t receive_urgent(bool /*peeks*/, std::string& /*byte*/) { return -EOPNOTSUPP; }
+  // As sockatmark(3).
+  virtual bool is_at_mark() const { return false; }
+  // True if the peer has announced an urgent byte since the last call.
+  virtual bool take_urgent_notice() { return false; }
+
   virtual SocketAddress local_address() const = 0;
   // Nothing unless the socket is connected.
   virtual std::optional<SocketAddress> peer_address() const = 0;
@@ -100,6 +108,7 @@ class Socket : public Description {
   // The peer of a TCP or UDP socket, also during the handshake; all zeros if it has none.
   virtual Endpoint remote_end() const { return {.prefix = kZeroPrefix}; }
   virtual bool is_listening() const { return false; }
+  // As FIONREAD, which counts only up to an urgent byte.
   virtual size_t unread_bytes() const = 0;
   virtual size_t unacknowledged_bytes() const { return 0; }
   // The pending error as a positive errno, or 0. Reading it clears it.

@@ -4,6 +4,7 @@
 // 3. Until the connection is closed, the outbox holds exactly the unacknowledged bytes.
 // 4. The received offset counts the bytes that have entered the inbox, and at most one FIN.
 // 5. The inbox stays within the announced window, and early bytes lie behind a gap.
+// 6. The urgent byte has not left the inbox.
 #include "sim/guest/net/tcp.h"
 
 #include <netinet/tcp.h>
@@ -55,12 +56,13 @@ void TcpConnection::check_invariants() const {
         unacknowledged_bytes() == written - std::min(acknowledged_, written));
   CHECK(received_ == arrived || (received_ == arrived + 1 && fin_offset_));
   CHECK(arrived <= announced_window_end_);
+  CHECK(!urgent_ || urgent_->offset >= consumed());
   CHECK(early_.empty() || early_.begin()->first > arrived);
 }
 
 // --- The socket's side ---
 
-int64_t TcpConnection::write(std::string_view bytes) {
+int64_t TcpConnection::write(std::string_view bytes, bool is_urgent) {
   if (error_ != 0) return -take_error();
   if (state_ == State::kClosed || writing_ended_) return -EPIPE;
   if (state_ != State::kOpen) return -EAGAIN;
@@ -68,22 +70,43 @@ int64_t TcpConnection::write(std::string_view bytes) {
   const std::string_view part =
       bytes.substr(0, capacity - std::min(capacity, unacknowledged_bytes()));
   outbox_.append(part);
+  if (is_urgent && !part.empty()) urgent_end_ = outbox_.bytes_written();
   if (!is_writable()) writer_waits_ = true;
   return part.empty() && !bytes.empty() ? -EAGAIN : std::ssize(part);
 }
 
 int64_t TcpConnection::read(size_t max_bytes, bool peeks, std::string& bytes) {
-  if (unread_bytes() == 0) {
+  const size_t skipped = skips_next_byte() && unread_bytes() > 0 && max_bytes > 0 ? 1 : 0;
+  // A read ends before the urgent byte.
+  if (urgent_ && !is_at_mark()) max_bytes = std::min(max_bytes, urgent_->offset - consumed());
+  const bool is_empty = unread_bytes() == skipped;
+  if (!peeks) inbox_.take(skipped);
+  bytes = peeks ? std::string(inbox_.unread().substr(skipped, max_bytes)) : inbox_.take(max_bytes);
+  if (urgent_ && urgent_->offset < consumed()) urgent_.reset();
+  if (is_empty) {
     if (has_received_fin()) return 0;
     if (error_ != 0) return -take_error();
     return state_ == State::kClosed || reading_ended_ ? 0 : -EAGAIN;
   }
-  bytes = peeks ? std::string(inbox_.peek(max_bytes)) : inbox_.take(max_bytes);
   // A window is announced once it has grown by half of the buffer (RFC 9293, section 3.8.6.2.2).
   if (window_end() - announced_window_end_ >= static_cast<uint64_t>(options.receive_buffer) / 2 &&
       announced_window_end_ < received_ + options.receive_buffer / 2 && !fin_offset_)
     acknowledge_at_ = kAtOnce;
   return std::ssize(bytes);
+}
+
+int64_t TcpConnection::read_urgent(bool peeks, std::string& byte) {
+  if (options.urgent_inline != 0 || !urgent_ || urgent_->was_read) return -EINVAL;
+  if (state_ == State::kClosed && !has_received_fin()) return -ENOTCONN;
+  if (!has_urgent_byte()) return reading_ended_ || has_received_fin() ? 0 : -EAGAIN;
+  byte = inbox_.unread().substr(urgent_->offset - consumed(), 1);
+  urgent_->was_read = !peeks;
+  return 1;
+}
+
+size_t TcpConnection::readable_bytes() const {
+  if (!urgent_ || options.urgent_inline != 0) return unread_bytes();
+  return std::min(unread_bytes(), urgent_->offset - consumed());
 }
 
 void TcpConnection::shut_down_reading() {
@@ -129,7 +152,8 @@ uint32_t TcpConnection::events() const {
   const bool input_ended = state_ == State::kClosed || reading_ended_ || has_received_fin();
   const bool output_ended = state_ == State::kClosed || writing_ended_;
   uint32_t events = error_ != 0 ? POLLERR : 0;
-  if (input_ended || unread_bytes() > 0) events |= POLLIN | POLLRDNORM;
+  if (input_ended || unread_bytes() > (skips_next_byte() ? 1U : 0U)) events |= POLLIN | POLLRDNORM;
+  if (has_urgent_byte()) events |= POLLPRI;
   if (output_ended || is_writable()) events |= POLLOUT | POLLWRNORM;
   if (input_ended) events |= POLLRDHUP;
   if (input_ended && output_ended) events |= POLLHUP;
@@ -158,6 +182,7 @@ void TcpConnection::receive(const Packet& segment, Duration now) {
   last_heard_ = now;
   keep_alives_ = 0;
   on_acknowledgement(segment);
+  if (segment.urgent_end != 0) on_urgent_pointer(segment.urgent_end - 1);
   if (segment.kind == Packet::Kind::kProbe) probed_offset_ = segment.sequence;
   if (segment.kind != Packet::Kind::kData) {
     acknowledge_at_ = kAtOnce;
@@ -216,6 +241,15 @@ void TcpConnection::on_acknowledgement(const Packet& segment) {
   if (is_writable() && std::exchange(writer_waits_, false)) ++wakeups_;
 }
 
+// As in Linux, a newer urgent byte makes the older one ordinary, unless that is next to be skipped.
+void TcpConnection::on_urgent_pointer(uint64_t offset) {
+  if (offset < received_ || (urgent_ && offset <= urgent_->offset)) return;
+  if (skips_next_byte()) inbox_.take(1);
+  urgent_ = UrgentByte{.offset = offset};
+  has_urgent_notice_ = true;
+  ++wakeups_;
+}
+
 void TcpConnection::on_data(const Packet& segment, Duration now) {
   const uint64_t end = segment.sequence + segment.bytes.size();
   if (is_orphan_ && end > received_) return abort();
@@ -227,10 +261,10 @@ void TcpConnection::on_data(const Packet& segment, Duration now) {
     reassemble();
   }
   const uint64_t threshold = std::min<uint64_t>(2 * kMaxSegmentBytes, options.receive_buffer / 2);
-  const bool is_urgent = !is_next || segment.sequence < probed_offset_ || identity_.is_loopback ||
-                         received_ - announced_received_ >= threshold ||
-                         (has_received_fin() && has_sent_fin());
-  acknowledge_at_ = is_urgent ? kAtOnce : acknowledge_at_.value_or(now + kAcknowledgementDelay);
+  const bool is_due = !is_next || segment.sequence < probed_offset_ || identity_.is_loopback ||
+                      received_ - announced_received_ >= threshold ||
+                      (has_received_fin() && has_sent_fin());
+  acknowledge_at_ = is_due ? kAtOnce : acknowledge_at_.value_or(now + kAcknowledgementDelay);
 }
 
 void TcpConnection::reassemble() {
@@ -358,8 +392,7 @@ void TcpConnection::send_data(std::vector<Packet>& segments) {
 }
 
 uint64_t TcpConnection::window_end() const {
-  const uint64_t consumed = inbox_.bytes_written() - unread_bytes();
-  return std::max(announced_window_end_, consumed + options.receive_buffer);
+  return std::max(announced_window_end_, consumed() + options.receive_buffer);
 }
 
 Packet TcpConnection::header(Packet::Kind kind) const {
@@ -371,7 +404,8 @@ Packet TcpConnection::header(Packet::Kind kind) const {
           .acceptance = identity_.acceptance,
           .sequence = sent_,
           .acknowledged = received_,
-          .window_end = window_end()};
+          .window_end = window_end(),
+          .urgent_end = acknowledged_ < urgent_end_ ? urgent_end_ : 0};
 }
 
 Packet TcpConnection::data_segment(uint64_t offset, uint64_t limit) const {

@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/core/time.h"
@@ -48,8 +49,12 @@ class TcpConnection {
   // --- For the socket ---
 
   // Both return a number of bytes. read() returns 0 at the end of the stream.
-  int64_t write(std::string_view bytes);
+  int64_t write(std::string_view bytes, bool is_urgent = false);
   int64_t read(size_t max_bytes, bool peeks, std::string& bytes);
+  // These do what their namesakes in socket.h do.
+  int64_t read_urgent(bool peeks, std::string& byte);
+  bool is_at_mark() const { return urgent_ && urgent_->offset == consumed(); }
+  bool take_urgent_notice() { return std::exchange(has_urgent_notice_, false); }
   void shut_down_reading();
   void shut_down_writing();
   // The last descriptor is closed. Unread bytes or a linger time of 0 cause a reset.
@@ -61,6 +66,8 @@ class TcpConnection {
   uint32_t events() const;
   uint64_t wakeups() const { return wakeups_; }
   size_t unread_bytes() const { return inbox_.unread().size(); }
+  // The unread bytes, but only those before an urgent byte that read() would skip.
+  size_t readable_bytes() const;
   size_t unacknowledged_bytes() const { return outbox_.unread().size(); }
   State state() const { return state_; }
   // The state as Linux numbers it, such as TCP_CLOSE_WAIT.
@@ -97,6 +104,12 @@ class TcpConnection {
   bool has_unsent_bytes() const { return sent_ < outbox_.bytes_written(); }
   bool has_sent_fin() const { return sent_ > outbox_.bytes_written(); }
   bool has_received_fin() const { return received_ > inbox_.bytes_written(); }
+  uint64_t consumed() const { return inbox_.bytes_written() - unread_bytes(); }
+  // True if the next byte is urgent, and is no part of the stream.
+  bool skips_next_byte() const { return is_at_mark() && options.urgent_inline == 0; }
+  bool has_urgent_byte() const {
+    return urgent_ && !urgent_->was_read && urgent_->offset < inbox_.bytes_written();
+  }
   uint64_t window_end() const;
 
   void check_invariants() const;
@@ -105,6 +118,7 @@ class TcpConnection {
   void on_reset(const Packet& reset, Duration now);
   void obey_reset();
   void on_acknowledgement(const Packet& segment);
+  void on_urgent_pointer(uint64_t offset);
   void on_data(const Packet& segment, Duration now);
   void reassemble();
 
@@ -133,6 +147,7 @@ class TcpConnection {
   uint64_t acknowledged_ = 0;
   uint64_t sent_ = 0;
   uint64_t peer_window_end_ = 0;
+  uint64_t urgent_end_ = 0;  // behind the last urgent byte
   bool writing_ended_ = false;
   bool writer_waits_ = false;  // the buffer was full, so room in it wakes the pollers
 
@@ -154,6 +169,14 @@ class TcpConnection {
   uint64_t announced_received_ = 0;  // what the last segment said
   uint64_t announced_window_end_ = 0;
   std::optional<Duration> acknowledge_at_;
+
+  // The latest urgent byte, from its announcement until read() has passed it. It stays in inbox_.
+  struct UrgentByte {
+    uint64_t offset = 0;
+    bool was_read = false;
+  };
+  std::optional<UrgentByte> urgent_;
+  bool has_urgent_notice_ = false;
 
   // Segments overtake each other even without a fault, which they hardly do on a real link. So a
   // probe or a reset takes effect when the bytes before it have arrived.

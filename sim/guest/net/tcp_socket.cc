@@ -74,11 +74,11 @@ class TcpSocket final : public Socket {
     return 0;
   }
 
-  int64_t send(std::string_view bytes, const Envelope& /*envelope*/) override {
+  int64_t send(std::string_view bytes, const Envelope& envelope) override {
     if (connection_ == nullptr) return -EPIPE;
     // On loopback the bytes leave the buffer at once, which makes room for more.
     for (int64_t total = 0;;) {
-      const int64_t written = connection_->write(bytes.substr(total));
+      const int64_t written = connection_->write(bytes.substr(total), envelope.is_urgent);
       if (written < 0) return total > 0 ? total : written;
       stack_->update(*connection_);
       total += written;
@@ -91,6 +91,15 @@ class TcpSocket final : public Socket {
     const int64_t result = connection_->read(max_bytes, peeks, message.bytes);
     if (result > 0) stack_->update(*connection_);
     return result;
+  }
+
+  int64_t receive_urgent(bool peeks, std::string& byte) override {
+    if (connection_ == nullptr) return is_listening() ? -ENOTCONN : -EINVAL;
+    return connection_->read_urgent(peeks, byte);
+  }
+  bool is_at_mark() const override { return connection_ != nullptr && connection_->is_at_mark(); }
+  bool take_urgent_notice() override {
+    return connection_ != nullptr && connection_->take_urgent_notice();
   }
 
   SocketAddress local_address() const override {
@@ -109,7 +118,7 @@ class TcpSocket final : public Socket {
   }
   bool is_listening() const override { return binding_.backlog.has_value(); }
   size_t unread_bytes() const override {
-    return connection_ == nullptr ? 0 : connection_->unread_bytes();
+    return connection_ == nullptr ? 0 : connection_->readable_bytes();
   }
   size_t unacknowledged_bytes() const override {
     return connection_ == nullptr ? 0 : connection_->unacknowledged_bytes();
@@ -117,7 +126,7 @@ class TcpSocket final : public Socket {
   SocketStatus status() const override {
     if (is_listening()) return {TCP_LISTEN, binding_.accept_queue.size(), *binding_.backlog};
     if (connection_ == nullptr) return {TCP_CLOSE};
-    return {connection_->linux_state(), unread_bytes(), unacknowledged_bytes()};
+    return {connection_->linux_state(), connection_->unread_bytes(), unacknowledged_bytes()};
   }
   int take_error() override { return connection_ == nullptr ? 0 : connection_->take_error(); }
   void on_options_changed() override {

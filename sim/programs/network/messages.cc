@@ -56,6 +56,7 @@ Segment segment_of(guest::net::Packet packet) {
   segment.set_received(packet.acknowledged);
   segment.set_permitted(packet.window_end);
   segment.set_fin(packet.fin);
+  segment.set_type(packet.urgent_end);
   segment.set_payload(std::move(packet.bytes));
   return segment;
 }
@@ -82,7 +83,8 @@ guest::net::Packet packet_of(const Segment& segment) {
           .sequence = segment.sequence(),
           .acknowledged = segment.received(),
           .window_end = segment.permitted(),
-          .fin = segment.fin()};
+          .fin = segment.fin(),
+          .urgent_end = segment.type()};
 }
 
 guest::net::Packet packet_of(const Datagram& datagram) {
