@@ -2,3 +2,4 @@
 seedbed_python_suites(Load load_test.py QUICK Memory SLOW Starved Backstop Hangs Costs)
 # Shortages of the host. FullFolder and Kills exit with 77 where user namespaces are refused.
 seedbed_python_suites(Host host_test.py QUICK Limits SLOW FullFolder Kills)
+seedbed_python_suites(Flood flood_test.py SLOW EndlessOutput)

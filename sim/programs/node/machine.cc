@@ -38,6 +38,39 @@ constexpr size_t kMaxLastLineBytes = 240;
 constexpr size_t kMaxRecordBytes = size_t{2} << 20;
 constexpr Duration kTimeToBoot = 20s;  // the uptime at which programs start after a power cut
 
+constexpr uint64_t kMaxBytesWithoutWait = uint64_t{256} << 20;
+
+// A program may print hundreds of millions of lines, so the next three functions make no call for
+// a line. They ignore blank lines, and an unfinished one at the end of `text`.
+
+uint64_t count_lines(std::string_view text) {
+  uint64_t lines = 0;
+  bool has_text = false;
+  for (const char c : text) {
+    if (c == '\n' && has_text) ++lines;
+    has_text = c != '\n' && (has_text || (c != ' ' && c != '\t' && c != '\r'));
+  }
+  return lines;
+}
+
+std::string_view from_first_line(std::string_view text) {
+  const char* start = text.data();
+  for (const char& c : text) {
+    if (c == '\n') start = &c + 1;
+    if (c != '\n' && c != ' ' && c != '\t' && c != '\r') break;
+  }
+  return text.substr(start - text.data());
+}
+
+// An end of `text` that has at least `count` lines, or else all of it.
+std::string_view from_last_lines(std::string_view text, size_t count) {
+  for (size_t bytes = count; bytes < text.size(); bytes *= 4) {
+    const std::string_view end = text.substr(text.rfind('\n', text.size() - bytes) + 1);
+    if (count_lines(end) >= count) return end;
+  }
+  return text;
+}
+
 // The content of /proc/seedbed/node.json.
 std::string describe_node(const Setup& setup, NodeId self) {
   const auto describe = [&](NodeId node) {
@@ -267,7 +300,7 @@ std::string Machine::filled(std::string_view text) const {
 void Machine::log(std::string_view line) {
   run_->show(name_, line);
   if (logged_bytes_ > kMaxLogBytes) return;
-  logged_bytes_ += line.size();
+  logged_bytes_ += has_first_rules() ? line.size() : std::max(line.size(), kMinLogLineBytes);
   env_.log(logged_bytes_ > kMaxLogBytes ? kEndOfLongLog : line);
 }
 
@@ -304,6 +337,7 @@ void Machine::run_slice() {
   has_recorded |= take_records();
   if (network_) network_->flush();
   if (update_jobs() || has_recorded) changed_.notify_all();
+  limit_output();
   if (disk_) disk_->flush();  // last: the programs have stopped at their disk operation
 }
 
@@ -324,19 +358,26 @@ bool Machine::take_records() {
 
 void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfinished) {
   if (channel.unread().empty() && !job.command->status) return;
+  printed_without_wait_ += channel.unread().size();
   unfinished += channel.take(guest::Channel::kUnlimited);
   if (job.command->has_ended() ||
       (unfinished.size() > kMaxLogLineBytes && unfinished.find('\n') == std::string::npos))
     unfinished += '\n';
-  std::string_view rest = unfinished;
-  for (size_t end = 0; (end = rest.find('\n')) != std::string_view::npos;
-       rest.remove_prefix(end + 1)) {
+  std::string_view rest = from_first_line(unfinished);
+  if (job.options.is_logged && network_ && (job.follows_daemon || role().client())) {
+    if (const uint64_t lines = count_lines(rest))
+      run_->counts->nodes[env_.self()].log_lines += lines;
+  }
+  for (bool has_skipped = false;;) {
+    // Of the lines that no log takes, only the last ones matter.
+    if (!logs_output_of(job) && !std::exchange(has_skipped, true))
+      rest = from_first_line(from_last_lines(rest, kLinesSearchedForCrash));
+    const size_t end = rest.find('\n');
+    if (end == std::string_view::npos) break;
     std::string_view line = rest.substr(0, end);
+    rest = from_first_line(rest.substr(end + 1));
     line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
-    if (line.empty()) continue;
-    if (job.options.is_logged) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
-    if (job.options.is_logged && network_ && (job.follows_daemon || role().client()))
-      ++run_->counts->nodes[env_.self()].log_lines;
+    if (logs_output_of(job)) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
     line.remove_prefix(line.find_first_not_of(" \t"));
     job.last_lines.push_back(one_line(line, kMaxLastLineBytes));
     if (job.last_lines.size() > kLinesSearchedForCrash) job.last_lines.pop_front();
@@ -344,6 +385,25 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
     if (job.last_errors.size() > kLastLines) job.last_errors.pop_front();
   }
   unfinished.erase(0, unfinished.size() - rest.size());
+}
+
+bool Machine::logs_output_of(const Job& job) const {
+  return job.options.is_logged && (logged_bytes_ <= kMaxLogBytes || run_->options.shows_logs);
+}
+
+// Printing takes no virtual time, so no limit of time would end a flood.
+void Machine::limit_output() {
+  const uint64_t limit =
+      std::max<uint64_t>(kMaxBytesWithoutWait, run_->options.limits.output_bytes);
+  if (printed_without_wait_ > limit && !has_first_rules()) {
+    throw ChildFailure(fmt::format("printed more than {} MiB without waiting", limit >> 20),
+                       Cause::kFlood);
+  }
+  if (!pacer_.next_timer || *pacer_.next_timer > guest_->now()) printed_without_wait_ = 0;
+}
+
+bool Machine::has_first_rules() const {
+  return run_->options.supervision.rules() == maelstrom::wire::Supervision::FIRST;
 }
 
 // Returns true if a job has changed its status.

@@ -124,6 +124,9 @@ class Machine {
   void run_slice();
   bool take_records();
   void take_output(Job& job, guest::Channel& channel, std::string& unfinished);
+  bool logs_output_of(const Job& job) const;
+  void limit_output();
+  bool has_first_rules() const;
   bool update_jobs();
   guest::GuestOptions options_of_guest();
   std::vector<std::string> environment() const;
@@ -143,7 +146,8 @@ class Machine {
   std::function<bool(std::string_view line)> intercept_;
   std::string unfinished_record_;
   size_t logged_bytes_ = 0;
-  std::optional<NodeDisk> disk_;  // set if network_ is
+  uint64_t printed_without_wait_ = 0;  // bytes since the programs were last idle
+  std::optional<NodeDisk> disk_;       // set if network_ is
   std::optional<NodePrograms> for_debugger_;
   std::unique_ptr<guest::Guest> guest_;  // last, so that its programs end first
 };
