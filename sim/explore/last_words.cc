@@ -11,6 +11,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
+#include "sim/core/host/out_of_memory.h"
 #include "sim/core/last_check.h"
 #include "sim/core/sanitizers.h"
 #include "sim/core/scheduler.h"
@@ -62,7 +63,8 @@ std::string_view sentence_of(std::string_view condition) {
 
 void leave(int signal, siginfo_t* info, void*) {
   const std::string_view text = last_words(signal, *info);
-  const RunArena::Outside outside;               // also disables the guard
+  const RunArena::Outside outside;  // also disables the guard
+  if (signal != SIGXCPU && has_run_out_of_memory()) _exit(kOutOfMemoryStatus);
   if (!text.empty() && last_check == nullptr) {  // a failed CHECK prints its own message
     [[maybe_unused]] ssize_t ignored = write(STDERR_FILENO, text.data(), text.size());
     ignored = write(STDERR_FILENO, "\n", 1);

@@ -19,7 +19,7 @@ namespace seedbed {
 std::string_view last_words(int signal, const siginfo_t& info);
 
 // For child processes: installs handlers that print the diagnostic of a fatal signal to stderr, and
-// then let the signal end the process.
+// then let the signal end the process. If memory has run out, it exits with kOutOfMemoryStatus.
 void leave_last_words();
 
 // A watchdog that raises SIGXCPU when a task uses `patience` of processor time without yielding.

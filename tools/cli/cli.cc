@@ -12,6 +12,7 @@
 #include <system_error>
 
 #include "sim/core/check.h"
+#include "sim/core/host/out_of_memory.h"
 #include "sim/core/host/shortage.h"
 #include "sim/explore/last_words.h"
 #include "sim/history/printable.h"
@@ -204,10 +205,7 @@ int guarded(const std::string& name, const std::function<int()>& body) {
   } catch (const std::system_error& error) {
     return fail("error", error.what(), kExitInternal);
   } catch (const std::bad_alloc&) {
-    return fail("error",
-                "out of memory: the command needs more than this machine, or its limit (ulimit "
-                "-v), allows; nothing was decided",
-                kExitInconclusive);
+    return fail("error", kOutOfMemoryMessage, kExitInconclusive);
   } catch (const std::exception& error) {
     return fail("internal error", error.what(), kExitInternal);
   }

@@ -16,6 +16,7 @@
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
+#include "sim/core/host/out_of_memory.h"
 
 namespace seedbed {
 
@@ -34,6 +35,9 @@ using arena_state::heap;
 constexpr size_t kHalf = RunArena::kBytes / 2;
 // A run that needed more gives the rest back to the system at its end.
 constexpr size_t kKeepResident = size_t{64} << 20;
+
+// Under a limit of the host, the arena must leave this much for stacks and the ordinary heap.
+constexpr size_t kRoomBesideArena = size_t{4} << 30;
 
 std::byte* const kLow = reinterpret_cast<std::byte*>(RunArena::kBase);
 std::byte* const kHigh = kLow + kHalf;
@@ -73,6 +77,7 @@ bool new_is_ours() {
 
 bool reserve() {
   if (!arena_state::operators_replaced()) return false;
+  if (is_near_limit_of_memory(RunArena::kBytes + kRoomBesideArena)) return false;
   void* got = mmap(kLow, RunArena::kBytes, PROT_READ | PROT_WRITE,
                    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
   if (got == MAP_FAILED) return false;

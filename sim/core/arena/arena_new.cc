@@ -12,6 +12,7 @@
 
 #include "sim/core/arena/arena_state.h"
 #include "sim/core/check.h"
+#include "sim/core/host/out_of_memory.h"
 #include "sim/core/sanitizers.h"
 
 #if !defined(SEEDBED_FOREIGN_HEAP) && defined(__GLIBCXX__) && \
@@ -35,6 +36,11 @@ namespace {
 
 namespace state = seedbed::arena_state;
 
+void note_failure_of_malloc() {
+  const seedbed::RunArena::Outside outside;  // disables the guard
+  seedbed::note_failed_allocation();
+}
+
 // Null when there is no more.
 [[gnu::noinline]] void* take_outside(size_t bytes, size_t alignment) {
   if (bytes == 0) bytes = 1;
@@ -43,6 +49,7 @@ namespace state = seedbed::arena_state;
                        ? std::malloc(bytes)
                        : std::aligned_alloc(alignment, (bytes + alignment - 1) & ~(alignment - 1));
     if (memory != nullptr) return memory;
+    note_failure_of_malloc();
     const std::new_handler handler = std::get_new_handler();
     if (handler == nullptr) return nullptr;
     handler();
@@ -82,7 +89,8 @@ inline void* reuse_or_take(size_t bytes) {
 }
 
 [[gnu::noinline]] void give_outside(void* memory) noexcept {
-  if (state::inside && memory != nullptr) {
+  // The exception for a failed allocation may come from outside, and its run decides nothing.
+  if (state::inside && memory != nullptr && !seedbed::shortage_state::was_refused_memory) {
     seedbed::check_failed(
         "RunArena: memory from outside a run was freed inside it: is there a static that changes? "
         "(watchers use RunArena::Outside)",
@@ -139,6 +147,9 @@ void* take_exception(size_t bytes) {
   void* memory =
       state::inside ? state::heap->allocate(bytes, /*last_resort=*/true) : std::malloc(bytes);
   if (memory == nullptr) {
+    if (!state::inside) note_failure_of_malloc();
+    // The handler of the signal says what has happened.
+    if (seedbed::shortage_state::was_refused_memory) std::abort();
     seedbed::check_failed("RunArena: no memory for an exception", __FILE__, __LINE__);
   }
   std::memset(memory, 0, kExceptionHeader);

@@ -28,6 +28,7 @@
 #include "sim/child/host_limits.h"
 #include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
+#include "sim/core/host/out_of_memory.h"
 #include "sim/explore/campaign/channel.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/campaign/reports.h"
@@ -67,7 +68,7 @@ class Campaign {
       : options_(options), ledger_(options), result_(ledger_.result()) {
     void* memory = mmap(nullptr, sizeof(SharedState), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CHECK(memory != MAP_FAILED);
+    if (memory == MAP_FAILED) throw std::bad_alloc();
     shared_ = new (memory) SharedState;
   }
   ~Campaign() { munmap(shared_, sizeof(SharedState)); }
@@ -157,6 +158,10 @@ std::chrono::nanoseconds time_of_last_job(const Worker& worker, const rusage& us
       std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
       std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
   return std::max({reaped, worker.sampled, worker.reported}) - worker.reported;
+}
+
+bool has_met_limit_of_memory(int status) {
+  return WIFEXITED(status) && WEXITSTATUS(status) == kOutOfMemoryStatus && has_limit_of_memory();
 }
 
 void Campaign::start(Worker& worker) {
@@ -318,6 +323,8 @@ void Campaign::bury(Worker& worker) {
   if (in_a_run && !giving_up_) record_death(worker, status, usage);
   const bool again = in_a_run || worker.unreadable;
   if (!again && !giving_up_ && !(WIFEXITED(status) && WEXITSTATUS(status) == 0)) {
+    if (has_met_limit_of_memory(status))
+      throw HostExhausted(kOutOfMemoryMessage, Shortage::kMemory);
     result_.failure = fmt::format("a worker died between two runs: {}", last_line(worker.output));
     give_up();
   }
@@ -330,8 +337,9 @@ void Campaign::bury(Worker& worker) {
 void Campaign::record_death(const Worker& worker, int status, const rusage& usage) {
   const bool stuck = WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU;  // TurnWatch
   // The code under test may raise SIGKILL itself.
-  const bool ran_out = !worker.ended && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL &&
-                       out_of_memory_kills() > worker.kills_before;
+  const bool was_killed = !worker.ended && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL &&
+                          out_of_memory_kills() > worker.kills_before;
+  const bool ran_out = was_killed || has_met_limit_of_memory(status);
   const Ending ending = ran_out ? ending_of(Verdict::kInconclusive)
                                 : worker.ended.value_or(stuck ? Ending::kHang : Ending::kCrash);
   const std::string said = last_line(worker.output);
@@ -342,7 +350,9 @@ void Campaign::record_death(const Worker& worker, int status, const rusage& usag
     message = said;
   } else if (ending == Ending::kHang) {
     message = fmt::format("the run was still going after {} s", seconds);
-  } else if (ran_out) {
+  } else if (has_met_limit_of_memory(status)) {
+    message = kOutOfMemoryMessage;
+  } else if (was_killed) {
     message =
         fmt::format("the run was cut short, because {}", describe_shortage(Shortage::kKilled));
   } else if (is_hosts_trouble) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/child/process_tree.h"
+#include "sim/core/host/out_of_memory.h"
 #include "sim/explore/campaign/channel.h"
 #include "sim/explore/campaign/check_counts.h"
 #include "sim/explore/campaign/extremes_watch.h"
@@ -257,6 +258,7 @@ void work(const CampaignOptions& options, SharedState& shared, int pipe) {
   try {
     work_until_done(options, shared, pipe);
   } catch (const std::exception& exception) {
+    if (has_run_out_of_memory()) _exit(kOutOfMemoryStatus);
     explore::Report report;
     report.set_failure(exception.what());
     send(pipe, report);

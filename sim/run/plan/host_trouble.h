@@ -27,6 +27,7 @@ inline void withdraw_after_shortage(RunResult& result, Shortage noted) {
   } else {
     return;
   }
+  if (noted == Shortage::kMemory) result.reason.insert(0, "out of memory: ");
   result.verdict = Verdict::kInconclusive;
   result.run_end = RunEnd::kStopped;
   result.stale.clear();  // a whole run might have reached those lines

@@ -13,6 +13,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
+#include "sim/core/host/out_of_memory.h"
 #include "sim/core/sanitizers.h"
 #include "sim/explore/last_words.h"
 #include "tools/cli/common/json.h"
@@ -88,6 +89,10 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
   const RunArena::Outside outside;                       // disables the guard
   const DeathNotice* notice = signal == SIGXCPU ? current_hang : current_crash;
   remove_unfinished_output();
+  if (signal != SIGXCPU && has_run_out_of_memory()) {
+    say(errors, "seedbed: error: @why@\n", kOutOfMemoryMessage);
+    _exit(kExitInconclusive);
+  }
   if (notice != nullptr) {
     const std::string_view why = words.empty() ? "it does not say why" : words;
     say(results, notice->out, why);
