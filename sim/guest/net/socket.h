@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/guest/description.h"
@@ -44,6 +45,7 @@ struct Envelope {
   std::optional<Endpoint> local;                     // IP_PKTINFO: the address of this end
   IpFields ipv4;                                     // IP_TTL and IP_TOS
   IpFields ipv6;                                     // IPV6_HOPLIMIT and IPV6_TCLASS
+  bool is_urgent = false;                            // MSG_OOB of TCP: the last byte that is taken
 };
 
 struct Message {
@@ -59,6 +61,14 @@ struct SocketStatus {
 };
 
 inline constexpr ucred kNoCredentials{0, ~uid_t{0}, ~gid_t{0}};
+
+// Lets a poller skip a socket until that has changed.
+class SocketWatcher {
+ public:
+  virtual ~SocketWatcher() = default;
+  // The socket may be in the middle of its change, so this must not look at it.
+  virtual void on_socket_change() = 0;
+};
 
 class Socket : public Description {
  public:
@@ -83,6 +93,13 @@ class Socket : public Description {
   // Returns the size of `message`, or that of the whole datagram if it was cut to `max_bytes`.
   virtual int64_t receive(size_t max_bytes, bool peeks, Message& message) = 0;
 
+  // The urgent byte of TCP. receive_urgent() is recv(2) with MSG_OOB, for which nobody waits.
+  virtual int64_t receive_urgent(bool /*peeks*/, std::string& /*byte*/) { return -EOPNOTSUPP; }
+  // As sockatmark(3).
+  virtual bool is_at_mark() const { return false; }
+  // True if the peer has announced an urgent byte since the last call.
+  virtual bool take_urgent_notice() { return false; }
+
   virtual SocketAddress local_address() const = 0;
   // Nothing unless the socket is connected.
   virtual std::optional<SocketAddress> peer_address() const = 0;
@@ -91,6 +108,7 @@ class Socket : public Description {
   // The peer of a TCP or UDP socket, also during the handshake; all zeros if it has none.
   virtual Endpoint remote_end() const { return {.prefix = kZeroPrefix}; }
   virtual bool is_listening() const { return false; }
+  // As FIONREAD, which counts only up to an urgent byte.
   virtual size_t unread_bytes() const = 0;
   virtual size_t unacknowledged_bytes() const { return 0; }
   // The pending error as a positive errno, or 0. Reading it clears it.
@@ -100,13 +118,31 @@ class Socket : public Description {
   virtual ucred peer_credentials() const { return kNoCredentials; }
   // Describes a request that send() could not serve, once; otherwise empty.
   virtual std::string take_unsupported_request() { return {}; }
-  virtual void on_options_changed() {}
+  virtual void on_options_changed() { notify_watchers(); }
+
+  // True if the watchers are notified before wakeups() grows or events() gains an event, and before
+  // this becomes false.
+  virtual bool notifies_watchers() const { return false; }
+  void add_watcher(std::weak_ptr<SocketWatcher> watcher) {
+    std::erase_if(watchers_, [](const auto& earlier) { return earlier.expired(); });
+    watchers_.push_back(std::move(watcher));
+  }
 
   mode_t type() const final { return S_IFSOCK; }
 
   const Kind kind;
   SocketOptions options;
   ucred owner = kNoCredentials;  // the process that last created, connected or listened on it
+
+ protected:
+  void notify_watchers() const {
+    for (const std::weak_ptr<SocketWatcher>& weak : watchers_) {
+      if (const std::shared_ptr<SocketWatcher> watcher = weak.lock()) watcher->on_socket_change();
+    }
+  }
+
+ private:
+  std::vector<std::weak_ptr<SocketWatcher>> watchers_;
 };
 
 using SocketList = std::vector<const Socket*>;

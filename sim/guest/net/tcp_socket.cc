@@ -21,6 +21,7 @@ class TcpSocket final : public Socket {
   ~TcpSocket() override {
     stack_->release(binding_);
     if (connection_ == nullptr) return;
+    connection_->on_change = nullptr;
     connection_->close();
     stack_->update(*connection_);
   }
@@ -38,7 +39,7 @@ class TcpSocket final : public Socket {
     if (const int error = stack_->route(binding_, address.endpoint)) return error;
     if (binding_.local.port == 0 && stack_->bind(binding_, binding_.local) != 0)
       return -EADDRNOTAVAIL;
-    connection_ = stack_->connect(binding_, address.endpoint);
+    attach(stack_->connect(binding_, address.endpoint));
     is_connecting_ = true;
     return -EINPROGRESS;
   }
@@ -51,7 +52,7 @@ class TcpSocket final : public Socket {
     if (!is_listening()) return -EINVAL;
     if (binding_.accept_queue.empty()) return -EAGAIN;
     const auto socket = std::make_shared<TcpSocket>(stack_, kind.family);
-    socket->connection_ = std::move(binding_.accept_queue.front());
+    socket->attach(std::move(binding_.accept_queue.front()));
     binding_.accept_queue.pop_front();
     socket->options = socket->connection_->options;
     stack_->share_port(socket->binding_, socket->connection_->identity().local);
@@ -73,11 +74,11 @@ class TcpSocket final : public Socket {
     return 0;
   }
 
-  int64_t send(std::string_view bytes, const Envelope& /*envelope*/) override {
+  int64_t send(std::string_view bytes, const Envelope& envelope) override {
     if (connection_ == nullptr) return -EPIPE;
     // On loopback the bytes leave the buffer at once, which makes room for more.
     for (int64_t total = 0;;) {
-      const int64_t written = connection_->write(bytes.substr(total));
+      const int64_t written = connection_->write(bytes.substr(total), envelope.is_urgent);
       if (written < 0) return total > 0 ? total : written;
       stack_->update(*connection_);
       total += written;
@@ -90,6 +91,15 @@ class TcpSocket final : public Socket {
     const int64_t result = connection_->read(max_bytes, peeks, message.bytes);
     if (result > 0) stack_->update(*connection_);
     return result;
+  }
+
+  int64_t receive_urgent(bool peeks, std::string& byte) override {
+    if (connection_ == nullptr) return is_listening() ? -ENOTCONN : -EINVAL;
+    return connection_->read_urgent(peeks, byte);
+  }
+  bool is_at_mark() const override { return connection_ != nullptr && connection_->is_at_mark(); }
+  bool take_urgent_notice() override {
+    return connection_ != nullptr && connection_->take_urgent_notice();
   }
 
   SocketAddress local_address() const override {
@@ -108,7 +118,7 @@ class TcpSocket final : public Socket {
   }
   bool is_listening() const override { return binding_.backlog.has_value(); }
   size_t unread_bytes() const override {
-    return connection_ == nullptr ? 0 : connection_->unread_bytes();
+    return connection_ == nullptr ? 0 : connection_->readable_bytes();
   }
   size_t unacknowledged_bytes() const override {
     return connection_ == nullptr ? 0 : connection_->unacknowledged_bytes();
@@ -116,12 +126,15 @@ class TcpSocket final : public Socket {
   SocketStatus status() const override {
     if (is_listening()) return {TCP_LISTEN, binding_.accept_queue.size(), *binding_.backlog};
     if (connection_ == nullptr) return {TCP_CLOSE};
-    return {connection_->linux_state(), unread_bytes(), unacknowledged_bytes()};
+    return {connection_->linux_state(), connection_->unread_bytes(), unacknowledged_bytes()};
   }
   int take_error() override { return connection_ == nullptr ? 0 : connection_->take_error(); }
   void on_options_changed() override {
-    if (connection_ != nullptr) connection_->options = options;
+    if (connection_ == nullptr) return;
+    connection_->options = options;
+    stack_->note_change(*connection_);
   }
+  bool notifies_watchers() const override { return connection_ != nullptr; }
 
   uint32_t events(const Thread& /*poller*/) const override {
     if (connection_ != nullptr) return connection_->events();
@@ -133,6 +146,11 @@ class TcpSocket final : public Socket {
   }
 
  private:
+  void attach(std::shared_ptr<TcpConnection> connection) {
+    connection_ = std::move(connection);
+    connection_->on_change = [this] { notify_watchers(); };
+  }
+
   int64_t finish_connecting() {
     if (connection_->state() == TcpConnection::State::kConnecting) return -EALREADY;
     is_connecting_ = false;
@@ -148,6 +166,7 @@ class TcpSocket final : public Socket {
     connection_->abort();
     stack_->update(*connection_);
     binding_.wakeups += connection_->wakeups();
+    connection_->on_change = nullptr;
     connection_.reset();
     return 0;
   }
