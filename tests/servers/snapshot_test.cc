@@ -255,11 +255,9 @@ TEST_F(Snapshots, GiveWayToAReplayAndSayWhy) {
     use(command, options);
     expect_replays(200ms, 2, obstacle);
   };
-  expect_obstacle("./stateful dontfork", "a program uses MADV_DONTFORK");
   expect_obstacle("./stateful clone", "two processes have the same memory, as during vfork");
   expect_obstacle("sh -c '(trap : USR1; sleep 9) & sleep 0.1; kill -USR1 $!; kill -STOP $!; wait'",
                   "a signal is being delivered", "options { supervision { switch_percent: 0 } }");
-  expect_obstacle("./stateful wipe", "a program uses MADV_WIPEONFORK");
   expect_obstacle("./stateful protect", "a program has protected its shared memory");
   expect_obstacle("./stateful truncate",
                   "a program has truncated a file that it had mapped privately");

@@ -1,10 +1,12 @@
 #include "sim/guest/snapshot/saved_process.h"
 
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <vector>
 
@@ -18,10 +20,28 @@ SavedProcess::SavedProcess(Kernel& kernel, Process& process)
   kernel.time_of_ended += processor_time_of(process.host_id);  // a copy starts from zero
 }
 
+void SavedProcess::copy_in_forks(const std::vector<MemoryRegion>& regions) {
+  const auto lift = [&](std::string_view flag, uint64_t advice, uint64_t opposite) {
+    const auto is_marked = [&](const MemoryRegion& region) { return region.has(flag); };
+    for (auto region = regions.begin();
+         (region = std::find_if(region, regions.end(), is_marked)) != regions.end();) {
+      const Address begin = region->begin;
+      Address end = begin;
+      for (; region != regions.end() && region->begin == end && is_marked(*region); ++region)
+        end = region->end;
+      execute({SYS_madvise, {begin, end - begin, opposite}});
+      marks_.push_back({SYS_madvise, {begin, end - begin, advice}});
+    }
+  };
+  lift("dc", MADV_DONTFORK, MADV_DOFORK);
+  lift("wf", MADV_WIPEONFORK, MADV_KEEPONFORK);
+}
+
 void SavedProcess::fork_copy() {
   CHECK(kernel_.supervisor == getpid());
   Tracee copy = threads_.fork_of(threads_.original());
   copy_ = copy.id();
+  for (const SystemCall& mark : marks_) threads_.require(copy, mark);
   // Yama lets a process trace its sibling only with this. Without Yama the call fails.
   threads_.inject(copy, {SYS_prctl, {PR_SET_PTRACER, static_cast<uint64_t>(getpid())}});
   copy.set_signal_mask(0);  // the SIGCONT of adopt_copy() must not stay pending

@@ -7,8 +7,11 @@
 // All functions throw std::runtime_error with the obstacle.
 #pragma once
 
+#include <vector>
+
 #include "sim/guest/kernel.h"
 #include "sim/guest/snapshot/saved_threads.h"
+#include "sim/guest/trace/memory_map.h"
 
 namespace seedbed::guest {
 
@@ -17,6 +20,9 @@ class SavedProcess {
   // The arguments must outlive this object.
   SavedProcess(Kernel& kernel, Process& process);
 
+  // Lets copies have the memory that the program has marked with MADV_DONTFORK or MADV_WIPEONFORK.
+  // Each copy gets those marks again. `regions` is the detailed map of the process.
+  void copy_in_forks(const std::vector<MemoryRegion>& regions);
   // Leaves a copy that is stopped, has no tracer, and is a child of the caller.
   void fork_copy();
   // Call it in a fork of the process that has called fork_copy().
@@ -31,6 +37,7 @@ class SavedProcess {
   Kernel& kernel_;
   Process& process_;
   SavedThreads threads_;
+  std::vector<SystemCall> marks_;  // the calls of madvise(2) that each copy repeats
   pid_t copy_ = 0;
 };
 

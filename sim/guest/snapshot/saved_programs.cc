@@ -56,9 +56,8 @@ void SavedPrograms::save_memory(SavedProcess& process) {
   charge(anonymous_share_of(regions));
   if (const size_t copied = bytes_copied_from_files(regions); copied > 0)
     copied_from_files_[id] = copied;
+  process.copy_in_forks(regions);
   for (const MemoryRegion& region : regions) {
-    if (region.has("dc")) throw std::runtime_error("a program uses MADV_DONTFORK");
-    if (region.has("wf")) throw std::runtime_error("a program uses MADV_WIPEONFORK");
     if (region.has("sh") && region.is_deleted() && region.begin != kVdsoAddress)
       save_shared(process, region);
   }

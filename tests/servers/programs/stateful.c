@@ -117,8 +117,6 @@ static void* keep_memory_and_files(void* unused) {
 int main(int count, char** arguments) {
   mode = arguments[count - 1];
   setlinebuf(stdout);
-  if (in_mode("dontfork")) madvise(map(MAP_PRIVATE | MAP_ANONYMOUS, -1), kBytes, MADV_DONTFORK);
-  if (in_mode("wipe")) madvise(map(MAP_PRIVATE | MAP_ANONYMOUS, -1), kBytes, MADV_WIPEONFORK);
   if (in_mode("protect")) mprotect(map(MAP_SHARED | MAP_ANONYMOUS, -1), kBytes, PROT_READ);
   if (in_mode("clone"))
     clone(idle, map(MAP_PRIVATE | MAP_ANONYMOUS, -1) + kBytes, CLONE_VM | SIGCHLD, NULL);
