@@ -84,6 +84,18 @@ bool is_at_process_limit(const Call& call) {
   return count >= limit;
 }
 
+bool may_create_thread(const Kernel& kernel) {
+  return kernel.observer == nullptr || kernel.observer->allows_new_thread();
+}
+
+Outcome wait_to_create_thread(const Call& call) {
+  return call.wait({.attempt =
+                        [&kernel = call.kernel] {
+                          return may_create_thread(kernel) ? Outcome(kRestartCall) : std::nullopt;
+                        },
+                    .on_signal = Wait::OnSignal::kGoOn});
+}
+
 Outcome sys_clone(const Call& call) {
   const uint64_t flags = call[0] & 0xffffffff;
   const bool is_thread = (flags & CLONE_THREAD) != 0;
@@ -91,6 +103,7 @@ Outcome sys_clone(const Call& call) {
       (flags & kSharedByThreads) != (is_thread ? kSharedByThreads : 0))
     return call.unsupported("unusual flags", EINVAL);
   if (call.kernel.threads.size() >= kMaxThreads || is_at_process_limit(call)) return -EAGAIN;
+  if (is_thread && !may_create_thread(call.kernel)) return wait_to_create_thread(call);
   if ((flags & kClonePidfd) != 0) {
     if (is_thread || (flags & CLONE_PARENT_SETTID) != 0) return -EINVAL;
     call.free_descriptor();

@@ -31,6 +31,8 @@ class Stalls {
   Stalls(Kernel& kernel, const StallPlan& plan) : kernel_(kernel), plan_(plan) {}
 
   const StallPlan& plan() const { return plan_; }
+  // Processes that have breakpoints for stalls keep them.
+  void replace_plan(const StallPlan& plan) { plan_ = plan; }
   // True if threads may now stall at any of these kinds of place.
   bool applies(unsigned kinds) const;
   // True for the share of all places that this run uses, divided by `thinning`.
