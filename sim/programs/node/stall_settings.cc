@@ -7,13 +7,13 @@
 
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/setup_phase.h"
+#include "sim/run/plan/stall_draw.h"
 
 namespace seedbed::programs {
 namespace {
 
 using guest::StallPlan;
 
-constexpr Site kStallPlan("program.stall_plan", ChoiceClass::kAmbient);
 constexpr int kDefaultMaxStallMs = 100;
 constexpr int kLargestMaxStallMs = 60'000;
 
@@ -47,14 +47,13 @@ std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision&
 // Swarm testing: no one density or length finds every race, so each run has its own.
 StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& settings) {
   using enum StallPlan::Kind;
-  if (settings.stall_percent() == 0) return {};
+  if (settings.stall_percent() == 0 || !draws_stalls(choices, settings.stall_percent())) return {};
   const Scope scope = choices.scope("run");
-  uint64_t draws = 0;
-  const auto bits = [&] { return choices.ambient_again(kStallPlan, scope, ++draws); };
+  uint64_t draws = 1;
+  const auto bits = [&] { return choices.ambient_again(kStallPlanSite, scope, ++draws); };
   const auto one_of = [&](std::initializer_list<int> values) {
     return values.begin()[below(bits(), values.size())];
   };
-  if (below(bits(), 100) >= static_cast<uint64_t>(settings.stall_percent())) return {};
   StallPlan plan;
   plan.kinds =
       one_of({kCalls, kCalls, kSync, kSync, kSync, kMemory, kMemory, kCalls | kSync | kMemory});
