@@ -4,3 +4,4 @@ seedbed_python_suites(DataDirectory data_directory_test.py QUICK Syncs
   SLOW Calls Crashes Faults Images CrashPoints Sqlite Redis Postgres)
 seedbed_python_suites(DataDirectory losses_test.py QUICK Tears Reports
   SLOW GroupCommit FileSystems Space Errors Eviction Panics RealImages)
+seedbed_python_suites(DataDirectory image_cache_test.py QUICK ImageCache)

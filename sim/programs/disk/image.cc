@@ -3,16 +3,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 
+#include "sim/child/variables.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
+#include "sim/core/host/shortage.h"
 #include "sim/core/join.h"
+#include "sim/guest/call_log.h"
 #include "sim/guest/command.h"
+#include "sim/guest/coverage/block_watcher.h"
 #include "sim/guest/data/host_copy.h"
+#include "sim/guest/data/image_store.h"
+#include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/programs/records/values.h"
@@ -41,12 +48,9 @@ class FixedPort final : public guest::Port {
   uint64_t draws_ = 0;
 };
 
-void run_image_command(const ChildCommand& options, const ChildLimits& limits,
-                       const guest::Credentials& user,
-                       const std::shared_ptr<guest::FileTree>& files) {
+void run_image_command(const ChildCommand& options, const guest::GuestOptions& node) {
   FixedPort port;
-  guest::Guest machine({.limits = limits, .files = files, .credentials = user}, port,
-                       guest::Guest::WithoutProgram{});
+  guest::Guest machine(node, port, guest::Guest::WithoutProgram{});
   const std::shared_ptr<guest::Command> command = machine.start(options, port);
   command->close_input();
   for (std::optional<Duration> next; (next = machine.run(port)) && !command->status;) {
@@ -78,12 +82,23 @@ void add_to_image(const guest::FileTree& files, const std::string& path, guest::
     add_to_image(files, fmt::format("{}/{}", path, name), image);
 }
 
-guest::DataImage make_image(const ChildCommand& command, const ChildLimits& limits,
-                            const guest::Credentials& user) {
+guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptions& node,
+                            guest::HostInputs& inputs) {
+  using Use = guest::HostInputs::Use;
   const auto files = std::make_shared<guest::FileTree>();
+  files->on_use = [&](const std::string& path, guest::PathUse use) {
+    inputs.note(path, use == guest::PathUse::kList ? Use::kEntries : Use::kName);
+  };
+  const auto log = std::make_shared<guest::CallLog>();
   guest::Location root{.path = guest::kDataDirectory};
   files->create(root, S_IFDIR | 0700, {});
-  run_image_command(command, limits, user, files);
+  run_image_command(command, {.limits = node.limits,
+                              .files = files,
+                              .log = log,
+                              .credentials = node.credentials,
+                              .has_first_rules = node.has_first_rules});
+  // Linux itself opens the first executable, its interpreter, and the loaders of all programs.
+  for (const std::string& path : log->inputs()) inputs.note_with_loader(path);
   guest::DataImage image;
   add_to_image(*files, guest::kDataDirectory, image);
   if (image.empty() || !S_ISDIR(image.begin()->second.mode))
@@ -91,20 +106,58 @@ guest::DataImage make_image(const ChildCommand& command, const ChildLimits& limi
   return image;
 }
 
+// All that the image depends on, apart from the host.
+std::string key_of_image(const ChildCommand& command, const guest::GuestOptions& node) {
+  const guest::Credentials& user = node.credentials;
+  std::string key = fmt::format("{} {} {} {} {} {}", user.user.effective, user.group.effective,
+                                node.has_first_rules, node.limits.step.count(),
+                                node.limits.memory_bytes, node.limits.output_bytes);
+  for (const uint32_t group : user.groups) key += fmt::format(" {}", group);
+  for (const std::string& text : {command.line, command.directory}) key += '\0' + text;
+  for (const std::string& change : command.environment) key += '\0' + change;
+  return key;
+}
+
+// What may differ between two processes of Seedbed. Empty if the command cannot start.
+std::string surroundings_of(const ChildCommand& command) {
+  std::error_code error;
+  const std::string directory =
+      std::filesystem::canonical(command.directory.empty() ? "." : command.directory, error);
+  const std::vector<std::string> words = words_of(command);
+  if (error || words.empty()) return {};
+  std::string text = '\0' + find_on_path(words.front(), directory, command.environment);
+  for (const std::string& variable :
+       guest::program_environment(directory, 0, command.environment, 1, nullptr))
+    text += '\0' + variable;
+  return text;
+}
+
+guest::DataImage load_or_make_image(const ChildCommand& command, const guest::GuestOptions& node) {
+  const std::string surroundings = surroundings_of(command);
+  const std::string key = key_of_image(command, node) + surroundings;
+  // Coverage includes the command. With random addresses, its result may not repeat.
+  const bool is_cached = !surroundings.empty() && guest::BlockWatcher::active == nullptr &&
+                         guest::support().fixes_addresses;
+  if (std::optional<guest::DataImage> stored =
+          is_cached ? guest::load_data_image(key) : std::nullopt)
+    return std::move(*stored);
+  guest::HostInputs inputs;
+  guest::DataImage image = make_image(command, node, inputs);
+  if (is_cached && host_shortage() == Shortage::kNone) guest::store_data_image(key, image, inputs);
+  return image;
+}
+
 }  // namespace
 
 std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& command,
-                                                      const ChildLimits& limits,
-                                                      const guest::Credentials& user) {
+                                                      const guest::GuestOptions& node) {
   // An image is a function of its key, so a run cannot tell whether an earlier one has made it.
   static std::map<std::string, std::shared_ptr<const guest::DataImage>> images;
   const ChildDoor door;
-  std::shared_ptr<const guest::DataImage>& image =
-      images[fmt::format("{}:{}\n{}\n{}\n{}", user.user.effective, user.group.effective,
-                         command.line, command.directory, join_with(command.environment, "\n"))];
+  std::shared_ptr<const guest::DataImage>& image = images[key_of_image(command, node)];
   try {
     if (image == nullptr)
-      image = std::make_shared<const guest::DataImage>(make_image(command, limits, user));
+      image = std::make_shared<const guest::DataImage>(load_or_make_image(command, node));
   } catch (const ChildStarved&) {
     throw;
   } catch (const ChildFailure& failure) {

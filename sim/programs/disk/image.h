@@ -5,16 +5,15 @@
 
 #include <memory>
 
-#include "sim/child/child.h"
-#include "sim/guest/credentials.h"
 #include "sim/guest/data/storage.h"
+#include "sim/guest/guest.h"
 
 namespace seedbed::programs {
 
-// The data directory after `command` has run. This process keeps the result, and runs the same
-// command only once. Takes no virtual time. Throws ChildFailure if the command fails.
+// The data directory after `command` has run, with the limits, user and rules of `node`. This
+// process and the user's cache keep the result. Takes no virtual time. Throws ChildFailure if the
+// command fails.
 std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& command,
-                                                      const ChildLimits& limits,
-                                                      const guest::Credentials& user);
+                                                      const guest::GuestOptions& node);
 
 }  // namespace seedbed::programs

@@ -24,7 +24,7 @@ FileSystemOptions file_system_options(const NodeDiskOptions& wanted,
                             .torn_sectors = wanted.torn_sectors,
                             .evict_percent = wanted.evict_percent};
   if (wanted.capacity_bytes) options.capacity_bytes = *wanted.capacity_bytes;
-  if (wanted.image) options.image = image_made_by(*wanted.image, node.limits, node.credentials);
+  if (wanted.image) options.image = image_made_by(*wanted.image, node);
   return options;
 }
 
