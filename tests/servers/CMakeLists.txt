@@ -12,3 +12,5 @@ seedbed_python_test(RealServers.ApplicationFaults application_faults_test.py)
 seedbed_python_test(RealServers.Redis redis_test.py LABELS slow)
 
 seedbed_python_test(RealServers.MembersAndFiles members_test.py)
+
+seedbed_python_test(Snapshots.ShareOfStalls stall_share_test.py LABELS slow)
