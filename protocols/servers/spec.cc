@@ -25,6 +25,7 @@
 #include "sim/programs/node/socket_hosts.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/records/words.h"
+#include "sim/run/branch/command_start.h"
 #include "sim/run/branch/program_control.h"
 #include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/member_roles.h"
@@ -141,14 +142,12 @@ bool needs_server(const Setup& setup, NodeId server) {
 }
 
 // Checkers are made before any node starts, which is when a Brancher looks for the offer.
-CheckSpec check_of_programs_with_snapshots() {
-  CheckSpec check = programs::check_of_programs(kDialect, programs::BadOutputIs::kReported);
+void offer_snapshots_with(CheckSpec& check) {
   check.make = [make = check.make](const Setup& setup) {
     const auto& options = setup.options_as<wire::Options>();
     programs::offer_snapshots(setup, options.supervision(), options.show_stderr());
     return make(setup);
   };
-  return check;
 }
 
 std::vector<CheckSpec> checks() {
@@ -156,7 +155,8 @@ std::vector<CheckSpec> checks() {
   for (CheckSpec& check : specs) {
     if (check.name == "History") check.make = make_history_check_with_losses;
   }
-  specs.insert(specs.begin(), check_of_programs_with_snapshots());
+  specs.insert(specs.begin(),
+               programs::check_of_programs(kDialect, programs::BadOutputIs::kReported));
   specs.insert(specs.end(), {check_of_logs(), check_of_tests(), check_of_queries()});
   specs.push_back({"Progress", "once the faults are over, every client is served again",
                    Evidence::kClients, programs::make_progress_check});
@@ -165,6 +165,7 @@ std::vector<CheckSpec> checks() {
   add_health_check(specs);
   add_template_checks(specs);
   add_exec_checks(specs, kDialect);
+  offer_snapshots_with(specs.front());
   return specs;
 }
 
@@ -184,6 +185,14 @@ std::vector<ProbeSpec> probes_of_services() {
            "No client ran, so a pass shows only that the servers became healthy again. It says "
            "nothing about their answers or their data.",
            true}};
+}
+
+ProbeSpec probe_of_shared_start() {
+  return {kSharedStartProbe,
+          "The seeds of a group run alike up to the command's first thread, so they share the "
+          "random numbers that were seeded by then. To give each seed its own start, add "
+          "--set options.exec.seeds_per_start=1.",
+          true};
 }
 
 std::string caption(const TraceEvent& event) {
@@ -233,6 +242,7 @@ ProtocolSpec spec() {
   spec.probes.push_back(
       {kNoSnapshotProbe,
        "These runs were slower, because no snapshot could replace their start:", true});
+  spec.probes.push_back(probe_of_shared_start());
   spec.probes.push_back({programs::kRestartTemplateProbe,
                          "These roles restarted from a template, so they kept the process ids, "
                          "random bytes and times that their first start had read:",

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/fault/program_faults.h"
+#include "sim/run/branch/command_start.h"
 #include "sim/run/branch/dated_script.h"
 #include "sim/run/branch/program_control.h"
 #include "sim/run/branch/steering.h"
@@ -244,6 +245,11 @@ Simulation::Simulation(const Scenario& scenario, uint64_t seed, StackPool& stack
       setup_(make_setup(scenario, script)),
       director_(scheduler_, "director"),
       clients_changed_(scheduler_) {
+  if (seeds_per_start(scenario) > 1) {
+    CommandStart& start = *setup_.views->get<CommandStart>() = start_of(scenario, seed, stacks);
+    start.draws_faults = script == nullptr;
+    choices_ = Choices(start.seed_of_start);
+  }
   forget_shortage();
   if (stacks.bytes() == 0) note_shortage(Shortage::kMemory);
   if (subject_of(scenario).has_processes) watch_for_shortages();

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <utility>
 
+#include "protocols/servers/exec/start_pause.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/guest/deadlock.h"
 #include "sim/programs/node/machine.h"
@@ -28,11 +29,13 @@ class ExecHost final : public Process {
   ExecHost(Env& env, const Setup& setup, std::shared_ptr<programs::SharedRun> run)
       : env_(env),
         options_(setup.options_as<wire::Options>().exec()),
+        pause_(setup),
         machine_(env, setup, std::move(run)) {}
 
   void start() override {
     machine_.boot();
     machine_.guest().watch_for_lock_cycles();
+    pause_.prepare(machine_);
     start_command();
     await_exit();
     // The stalls of the remaining processes are reported when those end.
@@ -54,7 +57,14 @@ class ExecHost final : public Process {
     machine_.after_slice = [this] {
       ++slices_;
       emit_output();
+      if (pause_.begins()) env_.spawn("end of the start", [this] { end_start(); });
     };
+  }
+
+  // Blocks.
+  void end_start() {
+    pause_.sit_out(machine_);
+    machine_.close_input(*job_);  // wakes the programs
   }
 
   // Blocks until the command has a status, or ends the run.
@@ -109,6 +119,7 @@ class ExecHost final : public Process {
   std::vector<std::pair<int, std::string>> output_;  // of this slice, with the descriptors
   uint64_t printed_bytes_ = 0;
   uint64_t slices_ = 0;
+  StartPause pause_;
   programs::Machine machine_;
   std::shared_ptr<programs::Job> job_;
 };
@@ -124,6 +135,8 @@ std::optional<Objection> objection_to_exec(const Setup& setup) {
     return Objection{"options.exec", "options.exec is for a single node without a set-up"};
   if (exec.time_limit_ms() < 1 || exec.output_limit_mib() < 1)
     return Objection{"options.exec", "options.exec needs time_limit_ms and output_limit_mib"};
+  if (exec.seeds_per_start() < 0)
+    return Objection{"options.exec.seeds_per_start", "options.exec.seeds_per_start is negative"};
   return std::nullopt;
 }
 

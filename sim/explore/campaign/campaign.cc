@@ -34,6 +34,7 @@
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/child.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/run/branch/command_start.h"
 #include "sim/run/gaps.h"
 
 namespace seedbed {
@@ -446,6 +447,17 @@ CampaignResult Campaign::conclude() {
   return ledger_.close(came_to_its_end);
 }
 
+// Spares this process and its later workers a trial of the start.
+void note_start_of_first_seed(const CampaignOptions& options, const CampaignResult& result) {
+  const Scenario& scenario = options.scenarios.front();
+  if (options.scenarios.size() > 1 || options.first_seed != 1 || !options.kept.empty() ||
+      options.explorer != Strategy{} || seeds_per_start(scenario) == 1)
+    return;
+  const bool is_shared = shows_shared_start(result.totals().probes);
+  if (is_shared || result.endings[Verdict::kPass] == result.planned)
+    note_start(resolve(scenario, 1), is_shared);
+}
+
 }  // namespace
 
 bool tells_of_a_bug(const CampaignFinding& finding) {
@@ -484,7 +496,9 @@ double CampaignResult::runs_per_core_second() const {
 CampaignResult run_campaign(const CampaignOptions& options) {
   CHECK(!options.scenarios.empty() && options.workers > 0 && options.seeds > 0);
   CHECK(options.kept.empty() || options.kept.size() == options.scenarios.size());
-  return Campaign(options).run();
+  CampaignResult result = Campaign(options).run();
+  note_start_of_first_seed(options, result);
+  return result;
 }
 
 }  // namespace seedbed

@@ -26,6 +26,7 @@
 #include "sim/explore/limit_endings.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/twice.h"
+#include "sim/run/branch/seed_runner.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/run.h"
@@ -87,7 +88,11 @@ void report_verdict(const RunResult& result, explore::Report& report) {
 class Jobs {
  public:
   Jobs(const CampaignOptions& options, int pipe)
-      : options_(options), pipe_(pipe), explorers_(options.scenarios.size()) {}
+      : options_(options),
+        pipe_(pipe),
+        seeds_(runner_,
+               {.first = options.first_seed, .count = options.seeds, .workers = options.workers}),
+        explorers_(options.scenarios.size()) {}
 
   // Announces the job, runs it and reports. False if the parent no longer listens.
   bool run(uint64_t number) {
@@ -129,10 +134,20 @@ class Jobs {
     return given.data.draw().empty() ? given : resolved_.emplace(resolve(given, job.seed));
   }
 
+  bool is_compared(uint64_t seed, bool is_first) const {
+    return (options_.first_twice && is_first && options_.twice_permille > 0) ||
+           is_run_twice(seed, options_.twice_permille);
+  }
+
   void run_seed(const Job& job, explore::Report& report) {
     const Scenario& scenario = scenario_of(job);
-    const RunResult result = options_.extremes ? run_watched(runner_, scenario, job.seed, report)
-                                               : runner_.run(scenario, job.seed);
+    // Two runs are compared by their logs, which a snapshot would keep to itself. Scenarios take
+    // turns, so they would evict each other's snapshots.
+    const bool may_use_snapshot =
+        options_.scenarios.size() == 1 && !is_compared(job.seed, job.seed == options_.first_seed);
+    const RunResult result = options_.extremes  ? run_watched(runner_, scenario, job.seed, report)
+                             : may_use_snapshot ? seeds_.run(scenario, job.seed)
+                                                : runner_.run(scenario, job.seed);
     judge_seed(job, scenario, result, report);
   }
 
@@ -193,8 +208,7 @@ class Jobs {
         options_.explorer != Strategy::kUniform && subject_of(scenario).shares_starts
             ? judged_.insert(job.scenario).second
             : job.seed == options_.first_seed;
-    const bool first = options_.first_twice && is_first && options_.twice_permille > 0;
-    if (!scenario.data.real_time() && (first || is_run_twice(job.seed, options_.twice_permille))) {
+    if (!scenario.data.real_time() && is_compared(job.seed, is_first)) {
       report.set_run_twice(true);
       report.set_nondeterminism(difference_when_run_again(runner_, scenario, result));
     }
@@ -204,6 +218,7 @@ class Jobs {
   const CampaignOptions& options_;
   int pipe_;
   Runner runner_;
+  SeedRunner seeds_;
   std::vector<std::unique_ptr<Explorer>> explorers_;  // by scenario; made at its first trial
   std::optional<Scenario> resolved_;
   std::set<size_t> judged_;      // the scenarios of real servers that have had an ordinary run

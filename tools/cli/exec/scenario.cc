@@ -30,7 +30,7 @@ constexpr std::string_view kExecScenario = R"(
   faults { begin_ms: 0 end_ms: 900000 }
   limits { settle_ms: 86400000 events: 1000000000 }
   options {
-    exec { time_limit_ms: 900000 output_limit_mib: 256 }
+    exec { time_limit_ms: 900000 output_limit_mib: 256 seeds_per_start: 20 }
     step_limit_ms: 120000
     memory_limit_mib: 16384
     supervision { stall_percent: 90 }

@@ -1,0 +1,57 @@
+// SeedRunner: runs the seeds of a hunt. Those that share a start (command_start.h) continue a
+// snapshot of it, where that saves time.
+//
+//   SeedRunner seeds(runner, {.first = 1, .count = 200, .workers = 2});
+//   RunResult result = seeds.run(scenario, 7);
+//
+// The result is that of Runner::run(), except that it names any obstacle to a snapshot among its
+// probes. A run from a snapshot leaves no log of its calls and output in this process.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "sim/run/branch/snapshot_cache.h"
+#include "sim/run/run.h"
+
+namespace seedbed {
+
+class SeedRunner {
+ public:
+  // The seeds that `workers` processes take in turn.
+  struct Seeds {
+    uint64_t first = 1;
+    uint64_t count = 1;
+    uint64_t workers = 1;
+  };
+
+  // `runner` must outlive this object.
+  SeedRunner(Runner& runner, const Seeds& seeds) : runner_(runner), seeds_(seeds) {}
+
+  // Blocks. `seed` is one of the Seeds.
+  RunResult run(const Scenario& scenario, uint64_t seed);
+
+ private:
+  static constexpr size_t kMaxBytes = size_t{768} << 20;
+
+  struct Prefix {
+    uint64_t key = 0;  // of the start
+    uint64_t seed_of_start = 0;
+  };
+  using Entry = SnapshotCache<Prefix>::Entry;
+
+  // Null if the seed is to run from its start.
+  Entry* find_or_take_snapshot(const Scenario& resolved, uint64_t seed);
+  bool does_snapshot_pay(const Scenario& resolved, uint64_t seed);
+  void take_snapshot(Entry& entry, const Scenario& resolved);
+  std::optional<RunResult> resume(Entry& entry, const Scenario& resolved, uint64_t seed);
+
+  Runner& runner_;
+  Seeds seeds_;
+  std::optional<StackPool> stacks_;  // made when a snapshot is first considered
+  SnapshotCache<Prefix> snapshots_{kMaxBytes};
+  bool has_confirmed_failure_ = false;  // a run from the start has repeated one from a snapshot
+};
+
+}  // namespace seedbed
