@@ -58,7 +58,7 @@ Trial SharedStart::plan(uint64_t seed) {
   return trial_number % kTrialsPerPlainRun == 0 ? plain_run(dice) : dense_run(dice);
 }
 
-// An ordinary seed draws its own stalls. If it belongs to the other series, a dense run replaces it.
+// An ordinary seed draws its own stalls. A dense run replaces one of the other series.
 Trial SharedStart::begin_start(uint64_t seed, TrialDice& dice) {
   Scenario resolved = resolve(scenario_, seed);
   set_field(resolved, "options.supervision.branches_vary_entropy=true");

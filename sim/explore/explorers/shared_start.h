@@ -6,9 +6,9 @@
 //   const Trial trial = shared_start.plan(seed);
 //   const TrialResult tried = shared_start.run(trial);
 //
-// If only some runs of the scenario have stalls, there are two series of starts, one with stalls and
-// one without, and processor time decides which has the next trial (stall_share.h). Otherwise the
-// trials are the same on every machine, whether snapshots work or not.
+// If only some runs of the scenario have stalls, there are two series of starts, one with stalls
+// and one without, and processor time decides which has the next trial (stall_share.h). Otherwise
+// the trials are the same on every machine, whether snapshots work or not.
 #pragma once
 
 #include <array>
