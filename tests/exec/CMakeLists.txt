@@ -5,3 +5,4 @@ seedbed_python_suites(Exec stalls_test.py QUICK Breakpoints Spins SLOW Races GoR
 seedbed_python_suites(Exec runtimes_test.py QUICK Variables Files SLOW NodeJs)
 seedbed_python_suites(Exec lines_test.py QUICK PythonLines SLOW JavaRaces NodeJsLimits)
 seedbed_python_suites(Exec stall_sites_test.py QUICK Emulation Scenarios SLOW GoInitialization)
+seedbed_python_suites(Exec starts_test.py QUICK Groups SLOW Snapshots)
