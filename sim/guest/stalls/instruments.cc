@@ -13,6 +13,7 @@
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/coverage/block_watcher.h"
 #include "sim/guest/stalls/generated_code.h"
+#include "sim/guest/stalls/stall_experiment.h"
 #include "sim/guest/trace/filter.h"
 
 namespace seedbed::guest {
@@ -39,7 +40,7 @@ int64_t visits_before_rest(const Breakpoints::StallSite& site, int64_t credit) {
 }  // namespace
 
 std::shared_ptr<Instruments> Instruments::make(Kernel& kernel) {
-  const StallPlan plan = kernel.port->stall_plan();
+  const StallPlan plan = StallExperiment::plan_instead_of(kernel.port->stall_plan());
   if (plan.kinds == 0 && BlockWatcher::active == nullptr) return nullptr;
   return std::make_shared<Instruments>(kernel, plan);
 }
@@ -98,6 +99,7 @@ void Instruments::update_breakpoints(const Thread& thread) {
 }
 
 std::optional<Stop> Instruments::before_stretch(Thread& thread) {
+  if (!thread.raised && StallExperiment::holds(kernel_, thread)) return std::nullopt;
   update_breakpoints(thread);
   const std::string_view call = std::exchange(thread.last_call, {});
   if (call.empty() || thread.raised || !stalls_.applies(~0U)) return std::nullopt;

@@ -9,6 +9,7 @@
 #include "sim/core/join.h"
 #include "sim/guest/code/call_stack.h"
 #include "sim/guest/kernel.h"
+#include "sim/guest/stalls/stall_experiment.h"
 
 namespace seedbed::guest {
 namespace {
@@ -87,7 +88,8 @@ Stalls::Choice Stalls::choose(const Point& point) {
   const uint64_t one_in = (plan_.one_visit_in + visit / kVisitsAtFullOdds) * point.rarity
                           << halvings;
   const Ratio odds(halvings < kMaxHalvings ? 1 : 0, std::min<uint64_t>(one_in, 1 << 30));
-  return {kernel_.port->choose_stall(name, visit, odds, plan_.longest),
+  const Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
+  return {StallExperiment::length_at(kernel_, name, visit, chosen),
           scramble(mix(mix(plan_.seed, key), visit))};
 }
 

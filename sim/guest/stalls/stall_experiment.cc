@@ -1,0 +1,85 @@
+#include "sim/guest/stalls/stall_experiment.h"
+
+#include <algorithm>
+
+#include "sim/core/check.h"
+#include "sim/guest/code/runtime_files.h"
+#include "sim/guest/kernel.h"
+
+namespace seedbed::guest {
+namespace {
+
+// A thread of CPython waits this long for the global lock. It then asks the holder to release the
+// lock, and begins the same wait again.
+constexpr Duration kPythonSwitchInterval = std::chrono::milliseconds(5);
+
+StallExperiment* active_stall_experiment = nullptr;
+
+// A wait that has more than half of the interval left has begun again.
+Duration switch_interval_behind(const Kernel& kernel, const Thread& stalled) {
+  const auto has_asked = [&](const Thread* other) {
+    if (!other->futex || !other->wait.deadline) return false;
+    const Duration left = kernel.time_until(*other->wait.deadline);
+    return left > kPythonSwitchInterval / 2 && left <= kPythonSwitchInterval;
+  };
+  const auto is_python = [](const KnownRuntime& runtime) { return runtime.name == "CPython"; };
+  const bool waits = std::ranges::any_of(kernel.threads_of(stalled.process), has_asked);
+  return waits && uses_runtime(stalled.tracee.id(), is_python) ? kPythonSwitchInterval : Duration();
+}
+
+}  // namespace
+
+StallExperiment::StallExperiment(const AddedStall& added, bool has_more_places)
+    : added_(added), has_more_places_(has_more_places) {
+  CHECK(active_stall_experiment == nullptr);
+  active_stall_experiment = this;
+}
+
+StallExperiment::~StallExperiment() { active_stall_experiment = nullptr; }
+
+StallPlan StallExperiment::plan_instead_of(StallPlan drawn) {
+  const StallExperiment* const self = active_stall_experiment;
+  if (self == nullptr || !self->has_more_places_ || drawn.kinds == 0) return drawn;
+  drawn.kinds |= StallPlan::kSync;
+  drawn.one_place_in = 1;
+  return drawn;
+}
+
+Duration StallExperiment::arrive(const Kernel& kernel, const Thread& thread) {
+  if (kernel.calls < calls_) {  // the run has begun again, because of a spin loop
+    places_.clear();
+    stalls_.clear();
+    unfinished_.clear();
+  }
+  calls_ = kernel.calls;
+  places_.push_back({.thread = thread.id, .time = kernel.now()});
+  return places_.size() == added_.place + 1 ? added_.length : Duration();
+}
+
+bool StallExperiment::holds(const Kernel& kernel, Thread& thread) {
+  StallExperiment* const self = active_stall_experiment;
+  if (self == nullptr) return false;
+  const Duration added = self->arrive(kernel, thread);
+  std::erase_if(self->unfinished_, [&](size_t position) {
+    ChosenStall& stall = self->stalls_[position];
+    if (self->places_[stall.place].thread != thread.id) return false;
+    stall.switch_interval = switch_interval_behind(kernel, thread);
+    return true;
+  });
+  if (added > Duration::zero()) thread.held_until = kernel.now() + added;
+  return added > Duration::zero();
+}
+
+Duration StallExperiment::length_at(const Kernel& kernel, const std::string& point, uint64_t visit,
+                                    Duration chosen) {
+  StallExperiment* const self = active_stall_experiment;
+  if (self == nullptr || kernel.current == nullptr) return chosen;
+  const Duration added = self->arrive(kernel, *kernel.current);
+  if (chosen > Duration::zero()) {
+    self->unfinished_.push_back(self->stalls_.size());
+    self->stalls_.push_back({.point = point, .visit = visit, .place = self->places_.size() - 1});
+  }
+  return chosen + added;
+}
+
+}  // namespace seedbed::guest

@@ -1,0 +1,75 @@
+// StallExperiment: lists the places at which the threads of a run could have stalled, and can add
+// a stall at one of them. It serves the runs of one node that are made while it exists, and only
+// one may exist at a time.
+//
+//   StallExperiment experiment({.place = 412, .length = 5ms});
+//   replay(runner, reproducer);
+//
+// A place is a visit of a point of the run's plan, or the moment at which a thread resumes. Places
+// are numbered in the order of the run, so a number holds until the first difference of two runs.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/core/time.h"
+#include "sim/guest/stalls/stall_plan.h"
+
+namespace seedbed::guest {
+
+struct Kernel;
+struct Thread;
+
+class StallExperiment {
+ public:
+  struct AddedStall {
+    size_t place = 0;
+    Duration length{};  // zero: none
+  };
+  struct Place {
+    int thread = 0;
+    Duration time{};
+  };
+  // A stall that the run has chosen itself.
+  struct ChosenStall {
+    std::string point;  // the end of its choice's scope
+    uint64_t visit = 0;
+    size_t place = 0;
+    // When it ended, another thread had waited this long for the lock of the interpreter, and had
+    // asked for it. Zero if none had.
+    Duration switch_interval{};
+  };
+
+  // With `has_more_places`, the run also has the places that its plan has left out by chance, and
+  // all those of the kind `sync`. Its hot sites then rest earlier, which may rename its stalls.
+  explicit StallExperiment(const AddedStall& added, bool has_more_places = false);
+  ~StallExperiment();
+  StallExperiment(const StallExperiment&) = delete;
+  StallExperiment& operator=(const StallExperiment&) = delete;
+
+  const std::vector<Place>& places() const { return places_; }
+  const std::vector<ChosenStall>& stalls() const { return stalls_; }
+
+  // --- For the supervisor. They do nothing while no experiment exists. ---
+
+  static StallPlan plan_instead_of(StallPlan drawn);
+  // Returns true if `thread`, which is about to resume, is held instead.
+  static bool holds(const Kernel& kernel, Thread& thread);
+  // The length of the current thread's stall at a visit for which the run has `chosen` one.
+  static Duration length_at(const Kernel& kernel, const std::string& point, uint64_t visit,
+                            Duration chosen);
+
+ private:
+  Duration arrive(const Kernel& kernel, const Thread& thread);
+
+  AddedStall added_;
+  bool has_more_places_;
+  std::vector<Place> places_;
+  std::vector<ChosenStall> stalls_;
+  std::vector<size_t> unfinished_;  // positions in `stalls_`
+  uint64_t calls_ = 0;              // of the node, at the last place
+};
+
+}  // namespace seedbed::guest
