@@ -3,3 +3,5 @@ seedbed_python_suites(Exec exec_test.py QUICK OneRun Deadlocks
   SLOW Hunts GoTest Cargo CTest Pytest Java)
 seedbed_python_suites(Exec stalls_test.py QUICK Breakpoints Spins SLOW Races GoRaces)
 seedbed_python_suites(Exec runtimes_test.py QUICK Variables Files SLOW NodeJs)
+seedbed_python_suites(Exec suite_test.py QUICK Kinds Suites
+  SLOW GoSuite CargoSuite PytestSuite GoogleTestSuite)

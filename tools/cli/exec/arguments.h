@@ -13,6 +13,7 @@ struct ExecArguments {
   std::vector<std::string> command;
   std::optional<std::string> seed;
   std::optional<std::string> replay;
+  std::string suite;  // empty: `command` is one test; "true": the flag has no value
 
   HuntArguments hunt{.twice = "0", .run_timeout = "1h", .shrink_time = "30s"};
   bool keep_going = false;

@@ -16,6 +16,7 @@
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/search.h"
+#include "tools/cli/exec/suite/command.h"
 
 namespace seedbed {
 namespace {
@@ -27,6 +28,10 @@ constexpr int kExitCommandNotTested = 125;
 void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
   if (arguments.command.empty() && !arguments.replay)
     throw ConfigError("name a command, as in `seedbed exec --seeds 100 -- ./my_test`");
+  if (arguments.suite.empty() && (arguments.hunt.shard || arguments.hunt.reports.junit))
+    throw ConfigError("--shard and --junit are for a suite: give --suite");
+  if (!arguments.suite.empty() && (arguments.seed || arguments.replay))
+    throw ConfigError("--seed and --replay are for one test, and do not go with --suite");
   if ((hunts && (arguments.seed || arguments.replay)) || (arguments.seed && arguments.replay))
     throw ConfigError("choose one of --seed, --replay, and a hunt with --seeds or --time");
   if (!hunts && (arguments.record || arguments.keep_going))
@@ -86,9 +91,11 @@ bool uses_data_directory(const ExecArguments& arguments) {
 }  // namespace
 
 int run_exec(const ExecArguments& arguments, const Context& context) {
-  const bool hunts = arguments.hunt.seeds || arguments.hunt.time;
+  const bool is_suite = !arguments.suite.empty();
+  const bool hunts = is_suite || arguments.hunt.seeds || arguments.hunt.time;
   check_exec_arguments(arguments, hunts);
   require_linked("servers", context.program);
+  if (is_suite) return run_suite(arguments, context);
   ExecReport report =
       hunts ? search_for_failure(exec_scenario(arguments, context), arguments, context)
             : exec_once(arguments, context);

@@ -12,17 +12,6 @@
 namespace seedbed {
 namespace {
 
-const char* name_of_exec_outcome(ExitCode outcome) {
-  switch (outcome) {
-    case kExitExpected: return "pass";
-    case kExitFinding: return "fail";
-    case kExitInconclusive: return "inconclusive";
-    case kExitNondeterminism: return "nondeterminism";
-    case kExitInterrupted: return "interrupted";
-    default: return "error";
-  }
-}
-
 Json observed_run_json(const ObservedRun& run) {
   std::string output;
   std::string errors;
@@ -42,17 +31,21 @@ Json observed_run_json(const ObservedRun& run) {
 }
 
 Json exec_report_json(const ExecReport& report) {
-  Json json{{"outcome", name_of_exec_outcome(report.outcome)},
-            {"message", report.headline},
-            {"seed", report.seed ? Json(*report.seed) : Json()},
-            {"runs", report.runs},
-            {"failing_seeds", report.failing_seeds},
-            {"shrunk", report.is_shrunk},
-            {"notes", report.notes},
-            {"reproducer", report.reproducer},
-            {"repeat_seed", report.repeat_seed},
-            {"repeat_shrunk", report.repeat_shrunk},
-            {"run", report.run ? observed_run_json(*report.run) : Json()}};
+  Json json{
+      {"outcome", name_of_exec_outcome(report.outcome)},
+      {"message", report.headline},
+      {"seed", report.seed ? Json(*report.seed) : Json()},
+      {"runs", report.runs},
+      {"failing_seeds", report.failing_seeds},
+      {"shrunk", report.is_shrunk},
+      {"kind", report.kind ? Json(to_string(*report.kind)) : Json()},
+      {"evidence", report.evidence},
+      {"shortest_stall_us", report.shortest_stall_us > 0 ? Json(report.shortest_stall_us) : Json()},
+      {"notes", report.notes},
+      {"reproducer", report.reproducer},
+      {"repeat_seed", report.repeat_seed},
+      {"repeat_shrunk", report.repeat_shrunk},
+      {"run", report.run ? observed_run_json(*report.run) : Json()}};
   report.coverage.add_to(json);
   return json;
 }
@@ -71,6 +64,7 @@ std::string text_after_output(const ExecReport& report) {
   if (report.run && !report.run->threads.empty()) text += indented(report.run->threads);
   if (!report.stalls_heading.empty())
     text += fmt::format("seedbed: {}\n{}", report.stalls_heading, stalls_text(report.run->stalls));
+  if (!report.evidence.empty()) text += fmt::format("seedbed: {}\n", report.evidence);
   for (const std::string& note : report.notes) text += fmt::format("seedbed: {}\n", note);
   if (!report.repeat_seed.empty())
     text += fmt::format("seedbed: To repeat the seed:\n  {}\n", report.repeat_seed);
@@ -80,6 +74,17 @@ std::string text_after_output(const ExecReport& report) {
 }
 
 }  // namespace
+
+const char* name_of_exec_outcome(ExitCode outcome) {
+  switch (outcome) {
+    case kExitExpected: return "pass";
+    case kExitFinding: return "fail";
+    case kExitInconclusive: return "inconclusive";
+    case kExitNondeterminism: return "nondeterminism";
+    case kExitInterrupted: return "interrupted";
+    default: return "error";
+  }
+}
 
 void note_limitations(ExecReport& report, const Scenario& scenario, const Tally& probes) {
   for (const ProbeSpec& probe : scenario.protocol->probes) {

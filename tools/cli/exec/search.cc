@@ -9,6 +9,7 @@
 #include "sim/child/runtimes.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
@@ -129,7 +130,7 @@ class FailureSearch {
                                           count_text(report_.runs, "seed")));
     }
     if (!can_be_recorded(finding) || interrupted()) return;
-    const std::optional<Reproducer> reproducer = reproducer_of(finding);
+    std::optional<Reproducer> reproducer = reproducer_of(finding);
     report_.run = observe_run(
         reproducer ? reproducer->scenario : scenario_,
         {.seed = finding.seed, .script = reproducer ? &reproducer->script : nullptr}, arguments_);
@@ -142,10 +143,15 @@ class FailureSearch {
     report_.headline = fmt::format("seed {} fails: {}", finding.seed, report_.run->result.reason);
     if (const size_t stalls = report_.run->stalls.size(); stalls > 0) {
       report_.stalls_heading =
-          fmt::format("The {} {}:", report_.is_shrunk ? "failure needs" : "run has",
-                      count_text(stalls, "stall"));
+          fmt::format("The {} {}{}:", report_.is_shrunk ? "failure needs" : "run has",
+                      count_text(stalls, "stall"),
+                      report_.shortest_stall_us > 0 ? ", here as short as possible" : "");
     }
     if (!reproducer) return;
+    if (report_.kind) {  // its stalls have changed
+      note_result(*reproducer, report_.run->result, context_.program.revision);
+      note_output(*reproducer, report_.run->result);
+    }
     keep(*reproducer);
     if (choices_at(*reproducer, kStallEvent) == 0 && !arguments_.no_shrink && !interrupted())
       explain_without_stalls(*reproducer);
@@ -162,8 +168,10 @@ class FailureSearch {
     if (!whole) return std::nullopt;
     report_.is_shrunk = size_of(*whole).faults == 0;
     if (!shrinks || report_.is_shrunk) return whole;
-    const Shrunk shrunk =
-        cycle_.shrink(*whole, {.time = shrink_time_, .workers = hunt_.options.workers});
+    const auto deadline = std::chrono::steady_clock::now() + shrink_time_;
+    // The experiments with the remaining stalls get at least a third of the time.
+    Shrunk shrunk =
+        cycle_.shrink(*whole, {.time = shrink_time_ * 2 / 3, .workers = hunt_.options.workers});
     report_.is_shrunk = shrunk.complete;
     if (!shrunk.failure.empty()) {
       report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));
@@ -173,7 +181,19 @@ class FailureSearch {
       report_.notes.push_back(fmt::format("Shrinking ended early, after {} (--shrink-time).",
                                           count_text(shrunk.runs, "run")));
     }
+    if (choices_at(shrunk.best, kStallEvent) > 0) shorten_stalls(shrunk.best, deadline);
     return shrunk.best;
+  }
+
+  void shorten_stalls(Reproducer& reproducer, std::chrono::steady_clock::time_point deadline) {
+    const StallAnalysis analysis = analyse_stalls(cycle_.runner(), reproducer, [&] {
+      return interrupted() || std::chrono::steady_clock::now() >= deadline;
+    });
+    report_.kind = analysis.kind;
+    report_.evidence = analysis.evidence;
+    if (analysis.is_shortest) report_.shortest_stall_us = longest_stall_us(analysis.script);
+    reproducer.script = analysis.script;
+    reproducer.passes_without.clear();  // it quotes a line with its old length
   }
 
   // By default the file is not in the command's directory, where it could change the next run.
@@ -201,6 +221,9 @@ class FailureSearch {
       return;
     }
     const uint64_t switches = choices_at(reproducer, "thread.switch");
+    if (report_.is_shrunk) report_.kind = switches > 0 ? FailureKind::kRace : FailureKind::kNoStall;
+    if (report_.kind == FailureKind::kRace)
+      report_.evidence = "This is a race: the failure needs an order of threads.";
     report_.notes.push_back(fmt::format(
         "The command fails without any stall{}.",
         switches == 0 ? ""
@@ -244,14 +267,8 @@ class FailureSearch {
     return sample.endings[Verdict::kPass] > 0 ? 0 : sample.runs;
   }
 
-  // The command line that runs the user's command with these `options` of exec.
   std::string command_with(const std::string& options) const {
-    const std::string exec = fmt::format("{} exec {} --", shell_word(context_.command()), options);
-    std::string line = exec;
-    for (const std::string& word : arguments_.command) line += " " + shell_word(word);
-    line = go_test_line(arguments_.command, exec).value_or(line);
-    // Test runners change the directory.
-    return fmt::format("cd {} && {}", shell_word(scenario_.data.directory()), line);
+    return exec_command_line(options, arguments_.command, scenario_.data.directory(), context_);
   }
 
   const Scenario& scenario_;
@@ -264,6 +281,16 @@ class FailureSearch {
 };
 
 }  // namespace
+
+std::string exec_command_line(const std::string& options, const std::vector<std::string>& command,
+                              const std::filesystem::path& directory, const Context& context) {
+  const std::string exec = fmt::format("{} exec {} --", shell_word(context.command()), options);
+  std::string line = exec;
+  for (const std::string& word : command) line += " " + shell_word(word);
+  line = go_test_line(command, exec).value_or(line);
+  // Test runners change the directory.
+  return fmt::format("cd {} && {}", shell_word(directory.string()), line);
+}
 
 ExecReport search_for_failure(const Scenario& scenario, const ExecArguments& arguments,
                               const Context& context) {

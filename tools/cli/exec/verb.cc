@@ -19,13 +19,22 @@ void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
   add("--replay", arguments.replay, "FILE", "The same for a reproducer; COMMAND may be left out");
   add("--seeds", arguments.hunt.seeds, "N|A..B", "Hunt for a failure among these seeds");
   add("--time", arguments.hunt.time, "D", "Hunt for so long; without --seeds, among fresh seeds");
+  verb.add_flag("--suite", arguments.suite,
+                "COMMAND runs tests of Go, Rust, pytest or GoogleTest: hunt in each of them, and "
+                "rank those that fail. --time is for all, --seeds for each [20]. If the runner is "
+                "not recognised, write --suite=go, cargo, rust, pytest or gtest");
+  add("--shard", arguments.hunt.shard, "K/N", "Run the K-th of N parts of a suite's tests");
+  add("--junit", arguments.hunt.reports.junit, "FILE",
+      "Write a suite's results there for a build server");
   add("--workers", arguments.hunt.workers, "W", "Processes that run seeds [one for each core]");
   add_switch(verb, arguments.keep_going, {"--keep-going", "--fail-fast"},
              "Run all seeds, and count those that fail");
-  add("--shrink-time", arguments.hunt.shrink_time, "D", "Shrink a failure for about so long [30s]");
+  add("--shrink-time", arguments.hunt.shrink_time, "D",
+      "Shrink and explain a failure for about so long [30s]");
   add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
              "Show the failing seed as it is");
-  add("--record", arguments.record, "FILE", "Write the reproducer there [under TMPDIR]");
+  add("--record", arguments.record, "FILE",
+      "Write the reproducer there; for a suite, a folder [under TMPDIR]");
   add("--twice", arguments.hunt.twice, "PERMILLE", "Run that many seeds in a thousand twice [0]");
   add("--time-limit", arguments.time_limit, "D", "Virtual time of one run [15m]");
   add("--step-limit", arguments.step_limit, "D", "Processor time between two waits [2m]");

@@ -1,0 +1,121 @@
+#include "tools/cli/exec/suite/command.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <set>
+#include <system_error>
+#include <tuple>
+#include <utility>
+
+#include "sim/core/check.h"
+#include "tools/cli/common/interrupt.h"
+#include "tools/cli/cycle/cycle.h"
+#include "tools/cli/exec/scenario.h"
+#include "tools/cli/exec/suite/report.h"
+#include "tools/cli/exec/suite/suite_hunt.h"
+#include "tools/cli/exec/write_back.h"
+#include "tools/cli/hunt/plan.h"
+
+namespace seedbed {
+namespace {
+
+// Holds the reproducers, and the binaries that they run.
+class SuiteFolder {
+ public:
+  explicit SuiteFolder(const std::optional<std::string>& chosen) : is_chosen_(chosen.has_value()) {
+    if (chosen) make_record_folder(*chosen);
+    path_ = std::filesystem::absolute(chosen ? std::filesystem::path(*chosen) : make_exec_folder());
+    for (const auto& file : std::filesystem::directory_iterator(path_)) kept_.insert(file.path());
+  }
+  // Removes the new folders of binaries that no printed command runs.
+  ~SuiteFolder() {
+    std::error_code error;
+    std::vector<std::filesystem::path> unused;
+    for (std::filesystem::directory_iterator file(path_, error), end; !error && file != end;
+         file.increment(error)) {
+      if (file->path().filename().native().starts_with("binary-") && !kept_.contains(file->path()))
+        unused.push_back(file->path());
+    }
+    for (const std::filesystem::path& folder : unused) std::filesystem::remove_all(folder, error);
+    if (!is_chosen_) std::filesystem::remove(path_, error);  // if it is empty
+  }
+  SuiteFolder(const SuiteFolder&) = delete;
+  SuiteFolder& operator=(const SuiteFolder&) = delete;
+
+  const std::filesystem::path& path() const { return path_; }
+  void keep_files_of(const SuiteTest& test) {
+    for (const std::string& word : test.command)
+      kept_.insert(std::filesystem::path(word).parent_path());
+  }
+
+ private:
+  bool is_chosen_;
+  std::filesystem::path path_;
+  std::set<std::filesystem::path> kept_;
+};
+
+void check_suite_arguments(const ExecArguments& arguments, const Context& context) {
+  std::string_view option = arguments.hunt.coverage.first_given();
+  if (arguments.input) option = "--stdin";
+  if (!arguments.write_back.empty()) option = "--write-back";
+  if (arguments.strace) option = "--strace";
+  if (!option.empty())
+    throw ConfigError(fmt::format("{} is for one test, and does not go with --suite", option));
+  check_report_files(arguments.hunt.reports);
+  exec_scenario(arguments, context);  // a mistake in a setting shows before the build
+}
+
+// Shards divide the tests, so each has all the seeds.
+Hunt seeds_and_shard_of(const HuntArguments& arguments) {
+  Hunt sharded;
+  choose_seeds({.time = "", .shard = arguments.shard}, sharded);
+  Hunt hunt{.options = campaign_options(arguments), .shard = sharded.shard};
+  const bool is_given = arguments.seeds || arguments.time;
+  choose_seeds({.seeds = is_given ? arguments.seeds : "20", .time = arguments.time}, hunt);
+  if (hunt.options.seeds == 0)
+    throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.seeds));
+  return hunt;
+}
+
+// Each shard sorts the same list, whatever order a runner has given.
+std::vector<TestRecord> records_of_shard(std::vector<SuiteTest> tests, const HuntShard& shard) {
+  std::sort(tests.begin(), tests.end(), [](const SuiteTest& a, const SuiteTest& b) {
+    return std::tie(a.group, a.name, a.directory, a.command) <
+           std::tie(b.group, b.name, b.directory, b.command);
+  });
+  std::vector<TestRecord> records;
+  for (size_t i = shard.number - 1; i < tests.size(); i += shard.of)
+    records.push_back({.test = std::move(tests[i])});
+  return records;
+}
+
+}  // namespace
+
+int run_suite(const ExecArguments& arguments, const Context& context) {
+  dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);  // no test gets any input
+  check_suite_arguments(arguments, context);
+  const Hunt hunt = seeds_and_shard_of(arguments.hunt);
+  SuiteRequest request = suite_request_of(arguments.command);
+  const TestRunner runner =
+      test_runner_for(request, arguments.suite == "true" ? "" : arguments.suite);
+  SuiteFolder folder(arguments.record);
+  request.folder = folder.path();
+  std::vector<SuiteTest> tests = runner.list(request);
+  if (tests.empty()) throw ConfigError("--suite: the command selects no test");
+  std::vector<TestRecord> records =
+      records_of_shard(std::move(tests), hunt.shard.value_or(HuntShard()));
+  const InterruptGuard guard;
+  hunt_in_suite({runner, hunt.options, folder.path()}, arguments, context, records);
+  for (const TestRecord& record : records) {
+    if (record.finding()) folder.keep_files_of(record.test);
+  }
+  const SuiteReport report(std::move(records), arguments, context);
+  fmt::print("{}", arguments.json ? report.json() : report.text());
+  write_report_files(arguments.hunt.reports, report.junit(), {}, context.program);
+  return report.exit_code();
+}
+
+}  // namespace seedbed

@@ -1,0 +1,229 @@
+#include "tools/cli/exec/suite/report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "sim/core/join.h"
+#include "sim/core/text/strings.h"
+#include "sim/report/text.h"
+#include "sim/run/text/text_blocks.h"
+#include "tools/cli/ci/junit_format.h"
+#include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/json.h"
+#include "tools/cli/exec/scenario.h"
+#include "tools/cli/exec/search.h"
+
+namespace seedbed {
+namespace {
+
+struct StatusWords {
+  const char* name;     // in JSON
+  const char* counted;  // after a number
+  const char* heading;  // null: the text does not list these tests
+  const char* junit_tag;
+};
+// In the order of TestStatus.
+constexpr std::array<StatusWords, 7> kStatusWords{{
+    {"flaky", "flaky", "Flaky tests:", "failure"},
+    {"always_fails", "failed in every seed",
+     "Failed in every seed (check that they pass without Seedbed):", "failure"},
+    {"nondeterministic", "did not repeat", "A seed did not repeat:", "error"},
+    {"inconclusive", "inconclusive",
+     "Inconclusive, because Seedbed could not run or judge them:", "error"},
+    {"not_run", "not run", "Not run, because no seed ended in time:", "skipped"},
+    {"skipped", "skipped", "Skipped by their runner:", "skipped"},
+    {"passed", "passed", nullptr, ""},
+}};
+
+const StatusWords& words_of_status(TestStatus status) {
+  return kStatusWords.at(static_cast<size_t>(status));
+}
+
+double failure_rate(const TestRecord& record) {
+  return static_cast<double>(record.failing_seeds.size()) /
+         static_cast<double>(std::max<uint64_t>(record.runs, 1));
+}
+
+std::string kind_in_words(const ExplainedFailure& failure) {
+  switch (failure.kind) {
+    case FailureKind::kRace: return "race";
+    case FailureKind::kNoStall: return "needs no stall";
+    case FailureKind::kTightTimeout:
+      return "tight timeout of " + stall_length_text(failure.shortest_stall_us);
+    case FailureKind::kUndecided: break;
+  }
+  return "undecided";
+}
+
+// One line, which may be empty.
+std::string result_in_words(const TestRecord& record) {
+  const std::string rate =
+      fmt::format("{} of {} failed", record.failing_seeds.size(), count_text(record.runs, "seed"));
+  if (record.status() == TestStatus::kFlaky) {
+    const double percent = 100 * failure_rate(record);
+    return fmt::format("{}, {} ({:.{}f} %)", kind_in_words(record.explained), rate, percent,
+                       percent < 10 ? 1 : 0);
+  }
+  if (!record.failing_seeds.empty()) return rate;
+  return record.passes > 0 ? count_text(record.passes, "seed") + " passed" : "";
+}
+
+std::string message_of_test(const TestRecord& record) {
+  if (!record.test.listing_error.empty()) return "the listing " + record.test.listing_error;
+  return record.finding() ? record.finding()->message : "";
+}
+
+Json or_null(bool is_known, Json value) { return is_known ? std::move(value) : Json(); }
+
+}  // namespace
+
+SuiteReport::SuiteReport(std::vector<TestRecord> records, const ExecArguments& arguments,
+                         const Context& context)
+    : records_(std::move(records)), arguments_(arguments), context_(context) {
+  for (TestRecord& record : records_) std::ranges::sort(record.failing_seeds);
+  const auto rank = [](const TestRecord& record) {
+    return std::tuple(record.status(), record.explained.kind, -failure_rate(record));
+  };
+  std::stable_sort(records_.begin(), records_.end(),
+                   [&](const TestRecord& a, const TestRecord& b) { return rank(a) < rank(b); });
+}
+
+ExitCode SuiteReport::exit_code() const {
+  const auto has = [&](TestStatus status) {
+    return std::ranges::count(records_, status, &TestRecord::status) > 0;
+  };
+  if (interrupted()) return kExitInterrupted;
+  if (has(TestStatus::kNondeterministic)) return kExitNondeterminism;
+  if (has(TestStatus::kFlaky) || has(TestStatus::kAlwaysFails)) return kExitFinding;
+  return has(TestStatus::kInconclusive) || has(TestStatus::kNotRun) ? kExitInconclusive
+                                                                    : kExitExpected;
+}
+
+std::string SuiteReport::summary() const {
+  std::map<TestStatus, uint64_t> counts;
+  uint64_t runs = 0;
+  uint64_t fewest = UINT64_MAX;
+  for (const TestRecord& record : records_) {
+    ++counts[record.status()];
+    runs += record.runs;
+    if (record.status() == TestStatus::kPassed) fewest = std::min(fewest, record.runs);
+  }
+  std::vector<std::string> parts;
+  for (const auto& [status, count] : counts)
+    parts.push_back(fmt::format("{} {}", count_text(count), words_of_status(status).counted));
+  if (fewest != UINT64_MAX) parts.back() += " at least " + count_text(fewest, "seed");
+  return fmt::format("{}{}, {}{}{}", interrupted() ? "Interrupted. " : "",
+                     count_text(records_.size(), "test"), count_text(runs, "seed"),
+                     parts.empty() ? "" : ": ", join_with(parts, ", "));
+}
+
+std::string SuiteReport::repeat_seed(const TestRecord& record) const {
+  if (!record.finding()) return "";
+  return exec_command_line(
+      fmt::format("--seed {}{}", record.finding()->seed, scenario_options_text(arguments_)),
+      record.test.command, record.test.directory, context_);
+}
+
+std::string SuiteReport::repeat_shrunk(const TestRecord& record) const {
+  if (record.explained.reproducer.empty()) return "";
+  return fmt::format("{} exec --replay {}", shell_word(context_.command()),
+                     shell_word(record.explained.reproducer));
+}
+
+std::string SuiteReport::details(const TestRecord& record) const {
+  constexpr size_t kMaxStallsShown = 3;
+  const std::string cause = message_of_test(record);
+  if (!record.finding()) return cause.empty() ? "" : std::string(without_blanks(cause)) + "\n";
+  std::string text = fmt::format("seed {}: {}\n", record.finding()->seed, cause);
+  const std::vector<std::string>& stalls = record.explained.stalls;
+  const size_t hidden = stalls.size() - std::min(stalls.size(), kMaxStallsShown);
+  if (hidden > 0) text += fmt::format("({}: see --json)\n", count_text(hidden, "earlier stall"));
+  for (size_t i = hidden; i < stalls.size(); ++i) text += stalls[i] + "\n";
+  if (record.explained.kind == FailureKind::kUndecided && !record.explained.evidence.empty())
+    text += record.explained.evidence + "\n";
+  if (record.status() != TestStatus::kAlwaysFails) {
+    for (const std::string& note : record.explained.notes) text += note + "\n";
+  }
+  const std::string shrunk = repeat_shrunk(record);
+  return text + fmt::format("repeat: {}\n", shrunk.empty() ? repeat_seed(record) : shrunk);
+}
+
+std::string SuiteReport::text() const {
+  constexpr size_t kMaxNamesShown = 20;
+  std::string text;
+  size_t number = 0;  // within the tests of one status
+  for (size_t i = 0; i < records_.size(); ++i) {
+    const TestRecord& record = records_[i];
+    const TestStatus status = record.status();
+    if (status == TestStatus::kPassed) break;
+    number = i > 0 && records_[i - 1].status() == status ? number + 1 : 1;
+    if (number == 1)
+      text += fmt::format("{}{}\n", i > 0 ? "\n" : "", words_of_status(status).heading);
+    const std::string result = result_in_words(record);
+    const std::string more = details(record);
+    if (more.empty() && number > kMaxNamesShown) {
+      if (number == kMaxNamesShown + 1) text += "  (more: see --json)\n";
+      continue;
+    }
+    text += fmt::format("  {}{} {}{}{}\n{}",
+                        status == TestStatus::kFlaky ? fmt::format("{}. ", number) : "",
+                        record.test.group, record.test.name, result.empty() ? "" : ": ", result,
+                        more.empty() ? "" : indented(indented(indented(more))));
+  }
+  return fmt::format("{}{}{}.\n", text, text.empty() ? "" : "\n", summary());
+}
+
+std::string SuiteReport::json() const {
+  Json tests = Json::array();
+  for (const TestRecord& record : records_) {
+    const ExplainedFailure& explained = record.explained;
+    tests.push_back(
+        {{"group", record.test.group},
+         {"name", record.test.name},
+         {"status", words_of_status(record.status()).name},
+         {"runs", record.runs},
+         {"failing_seeds", record.failing_seeds},
+         {"rate", failure_rate(record)},
+         {"seed", record.finding() ? Json(record.finding()->seed) : Json()},
+         {"message", message_of_test(record)},
+         {"kind", or_null(record.status() == TestStatus::kFlaky, to_string(explained.kind))},
+         {"evidence", explained.evidence},
+         {"shortest_stall_us",
+          or_null(explained.shortest_stall_us > 0, explained.shortest_stall_us)},
+         {"stalls", explained.stalls},
+         {"notes", explained.notes},
+         {"output", explained.output},
+         {"reproducer", explained.reproducer},
+         {"repeat_seed", repeat_seed(record)},
+         {"repeat_shrunk", repeat_shrunk(record)},
+         {"worker_ms", record.time / std::chrono::milliseconds(1)}});
+  }
+  return dump(
+      {{"outcome", name_of_exec_outcome(exit_code())}, {"message", summary()}, {"tests", tests}});
+}
+
+std::string SuiteReport::junit() const {
+  std::map<std::string, std::vector<JUnitCase>> groups;
+  for (const TestRecord& record : records_) {
+    const StatusWords& words = words_of_status(record.status());
+    const std::string result = result_in_words(record);
+    const bool is_flaky = record.status() == TestStatus::kFlaky;
+    groups[record.test.group].push_back(
+        {.name = record.test.name,
+         .tag = words.junit_tag,
+         .type = is_flaky ? to_string(record.explained.kind) : words.name,
+         .message = result.empty() ? words.counted : result,
+         .text = details(record) + record.explained.output,
+         .time = std::chrono::duration_cast<std::chrono::milliseconds>(record.time)});
+  }
+  std::vector<JUnitSuite> suites;
+  for (auto& [group, cases] : groups) suites.push_back({.name = group, .cases = std::move(cases)});
+  return junit_document("seedbed exec", suites);
+}
+
+}  // namespace seedbed

@@ -1,0 +1,34 @@
+// The result of a suite, as text, JSON and JUnit.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/cli/exec/arguments.h"
+#include "tools/cli/exec/suite/test_record.h"
+
+namespace seedbed {
+
+class SuiteReport {
+ public:
+  // Ranks the records. The other arguments must outlive the report.
+  SuiteReport(std::vector<TestRecord> records, const ExecArguments& arguments,
+              const Context& context);
+
+  ExitCode exit_code() const;
+  std::string text() const;
+  std::string json() const;
+  std::string junit() const;
+
+ private:
+  std::string summary() const;
+  std::string repeat_seed(const TestRecord& record) const;
+  std::string repeat_shrunk(const TestRecord& record) const;
+  std::string details(const TestRecord& record) const;
+
+  std::vector<TestRecord> records_;
+  const ExecArguments& arguments_;
+  const Context& context_;
+};
+
+}  // namespace seedbed
