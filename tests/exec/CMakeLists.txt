@@ -6,3 +6,5 @@ seedbed_python_suites(Exec runtimes_test.py QUICK Variables Files SLOW NodeJs)
 seedbed_python_suites(Exec lines_test.py QUICK PythonLines SLOW JavaRaces NodeJsLimits)
 seedbed_python_suites(Exec stall_sites_test.py QUICK Emulation Scenarios SLOW GoInitialization)
 seedbed_python_suites(Exec starts_test.py QUICK Groups SLOW Snapshots)
+seedbed_python_suites(Exec suite_test.py QUICK Kinds Suites
+  SLOW GoSuite CargoSuite PytestSuite GoogleTestSuite)

@@ -12,6 +12,7 @@
 #include "sim/guest/frames/python_frames.h"
 #include "sim/guest/kernel.h"
 #include "sim/guest/stalls/breakpoints.h"
+#include "sim/guest/stalls/stall_experiment.h"
 
 namespace seedbed::guest {
 namespace {
@@ -130,7 +131,8 @@ Stalls::Choice Stalls::choose(const Point& point) {
                           << halvings;
   const Ratio odds(halvings < kMaxHalvings ? std::min<uint64_t>(point.weight, one_in) : 0,
                    std::min<uint64_t>(one_in, 1 << 30));
-  return {kernel_.port->choose_stall(name, visit, odds, plan_.longest),
+  const Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
+  return {StallExperiment::length_at(kernel_, name, visit, chosen),
           scramble(mix(mix(plan_.seed, key), visit))};
 }
 
