@@ -71,6 +71,15 @@ struct Timer {
   std::function<void(uint64_t expirations)> expire;
 };
 
+// Tells whether anything has changed that could end a wait.
+struct WaitAlarm {
+  virtual ~WaitAlarm() = default;
+  // Called before each attempt. It clears `has_rung`, if the alarm will notice the next change.
+  virtual void reset() = 0;
+
+  bool has_rung = true;
+};
+
 // A system call that cannot finish yet.
 struct Wait {
   enum class OnSignal {
@@ -90,6 +99,8 @@ struct Wait {
   // The wait outlasts its deadline by this much, unless another thread is held up. Polling then
   // costs less, and Go's monitor thread still notices a slow call at once.
   Duration slack{};
+  // If set, `attempt` is repeated only after the alarm has rung, and at the deadline.
+  std::shared_ptr<WaitAlarm> alarm = nullptr;
 };
 
 struct FutexWait {
@@ -318,9 +329,9 @@ struct Kernel {
     return output->bytes_written() + errors->bytes_written() + records->bytes_written();
   }
 
+  ThreadIndex index;  // outlives the threads, whose sockets ring alarms when they close
   std::vector<std::unique_ptr<Process>> processes;
   std::vector<std::unique_ptr<Thread>> threads;  // in the order of their creation
-  ThreadIndex index;
   std::vector<std::weak_ptr<Timer>> timers;
   int next_id = 0;
   std::vector<std::shared_ptr<Command>> commands;  // of Guest::start()

@@ -97,6 +97,7 @@ void expire_timers(Kernel& kernel) {
 }
 
 Outcome attempt_to_finish(Thread& thread) {
+  if (thread.wait.alarm != nullptr) thread.wait.alarm->reset();
   try {
     return thread.wait.attempt ? thread.wait.attempt() : std::nullopt;
   } catch (const CallError& error) {

@@ -20,9 +20,10 @@ void relist(ThreadIndex::Threads<Key>& threads, Thread& thread, std::optional<Ke
 
 bool must_be_watched(const Thread& thread) {
   const Wait& wait = thread.wait;
+  const bool needs_attempt = wait.attempt && (wait.alarm == nullptr || wait.alarm->has_rung);
   return thread.held_until || thread.loading_since || thread.state == Thread::State::kParked ||
          thread.process.is_stopped || !thread.signals.empty() || !thread.process.signals.empty() ||
-         wait.attempt || wait.slack != Duration::zero() || wait.on_signal == Wait::OnSignal::kGoOn;
+         needs_attempt || wait.slack != Duration::zero() || wait.on_signal == Wait::OnSignal::kGoOn;
 }
 
 }  // namespace

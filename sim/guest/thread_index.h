@@ -1,5 +1,5 @@
 // ThreadIndex: finds the threads that the scheduler needs, without looking at all the others. Most
-// threads of a large program sleep or wait for a futex, and then cost nothing.
+// threads of a large program sleep, or wait for a futex or a socket, and then cost nothing.
 //
 //   thread.state = Thread::State::kReady;
 //   kernel.index.update(thread);

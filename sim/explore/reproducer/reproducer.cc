@@ -15,6 +15,7 @@
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/program_paths.h"
+#include "sim/explore/reproducer/recorded_rules.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
@@ -117,16 +118,6 @@ uint64_t hash_from(std::string_view text, std::string_view place,
   return hash;
 }
 
-// A reproducer from before the supervisor does not mention it, and must not get today's default.
-void keep_recorded_level(Scenario& scenario) {
-  if (!subject_of(scenario).has_processes) return;
-  const auto* field = scenario.options->GetDescriptor()->FindFieldByName("supervision");
-  const std::unique_ptr<Message> written(scenario.options->New());
-  scenario.data.options().UnpackTo(written.get());
-  if (field != nullptr && !written->GetReflection()->HasField(*written, field))
-    scenario.options->GetReflection()->ClearField(scenario.options.get(), field);
-}
-
 void write_origin(const ScenarioOrigin& origin, explore::Reproducer& head) {
   if (origin.file.empty() && origin.hash == 0) return;
   explore::Origin& written = *head.mutable_origin();
@@ -174,7 +165,7 @@ uint64_t hash_of_scenario(const Scenario& scenario) {
   bare.data.clear_directory();
   for (run::Role& role : *bare.data.mutable_role()) role.clear_directory();
   for (run::CheckerProgram& checker : *bare.data.mutable_checker()) checker.clear_directory();
-  return hash_bytes(to_text(bare)) | 1;
+  return hash_bytes(text_without_rules(bare)) | 1;
 }
 
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
@@ -259,7 +250,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
                                ? from_wire(read.diagnosis())
                                : read_stored_sentence(read.check(), read.message()).diagnosis;
   }
-  keep_recorded_level(reproducer.scenario);
+  keep_recorded_rules(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   if (read.clients_only()) keep_client_checks(reproducer.scenario);
   try {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/guest/calls/socket_alarm.h"
 #include "sim/guest/calls/table.h"
 
 namespace seedbed::guest {
@@ -27,11 +28,24 @@ int64_t scan_descriptors(const Call& call, std::vector<pollfd>& entries) {
                        [](const pollfd& entry) { return entry.revents != 0; });
 }
 
+// Null unless all `entries` are sockets.
+std::shared_ptr<WaitAlarm> alarm_of(const Call& call, const std::vector<pollfd>& entries) {
+  SocketAlarm::Sockets sockets;
+  for (const pollfd& entry : entries) {
+    const Descriptor* const found = call.process.descriptors.find(entry.fd);
+    if (found == nullptr) continue;
+    sockets.push_back(std::dynamic_pointer_cast<net::Socket>(found->description));
+    if (sockets.back() == nullptr) return nullptr;
+  }
+  return SocketAlarm::make(call, sockets);
+}
+
 Outcome poll_descriptors(const Call& call, const std::optional<Deadline>& deadline, Address mask) {
   const auto count = static_cast<uint32_t>(call[1]);
   if (count > kMaxPolled) return -EINVAL;
   auto entries = call.read_array<pollfd>(call[0], count);
-  if (scan_descriptors(call, entries) == 0) call.write_array(call[0], entries);
+  const bool waits = scan_descriptors(call, entries) == 0;
+  if (waits) call.write_array(call[0], entries);
   return call.wait({.attempt = [call, entries]() mutable -> Outcome {
                       const int64_t ready = scan_descriptors(call, entries);
                       if (ready == 0) return std::nullopt;
@@ -39,7 +53,8 @@ Outcome poll_descriptors(const Call& call, const std::optional<Deadline>& deadli
                       return ready;
                     },
                     .deadline = deadline,
-                    .mask = mask});
+                    .mask = mask,
+                    .alarm = waits ? alarm_of(call, entries) : nullptr});
 }
 
 Outcome sys_poll(const Call& call) { return poll_descriptors(call, call.timeout_in_ms(2), 0); }

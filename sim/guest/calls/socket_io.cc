@@ -13,6 +13,7 @@
 #include <functional>
 #include <utility>
 
+#include "sim/guest/calls/socket_alarm.h"
 #include "sim/guest/calls/sockets.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/net/raw_bytes.h"
@@ -180,6 +181,7 @@ Outcome run_transfer(const Call& call, const std::shared_ptr<Transfer>& transfer
   wait.interrupted = [transfer, result_of] {
     return result_of(finish_transfer(*transfer, transfer->partial()));
   };
+  if (transfer->may_wait()) wait.alarm = SocketAlarm::make(call, {socket_of(call)});
   return wait_on_socket(call, transfer->timeout(), std::move(wait));
 }
 

@@ -79,6 +79,7 @@ class Socket : public Description {
   };
 
   explicit Socket(const Kind& socket_kind) : kind(socket_kind) { flags = O_RDWR; }
+  ~Socket() override { notify_watchers(); }
   Socket(const Socket&) = delete;
   Socket& operator=(const Socket&) = delete;
 

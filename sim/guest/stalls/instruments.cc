@@ -53,11 +53,10 @@ void Instruments::report_once(const std::string& detail) {
 }
 
 void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& breakpoints) {
-  const bool for_stalls = breakpoints.has_stall_sites;
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
-  for_stalls = for_stalls && !java_.leaves_out(module.mapping.path);
+  const bool for_stalls = breakpoints.has_stall_sites && !java_.leaves_out(module.mapping.path);
   if (for_stalls || !module.reached.empty()) module.table = code_table_of(module.mapping.path);
   if (!for_stalls) return;
   if (!module.table->obstacle.empty())

@@ -111,12 +111,18 @@ bool Stalls::selects(uint64_t place, uint64_t thinning) const {
 }
 
 Duration& Stalls::end_of_debt() {
-  const auto is_awake = [](const auto& thread) {
-    return thread->state == Thread::State::kReady || thread->state == Thread::State::kAtCall;
+  int awake = 0;
+  const auto is_second_awake = [&](const Thread& thread) {
+    return (thread.state == Thread::State::kReady || thread.state == Thread::State::kAtCall) &&
+           ++awake == 2;
   };
-  return std::count_if(kernel_.threads.begin(), kernel_.threads.end(), is_awake) > 1
-             ? contended_debt_ends_
-             : lone_debt_ends_;
+  for (const auto& [turn, thread] : kernel_.index.runnable()) {
+    if (is_second_awake(*thread)) return contended_debt_ends_;
+  }
+  for (const auto& [age, thread] : kernel_.index.watched()) {
+    if (!thread->index_entry.turn && is_second_awake(*thread)) return contended_debt_ends_;
+  }
+  return lone_debt_ends_;
 }
 
 Stalls::Choice Stalls::choose(const Point& point) {
@@ -168,8 +174,10 @@ void Stalls::note_step(const Thread& thread) {
 
 void Stalls::report_ended() {
   std::erase_if(current_, [&](const Stall& stall) {
-    const Thread* const thread = kernel_.find_thread(stall.thread);
-    if (thread != nullptr && thread->held_until) return false;
+    const auto is_still_held = [&](const auto& entry) {
+      return entry.second->id == stall.thread && entry.second->held_until;
+    };
+    if (std::ranges::any_of(kernel_.index.watched(), is_still_held)) return false;
     kernel_.port->report_stall(
         stall.length, fmt::format("{}; meanwhile {} ran", stall.sentence, who_ran(stall.others)));
     return true;

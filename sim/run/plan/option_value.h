@@ -12,8 +12,8 @@
 
 namespace seedbed {
 
-// The value of a 32-bit integer or a bool, or the size of a repeated field. 0 if there is no such
-// field at `path`.
+// The value of a 32-bit integer, an enum or a bool, or the size of a repeated field. 0 if there is
+// no such field at `path`.
 inline int option_value(const Scenario& scenario, std::initializer_list<const char*> path) {
   using google::protobuf::FieldDescriptor;
   const google::protobuf::Message* message = scenario.options.get();
@@ -25,6 +25,7 @@ inline int option_value(const Scenario& scenario, std::initializer_list<const ch
     if (field->is_repeated()) return reflection.FieldSize(*message, field);
     switch (field->cpp_type()) {
       case FieldDescriptor::CPPTYPE_INT32: return reflection.GetInt32(*message, field);
+      case FieldDescriptor::CPPTYPE_ENUM: return reflection.GetEnumValue(*message, field);
       case FieldDescriptor::CPPTYPE_BOOL: return reflection.GetBool(*message, field) ? 1 : 0;
       case FieldDescriptor::CPPTYPE_MESSAGE:
         if (!reflection.HasField(*message, field)) return 0;

@@ -1,7 +1,8 @@
 """connections.py KIND COUNT: opens COUNT connections, uses each once, and closes them.
 
-KIND is `blocking`, `epoll` or `unix` within one process. Two simulated nodes run `server` and
-`client`. All but `blocking` wait with epoll for one connection, while the others are idle.
+KIND is `blocking`, `threads`, `epoll` or `unix` within one process. Two simulated nodes run `server`
+and `client`. `threads` has a thread for each connection. The others, except `blocking`, wait with
+epoll for one connection while the rest are idle.
 """
 
 import os
@@ -9,6 +10,7 @@ import resource
 import select
 import socket
 import sys
+import threading
 
 kind, count = sys.argv[1], int(sys.argv[2])
 _, max_files = resource.getrlimit(resource.RLIMIT_NOFILE)
@@ -54,13 +56,15 @@ def call_self():
         os.open(os.devnull, os.O_RDONLY)
         pairs.append(socket.socketpair() if kind == "unix" else
                      (socket.create_connection(listener.getsockname()), listener.accept()[0]))
-        if kind != "blocking":
+        if kind == "threads":
+            threading.Thread(target=lambda end=pairs[-1][1]: end.send(end.recv(1))).start()
+        elif kind != "blocking":
             watch(pairs[-1][1], ends)
     for client, server in pairs:
         client.send(b"x")
         if kind == "blocking":
             server.send(server.recv(1))
-        else:
+        elif kind != "threads":
             echo_one(ends)
         assert client.recv(1) == b"x"
     for client, server in reversed(pairs):

@@ -9,6 +9,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/text/strings.h"
+#include "sim/explore/reproducer/recorded_rules.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
 
@@ -63,6 +64,7 @@ Scenario load_origin(const Reproducer& reproducer, const Context& context) {
   const std::string& name = reproducer.scenario.name;
   Scenario scenario = select(context, arguments, origin.by_name ? name : origin.file).scenario;
   scenario.name = name;
+  copy_rules(reproducer.scenario, scenario);
   return scenario;
 }
 

@@ -14,6 +14,7 @@
 #include "sim/core/join.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/controls/calm_run.h"
+#include "sim/explore/reproducer/recorded_rules.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps.h"
 #include "sim/run/plan/clients_only.h"
@@ -93,6 +94,7 @@ Selection selection_of(const explore::HuntPlan::Target& target, bool clients_onl
   selection.scenario =
       parse_scenario(target.text(), target.name(),
                      fmt::format("scenario {} in the stores", target.name()), context.protocols);
+  keep_recorded_rules(selection.scenario);
   if (!target.mutant().empty()) set_mutant(selection.scenario, target.mutant());
   if (clients_only) keep_client_checks(selection.scenario);
   return selection;
