@@ -37,7 +37,7 @@ class StateSequence {
   }
   size_t size() const { return states_.size(); }
   size_t period() const { return size() - borders_.back(); }
-  bool repeats(size_t rounds) const { return size() >= std::max(kMinSteps, rounds * period()); }
+  bool repeats(size_t rounds) const { return size() >= kMinSteps && size() >= rounds * period(); }
 
   // The position in the cycle at which its least rotation begins.
   size_t canonical_phase() const {
@@ -189,8 +189,7 @@ LoopSurvey survey_loop(Tracee& tracee, uint64_t pending_signals) {
   CHECK(!visits.empty());
   const auto head = visits.begin()->first;
   LoopSurvey loop{.head = head.second,
-                  .waits = pauses || (polls && branches && decisions.size() > 0 &&
-                                      decisions.repeats(kMinRounds))};
+                  .waits = pauses || (polls && branches && decisions.repeats(kMinRounds))};
   for (const auto& [where, count] : visits) loop.shape += scramble(where.second % kPageBytes);
   for (size_t step = 0; step < kStepsToSurveyLoop && place() != head && !loop.stop; ++step)
     loop.stop = step_unless_signalled(tracee, pending_signals);
