@@ -354,8 +354,9 @@ struct Kernel {
   CallObserver* observer = nullptr;
   int commands_started = 0;
 
-  Thread* current = nullptr;   // the thread that ran last
-  bool stops_at_line = false;  // Guest::Until::kLine
+  Thread* current = nullptr;     // the thread that ran last
+  bool stops_at_line = false;    // Guest::Until::kLine
+  bool has_moved_bytes = false;  // a transfer has, perhaps without finishing
   uint64_t next_ticket = 0;
   uint64_t calls = 0;
   Duration time_of_work{};  // that the threads' WorkMeters have charged

@@ -32,7 +32,7 @@ class Port {
   // 64 random bits. The supervisor derives entropy and addresses from them.
   virtual uint64_t random_bits() = 0;
   // The priority of a thread that has taken `steps` steps, and has given way to others `yields`
-  // times. The lowest runs first.
+  // times. The lowest runs first. It is 0 for all threads or for none.
   virtual uint64_t priority(int /*thread*/, uint64_t /*yields*/, uint64_t /*steps*/) { return 0; }
   // Chooses which of `runnable` threads (at least two) runs next. They are in order of priority.
   // Among equal ones, the one that ran last is first, then the one that has been runnable longest.

@@ -214,6 +214,10 @@ Thread* choose_thread(Kernel& kernel) {
     unpark_threads(kernel);
     find_runnable_threads(kernel);
   }
+  // A writer and a reader that waits for all its bytes can take many turns before either finishes.
+  while (runnable.empty() && std::exchange(kernel.has_moved_bytes, false) &&
+         !kernel.options.has_first_rules)
+    find_runnable_threads(kernel);
   if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.begin()->second;
   if (Thread* const urgent = urgent_thread(kernel)) return urgent;
   Thread& first = runnable_at(kernel, 0);

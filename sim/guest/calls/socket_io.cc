@@ -173,7 +173,9 @@ Outcome run_transfer(const Call& call, const std::shared_ptr<Transfer>& transfer
     wait.deadline = call.kernel.after(transfer->timeout());
   }
   wait.attempt = [call, transfer, result_of, deadline = wait.deadline] {
+    const Outcome before = transfer->partial();
     Outcome result = transfer->attempt();
+    call.kernel.has_moved_bytes |= transfer->partial() != before;
     if (!result && deadline && call.kernel.time_until(*deadline) <= Duration::zero())
       result = transfer->partial();
     return result_of(finish_transfer(*transfer, result));
