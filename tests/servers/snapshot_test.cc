@@ -108,13 +108,14 @@ class Snapshots : public ::testing::Test {
 
   void use(const std::string& command, const std::string& more = "", uint64_t seed = 1) {
     build_if_needed(command);
+    // Threads stall once the faults have begun, and the crash must follow the snapshots.
+    const char* const faults =
+        more.find("stall_percent") != std::string::npos ? "begin_ms: 0" : R"(begin_ms: 420 dose {
+        fault: "crash" slots: 1 odds_percent: 50 duration_ms { min: 10 max: 20 } })";
     const std::string text = fmt::format(
         R"(protocol: "servers" role {{ name: "node" command: "./observe {}" directory: "{}" }}
-           {}
-           faults {{ begin_ms: 420 end_ms: 600 dose {{
-             fault: "crash" slots: 1 odds_percent: 50 duration_ms {{ min: 10 max: 20 }} }} }}
-           limits {{ settle_ms: 0 }})",
-        command, folder_, more);
+           {} faults {{ end_ms: 600 {} }} limits {{ settle_ms: 0 }})",
+        command, folder_, more, faults);
     trunk = make_trunk(resolve(parse_scenario(text, "test", "test", protocols_), seed), seed);
   }
 
@@ -176,9 +177,7 @@ class Snapshots : public ::testing::Test {
         fmt::format("sh -c 'while cat in; do sleep 0.1; done | {}'", command));
   }
 
-  // Under the first rules, threads stall before the faults begin, where the snapshots are taken.
-  const char* stalls =
-      "options { supervision { rules: FIRST stall_percent: 100 max_stall_ms: 2 } }";
+  const char* stalls = "options { supervision { stall_percent: 100 max_stall_ms: 2 } }";
   std::shared_ptr<const Trunk> trunk;
   Runner runner;
   std::optional<Brancher> brancher{std::in_place, runner};
@@ -200,8 +199,7 @@ TEST_F(Snapshots, RestoreThreadsProcessesSharedMemoryAndFiles) {
 
 TEST_F(Snapshots, RestoreStalledThreadsAndBreakpoints) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
-    use("./stateful",
-        "options { supervision { rules: FIRST stall_percent: 100 max_stall_ms: 20 } }", seed);
+    use("./stateful", "options { supervision { stall_percent: 100 max_stall_ms: 20 } }", seed);
     expect_replays(40ms * static_cast<int64_t>(seed), 1);
   }
 }
@@ -211,8 +209,7 @@ TEST_F(Snapshots, RestoreAThreadAtTheEntryOfACall) {
   for (uint64_t seed = 1; !stall.middle || *stall.middle > 300ms; ++seed) {
     ASSERT_LT(seed, 200U);
     stall.middle.reset();
-    use("./stateful",
-        R"(options { supervision { rules: FIRST stall_percent: 100 stall_at: "calls" } })", seed);
+    use("./stateful", R"(options { supervision { stall_percent: 100 stall_at: "calls" } })", seed);
     runner.run(trunk->scenario, seed, {.watchers = {&stall}});
   }
   expect_replays(*stall.middle, 1);
@@ -240,8 +237,7 @@ TEST_F(Snapshots, RunJava) {
   if (!shell("test -x /usr/bin/javac")) GTEST_SKIP() << "needs a JDK";
   ASSERT_TRUE(shell("/usr/bin/javac -d . $TESTS/guest/programs/Ticker.java"));
   // Finding the sites for breakpoints in the JVM would take several seconds.
-  stalls = R"(options { supervision {
-      rules: FIRST stall_percent: 100 max_stall_ms: 2 stall_at: "calls" } })";
+  stalls = R"(options { supervision { stall_percent: 100 max_stall_ms: 2 stall_at: "calls" } })";
   expect_replays_of_ticker("/usr/bin/java Ticker");
 }
 

@@ -3,18 +3,14 @@
 #include "sim/guest/code/table_store.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
-#include <cstdlib>
+#include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <functional>
-#include <map>
 
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/byte_reader.h"
+#include "sim/guest/code/cached_files.h"
 #include "sim/guest/code/instruction.h"
 #include "sim/guest/code/user_cache.h"
 
@@ -25,8 +21,7 @@ namespace fs = std::filesystem;
 
 // Raise it with every change in this folder that alters the table of any file.
 constexpr int kTableVersion = 3;
-constexpr size_t kMaxStoredTables = 1000;
-constexpr uint64_t kMaxStoredBytes = uint64_t{512} << 20;
+constexpr CacheLimits kLimitsOfTables{.files = 1000, .bytes = uint64_t{512} << 20};
 
 // Empty if the user has no cache folder.
 fs::path path_of_table(const std::string& hash) {
@@ -39,30 +34,12 @@ uint64_t checksum_of(const fs::path& path, std::string_view content) {
   return hash_bytes(bytes_from(content, sizeof(uint64_t)), hash_bytes(path.filename().native()));
 }
 
-void remove_oldest_tables(const fs::path& folder) {
-  std::error_code error;
-  std::multimap<fs::file_time_type, fs::path, std::greater<>> newest_first;
-  for (fs::directory_iterator file(folder, error), end; file != end; file.increment(error))
-    newest_first.emplace(file->last_write_time(error), file->path());
-  size_t count = 0;
-  uint64_t bytes = 0;
-  for (const auto& [time, path] : newest_first) {
-    const uint64_t size = fs::file_size(path, error);
-    if (error) continue;
-    bytes += size;
-    if (++count > kMaxStoredTables || bytes > kMaxStoredBytes) fs::remove(path, error);
-  }
-}
-
 }  // namespace
 
 std::optional<CodeTable> load_table(const std::string& hash) {
   const fs::path path = path_of_table(hash);
-  std::error_code error;
-  const uint64_t size = fs::file_size(path, error);
-  if (error || size > kMaxStoredBytes) return std::nullopt;
-  std::string content(size, '\0');
-  std::ifstream(path, std::ios::binary).read(content.data(), static_cast<std::streamsize>(size));
+  const std::string content = read_cached_file(path, kLimitsOfTables);
+  if (content.empty()) return std::nullopt;
   ByteReader reader(content);
   if (reader.read<uint64_t>() != checksum_of(path, content)) return std::nullopt;
   CodeTable table{.hash = hash, .is_go = reader.read<uint8_t>() != 0};
@@ -93,21 +70,7 @@ void store_table(const CodeTable& table) {
   }
   const uint64_t checksum = checksum_of(path, content);
   std::memcpy(content.data(), &checksum, sizeof(checksum));
-  // A write beyond the limit would end this process with SIGXFSZ.
-  if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && content.size() > limit.rlim_cur)
-    return;
-
-  std::error_code error;
-  fs::create_directories(path.parent_path(), error);
-  std::string temporary = path.native() + ".XXXXXX";
-  const int descriptor = ::mkstemp(temporary.data());
-  if (descriptor < 0) return;
-  const bool is_complete =
-      ::write(descriptor, content.data(), content.size()) == std::ssize(content);
-  ::close(descriptor);
-  if (is_complete) fs::rename(temporary, path, error);
-  if (!is_complete || error) fs::remove(temporary, error);
-  remove_oldest_tables(path.parent_path());
+  store_cached_file(path, content, kLimitsOfTables);
 }
 
 }  // namespace seedbed::guest::code

@@ -3,19 +3,17 @@
 #include "sim/guest/data/image_store.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <functional>
 
 #include "sim/core/hash.h"
 #include "sim/guest/code/byte_reader.h"
+#include "sim/guest/code/cached_files.h"
 #include "sim/guest/code/user_cache.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/root/loader.h"
@@ -23,8 +21,7 @@
 namespace seedbed::guest {
 namespace {
 
-constexpr size_t kMaxStoredImages = 100;
-constexpr uint64_t kMaxBytesOfImages = uint64_t{1} << 30;
+constexpr code::CacheLimits kLimitsOfImages{.files = 100, .bytes = uint64_t{1} << 30};
 // File systems stamp changes with a clock that ticks every few milliseconds, or every two seconds.
 constexpr std::chrono::milliseconds kTickOfFineTimes{20};
 constexpr std::chrono::milliseconds kTickOfCoarseTimes{2000};
@@ -162,41 +159,6 @@ struct ImageReader {
   code::ByteReader reader;
 };
 
-// This also removes the temporary files of writers that were killed.
-void remove_least_used_images(const std::filesystem::path& folder) {
-  std::error_code error;
-  std::multimap<std::filesystem::file_time_type, std::filesystem::path, std::greater<>>
-      newest_first;
-  for (std::filesystem::directory_iterator file(folder, error), end; file != end;
-       file.increment(error))
-    newest_first.emplace(file->last_write_time(error), file->path());
-  size_t count = 0;
-  uint64_t bytes = 0;
-  for (const auto& [time, path] : newest_first) {
-    const uint64_t size = file_size(path, error);
-    if (error) continue;
-    bytes += size;
-    if (++count > kMaxStoredImages || bytes > kMaxBytesOfImages) remove(path, error);
-  }
-}
-
-// Readers see the old file or the new one.
-void replace_stored_image(const std::filesystem::path& path, const std::string& content) {
-  // A write beyond the limit would end this process with SIGXFSZ.
-  if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && content.size() > limit.rlim_cur)
-    return;
-  std::error_code error;
-  create_directories(path.parent_path(), error);
-  std::string temporary = path.native() + ".XXXXXX";
-  const int descriptor = ::mkstemp(temporary.data());
-  if (descriptor < 0) return;
-  const bool is_complete =
-      ::write(descriptor, content.data(), content.size()) == std::ssize(content);
-  ::close(descriptor);
-  if (is_complete) std::filesystem::rename(temporary, path, error);
-  if (!is_complete || error) std::filesystem::remove(temporary, error);
-}
-
 }  // namespace
 
 void HostInputs::note(const std::string& path, Use use) {
@@ -227,12 +189,8 @@ void HostInputs::note_with_loader(const std::string& path) {
 
 std::optional<DataImage> load_data_image(const std::string& key) {
   const ImageSlot slot(key);
-  std::error_code error;
-  const uint64_t size = file_size(slot.path, error);
-  if (error || size > kMaxBytesOfImages) return std::nullopt;
-  std::string content(size, '\0');
-  std::ifstream(slot.path, std::ios::binary)
-      .read(content.data(), static_cast<std::streamsize>(size));
+  const std::string content = code::read_cached_file(slot.path, kLimitsOfImages);
+  if (content.empty()) return std::nullopt;
   ImageReader stored{code::ByteReader(content)};
   if (stored.number() != slot.checksum_of(content)) return std::nullopt;
   for (uint64_t left = stored.number(); left > 0; --left) {
@@ -245,7 +203,8 @@ std::optional<DataImage> load_data_image(const std::string& key) {
     const std::string path(stored.text());
     image[path] = stored.file();
   }
-  last_write_time(slot.path, std::filesystem::file_time_type::clock::now(), error);
+  std::error_code ignored;  // The least recently used images are removed first.
+  last_write_time(slot.path, std::filesystem::file_time_type::clock::now(), ignored);
   return image;
 }
 
@@ -265,12 +224,11 @@ void store_data_image(const std::string& key, const DataImage& image, const Host
   for (const auto& [path, file] : image) {
     stored.text(path);
     stored.file(file);
-    if (stored.bytes.size() > kMaxBytesOfImages) return;
+    if (stored.bytes.size() > kLimitsOfImages.bytes) return;
   }
   const uint64_t checksum = slot.checksum_of(stored.bytes);
   std::memcpy(stored.bytes.data(), &checksum, sizeof(checksum));
-  replace_stored_image(slot.path, stored.bytes);
-  remove_least_used_images(slot.path.parent_path());
+  code::store_cached_file(slot.path, stored.bytes, kLimitsOfImages);
 }
 
 }  // namespace seedbed::guest
