@@ -1,8 +1,8 @@
 """connections.py KIND COUNT: opens COUNT connections, uses each once, and closes them.
 
-KIND is `blocking`, `threads`, `epoll` or `unix` within one process. Two simulated nodes run `server`
-and `client`. `threads` has a thread for each connection. The others, except `blocking`, wait with
-epoll for one connection while the rest are idle.
+KIND is `blocking`, `threads`, `epoll` or `unix` within one process. Two simulated nodes run
+`server` and `client`. `threads` has a thread for each connection. The others, except `blocking`,
+wait with epoll for one connection while the rest are idle.
 """
 
 import os

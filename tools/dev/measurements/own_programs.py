@@ -1,36 +1,43 @@
-""
-    "The cost of the programs in tests/bench/programs: natively, and under two builds of Seedbed."
-    "" import re import shlex import shutil import subprocess import sys from collections
-        .abc import Iterator from dataclasses import dataclass from pathlib import Path
+"""The cost of the programs in tests/bench/programs: natively, and under two builds of Seedbed."""
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
 
-            from.limited import Place,
-    Sample, measure, place_in, verdict_of from.pages import ROOT, MeasurementError, Row,
-    table
+from .limited import Place, Sample, measure, place_in, verdict_of
+from .pages import ROOT, MeasurementError, Row, table
 
-        PYTHON = "/usr/bin/python3 -S" PYTEST =
-            f "{shlex.quote(sys.executable)} -m pytest" NO_STALLS =
-                "--set options.supervision.stall_percent=0" LONG_SECONDS =
-                    5 #a measurement that takes longer is not repeated
+PYTHON = "/usr/bin/python3 -S"
+PYTEST = f"{shlex.quote(sys.executable)} -m pytest"
+NO_STALLS = "--set options.supervision.stall_percent=0"
+LONG_SECONDS = 5  # a measurement that takes longer is not repeated
 
-    @dataclass(frozen = True) class Case : name : str command : str build : str = "true" options
-    : str = "" #of `seedbed exec` seeds : int = 1
-#If set, `seedbed run` gets a scenario with this text, in which{} is the command.
-                                          scenario : str = "" expected : str = "pass" runs_natively
-    : bool = True
 
-                 def
-                 in_c(name
-                      : str, flags
-                      : str = "")
-                     ->str : return f "cc -g {flags} -pthread -o {name} {name}.c"
+@dataclass(frozen=True)
+class Case:
+    name: str
+    command: str
+    build: str = "true"
+    options: str = ""  # of `seedbed exec`
+    seeds: int = 1
+    # If set, `seedbed run` gets a scenario with this text, in which {} is the command.
+    scenario: str = ""
+    expected: str = "pass"
+    runs_natively: bool = True
 
-                             SERVER =
-          'role { name: "server" command: "{}" } options { step_limit_ms: 1000 check_health: true }' TWO_NODES =
-              ""
-              "
-      role{name : "server" command : "{}"} role{name : "client" command : "{client}"}
-      options{check_health : true} limits {
-  settle_ms : 600000 }"""
+
+def in_c(name: str, flags: str = "") -> str:
+    return f"cc -g {flags} -pthread -o {name} {name}.c"
+
+
+SERVER = 'role { name: "server" command: "{}" } options { step_limit_ms: 1000 check_health: true }'
+TWO_NODES = """
+role { name: "server" command: "{}" } role { name: "client" command: "{client}" }
+options { check_health: true } limits { settle_ms: 600000 }"""
 CONNECTIONS = (300, 3000, 800, 8000)
 THREADS = (100, 1000, 300, 3000)
 
@@ -68,7 +75,7 @@ CASES = [
       for count in THREADS),
     *(case for count in CONNECTIONS for case in cases_of_connections(count)),
 ]
-#Besides these pairs, each size is compared with its tenth.
+# Besides these pairs, each size is compared with its tenth.
 COMPARED_WITH = {"hot_loop": "hot_loop_xbatch", "stretches_after_spin": "stretches",
                  "unused_code": "unused_code_no_stalls"}
 
@@ -91,10 +98,9 @@ def medians(commands: dict[str, tuple[list[str], Place]], rounds: int,
         for name, (command, place) in commands.items():
             if all(s.status is not None and s.seconds < LONG_SECONDS for s in samples[name]):
                 samples[name].append(measure(command, place, limit))
-    return {
-name: sorted(taken, key=lambda sample: sample.seconds)[len(taken) // 2]
-            for name, taken in samples.items()
-}
+    return {name: sorted(taken, key=lambda sample: sample.seconds)[len(taken) // 2]
+            for name, taken in samples.items()}
+
 
 def ratio(sample: Sample | None, other: Sample | None) -> object:
     """Empty unless both have ended."""
