@@ -111,7 +111,8 @@ std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
 
 auto server_of(Version version) {
   return [version](Env& env, const Setup& setup) {
-    if (is_exec(setup)) return make_exec_host(env, setup, shared_run(env, setup));
+    if (is_exec(setup))
+      return make_exec_host(env, setup, shared_run(env, setup), setup.views->get<CommandStart>());
     return make_server_host(env, setup, shared_run(env, setup), version, ask_queries_at_end);
   };
 }

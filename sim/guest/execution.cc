@@ -269,18 +269,12 @@ class Stretch {
     if (probe.cycle.instructions.empty())
       pace_.add_miss(2 * (processor_time_of(kernel_.supervisor) - before));
     time_at_tick_ = processor_time_of(thread_.process.host_id);
-    return park_or_go_on(std::move(probe));
+    return park_or_go_on(probe);
   }
 
   SpinProbe probe_if_likely() {
-    const SpinCycle& last = thread_.last_cycle;
     const bool can_watch = pending_signals(thread_) == 0 && thread_.spin_watch.addresses.empty();
     const Address place = tracee_.registers().instruction_pointer();
-    if (can_watch && std::ranges::count(last.instructions, place) > 0) {
-      const Recurrence again = with_traps([&] { return return_to_cycle(tracee_, last); });
-      if (again.stop) return {.stop = again.stop};
-      if (again.is_seen) return {.cycle = last};
-    }
     if (can_watch && !pace_.is_in_known_loop(place)) {
       const Recurrence recurrence = with_traps([&] { return watch_for_recurrence(tracee_); });
       if (!recurrence.is_seen) return {.stop = recurrence.stop};
@@ -314,7 +308,7 @@ class Stretch {
   // The thread was parked in `loop`, and most likely still spins.
   bool retry_loop(const SpinState::Loop& loop) {
     if (loop.atomics > 0) return park_or_go_on(probe_within({.steps = 3 * loop.period}));
-    if (thread_.last_cycle.inputs.have_changed(tracee_)) return true;
+    if (thread_.spin_inputs.have_changed(tracee_)) return true;
     park(loop);
     return false;
   }
@@ -323,10 +317,11 @@ class Stretch {
     return with_traps([&] { return probe_for_spin(tracee_, limits, pending_signals(thread_)); });
   }
 
-  bool park_or_go_on(SpinProbe probe) {
+  bool park_or_go_on(const SpinProbe& probe) {
     if (probe.cycle.instructions.empty()) return handle_any(probe.stop);
     report_spinner();
-    const SpinCycle& cycle = thread_.last_cycle = std::move(probe.cycle);
+    const SpinCycle& cycle = probe.cycle;
+    thread_.spin_inputs = cycle.inputs;
     const SpinState::Loop loop{cycle.instructions.size(), cycle.atomics, cycle.registers};
     const size_t atomic = thread_.spin.atomic_to_park_at(loop.atomics);
     if (const auto stop = with_traps([&] { return step_to_atomic(tracee_, atomic, loop.period); }))

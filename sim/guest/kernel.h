@@ -30,7 +30,7 @@
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/port.h"
-#include "sim/guest/spin/probe.h"
+#include "sim/guest/spin/loop_inputs.h"
 #include "sim/guest/spin/search_pace.h"
 #include "sim/guest/spin/spin_sites.h"
 #include "sim/guest/spin/spin_state.h"
@@ -246,7 +246,7 @@ struct ThreadActivity {
   bool polls_clock = true;                  // its call to read the clock is a fruitless poll
 
   SpinState spin;
-  SpinCycle last_cycle;  // in which it was parked
+  LoopInputs spin_inputs;  // of the loop in which it was last parked
   SpinWatch spin_watch;
   std::optional<CallLog::Entry> logged;  // the current call
   std::string shown_call;                // its beginning, for --strace

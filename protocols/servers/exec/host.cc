@@ -26,10 +26,11 @@ constexpr Duration kTimeToPrintStacks = 2s;
 
 class ExecHost final : public Process {
  public:
-  ExecHost(Env& env, const Setup& setup, std::shared_ptr<programs::SharedRun> run)
+  ExecHost(Env& env, const Setup& setup, std::shared_ptr<programs::SharedRun> run,
+           std::shared_ptr<CommandStart> start)
       : env_(env),
         options_(setup.options_as<wire::Options>().exec()),
-        pause_(setup),
+        pause_(std::move(start)),
         machine_(env, setup, std::move(run)) {}
 
   void start() override {
@@ -141,8 +142,9 @@ std::optional<Objection> objection_to_exec(const Setup& setup) {
 }
 
 std::unique_ptr<Process> make_exec_host(Env& env, const Setup& setup,
-                                        std::shared_ptr<programs::SharedRun> run) {
-  return std::make_unique<ExecHost>(env, setup, std::move(run));
+                                        std::shared_ptr<programs::SharedRun> run,
+                                        std::shared_ptr<CommandStart> start) {
+  return std::make_unique<ExecHost>(env, setup, std::move(run), std::move(start));
 }
 
 }  // namespace seedbed::servers

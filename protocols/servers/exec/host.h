@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "sim/programs/node/shared_run.h"
+#include "sim/run/branch/command_start.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::servers {
@@ -16,6 +17,7 @@ bool is_exec(const Setup& setup);
 std::optional<Objection> objection_to_exec(const Setup& setup);
 
 std::unique_ptr<Process> make_exec_host(Env& env, const Setup& setup,
-                                        std::shared_ptr<programs::SharedRun> run);
+                                        std::shared_ptr<programs::SharedRun> run,
+                                        std::shared_ptr<CommandStart> start);
 
 }  // namespace seedbed::servers

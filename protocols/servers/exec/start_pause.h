@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "sim/guest/snapshot/first_thread.h"
 #include "sim/programs/node/machine.h"
@@ -17,7 +18,7 @@ namespace seedbed::servers {
 
 class StartPause {
  public:
-  explicit StartPause(const Setup& setup) : start_(setup.views->get<CommandStart>()) {}
+  explicit StartPause(std::shared_ptr<CommandStart> start) : start_(std::move(start)) {}
   ~StartPause();
   StartPause(const StartPause&) = delete;
   StartPause& operator=(const StartPause&) = delete;

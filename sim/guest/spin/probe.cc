@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -80,23 +79,6 @@ Stop run_briefly(Tracee& tracee) {
   return tracee.wait_for_stop();
 }
 
-// Nothing if the machine has no debug registers.
-std::optional<Recurrence> visit_until(Tracee& tracee, Address place,
-                                      const std::function<bool()>& is_goal) {
-  if (!arch::set_debug_registers(tracee.id(), {place})) return std::nullopt;
-  Recurrence recurrence;
-  for (size_t visit = 0; visit < kMaxVisitsForRecurrence && !recurrence.is_seen; ++visit) {
-    const Stop stop = run_briefly(tracee);
-    if (stop.kind != Stop::kSignal || !is_trap_of_debug_register(tracee.signal_info())) {
-      if (stop.kind != Stop::kInterrupted) recurrence.stop = stop;
-      break;
-    }
-    recurrence.is_seen = is_goal();
-  }
-  arch::set_debug_registers(tracee.id(), {});
-  return recurrence;
-}
-
 }  // namespace
 
 bool is_trap_of_debug_register(const siginfo_t& info) {
@@ -105,17 +87,19 @@ bool is_trap_of_debug_register(const siginfo_t& info) {
 }
 
 Recurrence watch_for_recurrence(Tracee& tracee) {
-  std::set<uint64_t> states;
-  const auto recurs = [&] { return !states.insert(state_of(tracee)).second; };
-  return visit_until(tracee, tracee.registers().instruction_pointer(), recurs)
-      .value_or(Recurrence{.is_seen = true});
-}
-
-Recurrence return_to_cycle(Tracee& tracee, const SpinCycle& cycle) {
-  const auto is_back = [&] {
-    return state_of(tracee) == cycle.state && !cycle.inputs.have_changed(tracee);
-  };
-  return visit_until(tracee, cycle.place, is_back).value_or(Recurrence());
+  if (!arch::set_debug_registers(tracee.id(), {tracee.registers().instruction_pointer()}))
+    return {.is_seen = true};
+  Recurrence recurrence;
+  for (std::set<uint64_t> states; states.size() < kMaxVisitsForRecurrence && !recurrence.is_seen;) {
+    const Stop stop = run_briefly(tracee);
+    if (stop.kind != Stop::kSignal || !is_trap_of_debug_register(tracee.signal_info())) {
+      if (stop.kind != Stop::kInterrupted) recurrence.stop = stop;
+      break;
+    }
+    recurrence.is_seen = !states.insert(state_of(tracee)).second;
+  }
+  arch::set_debug_registers(tracee.id(), {});
+  return recurrence;
 }
 
 SpinProbe probe_for_spin(Tracee& tracee, const ProbeLimits& limits, uint64_t pending_signals) {
@@ -146,8 +130,6 @@ SpinProbe probe_for_spin(Tracee& tracee, const ProbeLimits& limits, uint64_t pen
   cycle.instructions.resize(period);
   is_atomic.resize(period);
   cycle.atomics = static_cast<size_t>(std::ranges::count(is_atomic, true));
-  cycle.place = tracee.registers().instruction_pointer();
-  cycle.state = state_of(tracee);
   cycle.registers = tracee.registers().hash();
   cycle.inputs.remember(tracee);
   return {.cycle = std::move(cycle)};

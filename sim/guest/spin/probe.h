@@ -16,13 +16,11 @@
 
 namespace seedbed::guest {
 
-// A cycle, and the point of it at which a probe has left the thread.
+// A cycle. Its registers and inputs are those of the point at which a probe has left the thread.
 struct SpinCycle {
   std::vector<Address> instructions = {};  // of one period; empty: there is no cycle
   size_t atomics = 0;                      // in one period
-  Address place = 0;
-  uint64_t state = 0;
-  uint64_t registers = 0;  // their hash
+  uint64_t registers = 0;                  // their hash
   LoopInputs inputs = {};
 };
 
@@ -46,13 +44,10 @@ struct Recurrence {
   std::optional<Stop> stop = {};
 };
 
-// These two let a stopped thread run at full speed to a few visits of one instruction, with a debug
-// register. The thread must have neither pending signals nor spin sites.
-
-// Looks whether a state recurs at the present instruction. That is assumed without debug registers.
+// Lets a stopped thread run at full speed to a few more visits of its present instruction, and looks
+// whether a state recurs there. That is assumed on a machine without debug registers. The thread
+// must have neither pending signals nor spin sites.
 Recurrence watch_for_recurrence(Tracee& tracee);
-// Looks whether the thread is in `cycle` again. It is then where the probe has left it.
-Recurrence return_to_cycle(Tracee& tracee, const SpinCycle& cycle);
 
 bool is_trap_of_debug_register(const siginfo_t& info);
 

@@ -22,8 +22,8 @@
 
 #include <cpuid.h>
 
-// The offsets 0, 8, 16 and 24 from %r8 are the fields of ClockPage. The masks are sets of clock ids:
-// 0xf3 has those that need no system call, and 0x21 those that show the time of day.
+// The offsets 0, 8, 16 and 24 from %r8 are the fields of ClockPage. The masks are sets of clock
+// ids: 0xf3 has those that need no system call, and 0x21 those that show the time of day.
 asm(R"(
   .pushsection .rodata
   .macro seedbed_read_clock slow
