@@ -48,6 +48,7 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      // counter is a trap.
      .supervised_variables = {"OPENBLAS_NUM_THREADS=1"},
      .routine_calls = {kIpv6Probe},
+     .switch_interval = std::chrono::milliseconds(5),
      .panic_prefixes = {"Fatal Python error: "},
      .is_interpreter = true,
      .library_folders = "lib?(64)/python[0-9]*"},

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
@@ -63,6 +64,9 @@ struct KnownRuntime {
   // The names that it gives to the threads that compile hot code in the background. They run before
   // all others and never stall, or a thread that computes would never get its compiled code.
   Names compiler_threads = {};
+  // A thread waits this long for the interpreter's global lock. It then asks the holder to release
+  // the lock, and begins the same wait again.
+  std::chrono::milliseconds switch_interval{};
 
   Names panic_prefixes = {};  // of a line
   Names panic_phrases = {};   // anywhere in a line

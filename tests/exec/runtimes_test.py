@@ -8,7 +8,7 @@ import unittest
 from exec_test import HERE, SEEDBED, Case
 
 SCENARIO = """protocol: "servers" role {{ name: "server" command: "{}" }}
-    options {{ check_health: true {} }} faults {{ begin_ms: 0 end_ms: 2000 }}"""
+    options {{ check_health: true {} }} faults {{ end_ms: 2000 }}"""
 DEFINES_V8 = "int _ZN2v82V810GetVersionEv(void) { return 0; }"
 NO_BREAKPOINTS = "no thread stalls in {}: it holds V8"
 ROUTINE = "tries them routinely, so they excuse only a failure that names their error: io_uring"

@@ -61,6 +61,11 @@ class Scenarios(WithProgram):
             first = min(event["time_ns"] for event in self.stalls(*option("rules", rules)))
             self.assertEqual(first < 1e9, is_early)
 
+    def test_the_default_beginning_of_the_faults_does_not_postpone_stalls(self):
+        text = (self.folder / "a.textproto").read_text()
+        self.write("a.textproto", text.replace("begin_ms: 1000 end_ms: 2000", "end_ms: 600"))
+        self.assertLess(min(event["time_ns"] for event in self.stalls()), 400e6)
+
 
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoInitialization(Case):

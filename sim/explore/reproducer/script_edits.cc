@@ -7,6 +7,7 @@
 #include "sim/run/draw.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
@@ -80,7 +81,10 @@ void end_faults_at(Scenario& scenario, int64_t end_ms) {
   }
   run::Faults& faults = *scenario.data.mutable_faults();
   faults.set_end_ms(static_cast<int32_t>(end_ms));
-  faults.set_begin_ms(std::min(VALUE_OR_DEFAULT(faults, begin_ms), faults.end_ms()));
+  // Writing down the default beginning would postpone the stalls of programs.
+  const int32_t begin_ms = VALUE_OR_DEFAULT(faults, begin_ms);
+  if (begin_ms > faults.end_ms() || !subject_of(scenario).has_processes)
+    faults.set_begin_ms(std::min(begin_ms, faults.end_ms()));
   forget_drawn(scenario, "faults.end_ms");
   forget_drawn(scenario, "faults.begin_ms");
 }

@@ -9,22 +9,24 @@
 namespace seedbed::guest {
 namespace {
 
-// A thread of CPython waits this long for the global lock. It then asks the holder to release the
-// lock, and begins the same wait again.
-constexpr Duration kPythonSwitchInterval = std::chrono::milliseconds(5);
-
 StallExperiment* active_stall_experiment = nullptr;
 
 // A wait that has more than half of the interval left has begun again.
 Duration switch_interval_behind(const Kernel& kernel, const Thread& stalled) {
-  const auto has_asked = [&](const Thread* other) {
-    if (!other->futex || !other->wait.deadline) return false;
-    const Duration left = kernel.time_until(*other->wait.deadline);
-    return left > kPythonSwitchInterval / 2 && left <= kPythonSwitchInterval;
-  };
-  const auto is_python = [](const KnownRuntime& runtime) { return runtime.name == "CPython"; };
-  const bool waits = std::ranges::any_of(kernel.threads_of(stalled.process), has_asked);
-  return waits && uses_runtime(stalled.tracee.id(), is_python) ? kPythonSwitchInterval : Duration();
+  for (const KnownRuntime& runtime : known_runtimes()) {
+    const Duration interval = runtime.switch_interval;
+    const auto has_asked = [&](const Thread* other) {
+      if (!other->futex || !other->wait.deadline) return false;
+      const Duration left = kernel.time_until(*other->wait.deadline);
+      return left > interval / 2 && left <= interval;
+    };
+    const auto is_that_one = [&](const KnownRuntime& other) { return &other == &runtime; };
+    if (interval > Duration::zero() &&
+        std::ranges::any_of(kernel.threads_of(stalled.process), has_asked) &&
+        uses_runtime(stalled.tracee.id(), is_that_one))
+      return interval;
+  }
+  return {};
 }
 
 }  // namespace

@@ -100,9 +100,10 @@ std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup, 
   };
 }
 
+// By the default time of the first fault, a short program has done all its work.
 Duration begin_of_stalls(const maelstrom::wire::Supervision& settings, const run::Scenario& data) {
-  return settings.rules() == maelstrom::wire::Supervision::FIRST ? Duration::zero()
-                                                                 : faults_begin(data);
+  const bool has_first_rules = settings.rules() == maelstrom::wire::Supervision::FIRST;
+  return data.faults().has_begin_ms() && !has_first_rules ? faults_begin(data) : Duration::zero();
 }
 
 }  // namespace seedbed::programs
