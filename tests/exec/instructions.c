@@ -1,7 +1,6 @@
 // Runs one instruction of each form at a stall site, with many values and with memory that faults.
 // Prints a hash of each form's effects. On stderr, it names those that took a single step.
 // Compile it with -mno-red-zone.
-#define _GNU_SOURCE
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>

@@ -14,7 +14,8 @@ from stalls_test import WithProgram, option
 
 class Emulation(Case):
     def test_common_instructions_take_no_step_and_do_what_the_processor_does(self):
-        self.call("cc", "-O1", "-mno-red-zone", "-pthread", HERE / "instructions.c")
+        self.call("cc", "-O1", "-mno-red-zone", "-pthread", "-D_GNU_SOURCE",
+                  HERE / "instructions.c")
         native = self.call("./a.out").stdout
         stepped = set()
         for seed in range(1, 9):

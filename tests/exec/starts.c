@@ -1,7 +1,6 @@
 // A start of a chosen length, and then what the mode asks for:
 //
 //   starts CALLS MODE
-#define _GNU_SOURCE
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>

@@ -16,7 +16,7 @@ NO_SNAPSHOT = "no snapshot could replace their start"
 class Starts(Case):
     def setUp(self):
         super().setUp()
-        self.call("cc", "-g", "-pthread", "-o", "starts", HERE / "starts.c")
+        self.call("cc", "-g", "-pthread", "-D_GNU_SOURCE", "-o", "starts", HERE / "starts.c")
 
     def numbers(self, seeds, *words):
         """The random numbers of the starts, and those that were drawn after the threads."""

@@ -139,7 +139,8 @@ uint64_t JavaStalls::draw(uint64_t count) {
 void JavaStalls::add_sites(const HotSpot& jvm, Address method, Address blob, Address from) {
   std::vector<Watchpoint> sites = java_sites_of(jvm, method, blob);
   std::erase_if(sites, [&](const Watchpoint&) { return draw(ambush_.one_site_in) != 0; });
-  std::ranges::stable_partition(sites, [&](const Watchpoint& site) { return site.address > from; });
+  std::stable_partition(sites.begin(), sites.end(),
+                        [&](const Watchpoint& site) { return site.address > from; });
   ambush_.sites.insert(ambush_.sites.begin(), sites.begin(), sites.end());
 }
 

@@ -49,7 +49,7 @@ class HeldStart {
   }
 
  private:
-  const std::vector<EventSink*> watchers_;
+  std::vector<EventSink*> watchers_;  // none
   Attempts attempts_;
   std::optional<Simulation> simulation_;
   std::shared_ptr<CommandStart> start_;

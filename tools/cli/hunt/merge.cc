@@ -24,6 +24,7 @@
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/outcome.h"
+#include "tools/cli/hunt/record.h"
 #include "tools/cli/hunt/report.h"
 
 namespace seedbed {
