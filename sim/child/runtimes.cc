@@ -37,6 +37,7 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      .functions = {"_ZN2v82V810GetVersionEv", "napi_create_function"},
      .entry_points = {"_ZN4node5StartEiPPc"},
      .routine_calls = {"io_uring_setup", kIpv6Probe},
+     .has_unnamed_compilers = true,
      .panic_prefixes = {"FATAL ERROR: "},
      .code = KnownRuntime::Code::kNoBreakpoints,
      .is_interpreter = true},

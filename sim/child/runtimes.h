@@ -64,6 +64,8 @@ struct KnownRuntime {
   // The names that it gives to the threads that compile hot code in the background. They run before
   // all others and never stall, or a thread that computes would never get its compiled code.
   Names compiler_threads = {};
+  // Its compiler threads have no names. Instead, a thread that wakes another gives way to it.
+  bool has_unnamed_compilers = false;
   // A thread waits this long for the interpreter's global lock. It then asks the holder to release
   // the lock, and begins the same wait again.
   std::chrono::milliseconds switch_interval{};

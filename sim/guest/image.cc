@@ -119,6 +119,7 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
   thread.name =
       std::filesystem::path(image.name).filename().string().substr(0, kMaxThreadNameBytes);
   process.has_own_image = process.is_dumpable = true;
+  process.has_unnamed_compilers.reset();
   process.exit_signal = SIGCHLD;
   process.credentials.user.saved = process.credentials.user.effective;
   process.credentials.group.saved = process.credentials.group.effective;

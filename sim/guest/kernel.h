@@ -169,7 +169,8 @@ struct Process {
 
   std::string name;  // of its first thread, once that has ended
   Duration started{};
-  bool has_own_image = false;  // it has called execve(2) since its fork
+  bool has_own_image = false;                 // it has called execve(2) since its fork
+  std::optional<bool> has_unnamed_compilers;  // see KnownRuntime; known from its first wake-up
   int parent_thread = 0;
   int parent_death_signal = 0;  // sent when `parent_thread` ends
   int exit_signal = SIGCHLD;
@@ -241,6 +242,7 @@ struct ThreadActivity {
   mutable std::optional<uint64_t> blocked;  // the signal mask, if read since the thread last ran
 
   ThreadIndex::Entry index_entry;
+  bool gives_way = false;  // to the other runnable threads, after its current call
   WorkMeter work;
   std::optional<uint64_t> step_of_reading;  // in which it has last read the clock
   bool polls_clock = true;                  // its call to read the clock is a fruitless poll

@@ -257,7 +257,8 @@ void take_step(Kernel& kernel, Thread& thread) {
   }
   if (thread.state == State::kAtCall) handle_call(kernel, thread);
   // A loop that has left its lock only to wake a waiter would take the lock again at once.
-  const bool gives_way = thread.spin.finish_leaving();
+  const bool has_left_loop = thread.spin.finish_leaving();
+  const bool gives_way = std::exchange(thread.gives_way, false) || has_left_loop;
   if (gives_way) give_way(kernel);
   const bool is_preempted = !thread.runs_first && urgent_thread(kernel) != nullptr;
   if (thread.state == State::kReady && is_runnable(thread) && !must_stop(kernel) && !gives_way &&

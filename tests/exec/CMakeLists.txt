@@ -8,4 +8,5 @@ seedbed_python_suites(Exec stall_sites_test.py QUICK Emulation Scenarios SLOW Go
 seedbed_python_suites(Exec starts_test.py QUICK Groups SLOW Snapshots)
 seedbed_python_suites(Exec suite_test.py QUICK Kinds Suites
   SLOW GoSuite CargoSuite PytestSuite GoogleTestSuite)
-seedbed_python_suites(Exec work_test.py QUICK Work WaitsForSockets SLOW JavaCompiler)
+seedbed_python_suites(Exec work_test.py QUICK Work WaitsForSockets
+  SLOW JavaCompiler NodeJsCompiler)

@@ -118,6 +118,19 @@ class JavaCompiler(Case):
         self.assertRegex("\n".join(lines[:result]), r"% +4 +HotLoop::main")
 
 
+@unittest.skipUnless(shutil.which("node"), "needs Node.js")
+class NodeJsCompiler(Case):
+    def test_the_endless_loop_of_a_worker_is_compiled_and_so_can_be_parked(self):
+        self.write("a.js", """const {Worker} = require("worker_threads");
+const code = "require('worker_threads').parentPort.postMessage(0); for (;;) {}";
+const worker = new Worker(code, {eval: true});
+worker.on("message", () => setTimeout(() => worker.terminate(), 10));""")
+        done = self.exec("--strace", *NO_STALLS, *option("switch_percent", 0), "node", "a.js")
+        self.assertIn("were parked", done.stderr)
+        # A loop that has not been compiled counts its rounds, and makes the run start again.
+        self.assertEqual(done.stderr.count("execve("), 1)
+
+
 if __name__ == "__main__":
     result = unittest.main(exit=False).result
     sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "sim/guest/calls/table.h"
+#include "sim/guest/code/runtime_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -113,6 +114,17 @@ bool abandon_futex(Kernel& kernel, const Thread& thread, Address address) {
   return is_owner;
 }
 
+// The woken thread may have to compile the loop that the caller is about to run.
+int64_t wake_by_call(const Call& call, const FutexWait& key) {
+  const int64_t woken = wake_futex(call.kernel, call.process, key, std::max(call.integer(2), 1));
+  if (woken == 0 || call.kernel.options.has_first_rules) return woken;
+  std::optional<bool>& is_needed = call.process.has_unnamed_compilers;
+  if (!is_needed)
+    is_needed = uses_runtime(call.thread.tracee.id(), &KnownRuntime::has_unnamed_compilers);
+  call.thread.gives_way = *is_needed;
+  return woken;
+}
+
 Outcome sys_futex(const Call& call) {
   const int operation = call.integer(1) & FUTEX_CMD_MASK;
   const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
@@ -130,8 +142,7 @@ Outcome sys_futex(const Call& call) {
                                      is_wall ? ClockKind::kWall : ClockKind::kMonotonic});
     }
     case FUTEX_WAKE:
-    case FUTEX_WAKE_BITSET:
-      return wake_futex(call.kernel, call.process, key, std::max(call.integer(2), 1));
+    case FUTEX_WAKE_BITSET: return wake_by_call(call, key);
     case FUTEX_CMP_REQUEUE:
       if (call.read<uint32_t>(key.address) != static_cast<uint32_t>(call[5])) return -EAGAIN;
       return requeue_futex(call, key);

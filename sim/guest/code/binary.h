@@ -5,9 +5,11 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "sim/guest/code/code_table.h"
 #include "sim/guest/code/dwarf_index.h"
@@ -26,7 +28,8 @@ class Binary {
   const Unwinder& unwinder() { return unwinder_ ? *unwinder_ : unwinder_.emplace(file, go()); }
 
   const ElfFile file;
-  std::shared_ptr<const CodeTable> table;  // null until code_table_of() needs it
+  std::shared_ptr<const CodeTable> table;     // null until code_table_of() needs it
+  std::map<std::string_view, bool> runtimes;  // whether it holds them, as far as that was asked
 
  private:
   std::optional<GoTable> go_;

@@ -51,9 +51,12 @@ const KnownRuntime* code::runtime_in(const ElfFile& file, KnownRuntime::Code kin
 }
 
 bool uses_runtime(pid_t thread, const RuntimeFilter& filter) {
-  const auto holds_one = [&](const code::Binary& binary) {
+  const auto holds_one = [&](code::Binary& binary) {
     return std::ranges::any_of(known_runtimes(), [&](const KnownRuntime& runtime) {
-      return filter(runtime) && holds_runtime(binary.file, runtime);
+      if (!filter(runtime)) return false;
+      const auto [known, is_new] = binary.runtimes.try_emplace(runtime.name);
+      if (is_new) known->second = holds_runtime(binary.file, runtime);
+      return known->second;
     });
   };
   return std::ranges::any_of(code_mappings_of(thread), [&](const CodeMapping& mapping) {
