@@ -128,7 +128,7 @@ worker.on("message", () => setTimeout(() => worker.terminate(), 10));""")
         done = self.exec("--strace", *NO_STALLS, *option("switch_percent", 0), "node", "a.js")
         self.assertIn("were parked", done.stderr)
         # A loop that has not been compiled counts its rounds, and makes the run start again.
-        self.assertEqual(done.stderr.count("execve("), 1)
+        self.assertEqual(done.stderr.count("set_tid_address("), 1)
 
 
 if __name__ == "__main__":
