@@ -102,6 +102,11 @@ class OneRun(Case):
         script = f"{sys.executable} server.py & sleep 5; cat < /dev/tcp/localhost/8080"
         self.assertEqual(self.exec("bash", "-c", script).stdout, "hello")
 
+    def test_the_file_of_a_socket_gets_the_mode_that_was_set_before_bind(self):
+        script = ("import os, socket; s = socket.socket(socket.AF_UNIX); "
+                  "os.fchmod(s.fileno(), 0o600); s.bind('s'); print(oct(os.stat('s').st_mode))")
+        self.assertEqual(self.exec(sys.executable, "-Sc", script).stdout, "0o140600\n")
+
     def test_the_variables_of_google_test_reach_the_command(self):
         self.environment["GTEST_FILTER"] = "{a}.*"
         self.assertEqual(self.exec("printenv", "GTEST_FILTER").stdout, "{a}.*\n")

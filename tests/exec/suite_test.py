@@ -84,6 +84,10 @@ class Suites(SuiteCase):
         junit = ElementTree.parse(self.folder / "r.xml").getroot()
         self.assertEqual([junit.get(n) for n in ("tests", "failures", "errors")], ["7", "3", "2"])
 
+    def test_a_test_that_always_fails_is_shown_with_its_last_lines(self):
+        done = self.exec("--seeds", "2", *self.runner(a="seq 30; false"), code=1)
+        self.assertRegex(done.stdout, r"status 1\n +\| 21\n(.*\n){8} +\| 30\n")
+
     def test_shards_divide_the_tests(self):
         command = self.runner(a="true", b="true", c="true")
         shards = (self.report("--seeds", "1", "--shard", f"{k}/2", *command) for k in (1, 2))

@@ -10,6 +10,7 @@
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/inotify.h"
 #include "sim/guest/files/permissions.h"
+#include "sim/guest/net/socket.h"
 
 namespace seedbed::guest {
 namespace {
@@ -24,7 +25,13 @@ Location file_to_change(const Call& call, int flags) {
 
 Outcome sys_fchmodat2(const Call& call) {
   const Location file = file_to_change(call, call.flags(3, kPathFlags));
-  if (!file.exists()) return 0;
+  if (!file.exists()) {  // a descriptor of something that is no file
+    const Descriptor* const open = call.process.descriptors.find(call.integer(0));
+    auto* const socket =
+        open == nullptr ? nullptr : dynamic_cast<net::Socket*>(open->description.get());
+    if (socket != nullptr) socket->permissions = call[2] & ALLPERMS;
+    return 0;
+  }
   if (S_ISLNK(file.mode)) return -EOPNOTSUPP;
   if (!acts_as_owner(call, file)) return -EPERM;
   mode_t mode = (file.mode & S_IFMT) | (call[2] & ALLPERMS);

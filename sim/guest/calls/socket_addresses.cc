@@ -82,7 +82,7 @@ Outcome bind_to_address(const Call& call, const std::shared_ptr<net::Socket>& so
     // A socket of the host is hidden, so that the run does not depend on the host's servers.
     if (file.exists() && (file.inode != nullptr || !S_ISSOCK(file.mode))) return -EADDRINUSE;
     return create_file(call, {.path = file.path, .is_virtual = file.is_virtual},
-                       S_IFSOCK | ACCESSPERMS, [=](const Location& created) mutable {
+                       S_IFSOCK | socket->permissions, [=](const Location& created) mutable {
                          address.key = key_of(created.id());
                          return socket->bind(address);
                        });

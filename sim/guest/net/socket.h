@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #include <cstddef>
 #include <cstdint>
@@ -133,7 +134,8 @@ class Socket : public Description {
 
   const Kind kind;
   SocketOptions options;
-  ucred owner = kNoCredentials;  // the process that last created, connected or listened on it
+  mode_t permissions = ACCESSPERMS;  // set by fchmod(2), for the file that bind(2) creates
+  ucred owner = kNoCredentials;      // the process that last created, connected or listened on it
 
  protected:
   void notify_watchers() const {

@@ -98,11 +98,16 @@ def tests_of(suite: Suite, place: Place) -> dict[str, list[str]]:
 
 
 def native_loop(command: list[str], place: Place, limit: float) -> tuple[Sample, int]:
-    """Runs `command` until it fails or has used `limit`. Returns the sum, and the runs."""
+    """Runs `command` until it fails or has used `limit`. Returns the sum, and the runs.
+
+    A run that is stopped does not count, because it may have hung.
+    """
     total, runs = Sample(0, 0), 0
     deadline = time.monotonic() + REAL_TIME_FACTOR * limit
     while total.status == 0 and total.seconds < limit and time.monotonic() < deadline:
         sample = measure(command, place, limit - total.seconds)
+        if sample.status is None:
+            break
         total, runs = Sample(total.seconds + sample.seconds, sample.status), runs + 1
     return total, runs
 
@@ -114,9 +119,12 @@ def row_of_flaky(command: list[str], seedbed: str, place: Place, limit: float) -
     failures = {name: sample.seconds for name, sample, has_failed in (
         ("native", native, bool(native.status)), ("exec", hunt, hunt.status == 1)) if has_failed}
     without_failure = "none" if hunt.status is None else verdict_of(hunt)
+    sooner = min(failures, key=lambda name: failures[name], default="neither")
+    # The loop has run out of elapsed time, or its last run has hung.
+    if sooner == "exec" and native.seconds < hunt.seconds:
+        sooner = "undecided"
     return [failures.get("native", f"none in {cell(native.seconds)}"), runs,
-            failures.get("exec", f"{without_failure} in {cell(hunt.seconds)}"),
-            min(failures, key=lambda name: failures[name], default="neither")]
+            failures.get("exec", f"{without_failure} in {cell(hunt.seconds)}"), sooner]
 
 
 def summary_of(name: str, samples: list[tuple[Sample, Sample]]) -> Row:

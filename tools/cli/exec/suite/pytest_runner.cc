@@ -68,8 +68,8 @@ Json ask_pytest(const SuiteRequest& request, const CommandWords& words) {
   std::filesystem::remove_all(folder, ignored);
   // pytest also fails if it has selected no test.
   if (!has_listed || listing.at("has_errors").get<bool>()) {
-    throw ConfigError(fmt::format("the collection of pytest {}",
-                                  answer.error.empty() ? "gave no list" : answer.error));
+    if (!answer.error.empty()) fmt::print(stderr, "pytest {}\n", answer.error);
+    throw ConfigError("the collection of pytest gave no complete list of tests");
   }
   return listing;
 }

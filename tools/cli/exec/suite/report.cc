@@ -10,6 +10,7 @@
 
 #include "sim/core/join.h"
 #include "sim/core/text/strings.h"
+#include "sim/programs/records/values.h"
 #include "sim/report/text.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/ci/junit_format.h"
@@ -76,6 +77,16 @@ std::string result_in_words(const TestRecord& record) {
 std::string message_of_test(const TestRecord& record) {
   if (!record.test.listing_error.empty()) return "the listing " + record.test.listing_error;
   return record.finding() ? record.finding()->message : "";
+}
+
+std::string end_of_output(const std::string& output) {
+  constexpr size_t kShownLines = 10;
+  constexpr size_t kShownBytesOfLine = 200;
+  const std::vector<std::string> lines = split_words(output, "\n");
+  std::string text;
+  for (size_t i = lines.size() - std::min(lines.size(), kShownLines); i < lines.size(); ++i)
+    text += fmt::format("| {}\n", programs::one_line(lines[i], kShownBytesOfLine));
+  return text;
 }
 
 Json or_null(bool is_known, Json value) { return is_known ? std::move(value) : Json(); }
@@ -146,7 +157,9 @@ std::string SuiteReport::details(const TestRecord& record) const {
   for (size_t i = hidden; i < stalls.size(); ++i) text += stalls[i] + "\n";
   if (record.explained.kind == FailureKind::kUndecided && !record.explained.evidence.empty())
     text += record.explained.evidence + "\n";
-  if (record.status() != TestStatus::kAlwaysFails) {
+  if (record.status() == TestStatus::kAlwaysFails) {
+    text += end_of_output(record.explained.output);
+  } else {
     for (const std::string& note : record.explained.notes) text += note + "\n";
   }
   const std::string shrunk = repeat_shrunk(record);

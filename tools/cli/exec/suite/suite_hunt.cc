@@ -16,6 +16,7 @@
 #include "sim/child/usage_clock.h"
 #include "sim/core/hash.h"
 #include "sim/explore/worker_process.h"
+#include "sim/programs/records/values.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/progress.h"
@@ -33,6 +34,9 @@ constexpr Duration kUsualJobTime = std::chrono::seconds(1);
 // A seed may always take this long, or a quarter of --time.
 constexpr Duration kShortestTurn = std::chrono::seconds(10);
 constexpr int kGrowthOfTurn = 4;
+// The progress names a test whose seed takes longer.
+constexpr Duration kSlowSeed = std::chrono::seconds(3);
+constexpr size_t kShownNameBytes = 40;
 // After so many failures, a test that has never passed gets no more seeds. Under --time alone no
 // test does, because its rate is known well enough.
 constexpr size_t kEnoughFailures = 10;
@@ -302,6 +306,12 @@ class SuiteHunt {
                                    count_text(runs, "seed"));
     if (plan_.options.time)
       line += " · ETA " + duration_text(std::chrono::ceil<std::chrono::seconds>(time_left()));
+    const auto oldest = std::ranges::min_element(jobs_, {}, &Job::seed_began);
+    if (const Duration time = SuiteClock::now() - oldest->seed_began; time > kSlowSeed) {
+      line += fmt::format(" · {} for {}",
+                          programs::one_line(oldest->entry.record.test.name, kShownNameBytes),
+                          duration_text(std::chrono::floor<std::chrono::seconds>(time)));
+    }
     show(line);
   }
 
