@@ -44,9 +44,9 @@ struct Recurrence {
   std::optional<Stop> stop = {};
 };
 
-// Lets a stopped thread run at full speed to a few more visits of its present instruction, and looks
-// whether a state recurs there. That is assumed on a machine without debug registers. The thread
-// must have neither pending signals nor spin sites.
+// Lets a stopped thread run at full speed to a few more visits of its present instruction, and
+// looks whether a state recurs there. That is assumed on a machine without debug registers. The
+// thread must have neither pending signals nor spin sites.
 Recurrence watch_for_recurrence(Tracee& tracee);
 
 bool is_trap_of_debug_register(const siginfo_t& info);
