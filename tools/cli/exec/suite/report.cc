@@ -10,7 +10,6 @@
 
 #include "sim/core/join.h"
 #include "sim/core/text/strings.h"
-#include "sim/programs/records/values.h"
 #include "sim/report/text.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/ci/junit_format.h"
@@ -81,11 +80,11 @@ std::string message_of_test(const TestRecord& record) {
 
 std::string end_of_output(const std::string& output) {
   constexpr size_t kShownLines = 10;
-  constexpr size_t kShownBytesOfLine = 200;
+  constexpr size_t kShownColumns = 200;
   const std::vector<std::string> lines = split_words(output, "\n");
   std::string text;
   for (size_t i = lines.size() - std::min(lines.size(), kShownLines); i < lines.size(); ++i)
-    text += fmt::format("| {}\n", programs::one_line(lines[i], kShownBytesOfLine));
+    text += fmt::format("| {}\n", cut(plain(lines[i]), kShownColumns));
   return text;
 }
 

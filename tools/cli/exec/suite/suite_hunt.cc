@@ -16,7 +16,6 @@
 #include "sim/child/usage_clock.h"
 #include "sim/core/hash.h"
 #include "sim/explore/worker_process.h"
-#include "sim/programs/records/values.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/progress.h"
@@ -36,7 +35,7 @@ constexpr Duration kShortestTurn = std::chrono::seconds(10);
 constexpr int kGrowthOfTurn = 4;
 // The progress names a test whose seed takes longer.
 constexpr Duration kSlowSeed = std::chrono::seconds(3);
-constexpr size_t kShownNameBytes = 40;
+constexpr size_t kColumnsOfName = 40;
 // After so many failures, a test that has never passed gets no more seeds. Under --time alone no
 // test does, because its rate is known well enough.
 constexpr size_t kEnoughFailures = 10;
@@ -308,9 +307,9 @@ class SuiteHunt {
       line += " · ETA " + duration_text(std::chrono::ceil<std::chrono::seconds>(time_left()));
     const auto oldest = std::ranges::min_element(jobs_, {}, &Job::seed_began);
     if (const Duration time = SuiteClock::now() - oldest->seed_began; time > kSlowSeed) {
-      line += fmt::format(" · {} for {}",
-                          programs::one_line(oldest->entry.record.test.name, kShownNameBytes),
-                          duration_text(std::chrono::floor<std::chrono::seconds>(time)));
+      line +=
+          fmt::format(" · {} for {}", cut(plain(oldest->entry.record.test.name), kColumnsOfName),
+                      duration_text(std::chrono::floor<std::chrono::seconds>(time)));
     }
     show(line);
   }
