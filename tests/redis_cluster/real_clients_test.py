@@ -375,7 +375,13 @@ class SameRepliesAsRedis(unittest.TestCase):
             return len(epochs) == 1 and all(
                 isinstance(one, tuple) and one[1].endswith(b"<port%d>" % node) for one in replies)
 
-        eventually(lambda: all(map(agrees, self.sides)), f"node {node} serves {key}")
+        try:
+            eventually(lambda: all(map(agrees, self.sides)), f"node {node} serves {key}")
+        except AssertionError:
+            for name, side in zip(("Seedbed", "Redis"), self.sides, strict=True):
+                for one in range(3):
+                    print(f"node {one} of {name} sees", side.call(one, ["cluster", "nodes"])[1])
+            raise
 
     def check_stale_ask(self):
         """REDIS-W8: a client follows the ASK of a slot's first move during its third."""
