@@ -1,11 +1,11 @@
 #include "sim/child/command.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
 
+#include "sim/child/host/host_view.h"
 #include "sim/child/variables.h"
 
 namespace seedbed {
@@ -16,7 +16,9 @@ namespace fs = std::filesystem;
 // Explains the mistakes for which execve reports only a missing file or a wrong format.
 std::string complaint_about_first_line(const fs::path& file) {
   std::string start(256, '\0');
-  std::ifstream(file, std::ios::binary).read(start.data(), std::ssize(start));
+  const std::string content = host_view().content_of(file);
+  if (content.empty()) return "";
+  std::ifstream(content, std::ios::binary).read(start.data(), std::ssize(start));
   if (start.starts_with("\177ELF")) return "";
   if (start.starts_with("\xEF\xBB\xBF") || start.starts_with("\xFF\xFE")) {
     return "begins with a byte order mark: save it as UTF-8 without one";
@@ -65,8 +67,7 @@ std::string complaint_about(const ChildCommand& command) {
     return "the command names no program, or leaves a quote open";
   const std::string& name = words.front();
   const fs::path file = (fs::path(command.directory) / name).lexically_normal();
-  std::error_code ignored;
-  const bool exists = fs::is_regular_file(file, ignored);
+  const bool exists = S_ISREG(host_view().mode_of(file));
   if (name.find('/') == std::string::npos && !is_shared_object(command)) {
     if (find_on_path(name, command.directory, command.environment) != name) return "";
     return fmt::format("there is no program {} on the PATH: {}", name,
@@ -74,7 +75,7 @@ std::string complaint_about(const ChildCommand& command) {
   }
   if (!exists) return fmt::format("there is no file {}", file.string());
   if (is_shared_object(command)) return "";
-  if (access(file.c_str(), X_OK) != 0)
+  if (!host_view().is_executable(file))
     return fmt::format("{0} is not executable: chmod +x {0}", file.string());
   const std::string complaint = complaint_about_first_line(file);
   return complaint.empty() ? "" : fmt::format("{} {}", file.string(), complaint);

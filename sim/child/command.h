@@ -5,6 +5,7 @@
 // No shell is involved. Quotes keep blanks within a word; every other character is literal.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,8 @@ struct ChildCommand {
   // Changes to Seedbed's environment, in order: "NAME=VALUE" sets a variable, "NAME+=FOLDER"
   // appends to a list such as PATH, and "NAME" removes a variable.
   std::vector<std::string> environment = {};
+  // If set, these "NAME=VALUE" stand for Seedbed's environment in a program without the supervisor.
+  std::optional<std::vector<std::string>> closed_environment = std::nullopt;
 
   bool operator==(const ChildCommand&) const = default;
 };

@@ -21,8 +21,8 @@ std::vector<const NodePrograms*>& live_node_programs() {
 
 }  // namespace
 
-NodePrograms::NodePrograms(Scheduler& run, NodeId node, Freeze freeze)
-    : run_(run), node_(node), freeze_(std::move(freeze)) {
+NodePrograms::NodePrograms(Scheduler& run, NodeId node, Freeze freeze, Inspect inspect)
+    : run_(run), node_(node), freeze_(std::move(freeze)), inspect_(std::move(inspect)) {
   live_node_programs().push_back(this);
 }
 
@@ -38,6 +38,11 @@ const NodePrograms* NodePrograms::of(NodeId node) {
 std::vector<pid_t> NodePrograms::freeze() const {
   run_.stop(RunEnd::kStopped);
   return freeze_();
+}
+
+void NodePrograms::inspect(Inspection& inspection) const {
+  run_.stop(RunEnd::kStopped);
+  if (inspect_) inspect_(inspection);
 }
 
 void freeze_process_tree(pid_t process, std::vector<pid_t>* frozen) {

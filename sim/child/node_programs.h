@@ -15,6 +15,7 @@
 namespace seedbed {
 
 class Scheduler;
+struct Inspection;
 
 class NodePrograms {
  public:
@@ -22,7 +23,10 @@ class NodePrograms {
   // them afterwards.
   using Freeze = std::function<std::vector<pid_t>()>;
 
-  NodePrograms(Scheduler& run, NodeId node, Freeze freeze);
+  // Carries out an Inspection at once. Empty for a real server, whose run does that itself.
+  using Inspect = std::function<void(Inspection&)>;
+
+  NodePrograms(Scheduler& run, NodeId node, Freeze freeze, Inspect inspect = nullptr);
   ~NodePrograms();
   NodePrograms(const NodePrograms&) = delete;
   NodePrograms& operator=(const NodePrograms&) = delete;
@@ -33,11 +37,14 @@ class NodePrograms {
   // Calls the Freeze, and ends the run, which cannot go on without those processes. The caller must
   // kill them before it returns to the run.
   std::vector<pid_t> freeze() const;
+  // Calls the Inspect, and ends the run.
+  void inspect(Inspection& inspection) const;
 
  private:
   Scheduler& run_;
   NodeId node_;
   Freeze freeze_;
+  Inspect inspect_;
 };
 
 // Sends SIGSTOP to `process` and its descendants, and appends them to `frozen`, parents first.

@@ -20,8 +20,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host/host_view.h"
 #include "sim/child/host_limits.h"
 #include "sim/child/runtimes.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/variables.h"
 
 // Null with glibc 2.28, the oldest that a release runs with.
@@ -38,15 +40,15 @@ constexpr int kLifelineDescriptor = 99;
 std::vector<std::string> environment_of_children(const ChildCommand& command,
                                                  const std::string& added) {
   Variables variables = default_variables(ProgramLevel::kUnsupervised, 1);
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    const std::string_view text = *variable;
-    if (const size_t equals = text.find('='); equals != std::string_view::npos)
-      variables[std::string(text.substr(0, equals))] = text.substr(equals + 1);
+  if (command.closed_environment) {
+    apply_changes(*command.closed_environment, variables);
+  } else {
+    for (auto& [name, value] : host_view().variables()) variables[name] = std::move(value);
   }
   apply_changes({added}, variables);
   apply_changes(command.environment, variables);
   std::vector<std::string> environment;
-  for (const auto& [name, value] : variables) environment.push_back(name + "=" + value);
+  for (const auto& [name, value] : variables) environment.push_back(name + "=" + revealed(value));
   return environment;
 }
 
@@ -104,6 +106,7 @@ Spawned::Spawned(const ChildCommand& command, const std::string& variable) : par
 void Spawned::start(const ChildCommand& command, const std::string& variable) {
   std::vector<std::string> words = words_of(command);
   if (words.empty()) throw std::system_error(ENOENT, std::generic_category());
+  for (std::string& word : words) word = revealed(word);
   std::vector<std::string> environment = environment_of_children(command, variable);
   const std::string executable = find_on_path(
       words.front(), std::filesystem::current_path() / command.directory, command.environment);

@@ -1,24 +1,29 @@
-// The folder in which this process keeps the temporary files of its runs. A worker that may be
-// killed gets one that its parent removes. TMPDIR cannot say so, because programs inherit it.
+// TemporaryRoot: the folder in which this process keeps the temporary files of its runs. A command
+// has one for itself and all its workers, and removes it at its end. A worker that may be killed
+// gets one within that. TMPDIR cannot say so, because programs inherit it.
 //
 //   const auto pattern = TemporaryRoot::path(error) / "seedbed-node-XXXXXX";
 #pragma once
 
 #include <filesystem>
-#include <system_error>
 
 namespace seedbed {
 
 class TemporaryRoot {
  public:
-  // Like temp_directory_path(), until move_to() names another folder.
-  static std::filesystem::path path(std::error_code& error) {
-    return moved_.empty() ? std::filesystem::temp_directory_path(error) : moved_;
-  }
-  static void move_to(const std::filesystem::path& folder) { moved_ = folder; }
+  // Gives this process a root under TMPDIR, which is made at its first use. The destructor removes
+  // it, and so do SIGINT, SIGTERM, SIGHUP and SIGPIPE where they end the process. One at a time.
+  TemporaryRoot();
+  ~TemporaryRoot();
+  TemporaryRoot(const TemporaryRoot&) = delete;
+  TemporaryRoot& operator=(const TemporaryRoot&) = delete;
 
- private:
-  static inline std::filesystem::path moved_;
+  // Without such an object, this is temp_directory_path().
+  static std::filesystem::path path(std::error_code& error);
+  static void move_to(const std::filesystem::path& folder);
+
+  // For a handler of a signal that is about to end the process. Does nothing in a fork.
+  static void remove() noexcept;
 };
 
 }  // namespace seedbed

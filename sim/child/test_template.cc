@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/child/host/host_view.h"
 #include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
@@ -46,17 +47,15 @@ struct FolderListing {
 FolderListing list_folder(const fs::path& folder) {
   FolderListing listing;
   std::error_code error;
-  size_t entries = 0;
-  for (fs::directory_iterator entry(folder, error); !error && entry != end(entry);
-       entry.increment(error)) {
-    if (++entries > kMaxFolderEntries) {
-      throw ConfigError(
-          fmt::format("{} has more than {} entries", folder.string(), kMaxFolderEntries));
-    }
-    const std::string name = entry->path().filename();
+  const std::vector<std::string> names = host_view().names_in(folder, kMaxFolderEntries, error);
+  if (names.size() > kMaxFolderEntries) {
+    throw ConfigError(
+        fmt::format("{} has more than {} entries", folder.string(), kMaxFolderEntries));
+  }
+  for (const std::string& name : names) {
     if (name.starts_with("helper_") || name.starts_with('.')) continue;
-    std::error_code ignored;
-    (entry->is_directory(ignored) ? listing.folders : listing.files).push_back(entry->path());
+    const bool is_folder = S_ISDIR(host_view().mode_of(folder / name));
+    (is_folder ? listing.folders : listing.files).push_back(folder / name);
   }
   if (error) {
     throw ConfigError(
@@ -69,10 +68,11 @@ FolderListing list_folder(const fs::path& folder) {
 
 TestTemplate read_template(const fs::path& folder, bool is_one_of_several) {
   TestTemplate result;
-  std::error_code ignored;
-  result.folder = fs::canonical(folder, ignored);
+  result.folder = host_view().canonical(folder).value_or("");
   // A link keeps its own name, and "." takes that of its folder.
-  result.name = (fs::is_symlink(folder, ignored) ? folder : fs::path(result.folder)).filename();
+  const std::string own_name = folder.filename();
+  const bool is_named = own_name.find_first_not_of('.') != std::string::npos;
+  result.name = is_named ? own_name : fs::path(result.folder).filename().string();
   for (const fs::path& file : list_folder(folder).files) {
     const std::optional<TestCommand::Kind> kind = kind_of_command(file);
     if (!kind) {

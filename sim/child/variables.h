@@ -9,6 +9,11 @@ namespace seedbed {
 
 using Variables = std::map<std::string, std::string>;
 
+Variables variables_of_process();
+
+// True for the variables of a terminal or a login, which no supervised program gets.
+bool describes_session(const std::string& name);
+
 // Applies `changes`, which are those of ChildCommand::environment.
 void apply_changes(const std::vector<std::string>& changes, Variables& variables);
 

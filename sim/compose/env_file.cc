@@ -91,7 +91,7 @@ void take_assignment(std::string_view& text, const Place& place, bool is_raw, Va
     std::string value =
         is_raw ? std::string(take_before(text, "\n"))
                : take_value(text, place, {outer.first, outer.second, &variables}, reading);
-    variables[name] = std::move(value);
+    variables[name] = reading.secrets.take(name, std::move(value));
   } else if (const std::string* const inherited = outer.find(name)) {
     reading.budget.spend_bytes(inherited->size(), place);
     variables[name] = *inherited;

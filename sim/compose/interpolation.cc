@@ -80,6 +80,7 @@ class Interpolator {
   std::string value_of(const std::string& name) {
     if (const std::string* const value = scope_.find(name)) {
       reading_.budget.spend_bytes(value->size(), place_);
+      reading_.secrets.note_use(name);
       return *value;
     }
     if (reading_.unset_variables.insert(name).second) {

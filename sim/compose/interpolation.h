@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "sim/child/variables.h"
+#include "sim/compose/secrets/replacements.h"
 #include "sim/compose/tree.h"
 
 namespace seedbed::compose_file {
@@ -16,6 +17,7 @@ struct Reading {
   Budget budget;
   Warnings warnings;
   std::set<std::string> unset_variables;  // that have a warning
+  SecretReplacements secrets;
 };
 
 // The variables that a text can use. The first that has a name counts. All must outlive

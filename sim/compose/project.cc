@@ -138,6 +138,7 @@ class ServiceReader {
           {&files_.variables, &own}, variables, reading_);
     }
     for (const Tree& variable : keys["environment"].entries()) variables.erase(variable.key);
+    for (const auto& [name, value] : variables) reading_.secrets.note_use(name);
     variables.merge(own);
     return variables;
   }
@@ -145,6 +146,7 @@ class ServiceReader {
   const std::string* find_variable(const std::string& name, const Place& place) {
     const std::string* const value = VariableScope{&files_.variables}.find(name);
     if (value != nullptr) reading_.budget.spend_bytes(value->size(), place);
+    reading_.secrets.note_use(name);
     return value;
   }
 
@@ -232,11 +234,9 @@ class ServiceReader {
   std::set<std::string> active_;
 };
 
-}  // namespace
-
-Project read_project(const std::vector<std::filesystem::path>& files,
-                     const Variables& environment) {
-  Reading reading;
+Project read_once(const std::vector<std::filesystem::path>& files, Variables environment,
+                  Reading& reading) {
+  for (auto& [name, value] : environment) value = reading.secrets.take(name, value);
   MergedFiles merged = merge_files(files, environment, reading);
   check_extension_keys(merged.tree);
   ServiceReader reader(merged, reading);
@@ -252,6 +252,27 @@ Project read_project(const std::vector<std::filesystem::path>& files,
   project.folder = merged.folder;
   project.keys = std::move(merged.tree);
   project.warnings = std::move(reading.warnings);
+  return project;
+}
+
+}  // namespace
+
+Project read_project(const std::vector<std::filesystem::path>& files,
+                     const Variables& environment) {
+  Reading reading;
+  return read_once(files, environment, reading);
+}
+
+Project read_project_for_run(const std::vector<std::filesystem::path>& files,
+                             const Variables& environment) {
+  Reading first;
+  Project project = read_once(files, environment, first);
+  const Tree& lists = project.keys["x-seedbed"]["secrets"];
+  lists.require_keys("keep add");
+  if (!first.secrets.choose(lists["keep"].texts(), lists["add"].texts())) return project;
+  Reading second{.secrets = std::move(first.secrets)};
+  project = read_once(files, environment, second);
+  project.made_up_secrets = second.secrets.made_up();
   return project;
 }
 

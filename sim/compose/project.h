@@ -55,6 +55,7 @@ struct Project {
   std::vector<Service> services;  // of the active profiles, in the order of the files
   Tree keys;                      // of the top level
   Warnings warnings;
+  Variables made_up_secrets;  // see read_project_for_run()
 };
 
 // True if the name ends in .yaml or .yml.
@@ -64,5 +65,8 @@ inline bool is_compose_file(const std::filesystem::path& path) {
 
 // `files` is as for merge_files(). Throws ConfigError.
 Project read_project(const std::vector<std::filesystem::path>& files, const Variables& environment);
+// The same, but with made-up values in place of secrets (secrets/replacements.h).
+Project read_project_for_run(const std::vector<std::filesystem::path>& files,
+                             const Variables& environment);
 
 }  // namespace seedbed::compose_file

@@ -107,8 +107,9 @@ class ProjectReader {
 
  private:
   std::vector<Tree> read_documents(const fs::path& file, const Place& named_at) {
-    return read_yaml(read_text_file(file, named_at, reading_.budget), shown_path(file),
-                     reading_.budget);
+    const std::string text = read_text_file(file, named_at, reading_.budget);
+    reading_.secrets.note_compose_text(text);
+    return read_yaml(text, shown_path(file), reading_.budget);
   }
 
   void resolve(Tree& document, const PathBase& base) {

@@ -138,7 +138,7 @@ Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
       for (const Tree& item : entry.as_list()) part.entry(entry.key).append(item);
     } else if (entry.key == "protocol" || entry.key == "component" || entry.key == "directory") {
       entry.refuse("the Compose file decides this field");
-    } else if (entry.key != "images") {
+    } else if (entry.key != "images" && entry.key != "secrets") {
       part.set(entry.key, entry);
     }
     merge(fields, std::move(part));
@@ -201,6 +201,12 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   // Without any set-up, the faults would not wait for the services that depend on others.
   if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
   merge(scenario, std::move(own));
+  for (const auto& [name, value] : project.made_up_secrets) {
+    scenario.entry("options")
+        .entry("supervision")
+        .entry("made_up_secret")
+        .append({name + "=" + value, scenario.place});
+  }
   return scenario;
 }
 

@@ -9,6 +9,8 @@
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/explore/limit_endings.h"
+#include "sim/explore/manifest/manifest.h"
+#include "sim/explore/reproducer/moved_stalls.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {
@@ -120,10 +122,18 @@ trace::OutputDigest digest_of(const OutputLog& output, const RunResult& result,
   return digest;
 }
 
+void note_manifest(Reproducer& reproducer) {
+  if (!subject_of(reproducer.scenario).is_users_code) return;
+  reproducer.manifest = manifest_of_last_run(reproducer.scenario);
+  reproducer.is_edited = false;
+  add_sites_of_stalls(reproducer);
+}
+
 void note_output(Reproducer& reproducer, const RunResult& result) {
   constexpr size_t kChecksums = 64;  // they fill one line
   if (const ProgramOutput output = output_of_last_run(reproducer.scenario, result))
     reproducer.output = digest_of(*output, result, kChecksums);
+  note_manifest(reproducer);
 }
 
 ByteComparison compare_bytes(const ProgramOutput& first, const ProgramOutput& second) {

@@ -29,7 +29,12 @@ ProgramOutput output_of_last_run(const Scenario& scenario, const RunResult& resu
 trace::OutputDigest digest_of(const guest::OutputLog& output, const RunResult& result,
                               size_t max_checksums);
 
-// Stores such a digest in `reproducer`, whose run has just given `result` in this process.
+// Stores the manifest of the run that ended last in this process, with the sites of the script's
+// stalls. Does nothing for a built-in protocol.
+void note_manifest(Reproducer& reproducer);
+
+// Stores such a digest, and the manifest, in `reproducer`, whose run has just given `result` in
+// this process.
 void note_output(Reproducer& reproducer, const RunResult& result);
 
 struct ByteComparison {

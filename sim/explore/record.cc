@@ -1,7 +1,9 @@
 #include "sim/explore/record.h"
 
 #include "sim/explore/byte_comparison.h"
+#include "sim/explore/manifest/manifest.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/recheck.h"
 #include "sim/run/simulation.h"
 #include "sim/trace/recorder.h"
@@ -61,8 +63,12 @@ RunResult record_run(Runner& runner, const Scenario& scenario, uint64_t seed,
   const ProgramOutput output = output_of_last_run(scenario, result);
   trace::OutputDigest digest;
   if (output != nullptr) digest = digest_of(*output, result, /*max_checksums=*/SIZE_MAX);
-  recorder.finish(to_string(result.verdict),
-                  {.light = result.trace_hash, .output = output != nullptr ? &digest : nullptr});
+  std::optional<trace::Manifest> manifest;
+  if (provenance.has_manifest && subject_of(scenario).is_users_code)
+    manifest = manifest_of_last_run(scenario);
+  recorder.finish(to_string(result.verdict), {.light = result.trace_hash,
+                                              .output = output != nullptr ? &digest : nullptr,
+                                              .manifest = manifest ? &*manifest : nullptr});
   return result;
 }
 

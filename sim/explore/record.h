@@ -19,6 +19,7 @@ namespace seedbed {
 struct Provenance {
   std::string revision;
   std::vector<std::pair<std::string, std::string>> notes;  // name and text
+  bool has_manifest = false;                               // for a trace of programs that is kept
 };
 
 // Runs with what `options` say, and writes the trace as the run goes on. `write` is called outside

@@ -68,7 +68,7 @@ WorkerProcess::WorkerProcess(const Work& work) {
   const int error = errno;
   if (pid_ == 0) {
     close(ends[0]);
-    TemporaryRoot::move_to(folder_);
+    if (!folder_.empty()) TemporaryRoot::move_to(folder_);
     work_and_exit(work, {ends[1]});
   }
   close(ends[1]);

@@ -1,8 +1,12 @@
 #include "sim/guest/cache.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
+
+#include "sim/guest/call_log.h"
+#include "sim/guest/file_tree.h"
 
 namespace seedbed::guest {
 namespace {
@@ -19,7 +23,22 @@ std::vector<ChildCommand>& exempt_commands() {
   return commands;
 }
 
+std::map<std::pair<std::string, std::string>, std::set<std::string>>& kept_inputs() {
+  static std::map<std::pair<std::string, std::string>, std::set<std::string>> inputs;
+  return inputs;
+}
+
 }  // namespace
+
+void keep_inputs_of(const ChildCommand& command, const CallLog& log) {
+  kept_inputs().try_emplace({command.line, command.directory}, log.inputs());
+}
+
+void add_kept_inputs(const ChildCommand& command, CallLog& log) {
+  const auto kept = kept_inputs().find({command.line, command.directory});
+  if (kept == kept_inputs().end()) return;
+  for (const std::string& path : kept->second) log.note_input(path);
+}
 
 void keep_for_reuse(std::unique_ptr<Guest> guest) {
   auto& kept = kept_guests();
@@ -32,7 +51,9 @@ std::unique_ptr<Guest> start_or_reuse(GuestOptions options, Port& port) {
   auto& kept = kept_guests();
   std::erase_if(kept, [](const auto& guest) { return !guest->is_ours(); });
   const auto same = std::find_if(kept.begin(), kept.end(), [&](const auto& guest) {
-    return guest->options().command == options.command && guest->options().limits == options.limits;
+    return guest->options().command == options.command &&
+           guest->options().limits == options.limits &&
+           (guest->options().files->closed() == nullptr) == (options.files->closed() == nullptr);
   });
   if (same == kept.end()) return std::make_unique<Guest>(std::move(options), port);
   std::unique_ptr<Guest> guest = std::move(*same);

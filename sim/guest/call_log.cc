@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/child/host/host_view.h"
 #include "sim/core/join.h"
 #include "sim/guest/code/places.h"
 #include "sim/guest/trace/arch.h"
@@ -18,7 +19,7 @@ std::string cause_without_a_call(const std::set<std::string>& inputs) {
   if (!can_fix_addresses()) return "addresses are random here, and the program depends on them";
   std::vector<std::string> suspects;
   for (const std::string& path : inputs) {
-    if (may_use_random_instruction(path))
+    if (may_use_random_instruction(host_view().content_of(path)))
       suspects.push_back(std::filesystem::path(path).filename());
   }
   if (suspects.empty()) {
@@ -104,7 +105,7 @@ std::string first_difference(const CallLog& first, const CallLog& second) {
   return fmt::format("the first system call that differs is {}: {}\nlikely cause: {}\n", call, how,
                      read_a_change ? changed_files(first.first_results(), second.first_results(),
                                                    first.texts_[one->path])
-                                   : cause_without_a_call(first.inputs_));
+                                   : cause_without_a_call(first.inputs()));
 }
 
 }  // namespace seedbed::guest

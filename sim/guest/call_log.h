@@ -12,6 +12,7 @@
 
 #include "sim/core/time.h"
 #include "sim/guest/output_log.h"
+#include "sim/guest/run_inputs.h"
 
 namespace seedbed::guest {
 
@@ -33,8 +34,13 @@ class CallLog {
   TextId intern(const std::string& text);
   void add(const Entry& entry);
   // Notes that a program has read, executed or mapped this file of the host.
-  void note_input(const std::string& path) { inputs_.insert(path); }
-  const std::set<std::string>& inputs() const { return inputs_; }
+  void note_input(const std::string& path) { inputs_.files.insert(path); }
+  void note_examined(const std::string& path) { inputs_.examined.insert(path); }
+  void note_image(const std::string& role, const std::string& digest) {
+    inputs_.images[role] = digest;
+  }
+  const std::set<std::string>& inputs() const { return inputs_.files; }
+  const RunInputs& all_inputs() const { return inputs_; }
   // Forgets the calls and logs no more, because they depend on earlier runs.
   void abandon();
   OutputLog& output() { return output_; }
@@ -53,7 +59,7 @@ class CallLog {
   std::vector<Entry> entries_;
   std::vector<std::string> texts_{""};
   std::map<std::string, TextId> ids_;
-  std::set<std::string> inputs_;
+  RunInputs inputs_;
   bool abandoned_ = false;
   OutputLog output_;
 };

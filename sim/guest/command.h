@@ -30,6 +30,7 @@ struct Command {
   std::optional<int> last_status;
   // If it continues a template: the call with which that ends, such as "openat of /data".
   std::string template_end = {};
+  std::string directory = {};  // in which it has started
 };
 
 // "exited with status 1", or "was killed by signal 11 (Segmentation fault)".

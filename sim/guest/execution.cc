@@ -16,6 +16,7 @@
 #include "sim/guest/stalls/instruments.h"
 #include "sim/guest/trace/filter.h"
 #include "sim/guest/trace/host_memory.h"
+#include "sim/guest/trace/placement.h"
 #include "sim/guest/work/readings.h"
 
 namespace seedbed::guest {
@@ -111,9 +112,12 @@ class Stretch {
         return handle(next_stop());
       }
     }
-    if (tracee_.is_at_call_entry() && changes_only_memory(tracee_.registers().call()) &&
-        host_limits_memory())
-      return execute_memory_call();
+    if (tracee_.is_at_call_entry()) {
+      const SystemCall call = tracee_.registers().call();
+      if (changes_only_memory(call) && !kernel_.options.has_first_rules && needs_placement(call))
+        return place_mapping(call);
+      if (changes_only_memory(call) && host_limits_memory()) return execute_memory_call();
+    }
     return handle(with_traps([&] {
       // The filter lets the calls pass that could unblock a pending signal.
       has_pending ? tracee_.resume_to_boundary() : tracee_.resume(signal);
@@ -129,6 +133,13 @@ class Stretch {
     if (stop.kind != Stop::kCallBoundary) return handle(stop);
     thread_.process.was_refused_reservation |=
         judge_memory_call(tracee_.id(), call, tracee_.registers().result());
+    return pending_signals(thread_) == 0 || deliver_unblocked();
+  }
+
+  bool place_mapping(const SystemCall& call) {
+    const int64_t result = execute_with_placement(tracee_, call);
+    tracee_.finish_call(result);
+    thread_.process.was_refused_reservation |= judge_memory_call(tracee_.id(), call, result);
     return pending_signals(thread_) == 0 || deliver_unblocked();
   }
 

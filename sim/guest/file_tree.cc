@@ -19,6 +19,8 @@
 #include "sim/guest/data/saved_files.h"
 #include "sim/guest/data/storage.h"
 #include "sim/guest/description.h"
+#include "sim/guest/root/host_entries.h"
+#include "sim/guest/root/packed_host.h"
 #include "sim/guest/root/root_files.h"
 #include "sim/guest/trace/tracee.h"
 
@@ -40,18 +42,6 @@ void push_components(std::string_view path, std::vector<std::string>& pending) {
     if (!name.empty()) pending.emplace_back(name);
     path = path.substr(0, slash == std::string_view::npos ? 0 : slash);
   }
-}
-
-Location on_host(Location location) {
-  struct stat status {};
-  if (lstat(location.host_path().c_str(), &status) != 0) {
-    if (errno != ENOENT) throw CallError{note_host_error(errno)};
-    return location;
-  }
-  location.mode = status.st_mode;
-  std::error_code ignored;
-  if (S_ISLNK(location.mode)) location.target = fs::read_symlink(location.host_path(), ignored);
-  return location;
 }
 
 Location with_inode(std::string path, const std::shared_ptr<Inode>& inode) {
@@ -76,12 +66,15 @@ std::string path_in(const std::string& directory, const std::string& name) {
 }
 
 Attributes attributes_on_host(const Location& file) {
-  if (const PackedFile* const packed = file.packed) {
+  if (const PackedFile* const packed = file.packed; packed != nullptr && file.packed_as.empty()) {
     const std::chrono::seconds time(packed->modified);
     return {packed->user, packed->group, false, time, time, time};
   }
   Attributes attributes{.has_host_mode = true};
-  if (struct stat status{}; S_ISREG(file.mode) && stat(file.host_path().c_str(), &status) == 0) {
+  if (!S_ISREG(file.mode) || file.has_fixed_time) return attributes;
+  struct stat status {};
+  if (file.packed != nullptr) status.st_mtim = {file.packed->modified, file.packed->nanoseconds};
+  if (file.packed != nullptr || stat(file.host_path().c_str(), &status) == 0) {
     attributes.accessed = attributes.modified = attributes.changed =
         std::chrono::seconds(status.st_mtim.tv_sec) + Duration(status.st_mtim.tv_nsec);
   }
@@ -91,7 +84,7 @@ Attributes attributes_on_host(const Location& file) {
 Inode::~Inode() {
   const ChildDoor door;
   if (memory >= 0) {
-    close(memory);
+    ::close(memory);
   } else if (!content.empty()) {
     SavedFiles::remove(content);
   }
@@ -117,10 +110,24 @@ FileTree::~FileTree() {
 void FileTree::set_root(std::shared_ptr<const RootFiles> root) {
   own_root_ = std::move(root);
   shared_.clear();
+  closed_ = nullptr;
+}
+
+void FileTree::close(std::shared_ptr<const ClosedEnvironment> closed) {
+  closed_ = std::move(closed);
+  for (std::string& path : shared_) path = shown(path);
+}
+
+std::string FileTree::shown(std::string text) const {
+  return closed_ == nullptr ? std::move(text) : closed_->shown(std::move(text));
 }
 
 // What lies under the node's own entry at `path`.
 Location FileTree::unchanged(std::string path) const {
+  if (closed_ != nullptr) {
+    const bool is_in_shared_path = is_shared(path);
+    return on_closed_host(*closed_, std::move(path), is_in_shared_path);
+  }
   if (own_root_ == nullptr) return on_host({.path = std::move(path)});
   Location location = own_root_->find(std::move(path));
   return location.packed != nullptr || location.source.empty() ? location : on_host(location);
@@ -240,17 +247,10 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
   if (directory.is_virtual) return listing;
   const Location lower =
       own_root_ == nullptr ? Location{.source = directory.path} : own_root_->find(directory.path);
-  if (directory.shows_host() && !lower.source.empty()) {
-    std::error_code error;
-    for (fs::directory_iterator entry(lower.source, error); !error && entry != end(entry);
-         entry.increment(error)) {
-      std::error_code ignored;
-      listing[entry->path().filename()] = entry->is_symlink(ignored)        ? S_IFLNK
-                                          : entry->is_directory(ignored)    ? S_IFDIR
-                                          : entry->is_regular_file(ignored) ? S_IFREG
-                                                                            : 0;
-    }
-    if (error) throw CallError{note_host_error(error.value())};
+  if (directory.shows_host() && closed_ != nullptr) {
+    list_on_closed_host(*closed_, directory.path, listing);
+  } else if (directory.shows_host() && !lower.source.empty()) {
+    list_on_host(lower.source, listing);
   }
   if (directory.shows_host() && own_root_ != nullptr) own_root_->list(lower, listing);
   const std::string prefix = below(directory.path);
@@ -280,7 +280,7 @@ std::string FileTree::new_content() {
   std::string path = fmt::format("{}/{}", folder_, next_inode_);
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0700);
   if (file < 0) throw CallError{note_host_error(errno)};
-  close(file);
+  ::close(file);
   return path;
 }
 
@@ -290,8 +290,10 @@ void FileTree::set_entry(const std::string& path, std::shared_ptr<Inode> inode) 
   if (entry != nullptr) --entry->links;
   entry = std::move(inode);
   if (entry != nullptr) return;
-  const Location lower = own_root_ == nullptr ? Location{.source = path} : own_root_->find(path);
-  if (struct stat status{}; lower.packed == nullptr && lstat(lower.source.c_str(), &status) != 0)
+  Location lower = own_root_ == nullptr ? Location{.source = path} : own_root_->find(path);
+  if (closed_ != nullptr && is_within(path, std::string(ClosedEnvironment::kRoot)))
+    lower.source = closed_->on_host(path);
+  if (lower.packed == nullptr && (lower.source.empty() || type_on_host(lower.source) == 0))
     entries_.erase(path);  // there is nothing to hide
 }
 
@@ -323,6 +325,7 @@ void FileTree::make_private(Location& file, bool keeps_content) {
   if (copies && access(original.c_str(), R_OK) != 0) throw CallError{note_host_error(errno)};
   create(file, file.mode, attributes_on_host(file));
   file.packed = nullptr;
+  file.packed_as.clear();
   note_copy(file);
   file.inode->number = inode_number_of(file.path);
   file.inode->shows_host = S_ISDIR(file.mode);

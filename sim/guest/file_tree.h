@@ -26,6 +26,10 @@
 #include "sim/guest/file_attributes.h"
 #include "sim/guest/files/lock_table.h"
 
+namespace seedbed {
+struct ClosedEnvironment;
+}
+
 namespace seedbed::guest {
 
 class Call;
@@ -79,9 +83,11 @@ struct Location {
   // Makes the file up again, with its present content. Null if that never changes.
   std::optional<Location> (*refresh)(const Call& call, const std::string& path) = nullptr;
 
-  // Of an unchanged file in a tree with RootFiles:
-  std::string source;                  // where the host has it; empty for a folder of the image
-  const PackedFile* packed = nullptr;  // null unless it is part of the image
+  // Of an unchanged file that the host does not have at `path`:
+  std::string source;                  // where the host has it; empty for a folder of an image
+  const PackedFile* packed = nullptr;  // null unless it is part of an image or a bundle
+  std::string packed_as;               // in a bundle: where the machine that packed it had it
+  bool has_fixed_time = false;         // see on_closed_host()
 
   bool exists() const { return mode != 0; }
   bool is_unlinked() const { return inode != nullptr && inode->links == 0; }
@@ -91,6 +97,8 @@ struct Location {
     if (inode != nullptr) return inode->content;
     return packed != nullptr || !source.empty() ? source : path;
   }
+  // The path of an unchanged file in host_view(); empty if it is part of an image.
+  const std::string& name_on_host() const { return packed == nullptr ? host_path() : packed_as; }
   // A copy has the id of its origin, so that locks and watches go on.
   FileId id() const;
 };
@@ -123,6 +131,11 @@ class FileTree {
   // Puts `root` in the place of the host's files, before the tree is used. No path is then shared.
   void set_root(std::shared_ptr<const RootFiles> root);
   const RootFiles* own_root() const { return own_root_.get(); }
+  // Shows the project at its fixed path, before the tree is used. A root of its own overrides that.
+  void close(std::shared_ptr<const ClosedEnvironment> closed);
+  const std::shared_ptr<const ClosedEnvironment>& closed() const { return closed_; }
+  // `text` with the paths that programs see in place of the host's.
+  std::string shown(std::string text) const;
 
   // Walks the absolute `path`. Only its last component may be absent.
   Location resolve(const std::string& path, Follow follow, const PathWalker& walker) const;
@@ -193,7 +206,8 @@ class FileTree {
   void set_entry(const std::string& path, std::shared_ptr<Inode> inode);
 
   std::vector<std::string> shared_;
-  std::shared_ptr<const RootFiles> own_root_;  // may be null
+  std::shared_ptr<const RootFiles> own_root_;        // may be null
+  std::shared_ptr<const ClosedEnvironment> closed_;  // null if the environment is inherited
   // By path. A null entry hides a file of the host. A private directory hides all that the host has
   // below it, unless it stands for a directory of the host (Inode::shows_host).
   std::map<std::string, std::shared_ptr<Inode>> entries_;

@@ -13,10 +13,13 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host/closed_environment.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/variables.h"
 #include "sim/guest/calls/execve.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/root/loader.h"
+#include "sim/guest/root/packed_host.h"
 #include "sim/guest/root/root_files.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/stalls/instruments.h"
@@ -84,6 +87,22 @@ void change_auxiliary_vector(Thread& thread, const std::map<uint64_t, uint64_t>&
   thread.tracee.write(find_auxiliary_vector(thread.tracee), vector);
 }
 
+// Undoes the change by which the kernel has found the loader of a bundle.
+void restore_path_of_loader(Kernel& kernel, Thread& thread, const Image& image) {
+  const PackedProgram& program = *image.packed_program;
+  if (program.copy.empty()) return;
+  kernel.mapped_names[program.copy] = image.file.path;
+  kernel.mapped_names[program.loader_content] = program.loader_path;
+  const std::string& vector = thread.process.auxiliary_vector;
+  for (size_t offset = 0; offset < vector.size(); offset += sizeof(Elf64_auxv_t)) {
+    Elf64_auxv_t entry{};
+    std::memcpy(&entry, &vector[offset], sizeof(entry));
+    if (entry.a_type != AT_ENTRY) continue;
+    Address address = entry.a_un.a_val + program.distance_from_entry;
+    for (const char byte : program.replaced_bytes) thread.tracee.write_code(address++, byte);
+  }
+}
+
 // Maps the vDSO, and moves the heap and later mappings by distances that the seed chooses.
 void arrange_memory(Kernel& kernel, Tracee& tracee) {
   const int64_t vdso = tracee.execute_at_entry_point(call_that_maps_vdso());
@@ -128,18 +147,18 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
   std::error_code ignored;
   process.executable =
       std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process.host_id), ignored);
-  const bool has_own_root = kernel.options.files->own_root() != nullptr;
-  if (file.inode != nullptr || has_own_root)
+  if (file.inode != nullptr || !file.source.empty())
     process.executable = kernel.mapped_names[file.host_path()] = file.path;
   if (image.loader) kernel.mapped_names[image.loader->host_path()] = image.loader->path;
   note_executed(kernel, file);
-  if (!has_own_root) note_executed(kernel, {.path = process.executable});
+  if (file.source.empty()) note_executed(kernel, {.path = process.executable});
 }
 
 Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& command, pid_t host_id,
                            const std::string& directory) {
   const int id = command->first_process = kernel.next_id++;
   command->processes = 1;
+  command->directory = directory;
   Process& process = *kernel.processes.emplace_back(
       std::make_unique<Process>(Process{.id = id,
                                         .host_id = host_id,
@@ -160,18 +179,40 @@ Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& comma
   return process;
 }
 
-// Executes the command that `how` describes, in a tree with its own root.
-void execute_in_root(Kernel& kernel, Thread& thread, const Launch& how) {
+// Executes the command that `how` describes, where the kernel would find other files.
+void execute_in_tree(Kernel& kernel, Thread& thread, const Launch& how) {
   const std::string& name = how.arguments.front();
   Variables variables;
   apply_changes(how.environment, variables);
   const int64_t result = execute_first_program({kernel, thread, thread.tracee.registers().call()},
                                                name, variables["PATH"]);
   if (result == 0) return;
+  if (kernel.options.files->own_root() == nullptr)
+    throw std::system_error(static_cast<int>(-result), std::generic_category());
   throw ChildFailure(fmt::format(
       "could not be started in its image: {}",
       result == -ENOENT ? fmt::format("there is no program {}, or its interpreter is missing", name)
                         : std::strerror(static_cast<int>(-result))));
+}
+
+// The variables of a command that starts in `directory`.
+std::vector<std::string> environment_of(Kernel& kernel, const ChildCommand& line,
+                                        const std::string& directory) {
+  const FileTree& files = *kernel.options.files;
+  // With one processor, Go's scheduler makes a fraction of the system calls. But then no goroutine
+  // runs while another is stalled.
+  const int go_processors = kernel.port->stall_plan().kinds == 0 ? 1 : kernel.options.processors;
+  std::optional<std::vector<std::string>> base;
+  if (files.own_root() != nullptr) base = files.own_root()->environment;
+  std::vector<std::string> changes = line.environment;
+  if (files.closed() != nullptr) {
+    base = files.closed()->variables_for(line);
+    for (std::vector<std::string>* texts : {&*base, &changes}) {
+      for (std::string& text : *texts) text = files.shown(text);
+    }
+  }
+  return program_environment(directory, kernel.random_bits(), changes, go_processors,
+                             base ? &*base : nullptr);
 }
 
 }  // namespace
@@ -183,8 +224,10 @@ SystemCall call_that_maps_vdso() {
 }
 
 void note_executed(Kernel& kernel, const Location& file) {
-  if (kernel.options.log == nullptr || file.packed != nullptr) return;
-  kernel.options.log->note_input(file.source.empty() ? file.path : file.source);
+  const std::string& name = file.inode != nullptr ? file.inode->origin : file.name_on_host();
+  if (name.empty()) return;
+  host_view().note(name, HostUse::kProgram);
+  if (kernel.options.log != nullptr) kernel.options.log->note_input(name);
 }
 
 int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Image& image) {
@@ -198,6 +241,7 @@ int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const
   if (!thread.tracee.registers().is_64_bit())
     throw ChildFailure("is a 32-bit program, which needs --level unmodified,");
   rewrite_auxiliary_vector(kernel, thread, image);
+  if (image.packed_program != nullptr) restore_path_of_loader(kernel, thread, image);
   arrange_memory(kernel, thread.tracee);
   if (image.loader)
     change_auxiliary_vector(thread, map_program(kernel, thread.tracee, image.file, *image.loader));
@@ -216,28 +260,31 @@ void start_program(Kernel& kernel) {
 void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command) {
   if (++kernel.commands_started == 1) kernel.instruments = Instruments::make(kernel);
-  // With one processor, Go's scheduler makes a fraction of the system calls. But then no goroutine
-  // runs while another is stalled.
-  const int go_processors = kernel.port->stall_plan().kinds == 0 ? 1 : kernel.options.processors;
   Launch how{.arguments = words_of(line),
              .vdso = kernel.vdso.descriptor(),
-             .has_instruments = kernel.instruments != nullptr};
+             .has_instruments = kernel.instruments != nullptr,
+             .places_mappings = !kernel.options.has_first_rules};
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
-    const RootFiles* const root = kernel.options.files->own_root();
+    const FileTree& files = *kernel.options.files;
+    const RootFiles* const root = files.own_root();
+    const PackedHost* const packed = PackedHost::active();
     how.directory = root == nullptr ? start_directory(line) : "/";
-    const std::string directory = root == nullptr ? how.directory : root->start_directory;
-    how.executable = find_on_path(how.arguments.front(), how.directory, line.environment);
-    how.environment =
-        program_environment(directory, kernel.random_bits(), line.environment, go_processors,
-                            root == nullptr ? nullptr : &root->environment);
+    const std::string directory =
+        root == nullptr ? files.shown(how.directory) : root->start_directory;
+    for (std::string& word : how.arguments) word = revealed(files.shown(word));
+    if (root == nullptr)
+      how.executable = find_on_path(how.arguments.front(), how.directory, line.environment);
+    how.environment = environment_of(kernel, line, directory);
+    if (packed != nullptr) how.directory = packed->program_folder;
     pin_supervisor();
     const Tracee tracee = launch(how);
     Process& process = add_first_process(kernel, command, tracee.id(), directory);
     Thread& thread = kernel.add_thread(process, process.id, tracee.id());
     thread.tracee = tracee;
     thread.lineage = std::to_string(kernel.commands_started);
-    if (root != nullptr) return execute_in_root(kernel, thread, how);
+    if (root != nullptr || files.closed() != nullptr || packed != nullptr)
+      return execute_in_tree(kernel, thread, how);
     const Location file{
         .path = (std::filesystem::path(how.directory) / how.executable).lexically_normal()};
     const int64_t result =

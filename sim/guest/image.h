@@ -16,6 +16,8 @@ void start_program(Kernel& kernel);
 void start_command(Kernel& kernel, const ChildCommand& line,
                    const std::shared_ptr<Command>& command);
 
+struct PackedProgram;
+
 struct Image {
   // The file that the kernel executes.
   const Location& first_file() const { return loader ? *loader : file; }
@@ -23,6 +25,7 @@ struct Image {
   Location file;
   std::string name;                               // the path that the program gave
   std::optional<Location> loader = std::nullopt;  // see root/loader.h
+  const PackedProgram* packed_program = nullptr;  // see root/packed_host.h
 };
 
 SystemCall call_that_maps_vdso();

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "sim/core/random.h"
 #include "sim/core/time.h"
@@ -42,6 +43,8 @@ class Port {
   // The plan must not change. Threads stall only while may_stall() is true.
   virtual StallPlan stall_plan() { return {}; }
   virtual bool may_stall() { return false; }
+  // The offsets in the file called `module` at which a replay has yet to stall.
+  virtual std::vector<uint64_t> listed_stall_sites(std::string_view /*module*/) { return {}; }
   // The length of the stall at that visit of a point, or zero.
   virtual Duration choose_stall(std::string_view /*point*/, uint64_t /*visit*/, Ratio /*odds*/,
                                 Duration /*longest*/) {

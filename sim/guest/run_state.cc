@@ -1,5 +1,7 @@
 #include "sim/guest/run_state.h"
 
+#include <sys/utsname.h>
+
 #include <filesystem>
 #include <stdexcept>
 #include <system_error>
@@ -7,10 +9,13 @@
 
 #include "sim/child/child.h"
 #include "sim/core/guard.h"
+#include "sim/guest/code/places.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/strace/strace.h"
+#include "sim/guest/trace/arch.h"
+#include "sim/guest/trace/launch.h"
 
 namespace seedbed::guest {
 namespace {
@@ -18,6 +23,7 @@ namespace {
 // Runs only write to these, so no run depends on them.
 struct Observers {
   CallLog last_log;
+  RunInputs last_inputs;
   std::shared_ptr<OutputLog> last_output;
   std::string written_file;
   KeepFiles* keep_files = nullptr;
@@ -35,6 +41,7 @@ RunState::~RunState() {
   const ChildDoor door;
   Strace::stop();
   observers().last_output = std::make_shared<OutputLog>(std::move(log_->output()));
+  observers().last_inputs = log_->all_inputs();
   observers().last_log = std::exchange(*log_, {});
   for (const auto& [node, files] : files_) {
     if (written_file_.empty()) written_file_ = files->any_private_file();
@@ -43,7 +50,8 @@ RunState::~RunState() {
   KeepFiles* const keep = std::exchange(observers().keep_files, nullptr);
   if (keep == nullptr) return;
   try {
-    for (const auto& [node, files] : files_) files->copy_to(keep->folder_ + "/" + node, directory_);
+    for (const auto& [node, files] : files_)
+      files->copy_to(keep->folder_ + "/" + node, files->shown(directory_));
   } catch (const std::runtime_error& error) {
     keep->error_ = error.what();
   }
@@ -76,6 +84,19 @@ void RunState::discard_files(const std::string& node) {
 }
 
 const std::string& file_written_in_last_run() { return observers().written_file; }
+
+const RunInputs& last_inputs() { return observers().last_inputs; }
+
+MachineFacts facts_of_machine() {
+  utsname system{};
+  uname(&system);
+  return {.processor = arch::is_ported() ? arch::describe_processor() : system.machine,
+          .kernel = system.release,
+          .hides_rdrand = arch::is_ported() && arch::can_trap_cpuid(),
+          .fixes_addresses = can_fix_addresses()};
+}
+
+bool may_use_rdrand(const std::string& file) { return may_use_random_instruction(file); }
 
 CallLog take_last_log() { return std::exchange(observers().last_log, {}); }
 

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "sim/child/host/host_view.h"
 #include "sim/core/check.h"
 #include "sim/core/host/shortage.h"
 #include "sim/image/fetch.h"
@@ -47,9 +48,21 @@ std::filesystem::path path_of_image(const ImageName& wanted) {
   return built[recipe];
 }
 
+PackedImages& packed_images() {
+  static PackedImages images;
+  return images;
+}
+
 }  // namespace
 
+void use_packed_images(PackedImages images) { packed_images() = std::move(images); }
+
 std::shared_ptr<const Image> load_image(const ImageName& wanted) {
+  if (host_view().is_packed()) {
+    const auto packed = packed_images().find({wanted.name, wanted.directory});
+    if (packed != packed_images().end()) return packed->second;
+    throw ConfigError(fmt::format("the bundle lacks the image {}", wanted.name));
+  }
   static std::map<std::string, std::shared_ptr<const Image>> loaded;
   try {
     const std::filesystem::path path = path_of_image(wanted);

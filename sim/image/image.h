@@ -6,6 +6,7 @@
 // See docs/reference/images.md.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -25,6 +26,11 @@ struct Image {
   std::string user;       // may be empty
   std::shared_ptr<const guest::PackedFiles> files;
 };
+
+// The images of a bundle, by the name and the directory of their ImageName.
+using PackedImages = std::map<std::pair<std::string, std::string>, std::shared_ptr<const Image>>;
+// While host_view() is a bundle, load_image() has only these.
+void use_packed_images(PackedImages images);
 
 // Blocks in real time while it builds, fetches and unpacks what the cache lacks. A process reads
 // each image once. Throws ConfigError. Within a run, the caller must hold a ChildDoor.

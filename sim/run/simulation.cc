@@ -22,6 +22,7 @@
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/run_hold.h"
 #include "sim/run/plan/settling.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
@@ -377,6 +378,11 @@ void Simulation::add_faults(const FaultPlan& more) {
   if (subject_of(scenario_).has_own_io) {
     options.programs = setup_.views->get<ProgramFaults>();
     scheduler_.stream().watch(*setup_.views->get<FaultCommands>());
+    setup_.views->get<RunHold>()->end_faults = [this] {
+      injector_->reduce_to({});
+      if (script_ != nullptr) choices_.draw_faults(seed_);  // forgets the list
+      choices_.replay_faults({});
+    };
   }
   const bool branches = script_ != nullptr && script_->branch_size() > 0;
   options.takes_more = branches;
@@ -523,6 +529,7 @@ void Simulation::direct() {
   } else {
     scheduler_.sleep(settle_time(scenario_.data));
   }
+  if (subject_of(scenario_).has_own_io && setup_.views->get<RunHold>()->is_held) return;
   scheduler_.stop(RunEnd::kCompleted);
 }
 

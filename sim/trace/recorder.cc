@@ -166,6 +166,7 @@ void Recorder::finish(std::string_view verdict, RunHashes hashes) {
   footer.set_light_hash(hashes.light);
   footer.set_full_hash(hashes.full);
   if (hashes.output != nullptr) *footer.mutable_output() = *hashes.output;
+  if (hashes.manifest != nullptr) *footer.mutable_manifest() = *hashes.manifest;
   footer.set_verdict(std::string(verdict));
   write_frame(static_cast<char>(FrameType::kFooter), footer.SerializeAsString());
 }

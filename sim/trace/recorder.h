@@ -27,6 +27,7 @@ namespace seedbed {
 
 namespace trace {
 class Header;  // sim/trace/trace.proto
+class Manifest;
 class OutputDigest;
 }  // namespace trace
 
@@ -39,6 +40,7 @@ struct RunHashes {
   uint64_t light = 0;  // EventStream::hash()
   uint64_t full = 0;   // FullHash::value()
   const trace::OutputDigest* output = nullptr;
+  const trace::Manifest* manifest = nullptr;
 };
 
 class Recorder final : public EventSink {

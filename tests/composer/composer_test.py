@@ -266,8 +266,8 @@ class Findings(Case):
         self.assertIn("the same run, event by event", report)
         self.assertRegex(report, r"\d\.\d+ s .*#9 finally_check starts")
         self.project.commands(anytime_idle="false")
-        self.assertIn("anytime_idle is not what was recorded",
-                      self.project.seedbed("replay", "small.repro").stdout)
+        self.assertRegex(self.project.seedbed("replay", "small.repro").stdout,
+                         "have changed: .*anytime_idle")
 
     def test_a_failing_assertion_is_caught_and_replays_after_a_crash_of_the_composer(self):
         self.project.commands(parallel_driver_a=assertion("no debt", False))

@@ -182,7 +182,7 @@ TEST_F(Nodes, AFileThatChangesBetweenTwoRunsIsNamed) {
   EXPECT_EQ(run("--record r.repro --trace t.seedtrace").code, 0);
   shell.write("node.py", "import os; os.system('sleep 1')\n" + shell.read("node.py"));
   for (const std::string record : {"r.repro", "t.seedtrace"})
-    EXPECT_TRUE(contains(seedbed("replay " + record).out, "node.py, which a node reads, is newer"));
+    EXPECT_TRUE(contains(seedbed("replay " + record).out, "have changed: node.py"));
 }
 
 TEST_F(Nodes, RdrandIsDetectedAndNamed) {

@@ -207,11 +207,25 @@ class Runs(Case):
         reproducer = self.folder / "run.repro"
         self.seedbed(FOUND, "run", "s.textproto", "--seed", "1", "--record", reproducer)
         old, new = (digest(configuration([base()], Cmd=["sh", "-c", f"exit {n}"])) for n in (3, 4))
-        self.assertIn(f"# image {old} app", reproducer.read_text())
-        self.assertNotIn("its digest was", self.seedbed(FOUND, "replay", reproducer).stdout)
+        self.assertIn(f'image {{ name: "app" digest: "{old}" }}', reproducer.read_text())
+        self.assertNotIn("differ", self.seedbed(FOUND, "replay", reproducer).stdout)
         self.write_image(base(), Cmd=["sh", "-c", "exit 4"])
         report = self.start("replay", reproducer).stdout
+        self.assertIn("the images of these roles differ: app", report)
+        # Release 0.4.0 had a comment in place of the manifest.
+        text = reproducer.read_text().split("\nmanifest {")[0]
+        reproducer.write_text(f"{text}\n# The hashes of the programs\n# image {old} app\n")
+        report = self.start("replay", reproducer).stdout
         self.assertIn(f"its digest was {old}, and is {new}", report)
+
+    def test_a_bundle_needs_no_image(self):
+        self.write_image(base(), Cmd=["sh", "-c", "ls /bin >&2; sleep 1; exit 3"])
+        self.write_scenario()
+        self.seedbed(FOUND, "run", "s.textproto", "--seed", "1", "--record", "run.repro")
+        self.seedbed(PASS, "pack", "run.repro")
+        self.write_image(base(), Cmd=["sh", "-c", "exit 4"])
+        shutil.rmtree(self.cache)
+        self.assertIn("the same run", self.seedbed(FOUND, "replay", "run.bundle").stdout)
 
 
 class Layers(Case):

@@ -284,12 +284,12 @@ class Records(Case):
         self.seedbed("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
         small = (self.folder / "small.repro").read_text()
         self.assertEqual(small.count("  fault {"), 1, small)
-        self.assertRegex(small, r"# program \w{16} s\.sh\n")
+        self.assertRegex(small, r'project { name: "s.sh" digest: "\w{12}" }')
         replayed = self.seedbed("replay", "small.repro").stdout
         self.assertIn("the same run, event by event", replayed)
         self.assertNotIn("changed", replayed)
         self.write("s.sh", "exec sleep 1000\n")
-        self.assertIn("s.sh is not what was recorded", self.seedbed("replay", "small.repro").stdout)
+        self.assertIn("have changed: s.sh", self.seedbed("replay", "small.repro").stdout)
 
     def test_a_hunt_continues_from_its_store_until_the_program_changes(self):
         self.write("s.sh", "exec sleep 1000\n")

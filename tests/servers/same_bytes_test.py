@@ -189,10 +189,10 @@ class Records(Case):
 
     def test_a_changed_input_is_named_with_its_first_effect(self):
         (self.folder / "value").write_text("9876543210\n")
-        for file, code in (("t", 6), ("r", 0)):
-            report = self.seedbed("replay", file, code=code)
+        for file in "t", "r":
+            report = self.seedbed("replay", file)
             self.assertIn("were written, first in n2's write of 11 bytes to /tmp/private", report)
-            self.assertIn("value, which a node reads, is newer", report)
+            self.assertIn("have changed: value", report)
 
     def test_a_reproducer_without_a_digest_says_so(self):
         file = self.folder / "r"

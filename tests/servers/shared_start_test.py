@@ -62,7 +62,7 @@ class SharedStart(unittest.TestCase):
         return output
 
     def snapshots(self):
-        return list(self.temporary.glob("seedbed-snapshot-*"))
+        return list(self.temporary.glob("*/seedbed-snapshot-*"))
 
     def wait_until(self, condition):
         deadline = time.monotonic() + 200

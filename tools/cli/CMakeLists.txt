@@ -12,7 +12,7 @@ add_custom_target(seedbed_revision
 # The code of the commands that need the optional parts, which a lean program leaves out (see
 # common/partial_program.h). Their options stay in seedbed::cli, so that help is always complete.
 file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} optional_parts.cc
-  check/*.cc compose/*.cc coverage/*.cc exec/*.cc exec/suite/*.cc learn/*.cc real/*.cc
+  bundle/*.cc check/*.cc compose/*.cc coverage/*.cc exec/*.cc exec/suite/*.cc learn/*.cc real/*.cc
   run/debug/*.cc)
 list(REMOVE_ITEM optional learn/course.cc)  # `init` uses it
 

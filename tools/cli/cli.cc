@@ -11,6 +11,9 @@
 #include <sstream>
 #include <system_error>
 
+#include "sim/child/host/host_view.h"
+#include "sim/child/secrets/secrets.h"
+#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/core/host/shortage.h"
@@ -18,6 +21,7 @@
 #include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
+#include "tools/cli/bundle/verb.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/output_file.h"
@@ -99,10 +103,10 @@ class CommandLine {
     app_.set_version_flag("--version", version_line(context.program));
     app_.formatter(help_formatter());
     for (const auto add :
-         {add_list,   add_run,     add_hunt,    add_test,      add_merge,   add_compare,
-          add_choose, add_replay,  add_shrink,  add_explain,   add_regress, add_check,
-          add_show,   add_state,   add_analyze, add_diff,      add_export,  add_serve,
-          add_init,   add_compose, add_learn,   add_completion}) {
+         {add_list,   add_run,    add_hunt,    add_test,    add_merge,     add_compare,
+          add_choose, add_replay, add_shrink,  add_explain, add_regress,   add_pack,
+          add_check,  add_show,   add_state,   add_analyze, add_diff,      add_export,
+          add_serve,  add_init,   add_compose, add_learn,   add_completion}) {
       add(app_, context_, &chosen_);
     }
     if (is_seedbed_with("servers", context)) add_exec(app_, context_, &chosen_, exec_command_);
@@ -183,6 +187,24 @@ class CommandLine {
   Command chosen_;
 };
 
+// An installed copy has bin/seedbed beside share/seedbed/scenarios.
+std::filesystem::path installed_scenarios_of(const Context& context) {
+  return std::filesystem::path(context.executable).parent_path() / "../share/seedbed/scenarios";
+}
+
+// Empty if there are none. The scenarios of another program are its user's own.
+std::string ready_scenarios_of(const Context& context) {
+  std::vector<std::string> folders{installed_scenarios_of(context)};
+  const std::vector<std::string>& own = context.program.scenario_directories;
+  if (context.program.name == Program().name)
+    folders.insert(folders.begin(), own.begin(), own.end());
+  for (const std::string& folder : folders) {
+    if (auto found = folder.empty() ? std::nullopt : view_of_machine().canonical(folder))
+      return *found;
+  }
+  return "";
+}
+
 int guarded(const std::string& name, const std::function<int()>& body) {
   const auto fail = [&](std::string_view kind, std::string_view what, ExitCode code) {
     std::fflush(stdout);
@@ -224,10 +246,7 @@ ScenarioFiles Context::scenario_files(const std::optional<std::string>& replacem
   for (const std::string& directory : program.scenario_directories) {
     directories.push_back({.path = directory, .found_from_everywhere = true});
   }
-  // Of an installed copy: bin/seedbed beside share/seedbed/scenarios.
-  directories.push_back(
-      {.path = std::filesystem::path(executable).parent_path() / "../share/seedbed/scenarios",
-       .found_from_everywhere = true});
+  directories.push_back({.path = installed_scenarios_of(*this), .found_from_everywhere = true});
   return ScenarioFiles(directories);
 }
 
@@ -249,6 +268,8 @@ int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protoc
   install_crash_handler();
   Relaunch relaunch({argv + 1, argv + argc}, program);
   try {
+    const TemporaryRoot temporary_files;
+    remember_secrets(variables_of_process());
     const TurnWatch watch;
     const SafeOutput safe(Terminal::detect());
     return guarded(program.name, [&] {
@@ -257,6 +278,7 @@ int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protoc
                             .executable = std::filesystem::read_symlink("/proc/self/exe").string(),
                             .called = shell_word(program.called.empty() ? argv[0] : program.called),
                             .terminal = Terminal::detect()};
+      view_of_machine().ready_scenarios = ready_scenarios_of(context);
       set_report_width(context.terminal.report_width);
       return CommandLine(argc, argv, context).execute(relaunch);
     });

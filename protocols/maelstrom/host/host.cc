@@ -60,7 +60,9 @@ Host::Host(Env& env, Directory directory, HostOptions options)
       recorder_(std::make_unique<programs::Recorder>(env, options_.records_operations)),
       turn_ended_(env.scheduler()),
       next_serial_(first_message_id(env.incarnation())),
-      for_debugger_(env.scheduler(), env.self(), [this] { return freeze(); }) {
+      for_debugger_(
+          env.scheduler(), env.self(), [this] { return freeze(); },
+          [this](Inspection& inspection) { inspect_node(runner_options_, inspection); }) {
   if (options_.records != wire::ALL) recorder_->distrust(options_.records == wire::OBSERVATIONS);
 }
 

@@ -45,7 +45,7 @@ class ExecHost final : public Process {
     emit(exec_names::kExit, *job_->status, "");
     if (!job_->succeeded())
       machine_.break_down({.cause = Cause::kExit, .what = guest::describe_status(*job_->status)});
-    env_.scheduler().stop(RunEnd::kCompleted);
+    machine_.end_run();
   }
 
  private:

@@ -27,6 +27,7 @@ enum class Shortage : uint8_t {
   kProcesses,
   kMemory,
   kKilled,
+  kNotPacked,  // the host is a bundle
 };
 
 // A clause with the cause and the remedy. It enters traces, so it has no path and no figure.
@@ -49,6 +50,9 @@ constexpr const char* describe_shortage(Shortage shortage) {
     case Shortage::kKilled:
       return "a process was killed from outside, as when the host runs out of memory (give the "
              "machine or container more, or use fewer --workers)";
+    case Shortage::kNotPacked:
+      return "a program read a file whose content is not in the bundle (pack it again with "
+             "--include)";
   }
   return "";
 }

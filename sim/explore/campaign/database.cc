@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "sim/child/secrets/secrets.h"
+
 namespace seedbed {
 namespace {
 
@@ -50,8 +52,11 @@ void Statement::set(int place, uint64_t value) {
 }
 
 void Statement::set(int place, std::string_view value) {
-  require(database_, sqlite3_bind_text(statement_, place, value.data(),
-                                       static_cast<int>(value.size()), SQLITE_TRANSIENT));
+  // Build servers keep stores, and the texts of findings quote programs.
+  const std::string text = masked(std::string(value));
+  require(database_,
+          sqlite3_bind_text(statement_, place, value.data() == nullptr ? nullptr : text.data(),
+                            static_cast<int>(text.size()), SQLITE_TRANSIENT));
 }
 
 Database::Database(const std::string& path, Mode mode) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/limit_endings.h"
 #include "sim/run/draw.h"
@@ -93,6 +94,7 @@ void Confirmation::confirm_logged(const Trial& trial, TrialResult& tried) {
   Reproducer& found = tried.finding.emplace(trial.reproducer());
   found.script = runner_.script();
   note_result(found, tried.result, "");
+  note_manifest(found);
 }
 
 void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
@@ -107,6 +109,7 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   if (!is_stopped && !needs_replay && tried.result.verdict == Verdict::kViolation &&
       !listed_.insert(kind_of(tried.result)).second) {
     note_result(found, tried.result, "");
+    note_manifest(found);
     tried.finding = std::move(found);
     return;
   }
@@ -128,6 +131,7 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
        stalls_without_faults(found)))
     return;
   note_result(found, whole, "");
+  note_manifest(found);
   tried.result = whole;
   tried.finding = std::move(found);
 }

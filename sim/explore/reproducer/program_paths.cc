@@ -6,7 +6,12 @@
 #include <vector>
 
 #include "sim/child/command.h"
+#include "sim/child/host/host_view.h"
+#include "sim/child/host/project.h"
+#include "sim/child/quoted_word.h"
+#include "sim/core/join.h"
 #include "sim/run/plan/composer_role.h"
+#include "sim/run/plan/option_value.h"
 #include "sim/run/plan/program_roles.h"
 
 namespace seedbed {
@@ -37,6 +42,78 @@ std::string way_to(const fs::path& target, const fs::path& start) {
   return is_as_good ? as_written : physical;
 }
 
+// These stand for folders that lie elsewhere on each machine.
+constexpr std::string_view kProjectMark = "@project@";
+constexpr std::string_view kScenariosMark = "@scenarios@";
+
+// Replaces the directory of each program by `change(directory)`.
+template <class Function>
+void change_directories(run::Scenario& data, const Function& change) {
+  data.set_directory(change(data.directory()));
+  for (run::Role& role : *data.mutable_role()) {
+    if (!role.command().empty()) role.set_directory(change(role.directory()));
+  }
+  for (run::CheckerProgram& checker : *data.mutable_checker())
+    checker.set_directory(change(checker.directory()));
+}
+
+// Replaces `folder` in the commands and variables. Returns true if one has changed.
+bool replace_in_commands(run::Scenario& data, std::string_view folder, std::string_view by) {
+  bool has_changed = false;
+  const auto replace = [&](std::string& text) {
+    const std::string before = std::exchange(text, with_folder_replaced(text, folder, by));
+    has_changed |= text != before;
+  };
+  const auto replace_in_line = [&](std::string& line) {
+    if (by.find_first_of(" \t'\"") == std::string_view::npos ||
+        line.find(folder) == std::string::npos)
+      return replace(line);
+    std::vector<std::string> words = words_of({.line = line, .directory = ""});
+    for (std::string& word : words) {
+      replace(word);
+      word = as_one_word(word);
+    }
+    line = join_with(words, " ");
+  };
+  replace_in_line(*data.mutable_command());
+  for (run::Role& role : *data.mutable_role()) {
+    replace_in_line(*role.mutable_command());
+    for (std::string& variable : *role.mutable_env()) replace(variable);
+  }
+  for (run::CheckerProgram& checker : *data.mutable_checker())
+    replace_in_line(*checker.mutable_command());
+  return has_changed;
+}
+
+// The same in what the reproducer quotes of its programs.
+bool replace_in_quotes(Reproducer& reproducer, std::string_view folder, std::string_view by) {
+  bool has_changed = false;
+  for (std::string* text : {&reproducer.about, &reproducer.message, &reproducer.diagnosis.place,
+                            &reproducer.diagnosis.output}) {
+    const std::string before = std::exchange(*text, with_folder_replaced(*text, folder, by));
+    has_changed |= *text != before;
+  }
+  return has_changed;
+}
+
+// Makes the directories in `project` relative, and marks those of ready scenarios, unless `file`
+// lies among those.
+void prepare_directories(run::Scenario& data, const std::string& project, const fs::path& file) {
+  const std::string& ready = host_view().ready_scenarios;
+  const bool marks_ready = !lies_in(physical_path(file).native(), ready);
+  change_directories(data, [&](const std::string& directory) -> std::string {
+    const std::string path = physical_path(directory);
+    if (marks_ready && lies_in(path, ready))
+      return with_folder_replaced(path, ready, kScenariosMark);
+    const bool is_inside = directory.starts_with('/') && lies_in(path, project);
+    return is_inside ? way_to(path, physical_path(".")) : directory;
+  });
+}
+
+bool is_from_anywhere(const std::string& path) {
+  return path.starts_with('/') || path.starts_with(kScenariosMark);
+}
+
 struct PathStarts {
   fs::path before;
   fs::path after;
@@ -44,18 +121,12 @@ struct PathStarts {
 
 void move_start_of_paths(Reproducer& reproducer, const PathStarts& starts) {
   const auto moved = [&](const std::string& path) {
-    return path.starts_with('/') ? path : way_to(starts.before / path, starts.after);
+    return is_from_anywhere(path) ? path : way_to(starts.before / path, starts.after);
   };
-  const auto move_directory = [&](auto& program) {
-    const std::string directory = moved(program.directory());
-    program.set_directory(directory == "." ? "" : directory);
-  };
-  run::Scenario& data = reproducer.scenario.data;
-  move_directory(data);
-  for (run::Role& role : *data.mutable_role()) {
-    if (!role.command().empty()) move_directory(role);
-  }
-  for (run::CheckerProgram& checker : *data.mutable_checker()) move_directory(checker);
+  change_directories(reproducer.scenario.data, [&](const std::string& before) {
+    const std::string directory = moved(before);
+    return directory == "." ? "" : directory;
+  });
   ScenarioOrigin& origin = reproducer.origin;
   if (!origin.file.empty()) origin.file = moved(origin.file);
   for (std::string& setting : origin.settings) {
@@ -84,8 +155,10 @@ Landmarks landmarks_of(const Reproducer& reproducer) {
     for (const run::RoleFile& file : role.file())
       marks.files.push_back(fs::path(command_of(data, &role).directory) / file.template_());
   }
+  for (const trace::Manifest::File& file : reproducer.manifest.project())
+    marks.files.push_back(fs::path(data.directory()) / file.name());
   const auto exists_from_anywhere = [](const fs::path& path) {
-    return path.is_absolute() || path.native().find_first_not_of("./") == std::string::npos;
+    return is_from_anywhere(path) || path.native().find_first_not_of("./") == std::string::npos;
   };
   std::erase_if(marks.files, exists_from_anywhere);
   std::erase_if(marks.folders, exists_from_anywhere);
@@ -104,41 +177,91 @@ fs::path start_with_landmark(const std::vector<fs::path>& starts, const Landmark
   return {};
 }
 
+// Where the paths of `file` may start, in order. The last is the way from the working directory.
+std::vector<fs::path> possible_starts(const explore::ProgramFolder* folder,
+                                      const std::string& file) {
+  const fs::path here = physical_path(".");
+  const fs::path way = folder == nullptr ? "" : folder->from_working_directory();
+  std::vector<fs::path> starts;
+  if (folder == nullptr) starts.push_back(here);
+  if (std::error_code ignored; fs::is_regular_file(file, ignored)) {
+    const fs::path own_folder = physical_path(file).parent_path();
+    for (fs::path above = own_folder; above.has_relative_path(); above = above.parent_path())
+      starts.push_back(physical_path(above / way));
+    if (folder != nullptr) {
+      // A file that was copied into a repository is about that, and not about another checkout.
+      const fs::path named = physical_path(own_folder / folder->from_file());
+      const std::string repository = repository_of(own_folder);
+      const auto is_outside = [&](const fs::path& path) {
+        return !lies_in(path.native(), repository);
+      };
+      starts.insert(is_outside(named) ? std::ranges::find_if(starts, is_outside) : starts.begin(),
+                    named);
+    }
+  }
+  starts.push_back(physical_path(here / way));
+  return starts;
+}
+
 }  // namespace
 
 explore::ProgramFolder start_paths_at_folder(Reproducer& reproducer, const std::string& file) {
+  run::Scenario& data = reproducer.scenario.data;
   const fs::path here = physical_path(".");
-  const fs::path directory = reproducer.scenario.data.directory();
-  const fs::path programs = directory.is_absolute() ? here : here / directory;
+  const std::string project = project_of(here, {});
+  prepare_directories(data, project, file);
+  const fs::path programs = is_from_anywhere(data.directory()) ? here : here / data.directory();
   move_start_of_paths(reproducer, {.before = here, .after = physical_path(programs)});
   explore::ProgramFolder folder;
   folder.set_from_file(way_to(programs, physical_path(fs::path(file).parent_path())));
   folder.set_from_working_directory(way_to(programs, here));
+  replace_in_quotes(reproducer, host_view().ready_scenarios, kScenariosMark);
+  const bool is_quoted = replace_in_quotes(reproducer, project, kProjectMark);
+  if (replace_in_commands(data, project, kProjectMark) || is_quoted)
+    folder.set_project(way_to(project, physical_path(programs)));
   return folder;
 }
 
 void start_paths_here(Reproducer& reproducer, const explore::ProgramFolder* folder,
                       const std::string& file) {
-  std::error_code ignored;
+  run::Scenario& data = reproducer.scenario.data;
   const fs::path here = physical_path(".");
-  const fs::path way = folder == nullptr ? "" : folder->from_working_directory();
-  const fs::path from_here = physical_path(here / way);
-  std::vector<fs::path> starts;
-  if (folder == nullptr) starts.push_back(here);
-  if (fs::is_regular_file(file, ignored)) {
-    fs::path above = physical_path(file).parent_path();
-    if (folder != nullptr) starts.push_back(physical_path(above / folder->from_file()));
-    for (; above.has_relative_path(); above = above.parent_path())
-      starts.push_back(physical_path(above / way));
-  }
-  starts.push_back(from_here);
   // An earlier release wrote only the name of the scenario, which is its path as it was typed.
   const bool names_file = folder == nullptr && reproducer.scenario.name.ends_with(".textproto");
   if (names_file && reproducer.origin.file.empty())
     reproducer.origin.file = reproducer.scenario.name;
+  std::vector<fs::path> starts = possible_starts(folder, file);
+  // Release 0.4.0 also wrote the directory of `exec` as an absolute path. That counts last.
+  const bool is_exec = option_value(reproducer.scenario, {"exec", "time_limit_ms"}) > 0;
+  std::error_code ignored;
+  fs::path last_resort = fs::is_directory(starts.front(), ignored) ? starts.front() : starts.back();
+  if (is_exec && folder != nullptr && data.directory().starts_with('/')) {
+    if (fs::is_directory(data.directory(), ignored))
+      last_resort = starts.emplace_back(data.directory());
+    data.clear_directory();
+  }
   fs::path start = start_with_landmark(starts, landmarks_of(reproducer));
-  if (start.empty()) start = fs::is_directory(starts.front(), ignored) ? starts.front() : from_here;
+  if (start.empty()) start = last_resort;
   if (start != here) move_start_of_paths(reproducer, {.before = start, .after = here});
+  if (folder != nullptr && !folder->project().empty()) {
+    const std::string project = physical_path(start / folder->project());
+    replace_in_commands(data, kProjectMark, project);
+    replace_in_quotes(reproducer, kProjectMark, project);
+  }
+  if (const std::string& ready = host_view().ready_scenarios; !ready.empty()) {
+    replace_in_quotes(reproducer, kScenariosMark, ready);
+    change_directories(data, [&](const std::string& directory) {
+      return with_folder_replaced(directory, kScenariosMark, ready);
+    });
+  }
+}
+
+std::string way_from_file(const std::string& file, const std::string& target) {
+  return way_to(fs::absolute(target), physical_path(fs::path(file).parent_path()));
+}
+
+void make_directories_absolute(run::Scenario& data) {
+  change_directories(data, [](const std::string& path) { return physical_path(path).string(); });
 }
 
 void copy_directories(const run::Scenario& from, run::Scenario& to) {

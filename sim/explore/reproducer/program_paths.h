@@ -1,7 +1,8 @@
 // The paths in a reproducer of users' programs: their directories, and the scenario's file.
 //
 // In memory a relative path starts at the working directory. In a file it starts at the folder of
-// the programs, and the file says where that folder is. Absolute paths stay as they are.
+// the programs, and the file says where that folder is. An absolute path is written in a form that
+// holds in another checkout if it leads into the project or into Seedbed's ready scenarios.
 #pragma once
 
 #include <string>
@@ -20,6 +21,12 @@ explore::ProgramFolder start_paths_at_folder(Reproducer& reproducer, const std::
 // folder above the file and from the working directory.
 void start_paths_here(Reproducer& reproducer, const explore::ProgramFolder* folder,
                       const std::string& file);
+
+// The way from the folder of `file` to `target`.
+std::string way_from_file(const std::string& file, const std::string& target);
+
+// Makes the directory of each program absolute.
+void make_directories_absolute(run::Scenario& data);
 
 // Gives each program of `to` the directory that the program at the same position has in `from`.
 void copy_directories(const run::Scenario& from, run::Scenario& to);

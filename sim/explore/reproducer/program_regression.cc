@@ -7,8 +7,11 @@
 #include <map>
 #include <utility>
 
+#include "sim/child/secrets/secrets.h"
+#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/limit_endings.h"
+#include "sim/explore/reproducer/moved_stalls.h"
 #include "sim/explore/reproducer/nearby_schedules.h"
 #include "sim/run/gaps.h"
 #include "sim/run/plan/program_roles.h"
@@ -31,16 +34,6 @@ std::string end_without_digits(std::string output) {
   constexpr size_t kBytes = 30;
   std::erase_if(output, [](unsigned char c) { return std::isdigit(c) != 0; });
   return output.substr(output.size() - std::min(output.size(), kBytes));
-}
-
-// True if the run fails as the recorded one did. One check covers all breakdowns, and a program
-// that breaks down makes other checks fail as well.
-bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
-  if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
-  if (!is_breakdown(run.reason_check)) return shows(run, reproducer);
-  const Diagnosis& recorded = reproducer.diagnosis;
-  return run.reason_check == reproducer.check && run.diagnosis.cause == recorded.cause &&
-         end_without_digits(run.diagnosis.output) == end_without_digits(recorded.output);
 }
 
 bool is_failure(const RunResult& run, const NearbySchedule& schedule,
@@ -149,11 +142,23 @@ void note_failure(const Runner& runner, const NearbySchedule& schedule,
                      .seed = schedule.seed,
                      .script = runner.script(),
                      .origin = reproducer.origin};
+  failing.bundle = reproducer.bundle;
   note_result(failing, result.run, options.revision);
+  note_output(failing, result.run);
   result.failing = std::move(failing);
 }
 
 }  // namespace
+
+// One check covers all breakdowns, and a program that breaks down makes other checks fail as well.
+bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
+  if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
+  if (!is_breakdown(run.reason_check)) return shows(run, reproducer);
+  const Diagnosis& recorded = reproducer.diagnosis;
+  return run.reason_check == reproducer.check && run.diagnosis.cause == recorded.cause &&
+         end_without_digits(masked(run.diagnosis.output)) ==
+             end_without_digits(masked(recorded.output));
+}
 
 RegressionResult check_program_regression(Runner& runner, const Reproducer& reproducer,
                                           const Scenario& present,
@@ -172,6 +177,9 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
                    run.trace_hash != reproducer.trace_hash || !shows(run, reproducer);
   RegressionEvidence evidence(reproducer);
   const uint32_t limit = result.changed ? std::max(options.nearby, 1u) : 0;
+  std::vector<run::Script> moved;
+  if (result.changed && !is_failure(run, schedule, reproducer))
+    moved = scripts_with_moved_stalls(reproducer, schedule.script);
   while (true) {
     if (options.interrupted && options.interrupted()) {
       result.inconclusive = true;
@@ -191,8 +199,12 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
       return result;
     }
     evidence.add(run, schedule);
-    if (result.nearby_runs == limit) break;
-    schedule = schedules.nearby(result.nearby_runs++);
+    if (result.nearby_runs == limit + moved.size()) break;
+    const uint32_t number = result.nearby_runs++;
+    result.has_moved_stalls = number < moved.size();
+    schedule =
+        result.has_moved_stalls ? schedules.recorded() : schedules.nearby(number - moved.size());
+    if (result.has_moved_stalls) schedule.script = moved[number];
     run = run_schedule(runner, schedule);
   }
   const std::string lack = evidence.what_lacks();

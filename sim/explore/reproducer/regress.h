@@ -37,6 +37,8 @@ struct RegressionResult {
   std::optional<Reproducer> failing{};
   // If it is ok: what the runs of the whole workload have left untested, as a hunt would say it.
   std::vector<std::string> gaps{};
+  // `run` has the recorded schedule, with its stalls at the sites that their lines have now.
+  bool has_moved_stalls = false;
 };
 
 struct RegressionOptions {

@@ -5,14 +5,17 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <memory>
 #include <set>
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/byte_comparison.h"
+#include "sim/explore/manifest/manifest.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/program_paths.h"
 #include "sim/explore/reproducer/recorded_rules.h"
@@ -30,6 +33,8 @@ namespace seedbed {
 namespace {
 
 constexpr std::string_view kFirstLine = "# A reproducer: seedbed replay runs it again.\n";
+
+constexpr std::string_view kManifestComment = "# What the run has taken from its machine.";
 
 using google::protobuf::Message;
 using google::protobuf::TextFormat;
@@ -134,6 +139,14 @@ ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place
           .hash = hash_from(origin.hash(), place, "origin.hash")};
 }
 
+// Of the script and the scenario in the text of a reproducer, without their white space.
+std::string digest_of_run_in(std::string_view text) {
+  const size_t begin = std::min(text.find("\nscript {"), text.size());
+  std::string run(text.substr(begin, text.find(kManifestComment, begin) - begin));
+  std::erase_if(run, [](unsigned char c) { return std::isspace(c) != 0; });
+  return fmt::format("{:08x}", hash_bytes(run) >> 32);
+}
+
 // `head` has the fields that depend on where the file is.
 std::string text_with_head(const Reproducer& reproducer, explore::Reproducer head) {
   head.set_about(reproducer.about);
@@ -152,10 +165,15 @@ std::string text_with_head(const Reproducer& reproducer, explore::Reproducer hea
   write_origin(reproducer.origin, head);
   if (reproducer.trace_hash != 0 && reproducer.output.light_hash() == reproducer.trace_hash)
     *head.mutable_output() = reproducer.output;
-  return std::string(kFirstLine) + text_of(head) +
-         "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
-         script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
-         "scenario {\n" + indented(to_text(reproducer.scenario)) + "}\n";
+  std::string text =
+      std::string(kFirstLine) + masked(text_of(head)) +
+      "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
+      script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
+      "scenario {\n" + indented(to_text(reproducer.scenario)) + "}\n";
+  if (reproducer.manifest.kernel().empty()) return text;
+  trace::Manifest manifest = reproducer.manifest;
+  manifest.set_text(digest_of_run_in(text));
+  return fmt::format("{}\n{}\n{}", text, kManifestComment, to_text(manifest));
 }
 
 }  // namespace
@@ -211,7 +229,11 @@ std::string to_text(const Reproducer& reproducer, const std::string& path) {
   if (!subject_of(reproducer.scenario).is_users_code) return to_text(reproducer);
   Reproducer portable = reproducer;
   explore::Reproducer head;
-  *head.mutable_folder() = start_paths_at_folder(portable, path);
+  if (reproducer.bundle.empty()) {
+    *head.mutable_folder() = start_paths_at_folder(portable, path);
+  } else {
+    head.set_bundle(way_from_file(path, reproducer.bundle));
+  }
   return text_with_head(portable, std::move(head));
 }
 
@@ -243,12 +265,19 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .message = read.message(),
       .passes_without = read.passes_without(),
       .origin = read_origin(read.origin(), place),
-      .output = read.output()};
+      .output = read.output(),
+      .manifest = read.manifest(),
+      .is_edited = read.has_manifest() && read.manifest().text() != digest_of_run_in(text)};
   if (subject_of(reproducer.scenario).is_users_code) {
-    start_paths_here(reproducer, read.has_folder() ? &read.folder() : nullptr, std::string(place));
     reproducer.diagnosis = read.has_diagnosis()
                                ? from_wire(read.diagnosis())
                                : read_stored_sentence(read.check(), read.message()).diagnosis;
+    if (read.bundle().empty()) {
+      start_paths_here(reproducer, read.has_folder() ? &read.folder() : nullptr,
+                       std::string(place));
+    } else {
+      reproducer.bundle = std::filesystem::path(place).parent_path() / read.bundle();
+    }
   }
   keep_recorded_rules(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());

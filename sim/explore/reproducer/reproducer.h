@@ -45,6 +45,10 @@ struct Reproducer {
   // Of its programs. It is valid, and is stored, only while its light_hash equals `trace_hash`.
   trace::OutputDigest output{};
   Diagnosis diagnosis{};  // of `message`
+  // Only of users' programs:
+  trace::Manifest manifest{};  // empty if an earlier release has written the file
+  bool is_edited = false;      // its script or scenario is not the one that was written
+  std::string bundle{};        // the file that has its programs; empty: this machine
 };
 
 // Runs the seed with every choice logged. `result`, if given, receives what came out.

@@ -17,7 +17,9 @@
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/permissions.h"
 #include "sim/guest/image.h"
+#include "sim/guest/root/host_entries.h"
 #include "sim/guest/root/loader.h"
+#include "sim/guest/root/packed_host.h"
 #include "sim/guest/trace/host_file.h"
 
 namespace seedbed::guest {
@@ -43,6 +45,7 @@ std::string head_of_executable(const Call& call, const Location& file) {
   require_access(call, file, X_OK);
   if (file.inode != nullptr)
     file_system_of(file).open(call, file, O_RDONLY)->path_to_map(call, false);
+  note_use_of_content(file, nullptr);
   std::string head(kExecutableHeadBytes, '\0');
   read_from_host(file.host_path()).read(head.data(), std::ssize(head) - 1);
   return head;
@@ -62,7 +65,10 @@ std::vector<std::string> interpreter_words(const std::string& head) {
 
 // Nothing if the kernel finds the loader of the ELF `file` by itself, or if it needs none.
 std::optional<Location> find_loader(const Call& call, const Location& file) {
-  const std::string path = call.files().own_root() == nullptr ? "" : loader_named_by(file);
+  const PackedHost* const packed = PackedHost::active();
+  const bool is_elsewhere =
+      packed != nullptr ? packed->program_of(file) == nullptr : call.files().own_root() != nullptr;
+  const std::string path = is_elsewhere ? loader_named_by(file) : "";
   if (path.empty()) return std::nullopt;
   Location loader = locate_text(call, AT_FDCWD, path, Follow::kYes);
   if (!head_of_executable(call, loader).starts_with(ELFMAG) || !loader_named_by(loader).empty())
@@ -79,6 +85,8 @@ ExecPlan plan_exec(const Call& call, const Image& named) {
     plan.kernel_finds_all &= !path.starts_with("/dev/") && kernel_finds(call, path, file);
     plan.is_elf = head.starts_with(ELFMAG);
     if (plan.is_elf) plan.image.loader = find_loader(call, file);
+    if (const PackedHost* const packed = PackedHost::active())
+      plan.image.packed_program = packed->program_of(file);
     if (!head.starts_with("#!")) return plan;
     note_executed(call.kernel, file);
     if (plan.prefix.empty()) plan.prefix = {path};
@@ -109,11 +117,21 @@ Address room_for_arguments(const Call& call, size_t bytes) {
   return address;
 }
 
+// The path by which the kernel loads the plan's file, padded to the length that counts.
+std::string path_for_kernel(const ExecPlan& plan) {
+  const size_t bytes =
+      std::max(plan.kernel_finds_all ? 0 : kPaddedPathBytes, plan.image.name.size());
+  const PackedProgram* const packed = plan.image.packed_program;
+  if (packed == nullptr) return fmt::format("{:/>{}}", plan.image.first_file().host_path(), bytes);
+  return bytes < packed->name.size() + 2 ? packed->name
+                                         : fmt::format(".{:/>{}}", packed->name, bytes - 1);
+}
+
 // The execve that the kernel gets for `call`, which has the arguments of execveat.
 SystemCall exec_on_host(const Call& call, const ExecPlan& plan) {
-  if (plan.kernel_finds_all) return {SYS_execve, {call[1], call[2], call[3]}};
-  std::string strings = fmt::format("{:/>{}}", plan.image.first_file().host_path(),
-                                    std::max(kPaddedPathBytes, plan.image.name.size()));
+  if (plan.kernel_finds_all && PackedHost::active() == nullptr)
+    return {SYS_execve, {call[1], call[2], call[3]}};
+  std::string strings = path_for_kernel(plan);
   if (plan.prefix.empty()) return {SYS_execve, {call.kernel.vdso.stage(strings), call[2], call[3]}};
   strings += '\0';
   std::vector<Address> pointers;

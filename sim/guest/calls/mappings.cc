@@ -9,6 +9,7 @@
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/open_file.h"
 #include "sim/guest/trace/host_memory.h"
+#include "sim/guest/trace/placement.h"
 
 namespace seedbed::guest {
 namespace {
@@ -44,8 +45,11 @@ Outcome sys_mmap(const Call& call) {
     close_mapped_file(call);
     mapped = {file, path, open_in_program(call, path, shares_writes ? O_RDWR : O_RDONLY)};
   }
-  const int64_t address = call.thread.tracee.execute(
-      call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw);
+  const SystemCall real =
+      call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw;
+  const int64_t address = !call.kernel.options.has_first_rules && needs_placement(real)
+                              ? execute_with_placement(call.thread.tracee, real)
+                              : call.thread.tracee.execute(real);
   call.process.was_refused_reservation |=
       judge_memory_call(call.process.host_id, call.raw, address);
   // A file that is open for writing cannot be executed.

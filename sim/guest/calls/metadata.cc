@@ -4,6 +4,7 @@
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
 
+#include "sim/guest/call_log.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/open_file.h"
@@ -67,6 +68,9 @@ FileStatus status_at(const Call& call, int flags) {
   const Location file = locate_with_flags(call, flags);
   if (!file.exists()) return status_of_anonymous(call, *file.description);
   FileStatus status = status_of(call, file);
+  if (CallLog* const log = call.kernel.options.log.get();
+      log != nullptr && S_ISREG(file.mode) && file.inode == nullptr && !file.is_virtual)
+    log->note_examined(file.name_on_host());
   // An open file in a shared path may have lost its name.
   const Descriptor* const open = call.process.descriptors.find(call.integer(0));
   if (open != nullptr && S_ISREG(open->description->type()) &&

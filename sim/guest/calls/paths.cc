@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 
 #include "sim/core/hash.h"
+#include "sim/guest/command.h"
 #include "sim/guest/files/permissions.h"
 #include "sim/guest/proc/virtual_files.h"
+#include "sim/guest/root/packed_host.h"
 
 namespace seedbed::guest {
 namespace {
@@ -89,7 +91,12 @@ DirectoryEntry locate_entry(const Call& call, int directory, Address path) {
 }
 
 bool kernel_finds(const Call& call, const std::string& path, const Location& location) {
-  if (call.files().own_root() != nullptr) return false;
+  if (call.files().own_root() != nullptr || call.files().closed() != nullptr) return false;
+  if (PackedHost::active() != nullptr) {  // what the machine that packed the bundle would say
+    const Command* const command = call.process.command.get();
+    return !location.packed_as.empty() && !path.starts_with("/proc/") &&
+           (path.starts_with('/') || call.process.directory == command->directory);
+  }
   // The kernel's working directory stays the one in which the program was started.
   const std::string full =
       path.starts_with('/') ? path : fmt::format("/proc/{}/cwd/{}", call.process.host_id, path);

@@ -1,6 +1,7 @@
 #include "sim/guest/files/file_system.h"
 
 #include "sim/guest/data/data_directory.h"
+#include "sim/guest/root/host_entries.h"
 
 namespace seedbed::guest {
 
@@ -34,10 +35,8 @@ const FileSystem& file_system_for_change(const Call& call, Location& location, C
   if (!S_ISDIR(location.mode)) call.files().note_use(location.path, PathUse::kChange);
   const FileSystem& system = file_system_over(call, location);
   if (&system == &file_system_of(location)) return system;
-  if (CallLog* const log = call.kernel.options.log.get();
-      log != nullptr && S_ISREG(location.mode) && location.packed == nullptr &&
-      (copy == Copy::kWhole || &system == &disk_files()))
-    log->note_input(location.host_path());
+  if (copy == Copy::kWhole || &system == &disk_files())
+    note_use_of_content(location, call.kernel.options.log.get());
   if (&system == &disk_files()) {
     call.kernel.options.data->adopt(location);
   } else if (location.exists()) {

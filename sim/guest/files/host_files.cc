@@ -9,6 +9,7 @@
 
 #include "sim/core/host/shortage.h"
 #include "sim/guest/files/host_handle.h"
+#include "sim/guest/root/host_entries.h"
 
 namespace seedbed::guest {
 namespace {
@@ -26,29 +27,26 @@ class HostFiles final : public FileSystem {
 
   std::shared_ptr<FileHandle> open(const Call& call, const Location& file,
                                    int flags) const override {
-    std::shared_ptr<FileHandle> handle = open_on_host(call, file, flags);
-    if (CallLog* const log = call.kernel.options.log.get(); log != nullptr && S_ISREG(file.mode) &&
-                                                            file.packed == nullptr &&
-                                                            !call.files().is_shared(file.path))
-      log->note_input(file.host_path());
-    return handle;
+    if (!call.files().is_shared(file.path))
+      note_use_of_content(file, call.kernel.options.log.get());
+    return open_on_host(call, file, flags);
   }
 
   void set_attributes(const Call& call, const Location& file, mode_t mode,
                       const Attributes& wanted) const override {
     if (wanted.user || wanted.group) call.refuse("in a shared path", EPERM);
     if (!wanted.extended.empty()) call.refuse("in a shared path", EOPNOTSUPP);
-    if (!S_ISLNK(mode) && chmod(file.path.c_str(), mode & ACCESSPERMS) != 0)
+    if (!S_ISLNK(mode) && chmod(file.host_path().c_str(), mode & ACCESSPERMS) != 0)
       throw CallError{note_host_error(errno)};
     if (wanted.modified == attributes(file).modified) return;
     const std::array times{to_timespec(wanted.accessed), to_timespec(wanted.modified)};
-    if (utimensat(AT_FDCWD, file.path.c_str(), times.data(), AT_SYMLINK_NOFOLLOW) != 0)
+    if (utimensat(AT_FDCWD, file.host_path().c_str(), times.data(), AT_SYMLINK_NOFOLLOW) != 0)
       throw CallError{note_host_error(errno)};
   }
 
   Outcome create(const Call& call, const Location& absent, const NewFile& file,
                  const Finish& finish) const override {
-    const char* const path = absent.path.c_str();
+    const char* const path = absent.host_path().c_str();
     if (S_ISDIR(file.mode))
       return finish_unless_failed(mkdir(path, file.mode & ACCESSPERMS), finish);
     if (S_ISLNK(file.mode))
@@ -65,17 +63,19 @@ class HostFiles final : public FileSystem {
 
   Outcome link(const Call& /*call*/, const Location& file, const Location& absent,
                const Finish& finish) const override {
-    return finish_unless_failed(::link(file.path.c_str(), absent.path.c_str()), finish);
+    return finish_unless_failed(::link(file.host_path().c_str(), absent.host_path().c_str()),
+                                finish);
   }
 
   Outcome remove(const Call& /*call*/, const Location& file, const Finish& finish) const override {
-    return finish_unless_failed(std::remove(file.path.c_str()), finish);
+    return finish_unless_failed(std::remove(file.host_path().c_str()), finish);
   }
 
   Outcome rename(const Call& call, const Location& from, const Location& to,
                  const Finish& finish) const override {
     call.files().outside_data().note_rename(from, to);
-    return finish_unless_failed(std::rename(from.path.c_str(), to.path.c_str()), finish);
+    return finish_unless_failed(std::rename(from.host_path().c_str(), to.host_path().c_str()),
+                                finish);
   }
 };
 

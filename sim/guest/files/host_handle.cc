@@ -10,6 +10,7 @@
 
 #include "sim/child/host_limits.h"
 #include "sim/core/guard.h"
+#include "sim/guest/root/root_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -135,7 +136,9 @@ StoredFile measure_on_host(const Location& file) {
   // A private device file only has other attributes than the host's.
   const bool is_copied_device = S_ISCHR(file.mode) && file.inode != nullptr;
   stat((is_copied_device ? file.inode->origin : file.host_path()).c_str(), &status);
-  const auto size = static_cast<uint64_t>(status.st_size);
+  auto size = static_cast<uint64_t>(status.st_size);
+  if (file.inode == nullptr && file.packed != nullptr)
+    size = file.packed->withheld_size.value_or(size);
   return {.size = size, .allocated_bytes = size, .device_number = status.st_rdev};
 }
 

@@ -24,8 +24,9 @@ bool may_access(const Call& call, const Credentials& who, const Location& file, 
   constexpr mode_t kExecutable = S_IXUSR | S_IXGRP | S_IXOTH;
   const FileOwner owner = owner_of(call, file);
   const bool is_owner = who.user.effective == owner.user;
-  const bool has_host_mode = file.inode == nullptr ? !file.is_virtual && file.packed == nullptr
-                                                   : file.inode->attributes.has_host_mode;
+  const bool has_host_mode = file.inode == nullptr
+                                 ? !file.is_virtual && !file.name_on_host().empty()
+                                 : file.inode->attributes.has_host_mode;
   if (who.is_root() || (has_host_mode && (is_owner || (wanted & W_OK) == 0)))
     return (wanted & X_OK) == 0 || S_ISDIR(file.mode) || (file.mode & kExecutable) != 0;
   const int shift = is_owner ? 6 : who.is_in_group(owner.group) ? 3 : 0;

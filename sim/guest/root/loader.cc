@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <climits>
 #include <cstring>
 #include <fstream>
@@ -97,6 +98,13 @@ std::string loader_named_by(const Location& file) {
     return path;
   }
   return "";
+}
+
+LoaderPlace place_of_loader_name(const Location& file) {
+  const ElfHeaders headers = elf_headers_of(file);
+  const auto found = std::ranges::find(headers.segments, PT_INTERP, &Elf64_Phdr::p_type);
+  if (found == headers.segments.end()) throw CallError{ENOEXEC};
+  return {found->p_offset, static_cast<int64_t>(found->p_vaddr - headers.file.e_entry)};
 }
 
 std::map<uint64_t, uint64_t> map_program(Kernel& kernel, Tracee& tracee, const Location& file,

@@ -15,6 +15,13 @@ namespace seedbed::guest {
 // The path in the PT_INTERP of an ELF `file`; empty if it has none. Throws CallError.
 std::string loader_named_by(const Location& file);
 
+// Where that path is, in the file and in memory. `file` must have one.
+struct LoaderPlace {
+  uint64_t offset = 0;
+  int64_t distance_from_entry = 0;
+};
+LoaderPlace place_of_loader_name(const Location& file);
+
 // Maps `file` into a thread that is about to run the first instruction of `loader`, and has its
 // vDSO. Returns the new values of the auxiliary vector, by type. Throws ChildFailure.
 std::map<uint64_t, uint64_t> map_program(Kernel& kernel, Tracee& tracee, const Location& file,

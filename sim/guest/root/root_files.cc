@@ -5,9 +5,18 @@
 
 #include "sim/child/child.h"
 #include "sim/guest/file_tree.h"
+#include "sim/guest/root/packed_host.h"
 
 namespace seedbed::guest {
 namespace {
+
+std::string required_path(const PackedFiles& files, const std::string& path) {
+  const std::optional<std::string> found = canonical_in(files, path);
+  if (!found) throw ChildFailure("cannot have " + path + ": its symbolic links form a loop");
+  return *found;
+}
+
+}  // namespace
 
 void list_packed(const PackedFiles& files, const std::string& directory,
                  std::map<std::string, mode_t>& listing) {
@@ -23,14 +32,6 @@ void list_packed(const PackedFiles& files, const std::string& directory,
     }
   }
 }
-
-std::string required_path(const PackedFiles& files, const std::string& path) {
-  const std::optional<std::string> found = canonical_in(files, path);
-  if (!found) throw ChildFailure("cannot have " + path + ": its symbolic links form a loop");
-  return *found;
-}
-
-}  // namespace
 
 std::optional<std::string> canonical_in(const PackedFiles& files, const std::string& path) {
   constexpr int kMaxLinks = 40;
@@ -86,10 +87,8 @@ Location RootFiles::find(std::string path) const {
     if (is_within(location.path, target))
       location.source = source.empty() ? "" : source + location.path.substr(target.size());
   }
-  struct stat status {};
   const bool is_mounted = !location.source.empty();
-  if (is_mounted &&
-      (!added_.contains(location.path) || lstat(location.source.c_str(), &status) == 0))
+  if (is_mounted && (!added_.contains(location.path) || type_on_host(location.source) != 0))
     return location;
   const PackedFiles& files = added_.contains(location.path) ? added_ : *image_;
   const auto entry = files.find(location.path);
@@ -108,9 +107,9 @@ void RootFiles::list(const Location& directory, std::map<std::string, mode_t>& l
   if (directory.packed != nullptr) list_packed(*image_, directory.path, listing);
   list_packed(added_, directory.path, listing);
   for (const auto& [target, source] : mounts_) {
-    if (struct stat status{};
-        directory_of(target) == directory.path && stat(source.c_str(), &status) == 0)
-      listing[target.substr(target.rfind('/') + 1)] = status.st_mode & S_IFMT;
+    if (directory_of(target) != directory.path || source.empty()) continue;
+    if (const mode_t type = type_on_host(source))
+      listing[target.substr(target.rfind('/') + 1)] = type;
   }
 }
 

@@ -28,6 +28,10 @@ struct PackedFile {
   int64_t modified = 0;  // in seconds since 1970
   // Of a regular file: the host's file with its bytes. Of a symbolic link: its target.
   std::string content = {};
+
+  // Only in a bundle:
+  int32_t nanoseconds = 0;                     // of `modified`
+  std::optional<uint64_t> withheld_size = {};  // of a regular file whose content was left out
 };
 
 // By absolute path. It has "/", and the folder of each entry.
@@ -36,6 +40,10 @@ using PackedFiles = std::map<std::string, PackedFile>;
 // The absolute form of `path` without symbolic links, "." and "..". The file need not exist.
 // Nothing if the links form a loop.
 std::optional<std::string> canonical_in(const PackedFiles& files, const std::string& path);
+
+// Adds the types of the entries of the canonical `directory`.
+void list_packed(const PackedFiles& files, const std::string& directory,
+                 std::map<std::string, mode_t>& listing);
 
 class RootFiles {
  public:

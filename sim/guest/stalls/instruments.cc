@@ -76,8 +76,11 @@ void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& b
   const std::vector<CodeSite>& sites = module.table->sites;
   const uint64_t candidates = std::count_if(sites.begin(), sites.end(), has_kind);
   const uint64_t thinning = 1 + candidates / plan.one_place_in / kMaxStallSitesOfFile;
+  // The plan selects a listed site anyway, unless a rebuild has moved it.
+  const std::vector<uint64_t> listed = kernel_.port->listed_stall_sites(module.name);
   for (uint32_t i = 0; i < sites.size(); ++i) {
-    if (has_kind(sites[i]) && stalls_.selects(sites[i].offset, thinning))
+    if ((has_kind(sites[i]) && stalls_.selects(sites[i].offset, thinning)) ||
+        std::ranges::binary_search(listed, sites[i].offset))
       module.stall_sites.push_back({.index = i});
   }
 }

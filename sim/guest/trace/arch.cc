@@ -1,6 +1,7 @@
 #include "sim/guest/trace/arch.h"
 
 #include <elf.h>
+#include <fmt/format.h>
 #include <linux/audit.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -419,6 +420,22 @@ void trap_time_stamp_counter(bool traps) {
 }
 void trap_cpuid(bool traps) { syscall(SYS_arch_prctl, kArchSetCpuid, traps ? 0L : 1L); }
 
+bool can_trap_cpuid() {
+  const int64_t is_enabled = syscall(SYS_arch_prctl, kArchGetCpuid, 0L);
+  return is_enabled >= 0 && syscall(SYS_arch_prctl, kArchSetCpuid, is_enabled) == 0;
+}
+
+std::string describe_processor() {
+  const CpuidResult names = host_cpuid(0, 0);
+  const std::array vendor{names.ebx, names.edx, names.ecx};
+  const CpuidResult basic = steady_cpuid(1, 0);
+  const CpuidResult extended = steady_cpuid(7, 0);
+  const uint64_t features = mix(mix(basic.ecx, basic.edx), mix(extended.ebx, extended.ecx));
+  return fmt::format("{} {:x}, features {:04x}",
+                     std::string_view(reinterpret_cast<const char*>(&vendor), sizeof(vendor)),
+                     basic.eax, static_cast<uint16_t>(features));
+}
+
 SystemCall call_that_traps_cpuid() { return {SYS_arch_prctl, {kArchSetCpuid, 0}}; }
 
 bool has_random_instruction(std::string_view code) {
@@ -497,6 +514,8 @@ bool set_watchpoints(pid_t, const std::vector<Watchpoint>&) { return not_ported<
 bool has_stepped_on_watched_data(pid_t) { return not_ported<bool>(); }
 void trap_time_stamp_counter(bool) { not_ported(); }
 void trap_cpuid(bool) { not_ported(); }
+bool can_trap_cpuid() { return not_ported<bool>(); }
+std::string describe_processor() { return not_ported<std::string>(); }
 SystemCall call_that_traps_cpuid() { return not_ported<SystemCall>(); }
 bool has_random_instruction(std::string_view) { return not_ported<bool>(); }
 VdsoCode vdso_code() { return not_ported<VdsoCode>(); }

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -94,6 +95,9 @@ bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses);
 void trap_time_stamp_counter(bool traps);
 // The same for cpuid, until the next execve. Not every processor supports it.
 void trap_cpuid(bool traps);
+bool can_trap_cpuid();
+// The vendor, family and model of the processor, and a digest of its features.
+std::string describe_processor();
 // The call by which another thread does that.
 SystemCall call_that_traps_cpuid();
 // True if `code` has the bytes of rdrand or rdseed. They may also be part of another instruction.

@@ -13,6 +13,7 @@
 #include "sim/core/check.h"
 #include "sim/guest/trace/arch.h"
 #include "sim/guest/trace/host_memory.h"
+#include "sim/guest/trace/placement.h"
 
 namespace seedbed::guest {
 namespace {
@@ -76,6 +77,16 @@ Bpf only_if(WordTest test, int64_t value, std::initializer_list<Bpf> body) {
   return in_sequence({Bpf{jump}, code});
 }
 
+// Stops the thread if that argument is a huge page or more.
+Bpf trace_if_large(size_t index) {
+  const Bpf trace = decide(SECCOMP_RET_TRACE);
+  return in_sequence(
+      {load_argument(index),
+       only_if(WordTest::kHasBits, ~(kHugePageBytes - 1) & UINT32_MAX, {trace}),
+       load_word(offsetof(seccomp_data, args) + index * sizeof(uint64_t) + sizeof(uint32_t)),
+       only_if(WordTest::kDiffersFrom, 0, {trace})});
+}
+
 }  // namespace
 
 std::vector<FilterRule> filter_rules() {
@@ -98,7 +109,7 @@ bool changes_signal_mask(const SystemCall& call) {
   return call.number == SYS_rt_sigprocmask || call.number == SYS_rt_sigreturn;
 }
 
-std::vector<sock_filter> make_filter(bool for_instruments) {
+std::vector<sock_filter> make_filter(bool for_instruments, bool places_mappings) {
   using enum WordTest;
   const Bpf trace = decide(SECCOMP_RET_TRACE);
   const Bpf allow = for_instruments ? trace : decide(SECCOMP_RET_ALLOW);
@@ -110,7 +121,17 @@ std::vector<sock_filter> make_filter(bool for_instruments) {
   const auto on_call = [&](std::string_view name, std::initializer_list<Bpf> body) {
     filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
   };
-  on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {allow_memory}), trace});
+  const AlignedMappings aligned =
+      places_mappings ? mappings_that_host_aligns() : AlignedMappings::kNone;
+  Bpf anonymous = allow_memory;
+  if (aligned != AlignedMappings::kNone) {
+    const uint32_t odd_bits = aligned == AlignedMappings::kAll ? 0 : kHugePageBytes - 1;
+    anonymous =
+        in_sequence({only_if(kHasBits, MAP_FIXED, {allow_memory}), load_argument(1),
+                     only_if(kHasBits, odd_bits, {allow_memory}), trace_if_large(1), allow_memory});
+  }
+  on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {anonymous}), trace});
+  if (places_mappings) on_call("mremap", {trace_if_large(2), allow_memory});
   for (const FilterRule& rule : kFilterRules) {
     const SystemCall call{.number = arch::call_number(rule.call)};
     const Bpf other = changes_signal_mask(call) ? allow : decide(rule.action);

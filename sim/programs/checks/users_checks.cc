@@ -6,9 +6,12 @@
 #include <stdexcept>
 
 #include "sim/child/child.h"
+#include "sim/child/host/host_view.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/core/join.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
+#include "sim/programs/aside/aside.h"
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/records/values.h"
@@ -100,8 +103,9 @@ class UsersChecks final : public RecordsCheck {
   // Returns false if the checker has failed.
   bool consult(const ProgramCommand& command, const std::string& input) {
     std::optional<Child> child;
+    std::string supervised_errors;
     const auto fail = [&](const std::string& what, const char* due, Cause cause) {
-      const std::string errors = child ? stderr_summary(child->take_errors()) : "";
+      const std::string errors = stderr_summary(child ? child->take_errors() : supervised_errors);
       conclude(
           lies_with_host(cause) ? CheckStatus::kInconclusive : CheckStatus::kViolation,
           fmt::format("the checker `{}` {}{}", command.line, what, quoted_output("stderr", errors)),
@@ -110,6 +114,10 @@ class UsersChecks final : public RecordsCheck {
       return false;
     };
     try {
+      if (host_view().needs_supervisor()) {
+        read_report(run_under_supervisor(command, input, supervised_errors));
+        return true;
+      }
       guest::release_supervisor();
       child.emplace(ChildCommand{command.line, command.directory}, limits_);
       read_report(child->run_to_end(input));
@@ -119,6 +127,17 @@ class UsersChecks final : public RecordsCheck {
     } catch (const BadReport& bad) {
       return fail(bad.what(), kReportForm, Cause::kBadOutput);
     }
+  }
+
+  // Only the supervisor can show a program the files of a bundle. Returns its stdout.
+  std::string run_under_supervisor(const ProgramCommand& command, const std::string& input,
+                                   std::string& errors) const {
+    const AsideResult result =
+        run_aside({command.line, command.directory},
+                  {.limits = limits_, .files = std::make_shared<guest::FileTree>()}, input + "\n");
+    errors = result.command->errors->unread();
+    if (result.command->status != 0) throw ChildFailure(result.describe_end(), Cause::kExit);
+    return std::string(result.command->output->unread());
   }
 
   void read_report(const std::string& output) {

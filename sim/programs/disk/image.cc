@@ -9,6 +9,8 @@
 #include <set>
 #include <string>
 
+#include "sim/child/host/closed_environment.h"
+#include "sim/child/host/host_view.h"
 #include "sim/child/variables.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
@@ -22,50 +24,23 @@
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
+#include "sim/programs/aside/aside.h"
 #include "sim/programs/records/values.h"
 
 namespace seedbed::programs {
 namespace {
 
-constexpr Duration kMaxImageTime = std::chrono::minutes(10);
 constexpr size_t kMaxShownImageOutput = 600;
 
-class FixedPort final : public guest::Port {
- public:
-  Duration monotonic_time() override { return now; }
-  // The files of an image are older than those of the run.
-  Duration wall_time() override { return now - kMaxImageTime; }
-  uint64_t random_bits() override { return scramble(++draws_); }
-  size_t choose_thread(size_t /*runnable*/) override { return 0; }
-  void report(guest::Limitation limitation, std::string_view detail) override {
-    if (limitation == guest::Limitation::kUnsupportedCall) refused.emplace(detail);
-  }
-
-  Duration now{};
-  std::set<std::string> refused;
-
- private:
-  uint64_t draws_ = 0;
-};
-
 void run_image_command(const ChildCommand& options, const guest::GuestOptions& node) {
-  FixedPort port;
-  guest::Guest machine(node, port, guest::Guest::WithoutProgram{});
-  const std::shared_ptr<guest::Command> command = machine.start(options, port);
-  command->close_input();
-  for (std::optional<Duration> next; (next = machine.run(port)) && !command->status;) {
-    if ((port.now = *next) > kMaxImageTime) break;
-  }
-  if (command->status == 0) return;
-  std::string_view output = command->errors->unread();
-  if (output.empty()) output = command->output->unread();
+  const AsideResult result = run_aside(options, node);
+  const guest::Command& command = *result.command;
+  if (command.status == 0) return;
+  std::string_view output = command.errors->unread();
+  if (output.empty()) output = command.output->unread();
   output.remove_prefix(output.size() - std::min(output.size(), kMaxShownImageOutput));
-  throw ChildFailure(
-      fmt::format("{}{}{}",
-                  command->status ? guest::describe_status(*command->status) : "did not end",
-                  port.refused.empty() ? "" : " after Seedbed refused it ",
-                  one_line(join_with(port.refused, ", "), kMaxShownImageOutput)),
-      command->status ? Cause::kExit : Cause::kLateSetup, one_line(output, kMaxShownImageOutput));
+  throw ChildFailure(result.describe_end(), command.status ? Cause::kExit : Cause::kLateSetup,
+                     one_line(output, kMaxShownImageOutput));
 }
 
 void add_to_image(const guest::FileTree& files, const std::string& path, guest::DataImage& image) {
@@ -86,8 +61,11 @@ guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptio
                             guest::HostInputs& inputs) {
   using Use = guest::HostInputs::Use;
   const auto files = std::make_shared<guest::FileTree>();
+  files->close(node.files->closed());
   files->on_use = [&](const std::string& path, guest::PathUse use) {
-    inputs.note(path, use == guest::PathUse::kList ? Use::kEntries : Use::kName);
+    const std::string moved = files->closed() == nullptr ? "" : files->closed()->on_host(path);
+    inputs.note(moved.empty() ? path : moved,
+                use == guest::PathUse::kList ? Use::kEntries : Use::kName);
   };
   const auto log = std::make_shared<guest::CallLog>();
   guest::Location root{.path = guest::kDataDirectory};
@@ -112,6 +90,8 @@ std::string key_of_image(const ChildCommand& command, const guest::GuestOptions&
   std::string key = fmt::format("{} {} {} {} {} {}", user.user.effective, user.group.effective,
                                 node.has_first_rules, node.limits.step.count(),
                                 node.limits.memory_bytes, node.limits.output_bytes);
+  if (const auto& closed = node.files->closed())
+    key += fmt::format(" closed {} {}", closed->project, join_with(closed->passed, " "));
   for (const uint32_t group : user.groups) key += fmt::format(" {}", group);
   for (const std::string& text : {command.line, command.directory}) key += '\0' + text;
   for (const std::string& change : command.environment) key += '\0' + change;
@@ -137,7 +117,7 @@ guest::DataImage load_or_make_image(const ChildCommand& command, const guest::Gu
   const std::string key = key_of_image(command, node) + surroundings;
   // Coverage includes the command. With random addresses, its result may not repeat.
   const bool is_cached = !surroundings.empty() && guest::BlockWatcher::active == nullptr &&
-                         guest::support().fixes_addresses;
+                         guest::support().fixes_addresses && !host_view().needs_supervisor();
   if (std::optional<guest::DataImage> stored =
           is_cached ? guest::load_data_image(key) : std::nullopt)
     return std::move(*stored);
@@ -156,7 +136,7 @@ std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& comman
   const ChildDoor door;
   std::shared_ptr<const guest::DataImage>& image = images[key_of_image(command, node)];
   try {
-    if (image == nullptr)
+    if (image == nullptr || host_view().uses != nullptr)
       image = std::make_shared<const guest::DataImage>(load_or_make_image(command, node));
   } catch (const ChildStarved&) {
     throw;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
 #include "sim/guest/data/data_directory.h"
@@ -28,15 +29,22 @@ FileSystemOptions file_system_options(const NodeDiskOptions& wanted,
   return options;
 }
 
+// The end of `path` need not exist.
+std::string weakly_canonical_on_host(const std::filesystem::path& path) {
+  if (std::optional<std::string> found = host_view().canonical(path)) return std::move(*found);
+  if (!path.has_relative_path()) return path;
+  return (weakly_canonical_on_host(path.parent_path()) / path.filename()).lexically_normal();
+}
+
 // `paths` are relative to `start`. Throws ChildFailure.
 std::set<std::string> canonical_folders(const std::vector<std::string>& paths,
-                                        const std::string& start) {
+                                        const std::string& start, const guest::FileTree& files) {
   const ChildDoor door;
   std::set<std::string> folders;
   for (const std::string& path : paths) {
     std::error_code error;
     const auto absolute = std::filesystem::current_path(error) / start / path;
-    std::string folder = weakly_canonical(absolute, error);
+    std::string folder = files.shown(weakly_canonical_on_host(absolute));
     while (folder.ends_with('/')) folder.pop_back();
     if (error || !may_lie_on_disk(folder))
       throw ChildFailure("cannot have " + absolute.string() + " on its disk");
@@ -84,8 +92,9 @@ void NodeDisk::fill_in(guest::GuestOptions& options) {
   const guest::RootFiles* const root = options.files->own_root();
   options.data = data_ = std::make_shared<guest::DataDirectory>(
       *file_system_, options.files,
-      root != nullptr ? folders_in_image(*root)
-                      : canonical_folders(wanted_.folders, options.command.directory));
+      root != nullptr
+          ? folders_in_image(*root)
+          : canonical_folders(wanted_.folders, options.command.directory, *options.files));
   stores_collected_ = env_.now();
 }
 

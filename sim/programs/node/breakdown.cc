@@ -6,6 +6,7 @@
 
 #include "sim/check/compat/stored_sentence.h"
 #include "sim/child/host_limits.h"
+#include "sim/child/inspection.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/guest/deadlock.h"
 #include "sim/guest/work/untimed_work.h"
@@ -47,7 +48,7 @@ void break_down(Env& env, const Dialect& dialect, const Breakdown& breakdown) {
   if (!breakdown.threads.empty())
     emit_observation(env, exec_names::kThreads, {.bytes = breakdown.threads});
   dialect.emit(env, breakdown);
-  env.scheduler().stop(RunEnd::kStopped);
+  if (!Inspection::holds_run()) env.scheduler().stop(RunEnd::kStopped);
 }
 
 std::string predicate_of(const Breakdown& breakdown, const Dialect& dialect) {

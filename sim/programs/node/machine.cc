@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include "sim/child/crash_lines.h"
+#include "sim/child/inspection.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
@@ -17,6 +20,7 @@
 #include "sim/guest/trace/launch.h"
 #include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/network/addresses.h"
+#include "sim/programs/node/inspector.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/python_library.h"
@@ -158,7 +162,9 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   });
 }
 
-Machine::~Machine() = default;
+Machine::~Machine() {
+  if (run_->inspector != nullptr) run_->inspector->remove(*this);
+}
 
 void Machine::boot() {
   if (const std::string& obstacle = guest::support().obstacle; !obstacle.empty()) {
@@ -178,13 +184,25 @@ void Machine::boot() {
   // Without sockets the machine only sets the node up, and its ProgramRunner draws the switches.
   if (network_) port_.enable_switches(Ratio(run_->options.supervision.switch_percent(), 100));
   env_.spawn("programs", [this] { pump(); });
+  if (run_->inspector != nullptr) run_->inspector->add(*this);
+}
+
+void Machine::recover_from_breakdown() {
+  if (!std::exchange(has_pump_ended_, false)) return;
+  for (const std::shared_ptr<Job>& job : jobs_) send_signal(*job, SIGKILL);
+  env_.spawn("programs", [this] { pump(); });
+}
+
+void Machine::end_run() {
+  if (!Inspection::holds_run()) env_.scheduler().stop(RunEnd::kCompleted);
 }
 
 guest::GuestOptions Machine::options_of_guest() {
-  guest::GuestOptions options = guest_options(env_, run_->options.supervision, *run_->programs,
-                                              {.command = {.directory = plan_.command.directory},
-                                               .limits = run_->options.limits,
-                                               .name = name_});
+  guest::GuestOptions options =
+      guest_options(env_, run_->options.supervision, &setup_, *run_->programs,
+                    {.command = {.directory = plan_.command.directory},
+                     .limits = run_->options.limits,
+                     .name = name_});
   port_.watch(options.files);
   if (!network_) {
     const ChildDoor door;
@@ -221,6 +239,10 @@ std::vector<std::string> Machine::environment() const {
     changes.push_back(fmt::format("PYTHONPATH+={}", guest::kRecordFolder));
     changes.push_back(fmt::format("SEEDBED_RECORDS={}", guest::kRecordFile));
   }
+  const Supervision& settings = run_->options.supervision;
+  if (!plan_.image && !settings.closed_environment())
+    changes.insert(changes.end(), settings.made_up_secret().begin(),
+                   settings.made_up_secret().end());
   for (const std::string& change : role().env()) changes.push_back(filled(change));
   return changes;
 }
@@ -244,6 +266,10 @@ std::shared_ptr<Job> Machine::start(JobOptions options) {
                       fmt::format("{}, up to {}", role().name(), job->command->template_end));
   }
   jobs_.push_back(job);
+  {
+    const ChildDoor door;
+    job->options.input = revealed(std::move(job->options.input));
+  }
   write_input(*job, job->options.input);
   if (!job->options.keeps_input_open) close_input(*job);
   return job;
@@ -307,6 +333,7 @@ void Machine::log(std::string_view line) {
 }
 
 void Machine::break_down(const Breakdown& breakdown) {
+  if (run_->inspector != nullptr) run_->inspector->note_breakdown(*this, breakdown);
   programs::break_down(env_, run_->options.dialect, breakdown);
   for (;;) changed_.wait();
 }
@@ -321,17 +348,20 @@ void Machine::pump() {
     breakdown = not_tested(spin.what());
     run_->attempt->abandoned_after = env_.scheduler().stream().count();
     run_->programs->abandon();
+    if (run_->inspector != nullptr) run_->inspector->abandon();
     port_.spin_sites()->rewind();
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
   }
   port_.emit_events();  // of the slice that has failed
   update_jobs();
+  has_pump_ended_ = true;
   break_down(breakdown);
 }
 
 void Machine::run_slice() {
   pacer_.run_when_due(*guest_);
+  while (run_->inspector != nullptr && run_->inspector->holds_back(*this)) changed_.wait();
   // A kill during the sleep below must not keep a store to a mapped file, but drop its record.
   bool has_recorded = disk_ && disk_->changes_without_flush() && take_records();
   pacer_.catch_up(*guest_);

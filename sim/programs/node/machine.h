@@ -104,6 +104,12 @@ class Machine {
   // Ends the run, and blocks until then.
   [[noreturn]] void break_down(const Breakdown& breakdown);
 
+  // Ends the run without a failure, unless an inspection holds it.
+  void end_run();
+  // For an inspection: if the programs have ended the run, kills them, so that others can start.
+  void recover_from_breakdown();
+  bool has_pump_ended() const { return has_pump_ended_; }
+
   Env& env() const { return env_; }
   const Setup& setup() const { return setup_; }
   const RolePlan& plan() const { return plan_; }
@@ -146,6 +152,7 @@ class Machine {
   std::function<bool(std::string_view line)> intercept_;
   std::string unfinished_record_;
   size_t logged_bytes_ = 0;
+  bool has_pump_ended_ = false;
   uint64_t printed_without_wait_ = 0;  // bytes since the programs were last idle
   std::optional<NodeDisk> disk_;       // set if network_ is
   std::optional<NodePrograms> for_debugger_;

@@ -2,10 +2,12 @@
 
 #include <filesystem>
 
+#include "sim/child/host/host_view.h"
 #include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
+#include "sim/guest/call_log.h"
 #include "sim/guest/file_tree.h"
 #include "sim/image/account.h"
 #include "sim/programs/node/machine.h"
@@ -28,6 +30,7 @@ void RoleImage::install(const Machine& machine, guest::GuestOptions& guest) {
     throw ChildFailure(std::string("could not be started: ") + error.what());
   }
   guest.credentials = account.credentials;
+  guest.log->note_image(machine.role().name(), image_->digest);
   if (guest.files->own_root() != nullptr) return;  // from an earlier incarnation
   const std::shared_ptr<guest::RootFiles> root = root_for(machine, guest.command.directory);
   root->environment = {kPathOfContainers, "HOME=" + account.home, "HOSTNAME=" + guest.name};
@@ -41,10 +44,9 @@ std::shared_ptr<guest::RootFiles> RoleImage::root_for(const Machine& machine,
   namespace fs = std::filesystem;
   auto root = std::make_shared<guest::RootFiles>(image_->files);
   for (const auto& [target, source] : plan_.mounts) {
-    std::error_code error;
-    const fs::path path = canonical(fs::path(start) / source, error);
-    if (error) throw ChildFailure("cannot mount " + source + ": " + error.message());
-    root->mount(target, path);
+    const std::optional<std::string> path = host_view().canonical(fs::path(start) / source);
+    if (!path) throw ChildFailure("cannot mount " + source + ": there is no such file");
+    root->mount(target, *path);
   }
   root->start_directory =
       root->add_folder("/" + (plan_.directory.empty() ? image_->directory : plan_.directory));

@@ -8,6 +8,7 @@
 #include "sim/child/real_deadline.h"
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
+#include "sim/programs/node/inspector.h"
 
 namespace seedbed::programs {
 namespace {
@@ -39,6 +40,8 @@ SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_
       scheduler_(*scheduler) {
   scheduler->stream().watch(*this);
   scheduler->stream().watch(orphans);
+  if (Inspection::active != nullptr && options.data)
+    inspector = std::make_shared<Inspector>(*scheduler, setup, *Inspection::active);
   if (!RealDeadline::is_set()) return;
   stop_at_deadline_ = std::make_unique<StopAtDeadline>(*scheduler);
   scheduler->stream().watch(*stop_at_deadline_);

@@ -23,6 +23,8 @@
 
 namespace seedbed::programs {
 
+class Inspector;
+
 class SharedRun final : public EventSink {
  public:
   struct NodeState {
@@ -59,8 +61,9 @@ class SharedRun final : public EventSink {
   std::map<NodeId, NodeState> nodes;
   OrphanedConnections orphans;
   MountWatch mounts;
-  bool nodes_are_set_up = false;  // and the scenario's set-up commands have run
-  Signal node_got_ready;          // also when one starts or completes, or all are set up
+  std::shared_ptr<Inspector> inspector;  // null without an Inspection
+  bool nodes_are_set_up = false;         // and the scenario's set-up commands have run
+  Signal node_got_ready;                 // also when one starts or completes, or all are set up
 
  private:
   Scheduler& scheduler_;

@@ -2,9 +2,15 @@
 
 #include <fmt/format.h>
 
+#include "sim/child/host/closed_environment.h"
+#include "sim/child/host/host_view.h"
+#include "sim/child/host/project.h"
+#include "sim/core/guard.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
+#include "sim/run/plan/program_roles.h"
 
 namespace seedbed::programs {
 namespace {
@@ -45,6 +51,10 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings,
   for (const std::string& path : settings.shared_path()) {
     if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
   }
+  for (const std::string& name : settings.pass_env()) {
+    if (name.empty() || name.find('=') != std::string::npos)
+      return objection("pass_env", fmt::format(" = \"{}\" is no name of a variable", name));
+  }
   return objection_to_stalls(settings, data);
 }
 
@@ -67,8 +77,21 @@ std::vector<ProbeSpec> supervision_probes(const std::string& protocol) {
       {protocol + kStallProbe, "a thread was stalled"}};
 }
 
-guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::RunState& run,
-                                  guest::GuestOptions options) {
+std::shared_ptr<const ClosedEnvironment> closed_environment_of(const Supervision& settings,
+                                                               const Setup* setup) {
+  if (!settings.closed_environment() || setup == nullptr) return nullptr;
+  const ChildDoor door;
+  std::vector<ChildCommand> commands;
+  for (const NamedCommand& named : commands_of(*setup->scenario))
+    commands.push_back({named.command.line, named.command.directory});
+  return std::make_shared<ClosedEnvironment>(
+      ClosedEnvironment{.project = project_of(setup->scenario->directory(), commands),
+                        .ready_scenarios = host_view().ready_scenarios,
+                        .passed = {settings.pass_env().begin(), settings.pass_env().end()}});
+}
+
+guest::GuestOptions guest_options(Env& env, const Supervision& settings, const Setup* setup,
+                                  guest::RunState& run, guest::GuestOptions options) {
   if (settings.crash_discards_files()) run.discard_files(options.name);
   options.first_process_id = static_cast<int>(number(env.self()) * kProcessIdsPerNode +
                                               env.random(kProcessId, kProcessIdsPerNode / 2));
@@ -76,6 +99,8 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::
   options.start_delay = Duration(env.random(kStartDelay, kMaxStartDelay.count()));
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
+  if (options.files->closed() == nullptr && options.files->own_root() == nullptr)
+    options.files->close(closed_environment_of(settings, setup));
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
   options.has_first_rules = settings.rules() == Supervision::FIRST;
   options.log = run.log();

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/child/host/closed_environment.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/run_state.h"
 #include "sim/programs/supervision.pb.h"
@@ -29,9 +30,13 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings,
 // The probes that report the supervisor's limitations. Their names begin with `protocol`.
 std::vector<ProbeSpec> supervision_probes(const std::string& protocol);
 
+// Null if the programs inherit their environment. `setup` may be null.
+std::shared_ptr<const ClosedEnvironment> closed_environment_of(const Supervision& settings,
+                                                               const Setup* setup);
+
 // Completes `options`, which have a command, limits and a name, for a new incarnation of the Env's
 // node. Throws ChildFailure if the command's directory does not exist.
-guest::GuestOptions guest_options(Env& env, const Supervision& settings, guest::RunState& run,
-                                  guest::GuestOptions options);
+guest::GuestOptions guest_options(Env& env, const Supervision& settings, const Setup* setup,
+                                  guest::RunState& run, guest::GuestOptions options);
 
 }  // namespace seedbed::programs

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cstdlib>
+
 #include "sim/child/runtimes.h"
 #include "sim/core/hash.h"
 #include "sim/core/stall_event.h"
@@ -88,6 +91,18 @@ Duration WorldPort::choose_stall(std::string_view point, uint64_t visit, Ratio o
   const Scope scope = choices.scope(fmt::format("{} {}", scope_text_, point));
   const uint64_t value = choices.fault(kThreadStall, scope, visit, odds, longest / 1us);
   return std::chrono::microseconds(std::min(value, kMaxListedStallUs));
+}
+
+std::vector<uint64_t> WorldPort::listed_stall_sites(std::string_view module) {
+  const std::string mark = fmt::format(" at {}+0x", module);
+  std::vector<uint64_t> offsets;
+  for (const ChoiceRecord& line : env_.scheduler().choices().unmatched()) {
+    const size_t at = line.site == kStallEvent ? line.scope.find(mark) : std::string::npos;
+    if (at != std::string::npos)
+      offsets.push_back(std::strtoull(line.scope.c_str() + at + mark.size(), nullptr, 16));
+  }
+  std::ranges::sort(offsets);
+  return offsets;
 }
 
 void WorldPort::report_stall(Duration length, std::string_view sentence) {

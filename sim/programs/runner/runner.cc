@@ -2,20 +2,40 @@
 
 #include <utility>
 
+#include "sim/child/host/host_view.h"
+#include "sim/child/inspection.h"
+#include "sim/core/guard.h"
 #include "sim/guest/cache.h"
+#include "sim/guest/run_state.h"
 #include "sim/guest/trace/launch.h"
+#include "sim/programs/aside/aside.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/runner/child_runner.h"
 #include "sim/programs/runner/supervised_runner.h"
 
 namespace seedbed::programs {
 
+namespace {
+
+std::unique_ptr<ProgramRunner> start_without_supervisor(const RunnerOptions& options) {
+  ChildCommand command = options.command;
+  if (options.run_state != nullptr) guest::add_kept_inputs(command, *options.run_state->log());
+  if (const auto closed = closed_environment_of(options.supervision, options.setup)) {
+    const ChildDoor door;
+    command.closed_environment = closed->variables_for(command);
+  }
+  return std::make_unique<ChildRunner>(command, options.limits, options.real_time);
+}
+
+}  // namespace
+
 bool wants_supervisor(const RunnerOptions& options) {
   if (options.real_time || options.run_state == nullptr) return false;
   const Supervision::Level level = options.supervision.level();
   return level == Supervision::SUPERVISED ||
-         (level == Supervision::AUTO && (options.is_set_up || !options.may_cooperate ||
-                                         !guest::is_known_as_exempt(options.command)));
+         (level == Supervision::AUTO &&
+          (options.is_set_up || !options.may_cooperate || host_view().needs_supervisor() ||
+           !guest::is_known_as_exempt(options.command)));
 }
 
 const std::string& obstacle_to_supervisor(const RunnerOptions& options) {
@@ -31,7 +51,25 @@ std::unique_ptr<ProgramRunner> start_runner(Env& env, const RunnerOptions& optio
       wants_supervisor(options) && lacked != Shortage::kDescriptors)
     note_shortage(lacked);
   guest::release_supervisor();
-  return std::make_unique<ChildRunner>(options.command, options.limits, options.real_time);
+  return start_without_supervisor(options);
+}
+
+void inspect_node(const RunnerOptions& options, Inspection& inspection) {
+  try {
+    const Supervision& settings = options.supervision;
+    const auto files =
+        options.run_state->files_of(options.name, options.command,
+                                    {settings.shared_path().begin(), settings.shared_path().end()});
+    const AsideResult result =
+        run_aside({inspection.line, options.command.directory, options.command.environment},
+                  {.limits = options.limits, .name = options.name, .files = files});
+    inspection.output = {{1, std::string(result.command->output->unread())},
+                         {2, std::string(result.command->errors->unread())}};
+    inspection.status = result.command->status;
+    if (!inspection.status) inspection.obstacle = result.describe_end();
+  } catch (const ChildFailure& failure) {
+    inspection.obstacle = failure.what();
+  }
 }
 
 std::vector<Output> greet(std::unique_ptr<ProgramRunner>& runner, const Json& init,
@@ -39,7 +77,7 @@ std::vector<Output> greet(std::unique_ptr<ProgramRunner>& runner, const Json& in
   for (;;) {
     if (auto outputs = runner->try_to_greet(init)) return *std::move(outputs);
     runner.reset();
-    runner = std::make_unique<ChildRunner>(options.command, options.limits, options.real_time);
+    runner = start_without_supervisor(options);
   }
 }
 

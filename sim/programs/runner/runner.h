@@ -34,8 +34,9 @@ class RunState;
 }  // namespace seedbed
 
 namespace seedbed {
+struct Inspection;
 struct Setup;
-}
+}  // namespace seedbed
 
 namespace seedbed::programs {
 
@@ -90,6 +91,9 @@ const std::string& obstacle_to_supervisor(const RunnerOptions& options);
 
 // Starts the program. `options` must outlive the runner.
 std::unique_ptr<ProgramRunner> start_runner(Env& env, const RunnerOptions& options);
+// Runs the command of `inspection` at once, with the node's files. Needs `options.run_state`.
+void inspect_node(const RunnerOptions& options, Inspection& inspection);
+
 // Takes the first step. It replaces `runner` if the program needs no supervisor.
 std::vector<Output> greet(std::unique_ptr<ProgramRunner>& runner, const Json& init,
                           const RunnerOptions& options);

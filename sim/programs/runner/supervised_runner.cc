@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/host/host_view.h"
 #include "sim/guest/cache.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/run_state.h"
@@ -63,7 +64,7 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
   // The set-up has discarded the files of the last incarnation already.
   if (options.is_set_up) supervision.set_crash_discards_files(false);
   guest::GuestOptions wanted =
-      guest_options(env, supervision, *options.run_state,
+      guest_options(env, supervision, options.setup, *options.run_state,
                     {.command = options.command, .limits = options.limits, .name = options.name});
   port_.watch(wanted.files);
   if (options.setup != nullptr) {
@@ -72,12 +73,13 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
                         time_for_stalls(env.scheduler(), *options.setup));
   }
   // A reused process would have started without the node's files, or without breakpoints.
-  guest_ = options.is_set_up || supervision.stall_percent() > 0
+  guest_ = options.is_set_up || supervision.stall_percent() > 0 || host_view().needs_supervisor()
                ? std::make_unique<Guest>(std::move(wanted), port_)
                : guest::start_or_reuse(std::move(wanted), port_);
   // A reused process has the addresses and ids of its first start.
-  if (guest_->calls() > 0)
-    options.run_state->log()->output().note_program(guest::OutputLog::Doubt::kReused);
+  if (guest_->calls() == 0) return;
+  options.run_state->log()->output().note_program(guest::OutputLog::Doubt::kReused);
+  guest::add_kept_inputs(options.command, *options.run_state->log());
 }
 
 SupervisedRunner::~SupervisedRunner() {
@@ -94,6 +96,7 @@ void SupervisedRunner::offer_for_reuse() {
   NullPort nowhere;
   guest::GuestOptions options = guest_->options();
   options.files = std::make_shared<guest::FileTree>();
+  options.files->close(guest_->options().files->closed());
   options.log = nullptr;
   guest_->move_to(std::move(options), nowhere);
   guest_->write_input(to_line({{"src", "sim"}, {"body", {{"type", "restart"}}}}) + "\n");
@@ -112,7 +115,9 @@ std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& in
   }
   port_.drop_events();
   options_.run_state->log()->abandon();
-  if (options_.supervision.level() != Supervision::SUPERVISED && !options_.is_set_up) {
+  guest::keep_inputs_of(options_.command, *options_.run_state->log());
+  if (options_.supervision.level() != Supervision::SUPERVISED && !options_.is_set_up &&
+      !host_view().needs_supervisor()) {
     guest::note_as_exempt(options_.command);
     options_.run_state->discard_files(options_.name);
     output.rewind(before_start);  // later runs do not try the supervisor again

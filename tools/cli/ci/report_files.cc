@@ -7,6 +7,7 @@
 #include <set>
 #include <system_error>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "tools/cli/ci/annotations.h"
 #include "tools/cli/ci/sarif.h"
@@ -59,7 +60,7 @@ void write_report_files(const ReportArguments& arguments, std::string_view junit
   const auto write = [](const std::string& path, std::string_view text) {
     std::fflush(stdout);  // the file may be /dev/stdout
     OutputFile file(path);
-    file.write(text);
+    file.write(masked(std::string(text)));
     file.commit();
   };
   if (arguments.junit) write(*arguments.junit, junit);

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/child/temporary_root.h"
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
 #include "sim/core/host/out_of_memory.h"
@@ -80,6 +81,7 @@ void on_interrupt(int) {
   const RunArena::Outside outside;  // disables the guard
   if (current_interrupt != nullptr) say(errors, *current_interrupt);
   remove_unfinished_output();
+  TemporaryRoot::remove();
   _exit(kExitInterrupted);
 }
 
@@ -89,6 +91,7 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
   const RunArena::Outside outside;                       // disables the guard
   const DeathNotice* notice = signal == SIGXCPU ? current_hang : current_crash;
   remove_unfinished_output();
+  TemporaryRoot::remove();
   if (signal != SIGXCPU && has_run_out_of_memory()) {
     say(errors, "seedbed: error: @why@\n", kOutOfMemoryMessage);
     _exit(kExitInconclusive);
@@ -156,13 +159,13 @@ InterruptReport::InterruptReport(std::string text) : text_(std::move(text)) {
   struct sigaction action {};
   action.sa_handler = on_interrupt;
   action.sa_flags = SA_ONSTACK;  // the stack of a fiber may have no room left
-  sigaction(SIGINT, &action, nullptr);
-  sigaction(SIGTERM, &action, nullptr);
+  sigaction(SIGINT, &action, &before_int_);
+  sigaction(SIGTERM, &action, &before_term_);
 }
 
 InterruptReport::~InterruptReport() {
-  signal(SIGINT, SIG_DFL);
-  signal(SIGTERM, SIG_DFL);
+  sigaction(SIGINT, &before_int_, nullptr);
+  sigaction(SIGTERM, &before_term_, nullptr);
   current_interrupt = nullptr;
 }
 

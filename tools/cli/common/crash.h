@@ -13,6 +13,7 @@
 // for stdout is for results.
 #pragma once
 
+#include <csignal>
 #include <string>
 #include <string_view>
 
@@ -61,6 +62,8 @@ class InterruptReport {
 
  private:
   std::string text_;
+  struct sigaction before_int_ {};
+  struct sigaction before_term_ {};
 };
 
 // The result of a run that crashes: its verdict is "crash" or "hang". `reproduce` is the line that

@@ -3,7 +3,9 @@
 #include <cstdint>
 #include <ctime>
 
+#include "sim/child/temporary_root.h"
 #include "sim/core/arena/arena.h"
+#include "sim/core/guard.h"
 #include "tools/cli/common/output_file.h"
 
 namespace seedbed {
@@ -27,7 +29,9 @@ void on_signal(int signal) {
     first_ms = now_ms();
     interrupts = 1;
   } else if (now_ms() - first_ms > kOneWishMs) {
+    const ChildDoor door;
     remove_unfinished_output();
+    TemporaryRoot::remove();
     ::signal(signal, SIG_DFL);
     raise(signal);
   }

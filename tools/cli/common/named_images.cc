@@ -6,6 +6,7 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/child/host/host_view.h"
 #include "sim/core/check.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
@@ -23,7 +24,7 @@ void require_usable_image(const programs::ImagePlan& wanted, const ProgramComman
   container::account_of(wanted.user.empty() ? image->user : wanted.user, *image->files);
   for (const auto& [target, mounted] : wanted.mounts) {
     const auto source = std::filesystem::path(command.directory) / mounted;
-    if (std::error_code ignored; !exists(source, ignored))
+    if (host_view().mode_of(source) == 0)
       throw ConfigError(fmt::format("there is no file {} to mount", source.string()));
   }
   if (image->entry_point.empty() && image->command.empty() && command.line.empty() &&
@@ -66,17 +67,11 @@ std::map<std::string, std::string> image_digests(const Scenario& scenario) {
   return digests;
 }
 
-std::string image_digest_lines(const Scenario& scenario) {
-  std::string text;
-  for (const auto& [role, digest] : image_digests(scenario))
-    text += fmt::format("{}{} {}\n", kImageLine, digest, role);
-  return text;
-}
-
-std::string changed_images_text(const Scenario& scenario, std::string_view reproducer) {
+std::vector<std::string> changes_since_image_lines(const Scenario& scenario,
+                                                   std::string_view reproducer) {
   const std::map<std::string, std::string> present = image_digests(scenario);
   std::istringstream lines{std::string(reproducer)};
-  std::string text;
+  std::vector<std::string> changes;
   for (std::string line; std::getline(lines, line);) {
     if (!line.starts_with(kImageLine)) continue;
     std::string recorded;
@@ -84,11 +79,11 @@ std::string changed_images_text(const Scenario& scenario, std::string_view repro
     std::istringstream(line.substr(kImageLine.size())) >> recorded >> role;
     const auto found = present.find(role);
     if (found == present.end() || found->second == recorded) continue;
-    text += fmt::format(
-        "  changed     the image of {} is not what was recorded: its digest was {}, and is {}\n",
-        role, plain(recorded), found->second);
+    changes.push_back(
+        fmt::format("the image of {} is not what was recorded: its digest was {}, and is {}", role,
+                    recorded, found->second));
   }
-  return text;
+  return changes;
 }
 
 }  // namespace seedbed

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/run/scenario.h"
 
@@ -19,10 +20,9 @@ std::optional<Objection> missing_image(const Scenario& scenario);
 // By role. An image that cannot be read is left out.
 std::map<std::string, std::string> image_digests(const Scenario& scenario);
 
-// The comments by which a reproducer names the digests.
-std::string image_digest_lines(const Scenario& scenario);
-
-// A line for each image that differs from the one that the text of `reproducer` names.
-std::string changed_images_text(const Scenario& scenario, std::string_view reproducer);
+// A line for each image that differs from the one that the comments of `reproducer` name.
+// Reproducers without a manifest have such comments.
+std::vector<std::string> changes_since_image_lines(const Scenario& scenario,
+                                                   std::string_view reproducer);
 
 }  // namespace seedbed

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/child/command.h"
+#include "sim/child/host/host_view.h"
 #include "sim/child/test_template.h"
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
@@ -21,6 +22,7 @@
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/named_images.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 
 namespace seedbed {
 namespace {
@@ -79,10 +81,9 @@ std::string complaint_about_program(const CommandOfRole& named) {
   // A placeholder in the name of the program is known only on the node.
   if (words.front().find('{') != std::string::npos) return "";
   if (executable_of(named, words.front()) != words.front()) return "";
-  std::error_code ignored;
   const bool is_a_file =
       words.front().find('/') != std::string::npos &&
-      is_regular_file(std::filesystem::path(named.command.directory) / words.front(), ignored);
+      S_ISREG(host_view().mode_of(std::filesystem::path(named.command.directory) / words.front()));
   if (is_a_file || named.role == nullptr || named.role->package().empty())
     return complaint_about(named.command);
   return fmt::format("{} is not installed: the role {} needs the package{} {}", words.front(),
@@ -181,24 +182,20 @@ std::optional<Objection> missing_for_servers(const Scenario& scenario) {
 }
 
 void require_servers(const Scenario& scenario, std::string_view file) {
+  require_secrets(scenario);
   if (!subject_of(scenario).has_own_io) return;
   if (const std::optional<Objection> missing = missing_for_servers(scenario))
     throw ConfigError(file.empty() ? missing->what : fmt::format("{}: {}", file, missing->what));
 }
 
-std::string program_hash_lines(const Scenario& scenario) {
-  if (!subject_of(scenario).has_own_io) return "";
-  std::string text = "\n# The hashes of the programs and files that the scenario names.\n";
-  for (const auto& [word, hash] : hashes_of_named_files(scenario))
-    text += fmt::format("{}{} {}\n", kProgramLine, hash, word);
-  return text + image_digest_lines(scenario);
-}
-
-std::string changed_programs_text(const Scenario& scenario, std::string_view reproducer) {
-  if (!subject_of(scenario).has_own_io) return "";
+std::vector<std::string> changes_since_hash_lines(const Scenario& scenario,
+                                                  std::string_view reproducer) {
+  if (!subject_of(scenario).has_own_io ||
+      reproducer.find("\n# The hashes of") == std::string_view::npos)
+    return {};
   const std::map<std::string, std::string> present = hashes_of_named_files(scenario);
   std::istringstream lines{std::string(reproducer)};
-  std::string text;
+  std::vector<std::string> changes = changes_since_image_lines(scenario, reproducer);
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with('\r')) line.pop_back();
     if (!line.starts_with(kProgramLine) || line.size() <= kProgramLine.size() + kHashDigits)
@@ -207,11 +204,11 @@ std::string changed_programs_text(const Scenario& scenario, std::string_view rep
     const std::string word = line.substr(kProgramLine.size() + kHashDigits + 1);
     const auto found = present.find(word);
     if (found != present.end() && found->second == recorded) continue;
-    text += fmt::format("  changed     {} is not what was recorded: its hash was {}, and {}\n",
-                        plain(word), plain(recorded),
-                        found == present.end() ? "it is gone" : "is " + found->second);
+    changes.push_back(fmt::format("{} is not what was recorded: its hash was {}, and {}", word,
+                                  recorded,
+                                  found == present.end() ? "it is gone" : "is " + found->second));
   }
-  return text + changed_images_text(scenario, reproducer);
+  return changes;
 }
 
 }  // namespace seedbed

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/run/scenario.h"
 
@@ -16,12 +17,10 @@ std::optional<Objection> missing_for_servers(const Scenario& scenario);
 // Throws that as a ConfigError about `file`, if the scenario runs real servers.
 void require_servers(const Scenario& scenario, std::string_view file = {});
 
-// The lines by which a reproducer names those files, each with its hash. They are comments, so that
-// every release can read the reproducer. Empty for other scenarios.
-std::string program_hash_lines(const Scenario& scenario);
-
-// A line for each program that differs from the one that the text of `reproducer` names.
-std::string changed_programs_text(const Scenario& scenario, std::string_view reproducer);
+// Before there were manifests, a reproducer named those files in comments, each with its hash.
+// Returns a sentence for each that differs from the one in the text of `reproducer`.
+std::vector<std::string> changes_since_hash_lines(const Scenario& scenario,
+                                                  std::string_view reproducer);
 
 // The first program or template of a role or a checker that cannot be used. The programs of the
 // roles `with_images` are not looked for.

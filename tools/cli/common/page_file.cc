@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/explore/record.h"
 #include "sim/report/event_log.h"
 #include "sim/report/page/document.h"
@@ -13,6 +14,16 @@
 #include "tools/cli/common/text.h"
 
 namespace seedbed {
+
+namespace {
+
+void mask_texts_in(Json& value) {
+  if (value.is_string()) value = masked(value.get<std::string>());
+  if (!value.is_structured()) return;
+  for (Json& inner : value) mask_texts_in(inner);
+}
+
+}  // namespace
 
 RunResult write_run_page(const std::string& path, const Scenario& scenario, uint64_t seed,
                          const Context& context, const PageOptions& options) {
@@ -58,7 +69,9 @@ void PageFile::write(const Scenario& scenario, const RunResult& result, std::str
 
 void PageFile::write(const Json& data) {
   if (file_ == nullptr) return;
-  file_->write(page_html(data));
+  Json shown = data;
+  if (!names_of_secrets().empty()) mask_texts_in(shown);
+  file_->write(page_html(shown));
   file_->commit();
   if (quiet_) return;
   Page line;

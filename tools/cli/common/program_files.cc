@@ -169,19 +169,6 @@ std::string digest_of_environment(const Scenario& scenario) {
   return hex;
 }
 
-std::vector<std::string> files_changed_since(const std::string& record) {
-  std::error_code error;
-  const auto recorded = std::filesystem::last_write_time(record, error);
-  const guest::CallLog log = guest::take_last_log();
-  std::vector<std::string> changed;
-  for (const std::string& path : log.inputs()) {
-    std::error_code ignored;
-    if (!error && std::filesystem::last_write_time(path, ignored) >= recorded)
-      changed.push_back(path);
-  }
-  return changed;
-}
-
 KeptFiles::KeptFiles(const std::optional<std::string>& folder, const Scenario& scenario) {
   if (!folder) return;
   if (!subject_of(scenario).is_users_code)

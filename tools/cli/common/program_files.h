@@ -23,10 +23,6 @@ std::optional<std::string> hash_of_program(const Scenario& scenario);
 // store holds, so that a reader of a store cannot test guesses of a value against it.
 std::string digest_of_environment(const Scenario& scenario);
 
-// The files that the programs of the last run read, and that have changed since `record` was
-// written.
-std::vector<std::string> files_changed_since(const std::string& record);
-
 // Implements --keep-files: the run that ends while this object lives leaves its nodes' files in
 // `folder`. Does nothing without a folder. Both functions throw ConfigError.
 class KeptFiles {

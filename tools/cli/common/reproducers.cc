@@ -10,10 +10,10 @@
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/report/event_log.h"
 #include "tools/cli/common/crash.h"
-#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 
 namespace seedbed {
@@ -102,25 +102,31 @@ std::string find_reproducer(const std::string& wanted, const Context& context) {
 
 Reproducer read_reproducer(const std::string& wanted, const Context& context) {
   const std::string path = find_reproducer(wanted, context);
-  return reproducer_in_text(plain_text(read_file(path)), path, context);
+  return reproducer_in_text(plain_text(read_run_file(path)), path, context);
 }
 
 Reproducer reproducer_in_text(std::string_view text, const std::string& path,
                               const Context& context) {
   Reproducer reproducer = parse_reproducer(text, path, context.protocols);
-  // The programs of a ready scenario lie beside it, wherever Seedbed is installed on this machine.
+  enter_surroundings(reproducer, context);
+  // Earlier releases wrote the way to their own installation for the programs of a ready scenario.
   run::Scenario& data = reproducer.scenario.data;
-  if (std::error_code ignored; reproducer.origin.by_name && !data.directory().empty() &&
-                               !fs::is_directory(data.directory(), ignored)) {
-    if (const auto present = present_scenario(reproducer, context))
-      copy_directories(present->data, data);
-  }
+  const auto is_gone = [](const std::string& directory) {
+    std::error_code ignored;
+    return !directory.empty() && !fs::is_directory(directory, ignored);
+  };
+  const auto is_role_gone = [&](const run::Role& role) { return is_gone(role.directory()); };
+  const bool has_lost_roles = std::any_of(data.role().begin(), data.role().end(), is_role_gone);
+  if (!reproducer.origin.by_name || !(has_lost_roles || is_gone(data.directory())))
+    return reproducer;
+  if (const auto present = present_scenario(reproducer, context))
+    copy_directories(present->data, data);
   return reproducer;
 }
 
 void write_reproducer(const std::string& path, const Reproducer& reproducer) {
   OutputFile file(path);
-  file.write(to_text(reproducer, path) + program_hash_lines(reproducer.scenario));
+  file.write(to_text(reproducer, path));
   file.commit();
 }
 

@@ -1,5 +1,6 @@
 #include "tools/cli/common/safe_output.h"
 
+#include <sys/poll.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <new>
 #include <utility>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/arena/arena.h"
 #include "sim/history/printable.h"
 #include "tools/cli/common/output_file.h"
@@ -19,6 +21,8 @@ constexpr std::string_view kColourSequences[] = {
     "\x1b[0m",    "\x1b[1m",    "\x1b[2m",    "\x1b[1;31m", "\x1b[1;32m",
     "\x1b[1;33m", "\x1b[31;1m", "\x1b[32;1m", "\x1b[33;1m", "\x1b[H\x1b[2J"};
 constexpr std::string_view kProgressSequences[] = {"\r", "\x1b[K"};
+
+constexpr size_t kLeastBufferBytes = 1024;  // every buffer of stdio is a multiple
 
 // True if more bytes could make `text` one UTF-8 character.
 bool is_incomplete_character(std::string_view text) {
@@ -105,7 +109,14 @@ class SafeOutput::Stream {
   bool pass_on(std::string_view piece, bool last) noexcept {
     const RunArena::Outside outside;  // the code under test may print during a run
     try {
-      return write_to_descriptor(descriptor_, filter_.filter(piece, last));
+      std::string text = std::exchange(unfinished_line_, {}).append(piece);
+      // A full buffer may end within a secret.
+      if (const size_t end = text.rfind('\n');
+          !last && piece.size() % kLeastBufferBytes == 0 && end != std::string::npos) {
+        unfinished_line_ = text.substr(end + 1);
+        text.resize(end + 1);
+      }
+      return write_to_descriptor(descriptor_, filter_.filter(masked(std::move(text)), last));
     } catch (const std::bad_alloc&) {
       return false;
     }
@@ -115,6 +126,7 @@ class SafeOutput::Stream {
   std::FILE* original_;
   int descriptor_;
   ControlFilter filter_;
+  std::string unfinished_line_;
 };
 
 SafeOutput::SafeOutput(const Terminal& terminal)
@@ -133,6 +145,22 @@ void print_file_content(std::string_view bytes) {
   if (std::fflush(stdout) != 0 || !write_to_descriptor(STDOUT_FILENO, bytes)) {
     throw OutputError("the results could not be written to stdout");
   }
+}
+
+bool pass_output_on(int descriptor, std::string_view bytes) {
+  std::fflush(stderr);
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
+    if (written >= 0) {
+      bytes.remove_prefix(static_cast<size_t>(written));
+    } else if (errno == EAGAIN) {
+      pollfd writable{.fd = descriptor, .events = POLLOUT, .revents = 0};
+      ::poll(&writable, 1, -1);
+    } else if (errno != EINTR) {
+      return false;
+    }
+  }
+  return true;
 }
 
 }  // namespace seedbed

@@ -1,6 +1,6 @@
 // The last barrier between data and the user's terminal. While a SafeOutput lives, everything that
 // is printed to stdout or stderr through stdio (fmt::print, printf) has its control characters
-// replaced by escapes, so that no command has to remember to do so.
+// replaced by escapes and its secrets masked, so that no command has to remember to do so.
 //
 //   const SafeOutput safe(Terminal::detect());
 //   fmt::print(stderr, "{}: cannot be read\n", "\x1b[2J");   // \x1b[2J, with a visible backslash
@@ -52,5 +52,8 @@ class SafeOutput {
 // Writes the content of a file to stdout: unchanged, unless stdout is a terminal. Throws
 // OutputError.
 void print_file_content(std::string_view bytes);
+
+// Writes the output of a user's command unchanged. Returns false on an error.
+bool pass_output_on(int descriptor, std::string_view bytes);
 
 }  // namespace seedbed

@@ -7,8 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/core/text/strings.h"
+#include "sim/explore/manifest/manifest.h"
 #include "sim/explore/reproducer/recorded_rules.h"
 #include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
@@ -74,6 +77,26 @@ std::vector<std::string> command_lines(const Scenario& scenario) {
   return lines;
 }
 
+// The secrets that were made up for the recorded run, and that this machine does not have. Call it
+// after load_origin(), which reads the env files.
+std::set<std::string> absent_secrets(const Reproducer& reproducer) {
+  std::string references;
+  for (const std::string& variable : supervision_texts(reproducer.scenario, "made_up_secret"))
+    references += reference_to_secret(variable.substr(0, variable.find('=')));
+  return missing_secrets(references);
+}
+
+// Nothing if the scenario needs such secrets.
+std::optional<Scenario> load_if_complete(const Reproducer& reproducer, const Context& context) {
+  try {
+    Scenario present = load_origin(reproducer, context);
+    if (absent_secrets(reproducer).empty()) return present;
+  } catch (const ConfigError&) {
+    if (absent_secrets(reproducer).empty()) throw;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 void note_origin(Reproducer& reproducer, const Selection& selection) {
@@ -95,7 +118,7 @@ void note_origin(Reproducer& reproducer, const Selection& selection) {
 std::optional<Scenario> present_scenario(const Reproducer& reproducer, const Context& context) {
   const ScenarioOrigin& origin = reproducer.origin;
   if (origin.hash == 0 || !(origin.by_name || is_existing_file(origin.file))) return std::nullopt;
-  return load_origin(reproducer, context);
+  return load_if_complete(reproducer, context);
 }
 
 std::string remark_on_scenario(const Reproducer& reproducer, const Context& context) {
@@ -107,7 +130,12 @@ std::string remark_on_scenario(const Reproducer& reproducer, const Context& cont
     return fmt::format("the scenario {} is gone, so the recorded one was run", name);
   }
   try {
-    const Scenario present = load_origin(reproducer, context);
+    const std::optional<Scenario> loaded = load_if_complete(reproducer, context);
+    if (!loaded) {
+      return fmt::format("{} needs {}, which this machine lacks, so the recorded scenario was run",
+                         name, join_with(absent_secrets(reproducer), ", "));
+    }
+    const Scenario& present = *loaded;
     if (origin.hash == 0 && command_lines(present) != command_lines(reproducer.scenario)) {
       return fmt::format(
           "the scenario {} has changed, or options replaced its commands; this older reproducer "

@@ -18,8 +18,8 @@ namespace seedbed {
 void note_origin(Reproducer& reproducer, const Selection& selection);
 
 // The scenario's file as it is now, with the recorded changes. Nothing if the reproducer does not
-// say which file and changes those were, or if the file is gone. Throws ConfigError if the scenario
-// is invalid or its programs are missing.
+// say which file and changes those were, if the file is gone, or if it needs secrets that this
+// machine lacks. Throws ConfigError if the scenario is invalid or its programs are missing.
 std::optional<Scenario> present_scenario(const Reproducer& reproducer, const Context& context);
 
 // A sentence for the user if the reproducer's own scenario is not, or may not be, the present one.

@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "sim/child/command.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/text/strings.h"
 #include "sim/explore/campaign/detection.h"
@@ -17,6 +18,7 @@
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/scenario_source.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/verb.h"
 
 namespace seedbed {
@@ -123,8 +125,12 @@ void require_runnable(const run::Scenario& data, const SelectionArguments& argum
 
 }  // namespace
 
-Selection select(const Context& context, const SelectionArguments& arguments,
+Selection select(const Context& context, const SelectionArguments& typed,
                  const std::string& wanted) {
+  // A shell may have put the values of secrets there.
+  SelectionArguments arguments = typed;
+  if (arguments.command) arguments.command = concealed(*arguments.command);
+  for (std::string& setting : arguments.settings) setting = concealed(setting);
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
   const std::string place =
       file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
@@ -159,6 +165,8 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   draw_settings_of_templates(selection.scenario, loaded);
   excuse_default_faults(selection.scenario, selection.optional_faults);
   note_obstacle(selection.scenario);
+  require_secrets(selection.scenario);
+  if (!names_of_secrets().empty()) treat_as_public(to_text(selection.scenario));
   warn_of_doubts(selection.scenario, arguments, loaded, context);
   return selection;
 }

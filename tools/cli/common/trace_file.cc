@@ -5,11 +5,13 @@
 #include <fstream>
 
 #include "sim/core/hash.h"
+#include "sim/explore/manifest/variables.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 
 namespace seedbed {
 namespace {
@@ -45,14 +47,16 @@ Json chain_json(const CauseChain& chain) {
 
 Provenance provenance(const Context& context) {
   return {.revision = context.program.revision,
-          .notes = {{std::string(kBuildNote), build_of(context)}}};
+          .notes = {{std::string(kBuildNote), build_of(context)}},
+          .has_manifest = true};
 }
 
 std::string read_trace(const std::string& wanted, const Context& context) {
   const std::string path = find_reproducer(wanted, context);
-  std::string content = read_file(path);
+  std::string content = read_run_file(path);
   if (!looks_like_reproducer(content)) return content;
   const Reproducer reproducer = read_reproducer(path, context);
+  restore_variables(reproducer.manifest, reproducer.scenario);
   const std::string again = fmt::format("{} replay {}", context.called, shell_word(path));
   const CrashReport report =
       report_crash(reproducer.scenario, reproducer.seed, again, context, /*json=*/false);

@@ -8,9 +8,11 @@
 #include "sim/compose/project.h"
 #include "sim/compose/scenario_text.h"
 #include "sim/compose/translation.h"
+#include "sim/core/join.h"
 #include "sim/history/printable.h"
 #include "sim/run/text/unknown_protocol.h"
 #include "tools/cli/common/json.h"
+#include "tools/cli/common/safe_output.h"
 #include "tools/cli/common/scenario_source.h"
 
 namespace seedbed {
@@ -21,16 +23,18 @@ void print_compose_warnings(const compose_file::Warnings& warnings, const Contex
     fmt::print(stderr, "{}: warning: {}\n", context.program.name, printable(warning.line));
 }
 
-// Reads Compose files with the variables of this process.
+// Reads Compose files with the variables of this process, and made-up secrets.
 compose_file::Project read_compose_project(const std::vector<std::filesystem::path>& files,
                                            const Context& context) {
-  std::vector<std::string> assignments;
-  for (char** variable = environ; *variable != nullptr; ++variable)
-    assignments.emplace_back(*variable);
-  Variables environment;
-  apply_changes(assignments, environment);
-  compose_file::Project project = compose_file::read_project(files, environment);
+  compose_file::Project project = compose_file::read_project_for_run(files, variables_of_process());
   print_compose_warnings(project.warnings, context);
+  std::vector<std::string> names;
+  for (const auto& [name, value] : project.made_up_secrets) names.push_back(name);
+  if (names.empty()) return project;
+  fmt::print(stderr,
+             "{}: note: the programs get made-up values for the secrets in {}. If one must match a "
+             "file, name it in `x-seedbed: {{secrets: {{keep: [NAME]}}}}`\n",
+             context.program.name, printable(join_with(names, ", ")));
   return project;
 }
 
@@ -108,11 +112,12 @@ LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& co
 int print_compose_project(const ComposeArguments& arguments, const Context& context) {
   const std::vector<std::filesystem::path> files(arguments.files.begin(), arguments.files.end());
   if (arguments.json) {
-    const compose_file::Project project = read_compose_project(files, context);
+    const compose_file::Project project = compose_file::read_project(files, variables_of_process());
+    print_compose_warnings(project.warnings, context);
     Json json;
     for (const compose_file::Service& service : project.services)
       json["services"][service.name] = json_of_service(service);
-    fmt::print("{}", dump(json));
+    print_file_content(dump(json));  // with the real secrets, as Docker prints them
   } else {
     const compose_file::ScenarioText scenario = translate_compose_files(files, context);
     load_translation(scenario, {.name = arguments.files.front(), .path = files.front()}, context,

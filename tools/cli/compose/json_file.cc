@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/compose/default_faults.h"
 #include "sim/compose/scenario_text.h"
 #include "sim/history/formats/bad_input.h"
@@ -101,7 +102,7 @@ LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& p
                                   const Context& context, TypedSettings settings) {
   using compose_file::ScenarioText;
   constexpr std::string_view kManual = "docs/reference/scenarios.md";
-  Tree fields = JsonTreeReader(plain_text(read_file(file.path)), place).read_object();
+  Tree fields = JsonTreeReader(concealed(plain_text(read_file(file.path))), place).read_object();
   std::vector<std::string> optional_faults = compose_file::add_default_faults(fields);
   // The other fields decide the protocol, and so the type of the options.
   const Scenario without_options =

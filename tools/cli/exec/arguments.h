@@ -30,6 +30,7 @@ struct ExecArguments {
   std::vector<std::string> settings;
 
   std::vector<std::string> write_back;
+  bool closed = false;
   bool strace = false;
   bool quiet = false;
   bool json = false;

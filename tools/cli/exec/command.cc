@@ -9,11 +9,15 @@
 #include <filesystem>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/explore/limit_endings.h"
+#include "sim/explore/manifest/variables.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/exec_names.h"
 #include "tools/cli/common/arguments.h"
+#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/partial_program.h"
+#include "tools/cli/exec/go_test_binary.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/search.h"
 #include "tools/cli/exec/suite/command.h"
@@ -40,9 +44,8 @@ void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
     throw ConfigError("--write-back is empty: name a file or a folder");
 }
 
-ExecReport report_of_one_run(const Scenario& scenario, ObservedRunOptions options,
+ExecReport report_of_one_run(const Scenario& scenario, const ObservedRunOptions& options,
                              const ExecArguments& arguments) {
-  options.passes_output_on = !arguments.json;
   ExecReport report{.seed = options.seed,
                     .coverage = CodeCoverage(arguments.hunt.coverage, {scenario})};
   report.coverage.start();
@@ -55,24 +58,48 @@ ExecReport report_of_one_run(const Scenario& scenario, ObservedRunOptions option
     if (result.reason_check != exec_names::kSucceeds || was_starved(result))
       report.headline = result.reason;
   }
-  if (!result.stale.empty()) {
-    report.notes.push_back(
-        fmt::format("The run did not reach {} of the reproducer. If the program has changed, "
-                    "hunt again.",
-                    count_text(result.stale.size(), "line")));
-  }
   note_limitations(report, scenario, result.probes);
   return report;
 }
 
-ExecReport exec_once(const ExecArguments& arguments, const Context& context) {
-  if (!arguments.replay) {
-    const uint64_t seed = parse_seed(arguments.seed.value_or("1"));
-    return report_of_one_run(exec_scenario(arguments, context), {.seed = seed}, arguments);
+// The output is held back, because another schedule may be the one to show.
+ExecReport exec_replay(const ExecArguments& arguments, const Context& context) {
+  Reproducer recorded = exec_reproducer(arguments, context);
+  const std::string recorded_command = recorded.scenario.data.command();
+  apply_exec_arguments(recorded.scenario, arguments);
+  std::vector<std::string> restored = restore_variables(recorded.manifest, recorded.scenario);
+  const auto report_of = [&](const Reproducer& one) {
+    return report_of_one_run(one.scenario, {.seed = one.seed, .script = &one.script}, arguments);
+  };
+  ExecReport report = report_of(recorded);
+  std::vector<std::string> changes;
+  // `go test` builds its binary in a new folder each time.
+  if (recorded.scenario.data.command() != recorded_command && !go_test_line(arguments.command, ""))
+    changes.push_back("the recorded command was: " + recorded_command);
+  if (recorded.manifest.kernel().empty()) {
+    for (std::string& change :
+         changes_since_hash_lines(recorded.scenario, read_file(*arguments.replay)))
+      changes.push_back(std::move(change));
   }
-  const Reproducer recorded = exec_reproducer(arguments, context);
-  return report_of_one_run(recorded.scenario, {.seed = recorded.seed, .script = &recorded.script},
-                           arguments);
+  Reproduction found = assess_replay(recorded, report.run->result, changes, context);
+  found.restored = std::move(restored);
+  if (found.nearby) report = report_of(*found.nearby);
+  report.notes.push_back(fmt::format("Replay: {}.", found.sentence()));
+  const bool is_same = found.outcome == Reproduction::Outcome::kSameRun;
+  for (const std::string& cause : found.causes())
+    report.notes.push_back(fmt::format("{}: {}.", is_same ? "Note" : "Cause", cause));
+  if (!found.restored.empty())
+    report.notes.push_back(
+        fmt::format("Restored as recorded: {}.", join_with(found.restored, ", ")));
+  report.reproduction = std::move(found);
+  return report;
+}
+
+ExecReport exec_once(const ExecArguments& arguments, const Context& context) {
+  if (arguments.replay) return exec_replay(arguments, context);
+  const uint64_t seed = parse_seed(arguments.seed.value_or("1"));
+  return report_of_one_run(exec_scenario(arguments, context),
+                           {.seed = seed, .passes_output_on = !arguments.json}, arguments);
 }
 
 bool has_piped_input() {

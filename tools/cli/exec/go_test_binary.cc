@@ -1,10 +1,14 @@
 #include "tools/cli/exec/go_test_binary.h"
 
 #include <algorithm>
+#include <iomanip>
 #include <span>
+#include <sstream>
 #include <system_error>
 
 #include "sim/child/variables.h"
+#include "sim/core/text/strings.h"
+#include "sim/guest/code/elf_file.h"
 #include "sim/guest/code/runtime_files.h"
 #include "tools/cli/common/selection.h"
 
@@ -22,6 +26,26 @@ std::span<const std::string> go_test_words(const std::vector<std::string>& comma
     return std::filesystem::is_regular_file(path, ignored) && guest::is_go_test_binary(path);
   };
   return {std::ranges::find_if(command, is_test), command.end()};
+}
+
+// The settings of the build that are flags of `go test`, each after a blank. See BuildInfo in the
+// package runtime/debug: each is a line "build\t-NAME=VALUE", whose value may be quoted.
+std::string build_flags_of(const std::string& binary) {
+  constexpr std::string_view kStart = "build\t-";
+  const guest::code::ElfFile file(binary);
+  const guest::code::AddressRange section = file.section(".go.buildinfo");
+  std::string flags;
+  for (const std::string& line :
+       split(file.bytes_at(section.begin).substr(0, section.size()), '\n')) {
+    const size_t equals = line.find('=');
+    if (!line.starts_with(kStart) || equals == std::string::npos) continue;
+    const std::string name = line.substr(kStart.size(), equals - kStart.size());
+    std::string value = line.substr(equals + 1);
+    if (value.starts_with('"')) std::istringstream(value) >> std::quoted(value);
+    if (name != "buildmode" && name != "compiler")
+      flags += " " + shell_word("-" + name + "=" + value);
+  }
+  return flags;
 }
 
 }  // namespace
@@ -47,7 +71,7 @@ std::optional<std::string> go_test_line(const std::vector<std::string>& command,
   const std::span<const std::string> test = go_test_words(command);
   if (std::ranges::count(test, kFlagFromGoTest) == 0) return std::nullopt;
   for (size_t i = 0; i < command.size() - test.size(); ++i) runner += " " + shell_word(command[i]);
-  std::string line = "go test -exec " + shell_word(runner);
+  std::string line = "go test" + build_flags_of(test.front()) + " -exec " + shell_word(runner);
   // `go test` adds the flags that name files in the binary's temporary folder.
   const std::filesystem::path folder = std::filesystem::path(test.front()).parent_path();
   for (const std::string& word : test.subspan(1)) {

@@ -1,6 +1,5 @@
 #include "tools/cli/exec/observed_run.h"
 
-#include <sys/poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,6 +9,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/run/plan/exec_names.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/safe_output.h"
 #include "tools/cli/exec/write_back.h"
 #include "tools/cli/run/strace_option.h"
 
@@ -65,22 +65,6 @@ ObservedRun observe_run(const Scenario& scenario, const ObservedRunOptions& opti
   files.finish();
   if (watcher.has_lost_output) throw OutputError("the command's output could not be written");
   return std::move(watcher.run);
-}
-
-bool pass_output_on(int descriptor, std::string_view bytes) {
-  std::fflush(stderr);
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
-    if (written >= 0) {
-      bytes.remove_prefix(static_cast<size_t>(written));
-    } else if (errno == EAGAIN) {
-      pollfd writable{.fd = descriptor, .events = POLLOUT, .revents = 0};
-      ::poll(&writable, 1, -1);
-    } else if (errno != EINTR) {
-      return false;
-    }
-  }
-  return true;
 }
 
 }  // namespace seedbed

@@ -33,7 +33,4 @@ struct ObservedRunOptions {
 ObservedRun observe_run(const Scenario& scenario, const ObservedRunOptions& options,
                         const ExecArguments& arguments);
 
-// Writes the command's `bytes` unchanged. Returns false on an error.
-bool pass_output_on(int descriptor, std::string_view bytes);
-
 }  // namespace seedbed

@@ -8,6 +8,7 @@
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/output_file.h"
+#include "tools/cli/common/safe_output.h"
 
 namespace seedbed {
 namespace {
@@ -47,6 +48,7 @@ Json exec_report_json(const ExecReport& report) {
       {"repeat_shrunk", report.repeat_shrunk},
       {"run", report.run ? observed_run_json(*report.run) : Json()}};
   report.coverage.add_to(json);
+  if (report.reproduction) report.reproduction->add_to(json);
   return json;
 }
 
@@ -70,6 +72,12 @@ std::string text_after_output(const ExecReport& report) {
     text += fmt::format("seedbed: To repeat the seed:\n  {}\n", report.repeat_seed);
   if (!report.repeat_shrunk.empty())
     text += fmt::format("seedbed: To repeat the run above:\n  {}\n", report.repeat_shrunk);
+  if (!report.pack_command.empty()) {
+    text += fmt::format(
+        "seedbed: A seed depends on this machine's programs and variables. To take the failure "
+        "along:\n  {}\n",
+        report.pack_command);
+  }
   return text + report.coverage.text();
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tools/cli/coverage/code_coverage.h"
+#include "tools/cli/cycle/reproduction.h"
 #include "tools/cli/exec/observed_run.h"
 #include "tools/cli/exec/stall_analysis.h"
 
@@ -27,7 +28,9 @@ struct ExecReport {
   std::string reproducer;   // a path
   std::string repeat_seed;  // commands
   std::string repeat_shrunk;
+  std::string pack_command;
   CodeCoverage coverage;
+  std::optional<Reproduction> reproduction;  // of --replay
 };
 
 // The name in JSON: "pass", "fail".

@@ -11,11 +11,13 @@
 
 #include "sim/child/command.h"
 #include "sim/child/quoted_word.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 
 namespace seedbed {
 namespace {
@@ -40,7 +42,8 @@ constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
 // The inverse of words_of().
 std::string line_of_words(const std::vector<std::string>& words) {
   std::string line;
-  for (const std::string& word : words) {
+  for (const std::string& typed : words) {
+    const std::string word = concealed(typed);
     line.append(line.empty() ? "" : " ");
     line.append(shell_word(word) == word ? word : in_single_quotes(word, R"('"'"')"));
   }
@@ -106,9 +109,12 @@ std::vector<std::string> exec_settings(const ExecArguments& arguments) {
   set_time("options.step_limit_ms", "--step-limit", arguments.step_limit);
   set_size("options.memory_limit_mib", "--memory-limit", arguments.memory_limit);
   set_size("options.exec.output_limit_mib", "--output-limit", arguments.output_limit);
-  settings.insert(settings.end(), arguments.settings.begin(), arguments.settings.end());
+  if (arguments.closed) settings.emplace_back("options.supervision.closed_environment=true");
+  for (const std::string& setting : arguments.settings) settings.push_back(concealed(setting));
   return settings;
 }
+
+}  // namespace
 
 void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
   if (!arguments.command.empty()) set_exec_command(scenario.data, arguments.command);
@@ -118,10 +124,10 @@ void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
   }
   set_fields(scenario, exec_settings(arguments));
   if (const auto input = exec_input(arguments))
-    programs::options_of_servers(scenario)->mutable_exec()->set_input(*input);
+    programs::options_of_servers(scenario)->mutable_exec()->set_input(concealed(*input));
+  require_secrets(scenario);
+  if (!names_of_secrets().empty()) treat_as_public(to_text(scenario));
 }
-
-}  // namespace
 
 Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
   Scenario scenario = parse_scenario(kExecScenario, "exec", "exec", context.protocols);
@@ -130,13 +136,13 @@ Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
 }
 
 Reproducer exec_reproducer(const ExecArguments& arguments, const Context& context) {
-  // Not read_reproducer(): the recorded program may be gone, as after `go test`.
   const std::string& path = *arguments.replay;
-  Reproducer reproducer = parse_reproducer(read_file(path), path, context.protocols);
+  Reproducer reproducer = reproducer_in_text(read_run_file(path), path, context);
   const servers::wire::Options* options = programs::options_of_servers(reproducer.scenario);
   if (options == nullptr || !options->has_exec())
     throw ConfigError(fmt::format("{} was not written by exec: use `seedbed replay`", path));
-  apply_exec_arguments(reproducer.scenario, arguments);
+  if (!reproducer.bundle.empty() && !arguments.command.empty())
+    throw ConfigError("a bundle has its own command: leave it out, or use `replay --overlay`");
   return reproducer;
 }
 
@@ -154,7 +160,8 @@ std::string scenario_options_text(const ExecArguments& arguments) {
   add("--stdin", !arguments.input && is_regular_file(redirected, error) ? redirected.string()
                                                                         : arguments.input);
   for (const std::string& path : arguments.shared_paths) add("--shared-path", path);
-  for (const std::string& setting : arguments.settings) add("--set", setting);
+  if (arguments.closed) text += " --closed";
+  for (const std::string& setting : arguments.settings) add("--set", concealed(setting));
   return text;
 }
 

@@ -10,8 +10,10 @@ namespace seedbed {
 
 // Both block while they read the input that --stdin names, and throw ConfigError.
 Scenario exec_scenario(const ExecArguments& arguments, const Context& context);
-// The reproducer of --replay. The arguments that are given replace the recorded ones.
+// The reproducer of --replay, as it was recorded.
 Reproducer exec_reproducer(const ExecArguments& arguments, const Context& context);
+// The arguments that are given replace the scenario's own.
+void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments);
 
 // The options that have changed the scenario, for a shell. Each begins with a blank.
 std::string scenario_options_text(const ExecArguments& arguments);

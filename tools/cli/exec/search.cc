@@ -1,16 +1,21 @@
 #include "tools/cli/exec/search.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 
 #include "sim/child/runtimes.h"
+#include "sim/child/secrets/secret_rules.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/limit_endings.h"
+#include "sim/explore/manifest/differences.h"
 #include "sim/explore/twice.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
@@ -116,7 +121,9 @@ class FailureSearch {
     report_.headline = fmt::format("seed {} does not repeat: it {}", *report_.seed, what);
     const std::string cause =
         difference_when_run_again(cycle_.runner(), scenario_, report_.run->result);
-    if (!cause.empty()) report_.notes.push_back(cause);
+    for (const std::string& note : {cause, doubt_about_rdrand(scenario_)}) {
+      if (!note.empty()) report_.notes.push_back(note);
+    }
   }
 
   void report_failure(const CampaignFinding& finding) {
@@ -129,7 +136,7 @@ class FailureSearch {
       report_.notes.push_back(fmt::format("{} of {} failed.", report_.failing_seeds.size(),
                                           count_text(report_.runs, "seed")));
     }
-    if (!can_be_recorded(finding) || interrupted()) return;
+    if (!can_be_recorded(finding) || (interrupted() && !arguments_.record)) return;
     std::optional<Reproducer> reproducer = reproducer_of(finding);
     report_.run = observe_run(
         reproducer ? reproducer->scenario : scenario_,
@@ -159,7 +166,7 @@ class FailureSearch {
 
   // Nothing if none is wanted, or if the failure does not repeat.
   std::optional<Reproducer> reproducer_of(const CampaignFinding& finding) {
-    const bool shrinks = !arguments_.no_shrink && is_worth_shrinking(finding);
+    const bool shrinks = !arguments_.no_shrink && is_worth_shrinking(finding) && !interrupted();
     if (!shrinks && !arguments_.record) return std::nullopt;
     if (shrinks && context_.terminal.moving_progress && !arguments_.quiet)
       fmt::print(stderr, "seedbed: shrinking the run of seed {}\n", finding.seed);
@@ -207,6 +214,8 @@ class FailureSearch {
       Cycle::keep(reproducer, path);
       report_.reproducer = path;
       report_.repeat_shrunk = command_with("--replay " + shell_word(path));
+      if (!go_test_line(arguments_.command, ""))
+        report_.pack_command = fmt::format("{} pack {}", context_.called, shell_word(path));
     } catch (const std::runtime_error& error) {  // the failure must be reported in any case
       report_.notes.push_back(fmt::format("The reproducer was not kept: {}", error.what()));
     }
@@ -280,14 +289,35 @@ class FailureSearch {
   ExecReport report_;
 };
 
+// If Cargo has started this process as a runner: the variables that it has added, each followed by
+// a blank. They include those of build scripts, which may have any name.
+std::string variables_from_cargo() {
+  const Variables own = variables_of_process();
+  if (!own.contains("CARGO_MANIFEST_DIR")) return "";
+  std::ifstream file(fmt::format("/proc/{}/environ", getppid()), std::ios::binary);
+  Variables of_parent;
+  for (std::string text; std::getline(file, text, '\0');) apply_changes({text}, of_parent);
+  std::string line;
+  for (const auto& [name, value] : own) {
+    const bool is_added =
+        !of_parent.empty() && (!of_parent.contains(name) || of_parent[name] != value);
+    const bool is_of_package =
+        name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
+    if ((is_added || is_of_package) && !describes_session(name) && !name.starts_with("SEEDBED_") &&
+        name != "PWD" && secret_parts(name, value).empty())
+      line += shell_word(fmt::format("{}={}", name, value)) + " ";
+  }
+  return "env " + line;
+}
+
 }  // namespace
 
 std::string exec_command_line(const std::string& options, const std::vector<std::string>& command,
                               const std::filesystem::path& directory, const Context& context) {
   const std::string exec = fmt::format("{} exec {} --", shell_word(context.command()), options);
   std::string line = exec;
-  for (const std::string& word : command) line += " " + shell_word(word);
-  line = go_test_line(command, exec).value_or(line);
+  for (const std::string& word : command) line += " " + shell_word(concealed(word));
+  line = go_test_line(command, exec).value_or(variables_from_cargo() + line);
   // Test runners change the directory.
   return fmt::format("cd {} && {}", shell_word(directory.string()), line);
 }

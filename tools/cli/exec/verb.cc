@@ -48,6 +48,9 @@ void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
       "Keep what the shown run writes at or below PATH; may be given several times");
   add("--shared-path", arguments.shared_paths, "PATH",
       "Let all runs change the real files at or below PATH; may be given several times");
+  verb.add_flag("--closed", arguments.closed,
+                "Give the command fixed variables and the project at a fixed path, so that a seed "
+                "is the same run on other machines");
   add("--set", arguments.settings, "FIELD=VALUE",
       "Change the scenario, as in options.supervision.max_stall_ms=10");
   arguments.hunt.coverage.add_to(verb);

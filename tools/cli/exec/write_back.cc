@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "sim/child/temporary_root.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/exec/go_test_binary.h"
 
@@ -10,11 +11,24 @@ namespace seedbed {
 
 namespace fs = std::filesystem;
 
-fs::path make_exec_folder() {
-  std::string path = fs::temp_directory_path() / "seedbed-exec-XXXXXX";
+namespace {
+
+fs::path make_folder_in(const fs::path& parent) {
+  std::string path = parent / "seedbed-exec-XXXXXX";
   if (mkdtemp(path.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), "cannot create " + path);
   return path;
+}
+
+}  // namespace
+
+fs::path make_exec_folder() { return make_folder_in(fs::temp_directory_path()); }
+
+fs::path make_scratch_folder() {
+  std::error_code error;
+  const fs::path root = TemporaryRoot::path(error);
+  if (error) throw std::system_error(error, "cannot use TMPDIR");
+  return make_folder_in(root);
 }
 
 WriteBack::WriteBack(const ExecArguments& arguments, const fs::path& directory)
@@ -22,7 +36,7 @@ WriteBack::WriteBack(const ExecArguments& arguments, const fs::path& directory)
       paths_(results_of_go_test(arguments.command)) {
   paths_.insert(paths_.end(), arguments.write_back.begin(), arguments.write_back.end());
   if (paths_.empty()) return;
-  copies_ = make_exec_folder();
+  copies_ = make_scratch_folder();
   keep_.emplace(copies_.string());
 }
 

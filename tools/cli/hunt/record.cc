@@ -47,7 +47,7 @@ std::string file_name(const Reproducer& reproducer, uint64_t seed) {
 void shrink_and_announce(Cycle& cycle, const Reproducer& reproducer, const std::string& path,
                          const HuntArguments& arguments) {
   std::string what = fmt::format("{} lines", size_of(reproducer).faults);
-  if (arguments.shrink && reproducer.check != kCheckerRuns) {
+  if (arguments.shrink && reproducer.check != kCheckerRuns && !interrupted()) {
     const Shrunk shrunk =
         cycle.shrink(reproducer, {.time = parse_duration("--shrink-time", arguments.shrink_time),
                                   .workers = campaign_options(arguments).workers,
@@ -151,7 +151,7 @@ void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Con
   size_t recorded = 0;
   for (const Group& group : groups_of(hunt)) {
     const CampaignFinding& finding = *group.first;
-    if (!can_be_recorded(finding) || interrupted()) continue;
+    if (!can_be_recorded(finding)) continue;
     if (++recorded > kMostRecorded) break;
     const Selection& selection = hunt.selections[finding.scenario];
     auto [reproducer, difference] =

@@ -1,9 +1,11 @@
 // Stand-ins for seedbed::cli_optional.
 #include <utility>
 
+#include "tools/cli/bundle/verb.h"
 #include "tools/cli/check/history.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/scenario_source.h"
+#include "tools/cli/common/surroundings/bundles.h"
 #include "tools/cli/compose/files.h"
 #include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/exec/command.h"
@@ -11,6 +13,7 @@
 #include "tools/cli/real/run_real.h"
 #include "tools/cli/real/serve.h"
 #include "tools/cli/run/debug/debug_at.h"
+#include "tools/cli/run/debug/inside.h"
 
 namespace seedbed {
 
@@ -38,6 +41,11 @@ int print_compose_project(const ComposeArguments&, const Context&) { throw Parts
 
 int run_exec(const ExecArguments&, const Context&) { throw PartsNotLinked(); }
 
+int pack_reproducer(const PackArguments&, const Context&) { throw PartsNotLinked(); }
+std::string enter_bundle(const std::string&) { throw PartsNotLinked(); }
+void put_on_top(const Reproducer&, const std::string&) { throw PartsNotLinked(); }
+std::vector<std::string> gaps_of_bundle() { return {}; }
+
 int learn::carry_out(const std::string&, const LearnArguments&, const Context&) {
   throw PartsNotLinked();
 }
@@ -49,6 +57,10 @@ int run_real(const RealRunArguments&, const Selection&, uint64_t, bool, const Co
 int serve_scenario(const ServeArguments&, const Context&) { throw PartsNotLinked(); }
 
 int debug_replay(const std::string&, const DebugArguments&, const Context&) {
+  throw PartsNotLinked();
+}
+
+int inspect_replay(const std::string&, const InsideArguments&, const Context&) {
   throw PartsNotLinked();
 }
 

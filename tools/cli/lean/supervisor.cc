@@ -7,6 +7,7 @@
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
+#include "sim/guest/run_inputs.h"
 #include "sim/guest/run_state.h"
 #include "sim/guest/strace/strace.h"
 #include "sim/guest/trace/launch.h"
@@ -31,6 +32,12 @@ KeepFiles::~KeepFiles() = default;
 
 Strace::Strace(std::string) { throw PartsNotLinked(); }
 void Strace::stop() {}
+
+const RunInputs& last_inputs() { throw PartsNotLinked(); }
+MachineFacts facts_of_machine() { throw PartsNotLinked(); }
+bool may_use_rdrand(const std::string&) { throw PartsNotLinked(); }
+std::optional<SourceSite> source_of_site(const std::string&, uint64_t) { throw PartsNotLinked(); }
+std::vector<uint64_t> sites_like(const std::string&, const SourceSite&) { throw PartsNotLinked(); }
 
 const Support& support() { throw PartsNotLinked(); }
 Shortage shortage_behind_obstacle() { throw PartsNotLinked(); }

@@ -15,6 +15,7 @@
 #include "sim/child/real_deadline.h"
 #include "sim/core/check.h"
 #include "sim/explore/explain/likelihood.h"
+#include "sim/explore/manifest/variables.h"
 #include "sim/explore/record.h"
 #include "sim/report/explain/account.h"
 #include "sim/report/sections.h"
@@ -30,6 +31,7 @@
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/verb.h"
 
@@ -70,7 +72,7 @@ ExplainSubject subject_of_file(const ExplainArguments& arguments, const Context&
     throw ConfigError(
         fmt::format("{} has its own scenario: options that change one go with --seed", path));
   }
-  const std::string content = read_file(path);
+  const std::string content = read_run_file(path);
   ExplainSubject subject{.has_script = true, .reproduce = replay_command(path, context)};
   if (content.starts_with(kTraceMagic)) {
     const RecordedRun recorded = recorded_run(TraceReader(content, path), context.protocols);
@@ -80,6 +82,7 @@ ExplainSubject subject_of_file(const ExplainArguments& arguments, const Context&
     subject.has_script = recorded.script.has_value();
   } else {
     subject.reproducer = read_reproducer(path, context);
+    restore_variables(subject.reproducer.manifest, subject.reproducer.scenario);
   }
   require_servers(subject.reproducer.scenario, path);
   return subject;

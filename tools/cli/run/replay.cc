@@ -13,6 +13,8 @@
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/limit_endings.h"
+#include "sim/explore/manifest/differences.h"
+#include "sim/explore/manifest/variables.h"
 #include "sim/explore/record.h"
 #include "sim/report/event_log.h"
 #include "sim/report/sections.h"
@@ -21,33 +23,26 @@
 #include "sim/trace/diff.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"
-#include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/surroundings/bundles.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/run/compared_bytes.h"
 #include "tools/cli/run/debug/debug_at.h"
+#include "tools/cli/run/debug/inside.h"
+#include "tools/cli/run/replay_reproducer.h"
 #include "tools/cli/run/strace_option.h"
 
 namespace seedbed {
 namespace {
-
-struct ReplayArguments {
-  std::string trace;  // or a reproducer
-  std::optional<std::string> new_trace;
-  std::optional<std::string> html;
-  std::optional<std::string> keep_files;
-  std::optional<std::string> strace;
-  bool json = false;
-};
 
 struct Replayed {
   bool differs() const { return divergence || bytes.fails(); }
@@ -57,6 +52,7 @@ struct Replayed {
   std::optional<Divergence> divergence;
   ByteComparison bytes;
   bool lacks_digest = false;  // of the original
+  Differences differences;    // between their manifests, if the runs differ
 };
 
 void require_whole(TraceReader& reader) {
@@ -71,19 +67,6 @@ void require_whole(TraceReader& reader) {
 
 const run::Script* script_of(const RecordedRun& recorded) {
   return recorded.script ? &*recorded.script : nullptr;
-}
-
-// Runs with these options, and writes the trace that --trace asks for, if any. `copy`, if given,
-// receives the trace as well.
-RunResult run_and_trace(const Scenario& scenario, uint64_t seed, RunOptions options,
-                        OutputFile* trace, const Context& context, std::string* copy = nullptr) {
-  Runner runner;
-  if (trace == nullptr && copy == nullptr) return runner.run(scenario, seed, options);
-  const auto write = [&](std::string_view bytes) {
-    if (trace != nullptr) trace->write(bytes);
-    if (copy != nullptr) *copy += bytes;
-  };
-  return record_run(runner, scenario, seed, provenance(context), write, std::move(options));
 }
 
 // Compares the bytes of a replay whose hash is the recorded one. Its events can then differ from
@@ -116,12 +99,15 @@ Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
       compare_contents(replayed, recorded.scenario, footer);
     if (replayed.differs()) break;
   }
+  if (replayed.differs() && footer.has_manifest())
+    replayed.differences = compare_with_last_run(footer.manifest(), recorded.scenario);
   return replayed;
 }
 
 std::string_view explanation(const Replayed& replayed, SameCode same) {
   if (!replayed.differs())
     return replayed.bytes.difference.empty() ? "the same, event by event" : "the same events";
+  if (!replayed.differences.is_empty()) return "not the same; the programs have other inputs here";
   switch (same) {
     case SameCode::kYes:
       return "NOT the same, although the code is: something in it is nondeterministic";
@@ -129,23 +115,6 @@ std::string_view explanation(const Replayed& replayed, SameCode same) {
     case SameCode::kUnknown: break;
   }
   return "not the same; the trace comes from another build of uncommitted code";
-}
-
-std::string stale_text(const RunResult& result) {
-  std::string text;
-  for (const std::string& line : result.stale) {
-    text += fmt::format("  stale       matches nothing here: {}\n", plain(line));
-  }
-  return text;
-}
-
-// The likely cause of a difference between the last run of a program and its `record`.
-std::string changed_files_text(const std::string& record) {
-  std::string text;
-  for (const std::string& path : files_changed_since(record))
-    text += fmt::format("  changed     {}, which a node reads, is newer than the record\n",
-                        plain(path));
-  return text;
 }
 
 void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
@@ -172,6 +141,7 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
     json["same"] = !replayed.differs();
     compared.add_to(json);
     json["explanation"] = explanation(replayed, same);
+    if (subject_of(recorded.scenario).is_users_code) json["causes"] = replayed.differences.lines();
     json["stale"] = replayed.result.stale;
     if (arguments.new_trace) json["trace"] = *arguments.new_trace;
     if (arguments.html) json["page"] = *arguments.html;
@@ -189,148 +159,18 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
   } else {
     fmt::print("{}", result_text(recorded.scenario, replayed.result, facts, context));
   }
-  fmt::print("{}", stale_text(replayed.result));
+  fmt::print("{}", stale_text(recorded.scenario, replayed.result));
   fmt::print("  replay      {}\n{}", explanation(replayed, same), compared.text());
   if (recorded.revision != revision) {
     fmt::print("  revision    {} here, {} in the trace\n", revision, recorded.revision);
   }
   if (!replayed.differs()) return;
-  fmt::print("{}\n{}", changed_files_text(arguments.trace),
+  std::vector<std::string> causes = replayed.differences.lines();
+  if (subject_of(recorded.scenario).is_users_code && replayed.differences.likely.empty())
+    causes.push_back(doubt_about_rdrand(recorded.scenario));
+  std::erase(causes, "");
+  fmt::print("{}\n{}", labelled_lines("cause", causes),
              replayed.divergence ? replayed.divergence->text() : replayed.bytes.difference + "\n");
-}
-
-// How the bytes of a reproducer's run compare with the recorded ones.
-struct ReplayedBytes {
-  ByteComparison bytes;
-  bool is_nondeterministic = false;  // they also differ from those of a second replay
-};
-
-// `result` must be the last run. A changed program is no nondeterminism, so only a second replay
-// can show that.
-ReplayedBytes compare_with_record(const Reproducer& reproducer, const RunResult& result) {
-  if (result.trace_hash != reproducer.trace_hash) return {};
-  const ProgramOutput output = output_of_last_run(reproducer.scenario, result);
-  const ByteComparison with_record = compare_bytes(reproducer.output, output);
-  if (!with_record.fails()) return {with_record};
-  Runner runner;
-  const RunResult again = replay(runner, reproducer);
-  const ByteComparison with_replay =
-      compare_bytes(output, output_of_last_run(reproducer.scenario, again));
-  return with_replay.fails() ? ReplayedBytes{with_replay, true} : ReplayedBytes{with_record};
-}
-
-// What the run of a reproducer says about the reproducer itself.
-std::string remarks(const Reproducer& reproducer, const RunResult& result,
-                    const ReplayedBytes& replayed, const Context& context) {
-  std::string text = stale_text(result);
-  if (const std::string remark = remark_on_scenario(reproducer, context); !remark.empty())
-    text += fmt::format("  changed     {}\n", plain(remark));
-  if (to_string(result.verdict) != reproducer.verdict) {
-    text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
-  }
-  if (replayed.bytes.fails()) {
-    text += fmt::format("  replay      {}: {}\n",
-                        replayed.is_nondeterministic ? "NONDETERMINISM, as two replays differ"
-                                                     : "another run than was recorded",
-                        plain(replayed.bytes.difference));
-  } else if (!replayed.bytes.difference.empty()) {
-    text += "  replay      the same events\n";
-  } else if (result.trace_hash == reproducer.trace_hash) {
-    text += "  replay      the same run, event by event\n";
-  } else if (reproducer.revision == context.program.revision) {
-    text += fmt::format(
-        "  replay      another run than was recorded: the file{} has been changed since\n",
-        subject_of(reproducer.scenario).is_users_code ? " or the program" : "");
-  } else {
-    text += fmt::format("  replay      another run than was recorded, with revision {}\n",
-                        reproducer.revision);
-  }
-  return text;
-}
-
-// Only a shrunk script says what is to be left out.
-bool was_shrunk(const run::Script& script) {
-  return script.quiet_size() + script.absent_size() + script.kept_size() > 0;
-}
-
-std::vector<NextStep> next_steps_after(const Reproducer& reproducer, const std::string& file,
-                                       const Context& context) {
-  std::vector<NextStep> next;
-  if (!was_shrunk(reproducer.script)) {
-    next.push_back({fmt::format("{} shrink {} --out small.repro", context.called, file),
-                    "leave out all that it does not need"});
-  }
-  if (!reproducer.check.empty())
-    next.push_back({fmt::format("{} explain {}", context.called, file), "find out why it fails"});
-  next.push_back({fmt::format("{} show {}", context.called, file), "read its events"});
-  const std::string& mutant = reproducer.scenario.mutant;
-  if (!mutant.empty()) {
-    const std::string name = mutant.substr(mutant.find(':') + 1);  // without its component
-    next.push_back({fmt::format("{} list mutants {}", context.called, name),
-                    "what was planted, and which check must notice it"});
-  }
-  return next;
-}
-
-int replay_script(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
-                  const Context& context) {
-  const Reproducer reproducer = reproducer_in_text(content, arguments.trace, context);
-  require_servers(reproducer.scenario, arguments.trace);
-  const std::string changed = changed_programs_text(reproducer.scenario, content);
-  const std::string file = shell_word(std::filesystem::absolute(arguments.trace).string());
-  const std::string again = fmt::format("{} replay {}", shell_word(context.command()), file);
-  EventLog log(*reproducer.scenario.protocol);
-  FromOutside watcher(log);
-  RunResult result;
-  PageFile page(arguments.html, arguments.json);
-  std::string recording;
-  StraceOption strace(arguments.strace, reproducer.scenario);
-  KeptFiles kept(arguments.keep_files, reproducer.scenario);
-  {
-    const CrashReport report =
-        report_crash(reproducer.scenario, reproducer.seed, again, context, arguments.json);
-    const auto tap = page.tap_stderr();
-    result = run_and_trace(reproducer.scenario, reproducer.seed,
-                           {.watchers = {&watcher}, .script = &reproducer.script}, trace, context,
-                           arguments.html ? &recording : nullptr);
-  }
-  strace.finish();
-  kept.finish();
-  const ReplayedBytes replayed = compare_with_record(reproducer, result);
-  const ComparedBytes compared{.scenario = reproducer.scenario,
-                               .bytes = replayed.bytes,
-                               .lacks_digest = reproducer.output.light_hash() == 0};
-  const ReportFacts facts{.events = log.events(),
-                          .reproduce = again,
-                          .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : "",
-                          .passes_without = reproducer.passes_without,
-                          .next = next_steps_after(reproducer, file, context),
-                          .script = &reproducer.script};
-  if (arguments.json) {
-    Json json = result_json(result, context.program.revision);
-    json["faults"] = to_json(result.faults);
-    json["recorded"] = {{"verdict", reproducer.verdict},
-                        {"check", reproducer.check},
-                        {"trace_hash", hash_text(reproducer.trace_hash)},
-                        {"revision", reproducer.revision}};
-    json["stale"] = result.stale;
-    compared.add_to(json);
-    if (subject_of(reproducer.scenario).has_own_io) json["programs_changed"] = !changed.empty();
-    if (arguments.new_trace) json["trace"] = *arguments.new_trace;
-    if (arguments.html) json["page"] = *arguments.html;
-    add_waits(json, report_input(reproducer.scenario, result, facts, context));
-    fmt::print("{}", dump(json));
-  } else {
-    const bool differs = result.trace_hash != reproducer.trace_hash || replayed.bytes.fails();
-    fmt::print("{}{}{}{}", result_text(reproducer.scenario, result, facts, context),
-               remarks(reproducer, result, replayed, context), compared.text(),
-               differs && changed.empty() ? changed_files_text(arguments.trace) : changed);
-  }
-  page.write(reproducer.scenario, result, recording, context,
-             {.script = &reproducer.script, .reproduce = again});
-  if (replayed.is_nondeterministic) return kExitNondeterminism;
-  if (!result.stale.empty()) return kExitNothing;
-  return exit_code(judge(reproducer.scenario, result));
 }
 
 int replay_trace(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
@@ -339,6 +179,7 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
   const RecordedRun recorded = recorded_run(reader, context.protocols);
   require_whole(reader);
   require_servers(recorded.scenario, arguments.trace);
+  restore_variables(reader.footer()->manifest(), recorded.scenario);
   const SameCode same = same_code(reader.header(), context);
   const std::string again = replay_command(arguments.trace, context);
   PageFile page(arguments.html, arguments.json);
@@ -353,26 +194,33 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
     strace.finish();
     kept.finish();
     if (trace != nullptr) {
-      run_and_trace(recorded.scenario, recorded.seed, {.script = script_of(recorded)}, trace,
-                    context);
+      Runner runner;
+      record_run(runner, recorded.scenario, recorded.seed, provenance(context),
+                 [&](std::string_view bytes) { trace->write(bytes); },
+                 {.script = script_of(recorded)});
+      warn_of_secrets_in_trace(recorded.scenario, trace->path(), context);
     }
   }
   print(replayed, same, recorded, arguments, context);
   page.write(recorded.scenario, replayed.result, replayed.trace, context,
              {.script = script_of(recorded), .reproduce = again});
-  if (replayed.differs() && same == SameCode::kYes && !was_starved(replayed.result))
+  if (replayed.differs() && same == SameCode::kYes && !was_starved(replayed.result) &&
+      replayed.differences.is_empty())
     return kExitNondeterminism;
-  if (!replayed.result.stale.empty()) return kExitNothing;
+  const bool is_reproduced = subject_of(recorded.scenario).is_users_code &&
+                             replayed.result.verdict == Verdict::kViolation &&
+                             reader.footer()->verdict() == to_string(Verdict::kViolation);
+  if (!replayed.result.stale.empty() && !is_reproduced) return kExitNothing;
   return exit_code(judge(recorded.scenario, replayed.result));
 }
 
 int replay_file(ReplayArguments arguments, const Context& context) {
   arguments.trace = find_reproducer(arguments.trace, context);
-  const std::string content = read_file(arguments.trace);
+  const std::string content = read_run_file(arguments.trace);
   std::unique_ptr<OutputFile> trace;
   if (arguments.new_trace) trace = std::make_unique<OutputFile>(*arguments.new_trace);
   const int code = looks_like_reproducer(content)
-                       ? replay_script(arguments, content, trace.get(), context)
+                       ? replay_reproducer(arguments, content, trace.get(), context)
                        : replay_trace(arguments, content, trace.get(), context);
   if (trace != nullptr) trace->commit();
   return code;
@@ -388,7 +236,7 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed replay partitions.trace --json\n"
                             "  seedbed replay raft.b01-commit-old-term --trace b01.trace");
   verb.add_option("FILE", arguments->trace,
-                  "Written by run --trace, run --record or shrink; or the name\nof a kept "
+                  "Written by run --trace, run --record, shrink or pack; or the\nname of a kept "
                   "reproducer, which is that of its mutant")
       ->required();
   verb.add_option("--trace", arguments->new_trace,
@@ -401,11 +249,24 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--keep-files", arguments->keep_files,
                   "Copy the files that each node wrote there")
       ->type_name("DIR");
+  verb.add_option("--overlay", arguments->overlays,
+                  "Put this file or folder on top of a bundle's own, to try\na fix; may be given "
+                  "several times")
+      ->type_name("PATH")
+      ->allow_extra_args(false);
   verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   const auto debug = std::make_shared<DebugArguments>();
   debug->add_to(verb);
+  const auto inside = std::make_shared<InsideArguments>();
+  inside->add_to(verb);
   verb.callback([=, &context] {
     *chosen = [=, &context] {
+      for (const std::string& path : arguments->overlays)
+        put_on_top(read_reproducer(arguments->trace, context), path);
+      if (inside->is_wanted()) {
+        inside->validate();
+        return inspect_replay(arguments->trace, *inside, context);
+      }
       if (!debug->is_wanted()) return replay_file(*arguments, context);
       debug->validate();
       return debug_replay(arguments->trace, *debug, context);

@@ -27,6 +27,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
@@ -217,7 +218,10 @@ int run_once(const RunArguments& arguments, const Context& context) {
                                .small = small ? &small->input() : nullptr,
                                .reproducible = reproducible},
                               context));
-  if (trace != nullptr) trace->commit();
+  if (trace != nullptr) {
+    trace->commit();
+    warn_of_secrets_in_trace(selection.scenario, trace->path(), context);
+  }
   page.write(executed.scenario, result, executed.trace, context,
              {.reproduce = selection.reproduce(seed)});
   if (arguments.record) {

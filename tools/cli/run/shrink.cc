@@ -10,8 +10,11 @@
 #include <optional>
 
 #include "sim/core/check.h"
+#include "sim/explore/byte_comparison.h"
+#include "sim/explore/manifest/variables.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
+#include "sim/run/plan/subject.h"
 #include "sim/world/sabotage.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
@@ -149,6 +152,7 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
 
 int shrink_file(const ShrinkArguments& arguments, const Context& context) {
   const Reproducer original = read_reproducer(arguments.reproducer, context);
+  restore_variables(original.manifest, original.scenario);
   const std::string path = out_path(arguments, original, context);
   const InterruptGuard guard;
   ShrinkOptions options{.revision = context.program.revision, .interrupted = interrupted};
@@ -165,11 +169,17 @@ int shrink_file(const ShrinkArguments& arguments, const Context& context) {
   };
   const auto begin = std::chrono::steady_clock::now();
   Runner runner;
-  const Shrunk shrunk = shrink(runner, original, options);
+  Shrunk shrunk = shrink(runner, original, options);
   if (!shrunk.failure.empty()) {
     throw ConfigError(fmt::format("{}: {}", arguments.reproducer, shrunk.failure));
   }
-  if (shrunk.runs == 0) options.better(original);
+  if (shrunk.runs == 0) {
+    options.better(original);
+  } else if (subject_of(original.scenario).is_users_code && !interrupted()) {
+    // The shrinker ran in other processes, so one more run gives the bytes and the manifest.
+    note_output(shrunk.best, replay(runner, shrunk.best));
+    options.better(shrunk.best);
+  }
   print(shrunk, original, path, std::chrono::steady_clock::now() - begin, arguments, context);
   return interrupted() ? kExitInterrupted : kExitExpected;
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/image/bundle_mark.h"
 #include "sim/report/export/excerpt.h"
 #include "sim/report/text.h"
 #include "sim/run/recheck.h"
@@ -24,6 +25,7 @@ namespace {
 std::string trace_to_export(const std::string& wanted, const RunFormat& format,
                             const Context& context) {
   const std::string path = find_reproducer(wanted, context);
+  if (container::is_bundle(path)) return read_trace(path, context);
   const HistoryFile file(path);
   if (file.is_trace()) return std::string(file.bytes());
   if (looks_like_reproducer(file.bytes())) return read_trace(path, context);

@@ -29,7 +29,8 @@ ENGINE = Sources((
     # sim/explore reads what the supervisor has logged, through these headers.
     *(f"sim/guest/{name}.h" for name in """
         call_log data/content data/disk_callers data/file_system_type data/range_set data/storage
-        epoch file_attributes files/file_id files/lock_table output_log run_state""".split()),
+        epoch file_attributes files/file_id files/lock_table output_log run_inputs
+        run_state""".split()),
     "web/dist/",
 ))
 PROGRAMS = Sources((
@@ -103,9 +104,10 @@ GROUPS = (
         "commands",
         TESTS_OF_ALL_PROTOCOLS + folders("tests", """
             bench choose cli debugger explain explore exports fresh_mutants hunts integrations
-            journey learn libraft page real redis_cluster"""),
+            journey learn libraft page portable real redis_cluster"""),
         (*PRODUCT, PAGE, INTEGRATIONS, FIXTURES, RELEASED_FILES, Sources((
-            "docs/examples/", "docs/reference/faults.md", "tests/guest/programs/"))),
+            "docs/examples/", "docs/reference/faults.md", "tests/guest/programs/",
+            "tests/python/requirements.txt", "tests/python/venv.sh"))),
     ),
     Group(
         "packaging",

@@ -90,7 +90,7 @@ bool binary_contains(const std::string& path, std::string_view text) {
 }
 
 NativeAnswer ask_natively(const CommandWords& command, const std::filesystem::path& directory) {
-  const std::filesystem::path folder = make_exec_folder();
+  const std::filesystem::path folder = make_scratch_folder();
   const std::string errors = folder / "stderr";
   const std::string line = fmt::format("exec 2>{}; cd {} && {}", shell_word(errors),
                                        shell_word(directory.string()), shell_line_of(command));
@@ -118,7 +118,7 @@ TestBinary binary_of(const SuiteRequest& request) {
 }
 
 CallRecorder::CallRecorder(const std::filesystem::path& folder, bool copies_binaries)
-    : calls_(make_exec_folder()) {
+    : calls_(make_scratch_folder()) {
   OutputFile file(script());
   file.write(fmt::format("copies={}\n{}", copies_binaries ? shell_word(folder.string()) : "",
                          kRecordingScript));

@@ -27,10 +27,10 @@
 #include "sim/run/recheck.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/common/event_argument.h"
-#include "tools/cli/common/named_programs.h"
-#include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
+#include "tools/cli/common/surroundings/bundles.h"
 #include "tools/cli/common/trace_file.h"
+#include "tools/cli/run/debug/debugged_run.h"
 #include "tools/cli/run/debug/gdb_session.h"
 
 namespace seedbed {
@@ -38,16 +38,6 @@ namespace {
 
 // Set for the process that gdb starts.
 constexpr const char* kUnderGdbVariable = "SEEDBED_UNDER_GDB";
-
-struct DebuggedRun {
-  std::string path;
-  RecordedRun recorded;
-  std::string trace = {};  // empty if the file is a reproducer
-
-  RunOptions options(EventSink& watcher) const {
-    return {.watchers = {&watcher}, .script = recorded.script ? &*recorded.script : nullptr};
-  }
-};
 
 // The event at which the run stops.
 struct DebugTarget {
@@ -57,49 +47,6 @@ struct DebugTarget {
   std::string sentence;
   bool is_program = false;
 };
-
-// Calls a function at each event, outside the run's memory.
-class EachEvent final : public EventSink {
- public:
-  explicit EachEvent(std::function<void(const TraceEvent&)> action) : action_(std::move(action)) {}
-  void on_event(const TraceEvent& event) override {
-    const RunArena::Outside outside;
-    action_(event);
-  }
-
- private:
-  std::function<void(const TraceEvent&)> action_;
-};
-
-DebuggedRun load_debugged_run(const std::string& file, const Context& context) {
-  DebuggedRun run{.path = find_reproducer(file, context)};
-  std::string content = read_file(run.path);
-  if (!std::filesystem::is_regular_file(run.path))
-    throw ConfigError(fmt::format("{}: --debug-at needs a file that can be read twice", file));
-  if (looks_like_reproducer(content)) {
-    const Reproducer reproducer = reproducer_in_text(content, run.path, context);
-    run.recorded = {
-        .scenario = reproducer.scenario, .seed = reproducer.seed, .script = reproducer.script};
-  } else {
-    run.trace = std::move(content);
-    run.recorded = recorded_run(TraceReader(run.trace, run.path), context.protocols);
-  }
-  require_servers(run.recorded.scenario, run.path);
-  return run;
-}
-
-void warn_if_another_run(const DebuggedRun& run, const std::string& trace, const RunResult& result,
-                         EventIndex event, const Context& context) {
-  for (const std::string& line : result.stale) {
-    fmt::print(stderr, "{}: warning: {} is stale, this line matches nothing: {}\n",
-               context.program.name, run.path, plain(line));
-  }
-  if (run.trace.empty()) return;
-  const auto divergence = diff_traces({run.trace, run.path}, {trace, "the replay"});
-  if (!divergence || divergence->position > number(event)) return;
-  fmt::print(stderr, "{}: warning: the replay differs from {} from event {} on\n",
-             context.program.name, run.path, divergence->position);
-}
 
 // Applies --debug-node. In a run with programs, only they can be inspected.
 void choose_debugged_node(const DebugArguments& arguments, const std::vector<std::string>& names,
@@ -239,8 +186,15 @@ void inspect_processes(GdbSession& gdb, const DebugTarget& target,
               "its debug symbols");
   }
   fmt::print(stderr, "{}\n", page.take());
-  gdb.run({"-q", "-iex", "set may-call-functions off", "-p", std::to_string(processes.front())},
-          {});
+  std::vector<std::string> words{"-q", "-iex", "set may-call-functions off"};
+  // Without a root of its own, gdb would take this machine's libraries for those of the bundle.
+  if (const std::string folder = folder_for_debugger(); !folder.empty()) {
+    for (const char* const setting : {"set sysroot ", "set solib-search-path ", "directory "})
+      words.insert(words.end(), {"-iex", setting + folder});
+    words.push_back(fmt::format("--se=/proc/{}/exe", processes.front()));
+  }
+  words.insert(words.end(), {"-p", std::to_string(processes.front())});
+  gdb.run(words, {});
 }
 
 void debug_program(GdbSession& gdb, const DebuggedRun& run, const DebugTarget& target,

@@ -1,0 +1,111 @@
+#include "sim/compose/secrets/replacements.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "sim/child/secrets/secret_rules.h"
+#include "sim/child/secrets/secrets.h"
+
+namespace seedbed::compose_file {
+namespace {
+
+// The places of `word` in `text` at which no letter or digit continues it.
+std::vector<size_t> places_of_word(std::string_view text, std::string_view word) {
+  const auto continues = [&](size_t at) {
+    return at < text.size() &&
+           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
+  };
+  std::vector<size_t> places;
+  for (size_t at = 0; (at = text.find(word, at)) != std::string_view::npos;) {
+    const bool is_whole = !continues(at - 1) && !continues(at + word.size());
+    if (is_whole) places.push_back(at);
+    at += is_whole ? word.size() : 1;
+  }
+  return places;
+}
+
+}  // namespace
+
+std::string SecretReplacements::take(const std::string& name, std::string value) {
+  if (!is_second_reading_) {
+    found_.emplace(name, value);
+    return value;
+  }
+  std::string result = replaced(name, value);
+  const bool is_reference = result == reference_to_secret(name);
+  if (result != value && !is_reference && used_.contains(name)) made_up_[name] = result;
+  return result;
+}
+
+std::vector<std::string> SecretReplacements::secrets_of(const std::string& name,
+                                                        const std::string& value) const {
+  if (!added_.contains(name)) return secret_parts(name, value);
+  return value.empty() ? std::vector<std::string>() : std::vector{value};
+}
+
+bool SecretReplacements::choose(const std::vector<std::string>& kept,
+                                const std::vector<std::string>& added) {
+  is_second_reading_ = true;
+  added_.insert(added.begin(), added.end());
+  for (const auto& [name, value] : found_) {
+    if (std::ranges::count(kept, name) == 0) continue;
+    for (const std::string& secret : secrets_of(name, value))
+      kept_secrets_.insert({secret, percent_decoded(secret)});
+  }
+  for (const auto& [name, value] : found_) {
+    for (const std::string& secret : secrets_of(name, value)) {
+      // What the Compose file itself has is no secret, and must go on matching.
+      if (!places_of_word(compose_texts_, secret).empty()) {
+        kept_secrets_.erase(secret);
+        continue;
+      }
+      if (added_.contains(name)) remember_secret(name, value);
+      remember_secrets({{name, value}});
+      // A URL has its password in another form.
+      const std::string plain = secret == value ? secret : percent_decoded(secret);
+      if (kept_secrets_.contains(secret) || kept_secrets_.contains(plain)) continue;
+      const std::string& substitute =
+          substitutes_.try_emplace(plain, made_up_like(plain, name)).first->second;
+      substitutes_.try_emplace(secret == plain ? percent_encoded(plain) : secret,
+                               percent_encoded(substitute));
+    }
+  }
+  return std::ranges::any_of(found_, [&](const auto& variable) {
+    const auto& [name, value] = variable;
+    return used_.contains(name) && replaced(name, value) != value;
+  });
+}
+
+// A secret that could as well be an ordinary word is replaced only where the rules find it.
+std::string SecretReplacements::replaced(const std::string& name, const std::string& value) const {
+  const std::vector<std::string> own = secrets_of(name, value);
+  const auto is_here = [&](const std::string& secret) {
+    return std::ranges::count(own, secret) > 0 ||
+           (is_distinctive(secret) && value.find(secret) != std::string::npos);
+  };
+  if (std::ranges::any_of(kept_secrets_, is_here) || std::ranges::any_of(own, [&](const auto& one) {
+        return kept_secrets_.contains(percent_decoded(one));
+      })) {
+    remember_secret(name, value);
+    return reference_to_secret(name);
+  }
+  std::vector<std::string> secrets;
+  for (const auto& [secret, substitute] : substitutes_) {
+    if (is_here(secret)) secrets.push_back(secret);
+  }
+  std::ranges::stable_sort(secrets, std::greater<>(), &std::string::size);
+  std::string text = value;
+  for (const std::string& secret : secrets) {
+    const std::string& substitute = substitutes_.at(secret);
+    if (text == secret) return substitute;
+    for (size_t at = text.size();
+         at > 0 && (at = text.rfind(secret, at - 1)) != std::string::npos;) {
+      // In a URL, the user or the host may have the same name as a plain password.
+      const bool is_password = at > 0 && (text[at - 1] == ':' || text[at - 1] == '=');
+      if (is_distinctive(secret) || is_password) text.replace(at, secret.size(), substitute);
+    }
+  }
+  return text;
+}
+
+}  // namespace seedbed::compose_file

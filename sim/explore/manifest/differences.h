@@ -1,0 +1,31 @@
+// Why a run differs from a recorded one: what their manifests say.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/run/scenario.h"
+#include "sim/trace/trace.pb.h"
+
+namespace seedbed {
+
+struct Differences {
+  static constexpr size_t kMaxLines = 5;
+
+  // The lines for a report: each likely cause, and then the others in one. Without a likely cause,
+  // the others get a line each.
+  std::vector<std::string> lines() const;
+  bool is_empty() const { return likely.empty() && possible.empty(); }
+
+  std::vector<std::string> likely;    // sentences
+  std::vector<std::string> possible;  // these differ between most machines, and seldom matter
+  bool programs_changed = false;
+};
+
+// The run that ended last in this process must be one of `scenario`. Reads files.
+Differences compare_with_last_run(const trace::Manifest& recorded, const Scenario& scenario);
+
+// A sentence if that run may have got random numbers from the processor; otherwise empty.
+std::string doubt_about_rdrand(const Scenario& scenario);
+
+}  // namespace seedbed

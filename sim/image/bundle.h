@@ -1,0 +1,43 @@
+// Bundles: a reproducer in one file with all that its run reads. See docs/reference/bundles.md.
+//
+// A bundle is a tar archive of two members. The first has the format's number and the digests of
+// the second, which is a layer (layer.h): an index (bundle.proto), and then the files' contents. So
+// the limits of images hold, and no path of a bundle becomes a path of the host.
+//
+//   const Bundle bundle = open_bundle("lost-update.bundle");
+//   use_bundle(bundle);
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/guest/root/packed_host.h"
+#include "sim/image/bundle_mark.h"
+#include "sim/image/census.h"
+#include "sim/image/image.h"
+
+namespace seedbed::container {
+
+inline constexpr std::string_view kBundleFormat = "1";
+inline constexpr const char* kBundleLayer = "layer.tar.zst";
+
+struct Bundle {
+  std::string reproducer;  // its text
+  std::shared_ptr<guest::PackedHost> host;
+  PackedImages images;
+};
+
+// Blocks while it unpacks what the cache lacks. Throws ConfigError for a damaged or oversized file.
+Bundle open_bundle(const std::string& path);
+
+// From now on, programs get the bundle's files, variables and images.
+void use_bundle(const Bundle& bundle);
+
+// Blocks. Gives the bytes of the file to `write`. Throws ConfigError.
+void write_bundle(const std::string& reproducer, const Census& census,
+                  const std::function<void(std::string_view bytes)>& write);
+
+}  // namespace seedbed::container

@@ -1,0 +1,138 @@
+#include "tools/cli/common/surroundings/bundles.h"
+
+#include <fmt/format.h>
+
+#include "sim/child/host/project.h"
+#include "sim/core/join.h"
+#include "sim/explore/manifest/manifest.h"
+#include "sim/guest/file_tree.h"
+#include "sim/image/bundle.h"
+#include "tools/cli/exec/write_back.h"
+
+namespace seedbed {
+namespace {
+
+constexpr size_t kMaxOverlayFiles = 200'000;
+
+struct EnteredBundle {
+  std::filesystem::path path;
+  container::Bundle bundle;
+};
+
+EnteredBundle& entered_bundle() {
+  static EnteredBundle entered;
+  return entered;
+}
+
+// The entry of the real `file` replaces that at `target`. An equal file keeps its time, by which
+// its caches stay valid.
+void replace_packed_file(const std::filesystem::path& file, const std::string& target,
+                         guest::PackedHost& host) {
+  struct stat status {};
+  if (lstat(file.c_str(), &status) != 0) return;
+  const auto old = host.files.find(target);
+  if (S_ISDIR(status.st_mode) && old != host.files.end() && S_ISDIR(old->second.mode)) return;
+  guest::PackedFile packed{.mode = status.st_mode, .modified = status.st_mtime};
+  if (S_ISLNK(status.st_mode)) {
+    packed.content = read_symlink(file);
+  } else if (S_ISREG(status.st_mode)) {
+    packed.content = canonical(file);
+  } else if (S_ISDIR(status.st_mode)) {
+    host.listed.insert(target);
+  } else {
+    return;
+  }
+  host.files[target] = std::move(packed);
+}
+
+std::string file_to_replace(const std::filesystem::path& file, const guest::PackedHost& host) {
+  const auto common_names = [&](const std::filesystem::path& other) {
+    const auto end =
+        std::mismatch(std::reverse_iterator(file.end()), std::reverse_iterator(file.begin()),
+                      std::reverse_iterator(other.end()), std::reverse_iterator(other.begin()));
+    return std::distance(std::reverse_iterator(file.end()), end.first);
+  };
+  std::vector<std::string> best;
+  ptrdiff_t most = 1;
+  for (const auto& [path, packed] : host.files) {
+    const ptrdiff_t names = S_ISREG(packed.mode) && !packed.withheld_size ? common_names(path) : 0;
+    if (names > std::exchange(most, std::max(most, names))) best.clear();
+    if (names == most) best.push_back(path);
+  }
+  if (best.size() == 1) return best.front();
+  throw ConfigError(fmt::format(
+      "--overlay: the run has read {}; give a folder that has the file at its place in the project",
+      best.empty() ? "no file called " + file.filename().string()
+                   : "several such files, " + join_with(best, " and ")));
+}
+
+std::string first_paths(const std::set<std::string>& paths) {
+  constexpr size_t kShown = 3;
+  std::vector<std::string> first(paths.begin(), paths.end());
+  first.resize(std::min(first.size(), kShown));
+  return join_with(first, ", ") +
+         (paths.size() > kShown ? fmt::format(" and {} more", paths.size() - kShown) : "");
+}
+
+}  // namespace
+
+std::string enter_bundle(const std::string& path) {
+  EnteredBundle& entered = entered_bundle();
+  if (!container::is_bundle(path))
+    throw ConfigError(fmt::format("the bundle {} is gone, or is none", path));
+  if (const std::filesystem::path real = std::filesystem::canonical(path); real != entered.path)
+    entered = {real, container::open_bundle(path)};
+  container::use_bundle(entered.bundle);
+  return entered.bundle.reproducer;
+}
+
+void put_on_top(const Reproducer& reproducer, const std::string& path) {
+  if (reproducer.bundle.empty()) throw ConfigError("--overlay is for a bundle: see `pack --help`");
+  guest::PackedHost& host = *entered_bundle().bundle.host;
+  std::error_code error;
+  const std::filesystem::path source = std::filesystem::canonical(path, error);
+  if (error) throw ConfigError(fmt::format("--overlay {}: {}", path, error.message()));
+  if (!is_directory(source))
+    return replace_packed_file(source, file_to_replace(source, host), host);
+  const std::string project = project_of(reproducer.scenario);
+  size_t files = 0;
+  for (std::filesystem::recursive_directory_iterator entry(source); entry != end(entry); ++entry) {
+    if (++files > kMaxOverlayFiles)
+      throw ConfigError(
+          fmt::format("--overlay {}: it has more than {} files", path, kMaxOverlayFiles));
+    if (entry->path().filename() == ".git") {
+      entry.disable_recursion_pending();
+    } else {
+      const std::string way = entry->path().lexically_relative(source);
+      replace_packed_file(entry->path(), guest::path_in(project, way), host);
+    }
+  }
+}
+
+std::vector<std::string> gaps_of_bundle() {
+  const guest::PackedHost* const host = guest::PackedHost::active();
+  std::vector<std::string> gaps;
+  if (host != nullptr && !host->withheld_paths.empty())
+    gaps.push_back("the bundle lacks the content of " + first_paths(host->withheld_paths));
+  if (host != nullptr && !host->unknown_paths.empty()) {
+    gaps.push_back("the bundle does not know these paths, which count as absent: " +
+                   first_paths(host->unknown_paths));
+  }
+  return gaps;
+}
+
+std::filesystem::path folder_for_debugger() {
+  const guest::PackedHost* const host = guest::PackedHost::active();
+  if (host == nullptr) return {};
+  std::filesystem::path folder = make_scratch_folder();
+  for (const auto& [path, packed] : host->files) {
+    const std::string content = host->content_of(path);
+    const std::string name = path.substr(path.rfind('/') + 1);
+    std::error_code ignored;  // the first file of a name counts
+    if (!content.empty() && !name.empty() && !name.starts_with('.'))
+      std::filesystem::create_symlink(content, folder / name, ignored);
+  }
+  return folder;
+}
+
+}  // namespace seedbed

@@ -1,0 +1,128 @@
+#include "tools/cli/cycle/reproduction.h"
+
+#include <fmt/format.h>
+
+#include "sim/explore/limit_endings.h"
+#include "sim/explore/reproducer/program_regression.h"
+#include "sim/explore/reproducer/regress.h"
+#include "sim/report/text.h"
+#include "tools/cli/common/surroundings/bundles.h"
+
+namespace seedbed {
+namespace {
+
+// A changed program is no nondeterminism, so only a second replay can show that.
+void compare_bytes_with_record(const Reproducer& reproducer, const RunResult& result,
+                               Reproduction& found) {
+  const ProgramOutput output = output_of_last_run(reproducer.scenario, result);
+  found.bytes = compare_bytes(reproducer.output, output);
+  if (!found.bytes.fails()) return;
+  Runner runner;
+  const RunResult again = replay(runner, reproducer);
+  const ByteComparison with_replay =
+      compare_bytes(output, output_of_last_run(reproducer.scenario, again));
+  found.is_nondeterministic = with_replay.fails();
+  if (found.is_nondeterministic) found.bytes = with_replay;
+}
+
+// What is not in the manifest. Returns true if the machine or the programs differ.
+bool add_other_causes(const Reproducer& reproducer, const Context& context, Reproduction& found) {
+  Differences& differences = found.differences;
+  std::vector<std::string>& likely = differences.likely;
+  if (!reproducer.bundle.empty()) {
+    for (std::string& gap : gaps_of_bundle()) likely.push_back(std::move(gap));
+  }
+  if (reproducer.revision != context.program.revision) {
+    (likely.empty() ? likely : differences.possible)
+        .push_back(fmt::format("it was recorded with revision {} of Seedbed", reproducer.revision));
+  }
+  if (likely.empty() && !reproducer.is_edited) {
+    if (std::string doubt = doubt_about_rdrand(reproducer.scenario); !doubt.empty())
+      (found.is_nondeterministic || differences.is_empty() ? likely : differences.possible)
+          .push_back(std::move(doubt));
+  }
+  const bool has_manifest = !reproducer.manifest.kernel().empty();
+  const bool inputs_differ = has_manifest ? !differences.is_empty() : differences.programs_changed;
+  if (reproducer.is_edited) likely.insert(likely.begin(), "the reproducer has been edited");
+  if (!has_manifest && !differences.programs_changed)
+    differences.possible.emplace_back("this older reproducer has no manifest to compare with");
+  return inputs_differ;
+}
+
+void search_nearby(const Reproducer& reproducer, const Context& context, Reproduction& found) {
+  if (context.terminal.moving_progress) {
+    fmt::print(stderr, "{}: the recorded schedule has lost its failure; trying those near it\n",
+               context.program.name);
+  }
+  Runner runner;
+  RegressionResult result = check_regression(runner, reproducer, reproducer.scenario,
+                                             {.revision = context.program.revision});
+  found.nearby_runs = result.nearby_runs;
+  if (!result.failing || !shows_recorded_bug(result.run, reproducer)) return;
+  found.outcome = Reproduction::Outcome::kSameFailure;
+  found.has_moved_stalls = result.has_moved_stalls;
+  found.nearby = std::move(result.failing);
+}
+
+}  // namespace
+
+std::string Reproduction::sentence() const {
+  if (is_nondeterministic) return "NONDETERMINISM, as two replays differ: " + bytes.difference;
+  if (outcome == Outcome::kSameRun)
+    return bytes.difference.empty() ? "the same run, event by event" : "the same events";
+  if (outcome == Outcome::kNotReproduced) {
+    if (!was_failure) return "another run than was recorded, with another verdict";
+    return fmt::format("the failure was not reproduced by the recorded schedule{}",
+                       nearby_runs == 0 ? "" : fmt::format(", nor by {} near it", nearby_runs));
+  }
+  const std::string how =
+      bytes.fails()      ? ": " + bytes.difference
+      : has_moved_stalls ? ", after its stalls were moved to the same lines of the new build"
+      : nearby           ? fmt::format(", in schedule {} near the recorded one", nearby_runs)
+                         : "";
+  return fmt::format("another run with the same {}{}", was_failure ? "failure" : "verdict", how);
+}
+
+std::vector<std::string> Reproduction::causes() const {
+  if (outcome != Outcome::kSameRun) return differences.lines();
+  return differences.programs_changed ? Differences{.likely = differences.likely}.lines()
+                                      : std::vector<std::string>();
+}
+
+void Reproduction::add_to(Json& json) const {
+  json["reproduction"] = {{"outcome", outcome == Outcome::kSameRun       ? "same_run"
+                                      : outcome == Outcome::kSameFailure ? "same_failure"
+                                                                         : "not_reproduced"},
+                          {"explanation", sentence()},
+                          {"causes", causes()},
+                          {"restored_variables", restored},
+                          {"nearby_runs", nearby_runs},
+                          {"moved_stalls", has_moved_stalls}};
+}
+
+Reproduction assess_replay(const Reproducer& reproducer, const RunResult& result,
+                           const std::vector<std::string>& known_changes, const Context& context) {
+  Reproduction found{.was_failure = reproducer.verdict != to_string(Verdict::kPass) &&
+                                    reproducer.verdict != to_string(Verdict::kInconclusive)};
+  Differences& differences = found.differences;
+  if (!reproducer.manifest.kernel().empty())
+    differences = compare_with_last_run(reproducer.manifest, reproducer.scenario);
+  differences.likely.insert(differences.likely.begin(), known_changes.begin(), known_changes.end());
+  differences.programs_changed |= !known_changes.empty();
+  if (result.trace_hash == reproducer.trace_hash) {
+    compare_bytes_with_record(reproducer, result, found);
+    if (!found.bytes.fails() && shows(result, reproducer)) return found;
+  }
+  const bool is_shown = found.was_failure ? shows_recorded_bug(result, reproducer)
+                                          : to_string(result.verdict) == reproducer.verdict;
+  found.outcome =
+      is_shown ? Reproduction::Outcome::kSameFailure : Reproduction::Outcome::kNotReproduced;
+  const bool inputs_differ = add_other_causes(reproducer, context, found);
+  // Whoever edits a reproducer wants to see that very run.
+  if (!is_shown && found.was_failure && inputs_differ && !reproducer.is_edited &&
+      !found.is_nondeterministic && !was_starved(result) && reproducer.scenario.mutant.empty())
+    search_nearby(reproducer, context, found);
+  return found;
+}
+
+}  // namespace seedbed
