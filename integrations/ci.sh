@@ -7,6 +7,7 @@
 #   SEEDBED_ARGUMENTS    further options of `seedbed hunt`
 #   SEEDBED_REGRESSIONS  the folder of kept reproducers [scenarios/regressions, if it has any]
 #   SEEDBED_GAPS         fail or warn, if the hunt did not reach every fault and probe [fail]
+#   SEEDBED_BUNDLES      true or false: pack each finding with the files that it reads [false]
 #   SEEDBED_STORES       the folder to keep between jobs [.seedbed-ci/stores]
 #   SEEDBED_COMMIT       the hash of the commit under test, which selects the seeds [fresh seeds]
 #   SEEDBED_PACKAGE      a wheel or an archive, to install in .seedbed-ci/package and use [none]
@@ -89,15 +90,35 @@ hunt() {
   run_with_reports hunt "${scenarios[@]}" "${options[@]}" --record "$results/found" --shrink --pages
 }
 
+# A bundle has the project's programs and the values of its variables. One that also has a known
+# secret is removed, because the results are published.
+pack_findings() {
+  local file report
+  for file in "$results"/found/*.repro; do
+    [[ -f $file ]] || continue
+    report=$("$seedbed" pack "$file" --json 2>&1 </dev/null)
+    if [[ ${report//[[:space:]]/} == *'"held_secrets":[]'* ]]; then
+      echo "Packed ${file%.repro}.bundle"
+    else
+      rm -f -- "${file%.repro}.bundle"
+      printf '%s has no bundle:\n%s\n' "$file" "$report"
+    fi
+  done | tee "$results/pack.txt"
+}
+
 hide_variables_of_attempt
 if [[ ${SEEDBED_PACKAGE:-} ]]; then install_package "$SEEDBED_PACKAGE"; fi
 find_seedbed
 find_scenarios
 split_variable SEEDBED_ARGUMENTS
 options=("${words[@]}")
-gaps=${SEEDBED_GAPS:-fail} commit=${SEEDBED_COMMIT:-}
+gaps=${SEEDBED_GAPS:-fail} commit=${SEEDBED_COMMIT:-} bundles=${SEEDBED_BUNDLES:-false}
 [[ $gaps == fail || $gaps == warn ]] || refuse "SEEDBED_GAPS is '$gaps', and not fail or warn"
+[[ $bundles =~ ^(true|false)$ ]] || refuse "SEEDBED_BUNDLES is '$bundles', and not true or false"
 [[ $commit =~ ^[0-9a-fA-F]*$ ]] || refuse "SEEDBED_COMMIT is '$commit', and not a hash"
 
 { rm -rf "$results" && mkdir "$results"; } || exit "$exit_usage"
 regress && echo && hunt
+status=$?
+if [[ $bundles == true ]]; then pack_findings; fi
+exit "$status"

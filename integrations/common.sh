@@ -22,6 +22,7 @@ hide_variables_of_attempt() {
   for name in $(compgen -e); do
     case $name in
       SEEDBED_TIME | SEEDBED_WORKERS | SEEDBED_ARGUMENTS | SEEDBED_COMMIT | SEEDBED_GAPS) ;&
+      SEEDBED_BUNDLES) ;&
       GITHUB_RUN_* | GITHUB_ENV | GITHUB_OUTPUT | GITHUB_PATH | GITHUB_STATE) ;&
       GITHUB_STEP_SUMMARY | ACTIONS_* | RUNNER_NAME | RUNNER_TRACKING_ID) ;&
       CI_JOB_* | CI_RUNNER_* | CI_PIPELINE_* | CI_CONCURRENT_*) ;&

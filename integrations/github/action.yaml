@@ -17,6 +17,9 @@ inputs:
   gaps:
     description: Whether to `fail` or to `warn` if the hunt did not reach every fault and probe.
     default: fail
+  bundles:
+    description: Whether the artifact gets a bundle of each finding, with the files that it reads.
+    default: "false"
   package:
     description: A wheel or an archive of Seedbed to install first. A path, or a pattern for one.
     default: ""
@@ -65,6 +68,7 @@ runs:
         SEEDBED_ARGUMENTS: ${{ inputs.arguments }}
         SEEDBED_REGRESSIONS: ${{ inputs.regressions }}
         SEEDBED_GAPS: ${{ inputs.gaps }}
+        SEEDBED_BUNDLES: ${{ inputs.bundles }}
         SEEDBED_STORES: .seedbed-ci/stores/${{ inputs.name }}
         SEEDBED_COMMIT: ${{ github.sha }}
       run: bash "$GITHUB_ACTION_PATH/step.sh"

@@ -28,3 +28,5 @@ x-seedbed:
   no_rows:
     booked once: SELECT id, count(*) FROM deposits GROUP BY id HAVING count(*) > 1
   checkers: [python3 check.py]
+  # Fixed variables and paths, so that a seed is the same run on each machine.
+  options: {supervision: {closed_environment: true}}
