@@ -311,8 +311,18 @@ class Leftovers(Case):
                                *words)
 
     def test_fail_fast_leaves_nothing(self):
-        self.add_register()
-        self.server.seedbed(FOUND, "hunt", "kv.textproto", "--workers", "2", "--store", "none",
+        # One seed in eight fails at once, while the other worker is in a long run.
+        self.server.write("server.sh", """
+            echo x >/tmp/file
+            [ $(od -An -N1 -tu1 /dev/urandom) -ge 32 ] || exit 1
+            while sleep 0.5; do :; done
+            """)
+        self.server.write("s.textproto", """
+            protocol: "servers"
+            role { name: "server" command: "sh server.sh" }
+            options { check_health: true }
+            """)
+        self.server.seedbed(FOUND, "hunt", "s.textproto", "--workers", "2", "--store", "none",
                             "--fail-fast")
         self.assertEqual(list(self.temporary.iterdir()), [])
 

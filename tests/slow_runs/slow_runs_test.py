@@ -118,7 +118,7 @@ class Shrinking(Case):
         turn = re.findall(r'label: "client=2 turn=(\d+)"', whole)[-1]
         kept = f'script {{\n  kept {{ client: "c2" number: {turn} }}\n'
         (self.folder / "one.repro").write_text(whole.replace("script {\n", kept))
-        stale = str(self.result("replay one.repro", code=5)["stale"])
+        stale = str(self.result("replay one.repro", code=1)["stale"])
         self.assertIn("turn=", stale)
         self.assertNotRegex(stale, rf"turn={turn}\b")
 
