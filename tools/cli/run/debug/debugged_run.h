@@ -7,6 +7,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/run/recheck.h"
+#include "sim/run/run.h"
 #include "tools/cli/common/context.h"
 
 namespace seedbed {
