@@ -1,5 +1,5 @@
-// PackedHost: the files and variables of another machine, as far as a bundle has them. It stands in
-// for this machine's, also below the mounts of a container image. Only /dev stays the real one.
+// PackedHost: the files and variables of another machine, as a bundle has stored them. They replace
+// this machine's, also below the mounts of a container image. Only /dev stays the real one.
 //
 //   replace_host_view(packed);
 //   tree.resolve("/usr/bin/python3", Follow::kYes, {}).host_path()   // a file in the cache

@@ -24,8 +24,7 @@ EnteredBundle& entered_bundle() {
   return entered;
 }
 
-// The entry of the real `file` replaces that at `target`. An equal file keeps its time, by which
-// its caches stay valid.
+// The entry of the real `file` replaces that at `target`. A folder that the bundle has stays.
 void replace_packed_file(const std::filesystem::path& file, const std::string& target,
                          guest::PackedHost& host) {
   struct stat status {};

@@ -138,8 +138,8 @@ ScreenedFiles screen_files(const container::Census& census, const std::string& p
   const size_t count = refused.size();
   refused.resize(std::min(count, kShown));
   throw ConfigError(fmt::format(
-      "the bundle would hold keys, env files or dot files of a home folder: {}{}. If whoever gets "
-      "it may read them, add {}",
+      "the bundle would hold keys, env files or dot files of a home folder: {}{}. If its "
+      "recipients may read them, add {}",
       join_with(refused, ", "), count > kShown ? fmt::format(" and {} more", count - kShown) : "",
       join_with(to_allow, " ")));
 }

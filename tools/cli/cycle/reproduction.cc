@@ -118,7 +118,7 @@ Reproduction assess_replay(const Reproducer& reproducer, const RunResult& result
   found.outcome =
       is_shown ? Reproduction::Outcome::kSameFailure : Reproduction::Outcome::kNotReproduced;
   const bool inputs_differ = add_other_causes(reproducer, context, found);
-  // Whoever edits a reproducer wants to see that very run.
+  // A user who has edited a reproducer wants to see the edited run, so no other is tried.
   if (!is_shown && found.was_failure && inputs_differ && !reproducer.is_edited &&
       !found.is_nondeterministic && !was_starved(result) && reproducer.scenario.mutant.empty())
     search_nearby(reproducer, context, found);
