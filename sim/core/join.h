@@ -27,4 +27,15 @@ std::string join_with(const Range& elements, std::string_view separator) {
   return text;
 }
 
+// "a, b, c and 7 more"
+template <class Range>
+std::string join_first(const Range& elements, size_t shown) {
+  std::string text;
+  size_t count = 0;
+  for (const auto& element : elements) {
+    if (count++ < shown) text += fmt::format("{}{}", count == 1 ? "" : ", ", element);
+  }
+  return count <= shown ? text : fmt::format("{} and {} more", text, count - shown);
+}
+
 }  // namespace seedbed

@@ -10,6 +10,7 @@
 
 #include "sim/core/check.h"
 #include "sim/guest/code/next_instruction.h"
+#include "sim/guest/processor/queries.h"
 #include "sim/guest/resource_limits.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/spin/probe.h"
@@ -261,6 +262,7 @@ class Stretch {
   }
 
   bool emulate_instruction() {
+    if (!kernel_.options.has_first_rules && answer_query(tracee_)) return true;
     const std::string code = tracee_.read_available(tracee_.registers().instruction_pointer(), 3);
     // The counter runs at 1 GHz. It ticks only for instructions that read it.
     const Duration counter = kernel_.now() + kClockReadCost;

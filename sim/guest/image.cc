@@ -18,6 +18,8 @@
 #include "sim/child/variables.h"
 #include "sim/guest/calls/execve.h"
 #include "sim/guest/environment.h"
+#include "sim/guest/processor/queries.h"
+#include "sim/guest/processor/virtual_processor.h"
 #include "sim/guest/root/loader.h"
 #include "sim/guest/root/packed_host.h"
 #include "sim/guest/root/root_files.h"
@@ -69,7 +71,9 @@ void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread, const Image& image
       case AT_EUID: entry.a_un.a_val = who.user.effective; break;
       case AT_GID: entry.a_un.a_val = who.group.real; break;
       case AT_EGID: entry.a_un.a_val = who.group.effective; break;
-      default: break;
+      default:
+        if (!kernel.options.has_first_rules)
+          entry.a_un.a_val = virtual_auxiliary_value(entry.a_type).value_or(entry.a_un.a_val);
     }
     vector.append(reinterpret_cast<const char*>(&entry), sizeof(entry));
   } while (entry.a_type != AT_NULL);
@@ -246,6 +250,10 @@ int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const
   if (image.loader)
     change_auxiliary_vector(thread, map_program(kernel, thread.tracee, image.file, *image.loader));
   thread.tracee.execute_at_entry_point(arch::call_that_traps_cpuid());
+  if (!kernel.options.has_first_rules) {
+    for (const CodeMapping& mapping : code_mappings_of(thread.tracee.id()))
+      trap_queries(thread.tracee, mapping);
+  }
   thread.state = Thread::State::kReady;
   return 0;
 }

@@ -219,7 +219,7 @@ class Processor(Case):
         offsets = self.server.seedbed(PASS, *words).stdout
         self.assertNotIn("0", offsets.split())  # the kernel would align them for huge pages
 
-    def test_rdrand_is_hidden_or_named(self):
+    def test_rdrand_is_hidden(self):
         self.server.write("dice.cc", """
             #include <cstdio>
             #include <random>
@@ -227,10 +227,38 @@ class Processor(Case):
             """)
         self.server.run(PASS, self.tool("c++"), "-o", "dice", "dice.cc")
         self.server.seedbed(None, *EXEC, "--seeds", "1", "--record", "a.repro", "--", "./dice")
-        replay = self.server.seedbed(None, "replay", "a.repro")
-        if "the same run" not in replay.text:
-            self.assertEqual(replay.returncode, NONDETERMINISM, replay.text)
-            self.assertIn("cannot hide the instruction rdrand", replay.text)
+        self.assertIn("the same run", self.server.seedbed(None, "replay", "a.repro").text)
+
+    def test_programs_and_their_libraries_see_one_virtual_processor(self):
+        self.server.write("ask.c", r"""
+            #include <cpuid.h>
+            #include <stdio.h>
+            #include <sys/auxv.h>
+            #include <unistd.h>
+            int main(void) {
+              unsigned a, b, c, d, name[9] = {0};
+              for (int i = 0; i < 2; ++i)
+                __cpuid(0x80000002 + i, name[4 * i], name[4 * i + 1], name[4 * i + 2],
+                        name[4 * i + 3]);
+              __cpuid(1, a, b, c, d);
+              printf("%s %x rdrand=%u ", (char*)name, a, c >> 30 & 1);
+              asm volatile("xgetbv" : "=a"(a), "=d"(d) : "c"(0));
+              printf("wide=%u cache=%ld hwcap2=%lu ", a >> 3, sysconf(_SC_LEVEL3_CACHE_SIZE),
+                     getauxval(AT_HWCAP2));
+              asm volatile("mov $0xa20f, %0" : "=r"(a));  // the bytes of cpuid, as an operand
+              printf("%x\n", a);
+            }
+            """)
+        compiler = self.tool("cc")
+        self.server.run(PASS, compiler, "-o", "ask", "ask.c")
+        self.server.run(PASS, compiler, "-shared", "-fPIC", "-o", "libask.so", "ask.c")
+        in_library = "import ctypes; ctypes.CDLL('./libask.so').main()"
+        for command in ["./ask"], ["python3", "-S", "-c", in_library]:
+            self.assertEqual(
+                self.server.seedbed(PASS, "exec", "--", *command).stdout,
+                "Seedbed virtual processor 800f12 rdrand=0 wide=0 cache=8388608 hwcap2=0 a20f\n")
+        released = ["exec", "--set", "options.supervision.rules=FIRST", "--", "./ask"]
+        self.assertNotIn("Seedbed", self.server.seedbed(PASS, *released).stdout)
 
 
 class Inside(Case):

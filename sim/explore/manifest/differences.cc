@@ -19,15 +19,11 @@ namespace {
 using ManifestLines = google::protobuf::RepeatedPtrField<trace::Manifest::File>;
 using Names = std::vector<std::string>;
 
-// "a, b, c and 7 more"
-std::string first_names(Names names, size_t shown = 4) {
-  const size_t more = names.size() - std::min(names.size(), shown);
-  names.resize(names.size() - more);
-  return join_with(names, ", ") + (more == 0 ? "" : fmt::format(" and {} more", more));
-}
+constexpr size_t kShownNames = 4;
 
 void add_sentence(Names& sentences, std::string_view start, const Names& names) {
-  if (!names.empty()) sentences.push_back(fmt::format("{}: {}", start, first_names(names)));
+  if (!names.empty())
+    sentences.push_back(fmt::format("{}: {}", start, join_first(names, kShownNames)));
 }
 
 struct ListChanges {
@@ -92,8 +88,8 @@ void compare_installed(const trace::Manifest& recorded, const trace::Manifest& p
   add_sentence(found.likely, "installed programs and libraries differ", changed);
   if (!programs.gone.empty() && !programs.added.empty()) {
     found.likely.push_back(fmt::format("this run uses {} instead of {}",
-                                       first_names(programs.added, 3),
-                                       first_names(programs.gone, 3)));
+                                       join_first(programs.added, 3),
+                                       join_first(programs.gone, 3)));
   }
   add_sentence(found.likely, "the images of these roles differ",
                changes_between(recorded.image(), present.image()).changed);
@@ -207,9 +203,10 @@ std::string doubt_about_rdrand(const Scenario& scenario) {
   }
   if (users.empty()) return "";
   return fmt::format(
-      "this machine cannot hide the instruction rdrand, which gives other numbers in each run; it "
-      "appears in {}",
-      first_names(users));
+      "this machine cannot hide the instruction rdrand from all code. It gives other numbers in "
+      "each "
+      "run, and appears in {}",
+      join_first(users, kShownNames));
 }
 
 }  // namespace seedbed

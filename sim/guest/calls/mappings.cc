@@ -8,6 +8,7 @@
 
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/open_file.h"
+#include "sim/guest/processor/queries.h"
 #include "sim/guest/trace/host_memory.h"
 #include "sim/guest/trace/placement.h"
 
@@ -52,6 +53,11 @@ Outcome sys_mmap(const Call& call) {
                               : call.thread.tracee.execute(real);
   call.process.was_refused_reservation |=
       judge_memory_call(call.process.host_id, call.raw, address);
+  if (address > 0 && (call[2] & PROT_EXEC) != 0 && !call.kernel.options.has_first_rules) {
+    const auto begin = static_cast<Address>(address);
+    const bool may_change = (call[3] & MAP_SHARED) != 0 || may_write;
+    trap_queries(call.thread.tracee, {begin, begin + call[1], call[5], path, may_change});
+  }
   // A file that is open for writing cannot be executed.
   if (shares_writes) close_mapped_file(call);
   return address;

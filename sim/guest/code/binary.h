@@ -4,12 +4,14 @@
 //   with_binary(path, [&](Binary& binary) { is_go = !binary.go().functions().empty(); });
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/guest/code/code_table.h"
 #include "sim/guest/code/dwarf_index.h"
@@ -18,6 +20,11 @@
 #include "sim/guest/code/unwinder.h"
 
 namespace seedbed::guest::code {
+
+struct ChangedByte {
+  uint64_t offset = 0;  // in the file
+  char value = 0;
+};
 
 class Binary {
  public:
@@ -30,6 +37,7 @@ class Binary {
   const ElfFile file;
   std::shared_ptr<const CodeTable> table;     // null until code_table_of() needs it
   std::map<std::string_view, bool> runtimes;  // whether it holds them, as far as that was asked
+  std::optional<std::vector<ChangedByte>> trapped_queries;  // see processor/queries.h
 
  private:
   std::optional<GoTable> go_;

@@ -14,6 +14,7 @@
 #include <fstream>
 
 #include "sim/core/check.h"
+#include "sim/guest/processor/queries.h"
 #include "sim/guest/trace/vdso.h"
 
 namespace seedbed::guest {
@@ -65,7 +66,8 @@ class PageEditor {
       bytes_ = tracee_.read_available(page, kPageBytes);
       std::string original(kPageBytes, '\0');
       file_.seekg(static_cast<std::streamoff>(offset)).read(original.data(), kPageBytes);
-      equals_file_ = original == bytes_;
+      equals_file_ =
+          original == bytes_ || with_trapped_queries(original, mapping_.path, offset) == bytes_;
     }
     return !bytes_.empty();
   }

@@ -214,27 +214,11 @@ constexpr bool agrees_with_later_calls(const NumberedCall& call) {
 static_assert(std::all_of(std::begin(kCallsOfHeader), std::end(kCallsOfHeader),
                           agrees_with_later_calls));
 
-struct CpuidResult {
-  uint32_t eax = 0, ebx = 0, ecx = 0, edx = 0;
-};
-
-// Executes cpuid, which may be trapped in the supervisor too, once for each question.
-CpuidResult host_cpuid(uint32_t leaf, uint32_t subleaf) {
-  constexpr size_t kMaxAnswers = 4096;
-  static std::map<std::pair<uint32_t, uint32_t>, CpuidResult> answers;
-  if (answers.size() == kMaxAnswers) answers.clear();
-  const auto [entry, is_new] = answers.try_emplace({leaf, subleaf});
-  CpuidResult& result = entry->second;
-  if (!is_new) return result;
-  const bool is_trapped = syscall(SYS_arch_prctl, kArchGetCpuid, 0L) == 0;
-  arch::trap_cpuid(false);
-  __cpuid_count(leaf, subleaf, result.eax, result.ebx, result.ecx, result.edx);
-  arch::trap_cpuid(is_trapped);
-  return result;
-}
+using arch::CpuidResult;
+using arch::host_cpuid;
 
 // The answer of this processor, without the number of the core and without the instructions that
-// give another result each time.
+// give another result each time. Programs get it under the first rules.
 CpuidResult steady_cpuid(uint32_t leaf, uint32_t subleaf) {
   CpuidResult result = host_cpuid(leaf, subleaf);
   if (leaf == 1) {
@@ -425,6 +409,21 @@ bool can_trap_cpuid() {
   return is_enabled >= 0 && syscall(SYS_arch_prctl, kArchSetCpuid, is_enabled) == 0;
 }
 
+// cpuid may be trapped in the supervisor too, so it is executed once for each question.
+CpuidResult host_cpuid(uint32_t leaf, uint32_t subleaf) {
+  constexpr size_t kMaxAnswers = 4096;
+  static std::map<std::pair<uint32_t, uint32_t>, CpuidResult> answers;
+  if (answers.size() == kMaxAnswers) answers.clear();
+  const auto [entry, is_new] = answers.try_emplace({leaf, subleaf});
+  CpuidResult& result = entry->second;
+  if (!is_new) return result;
+  const bool is_trapped = syscall(SYS_arch_prctl, kArchGetCpuid, 0L) == 0;
+  trap_cpuid(false);
+  __cpuid_count(leaf, subleaf, result.eax, result.ebx, result.ecx, result.edx);
+  trap_cpuid(is_trapped);
+  return result;
+}
+
 std::string describe_processor() {
   const CpuidResult names = host_cpuid(0, 0);
   const std::array vendor{names.ebx, names.edx, names.ecx};
@@ -515,6 +514,7 @@ bool has_stepped_on_watched_data(pid_t) { return not_ported<bool>(); }
 void trap_time_stamp_counter(bool) { not_ported(); }
 void trap_cpuid(bool) { not_ported(); }
 bool can_trap_cpuid() { return not_ported<bool>(); }
+CpuidResult host_cpuid(uint32_t, uint32_t) { return not_ported<CpuidResult>(); }
 std::string describe_processor() { return not_ported<std::string>(); }
 SystemCall call_that_traps_cpuid() { return not_ported<SystemCall>(); }
 bool has_random_instruction(std::string_view) { return not_ported<bool>(); }

@@ -95,11 +95,16 @@ bool set_debug_registers(pid_t thread, const std::vector<Address>& addresses);
 void trap_time_stamp_counter(bool traps);
 // The same for cpuid, until the next execve. Not every processor supports it.
 void trap_cpuid(bool traps);
-bool can_trap_cpuid();
-// The vendor, family and model of the processor, and a digest of its features.
-std::string describe_processor();
 // The call by which another thread does that.
 SystemCall call_that_traps_cpuid();
+bool can_trap_cpuid();
+
+struct CpuidResult {
+  uint32_t eax = 0, ebx = 0, ecx = 0, edx = 0;
+};
+CpuidResult host_cpuid(uint32_t leaf, uint32_t subleaf);
+// The vendor, family and model of the processor, and a digest of its features.
+std::string describe_processor();
 // True if `code` has the bytes of rdrand or rdseed. They may also be part of another instruction.
 bool has_random_instruction(std::string_view code);
 

@@ -65,14 +65,6 @@ std::string file_to_replace(const std::filesystem::path& file, const guest::Pack
                    : "several such files, " + join_with(best, " and ")));
 }
 
-std::string first_paths(const std::set<std::string>& paths) {
-  constexpr size_t kShown = 3;
-  std::vector<std::string> first(paths.begin(), paths.end());
-  first.resize(std::min(first.size(), kShown));
-  return join_with(first, ", ") +
-         (paths.size() > kShown ? fmt::format(" and {} more", paths.size() - kShown) : "");
-}
-
 }  // namespace
 
 std::string enter_bundle(const std::string& path) {
@@ -112,10 +104,10 @@ std::vector<std::string> gaps_of_bundle() {
   const guest::PackedHost* const host = guest::PackedHost::active();
   std::vector<std::string> gaps;
   if (host != nullptr && !host->withheld_paths.empty())
-    gaps.push_back("the bundle lacks the content of " + first_paths(host->withheld_paths));
+    gaps.push_back("the bundle lacks the content of " + join_first(host->withheld_paths, 3));
   if (host != nullptr && !host->unknown_paths.empty()) {
     gaps.push_back("the bundle does not know these paths, which count as absent: " +
-                   first_paths(host->unknown_paths));
+                   join_first(host->unknown_paths, 3));
   }
   return gaps;
 }

@@ -134,14 +134,10 @@ ScreenedFiles screen_files(const container::Census& census, const std::string& p
           secrets.empty() ? path : fmt::format("{} ({})", path, join_with(secrets, ", ")));
   }
   if (refused.empty()) return screened;
-  constexpr size_t kShown = 5;
-  const size_t count = refused.size();
-  refused.resize(std::min(count, kShown));
-  throw ConfigError(fmt::format(
-      "the bundle would hold keys, env files or dot files of a home folder: {}{}. If its "
-      "recipients may read them, add {}",
-      join_with(refused, ", "), count > kShown ? fmt::format(" and {} more", count - kShown) : "",
-      join_with(to_allow, " ")));
+  throw ConfigError(
+      fmt::format("the bundle would hold keys, env files or dot files of a home folder: {}. If its "
+                  "recipients may read them, add {}",
+                  join_first(refused, 5), join_with(to_allow, " ")));
 }
 
 }  // namespace seedbed

@@ -119,11 +119,9 @@ class FailureSearch {
   void report_difference(const std::string& what) {
     report_.outcome = kExitNondeterminism;
     report_.headline = fmt::format("seed {} does not repeat: it {}", *report_.seed, what);
-    const std::string cause =
-        difference_when_run_again(cycle_.runner(), scenario_, report_.run->result);
-    for (const std::string& note : {cause, doubt_about_rdrand(scenario_)}) {
-      if (!note.empty()) report_.notes.push_back(note);
-    }
+    std::string cause = difference_when_run_again(cycle_.runner(), scenario_, report_.run->result);
+    if (cause.empty()) cause = doubt_about_rdrand(scenario_);
+    if (!cause.empty()) report_.notes.push_back(cause);
   }
 
   void report_failure(const CampaignFinding& finding) {
