@@ -15,9 +15,11 @@
 #include "protocols/servers/servers.pb.h"
 #include "protocols/servers/spec_rules.h"
 #include "sim/check/payload.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/network/words.h"
+#include "sim/programs/node/container/mount_watch.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/server_faults.h"
 #include "sim/programs/node/service.h"
@@ -171,21 +173,29 @@ std::vector<CheckSpec> checks() {
 }
 
 std::vector<ProbeSpec> probes_of_services() {
-  return {{programs::kRestartProbe, "a server exited, and its restart policy started it again"},
-          {programs::kFailedFaultCommandProbe,
-           "These commands of faults failed, and may have had no effect:", true},
-          {kNoFileMatchedProbe, "These faults did not fire, for lack of a file:", true},
-          {programs::kHostProgramProbe,
-           "Programs of this host, whose versions may differ, stood in for images:", true},
-          {programs::kNotSimulatedProbe, "Unlike in a container, this was not simulated:", true},
-          {kUnsimulatedUseProbe,
-           "Nodes share no files and have no socket of the host, so a failure is inconclusive "
-           "unless options.ignore_shared_mounts is set:",
-           true},
-          {programs::kOnlyHealthProbe,
-           "No client ran, so a pass shows only that the servers became healthy again. It says "
-           "nothing about their answers or their data.",
-           true}};
+  return {
+      {programs::kRestartProbe, "a server exited, and its restart policy started it again"},
+      {programs::kFailedFaultCommandProbe,
+       "These commands of faults failed, and may have had no effect:", true},
+      {kNoFileMatchedProbe, "These faults did not fire, for lack of a file:", true},
+      {programs::kHostProgramProbe,
+       "Programs of this host, whose versions may differ, stood in for images:", true},
+      {programs::kNotSimulatedProbe, "Unlike in a container, this was not simulated:", true},
+      {kUnsimulatedUseProbe,
+       "Nodes share no files and have no socket of the host, so a failure is inconclusive "
+       "unless options.ignore_shared_mounts is set:",
+       true},
+      {programs::kListedSourcesProbe,
+       "Nodes share no files, so these listings lacked the file of another node. A failure "
+       "counts all the same, because the folder holds sources:",
+       true},
+      {kInvalidCertificateProbe, "Programs may have refused a certificate:", true},
+      {programs::kLateLookProbe,
+       "After the faults, these were not yet as they should be, so Seedbed looked again:", true},
+      {programs::kOnlyHealthProbe,
+       "No client ran, so a pass shows only that the servers became healthy again. It says "
+       "nothing about their answers or their data.",
+       true}};
 }
 
 ProbeSpec probe_of_shared_start() {

@@ -27,26 +27,45 @@ const run::Role* role_named(const run::Scenario& data, std::string_view name) {
   return nullptr;
 }
 
-// `taken` has the names in small letters that are in use, and gets this one.
-std::string complaint_about_alias(std::string alias, std::set<std::string>& taken) {
-  constexpr size_t kMaxHostName = 63;
-  alias = ascii_lower(alias);
-  if (alias.empty() || alias.size() > kMaxHostName ||
-      alias.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") != std::string::npos)
-    return fmt::format("'{}' is no host name: use up to 63 letters, digits, '_', '-' and '.'",
-                       alias);
-  return taken.insert(alias).second ? "" : fmt::format("the host name '{}' is in use", alias);
+std::string complaint_about_host_name(const std::string& name) {
+  return programs::is_host_name(ascii_lower(name))
+             ? ""
+             : fmt::format(
+                   "'{}' is no host name: use up to 63 letters, digits, '_' and '-' between "
+                   "two dots",
+                   name);
 }
 
-std::string complaint_about_dependency(const wire::Dependency& dependency,
-                                       const run::Scenario& data) {
-  const run::Role* const role = role_named(data, dependency.role());
+// `taken` has the names in small letters that are in use. Containers may share theirs.
+std::string complaint_about_names(const wire::Service& service, std::set<std::string>& taken) {
+  for (const std::string& alias : service.alias()) {
+    if (std::string complaint = complaint_about_host_name(alias); !complaint.empty())
+      return complaint;
+    if (!service.has_container() && !taken.insert(ascii_lower(alias)).second)
+      return fmt::format("the host name '{}' is in use", ascii_lower(alias));
+  }
+  const std::string& hostname = service.container().hostname();
+  return hostname.empty() ? "" : complaint_about_host_name(hostname);
+}
+
+// Only the run knows whether an image has a health check.
+bool may_have_health_check(const run::Role& role, const wire::Options& options) {
+  return !role.ready().empty() ||
+         std::ranges::any_of(options.service(), [&](const wire::Service& service) {
+           return service.role() == role.name() && programs::runs_in_image(service) &&
+                  service.has_container() && !service.container().without_image_health_check();
+         });
+}
+
+std::string complaint_about_dependency(const wire::Dependency& dependency, const Setup& setup) {
+  const run::Role* const role = role_named(*setup.scenario, dependency.role());
   const auto condition = programs::condition_named(dependency.condition());
   if (role == nullptr || role->client())
     return fmt::format("it depends on '{}', which is no role of servers", dependency.role());
   if (!condition)
     return fmt::format("'{}' is none of started, ready and completed", dependency.condition());
-  if (condition == programs::RolePlan::Condition::kReady && role->ready().empty())
+  if (condition == programs::RolePlan::Condition::kReady &&
+      !may_have_health_check(*role, setup.options_as<wire::Options>()))
     return fmt::format("it waits until {} is ready, which has no `ready` command", role->name());
   return "";
 }
@@ -71,8 +90,9 @@ std::string complaint_about_image(const wire::Service& service) {
   return "";
 }
 
-std::string complaint_about_service(const wire::Service& service, const run::Scenario& data,
+std::string complaint_about_service(const wire::Service& service, const Setup& setup,
                                     std::set<std::string>& host_names) {
+  const run::Scenario& data = *setup.scenario;
   if (!service.database().empty()) return "only a scenario's own file can name a database";
   if (!service.schema().empty()) return "a schema needs a database";
   const run::Role* const role = role_named(data, service.role());
@@ -80,12 +100,10 @@ std::string complaint_about_service(const wire::Service& service, const run::Sce
   if (!programs::restart_named(service.restart()))
     return fmt::format("restart: '{}' is neither on-failure nor always", service.restart());
   if (role->client() && !service.restart().empty()) return "only servers restart";
-  for (const std::string& alias : service.alias()) {
-    if (std::string complaint = complaint_about_alias(alias, host_names); !complaint.empty())
-      return complaint;
-  }
+  if (std::string complaint = complaint_about_names(service, host_names); !complaint.empty())
+    return complaint;
   for (const wire::Dependency& dependency : service.depends_on()) {
-    if (std::string complaint = complaint_about_dependency(dependency, data); !complaint.empty())
+    if (std::string complaint = complaint_about_dependency(dependency, setup); !complaint.empty())
       return complaint;
   }
   for (const wire::Mount& mount : service.shared_mount()) {
@@ -127,7 +145,7 @@ std::optional<Objection> objection_to_services(const Setup& setup) {
   std::set<std::string> roles;
   for (const wire::Service& service : options.service()) {
     if (!roles.insert(service.role()).second) return objection(service, "it appears twice");
-    const std::string complaint = complaint_about_service(service, *setup.scenario, host_names);
+    const std::string complaint = complaint_about_service(service, setup, host_names);
     if (!complaint.empty()) return objection(service, complaint);
   }
   const std::set<std::string> stuck = roles_that_never_start(options);

@@ -24,7 +24,7 @@ using SqlClients = std::map<std::string, Words>;  // by the role of each databas
 Service service_of_database(const servers::wire::Service& wanted, const Place& place) {
   Service service{
       .name = wanted.role(), .image = wanted.database(), .keys = Tree(Tree::Kind::kMapping, place)};
-  service.keys.key = wanted.role();
+  service.role = service.keys.key = wanted.role();
   service.keys.set("image", service.image);
   if (service.name != role_name(service.name))
     place.refuse(fmt::format("a database needs a `role` such as \"db\", not '{}'", service.name));

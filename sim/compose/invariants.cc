@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "sim/compose/known_images.h"
-#include "sim/compose/service_role.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -23,7 +22,7 @@ Tree query_fields(const Tree& entry, const std::vector<Service>& services) {
   std::vector<const Service*> databases;
   for (const Service& service : services) {
     if (!sql_client_of(service).empty() &&
-        (query["role"].is_null() || query["role"].text() == role_name(service.name)))
+        (query["role"].is_null() || query["role"].text() == service.role))
       databases.push_back(&service);
   }
   if (databases.size() != 1) {
@@ -32,7 +31,7 @@ Tree query_fields(const Tree& entry, const std::vector<Service>& services) {
                        "{role: SERVICE, client: COMMAND, sql: QUERY}"
                      : "there are several databases: write {role: SERVICE, sql: QUERY}");
   }
-  query.set("role", role_name(databases.front()->name));
+  query.set("role", databases.front()->role);
   if (query["client"].is_null()) query.set("client", command_line(sql_client_of(*databases[0])));
   return query;
 }

@@ -12,13 +12,13 @@
 namespace seedbed::compose_file {
 namespace {
 
-// Runs once for all seeds. The folder of the sockets is one that no server of the host uses.
+// Runs once for all seeds. The first start replaces the password, which may be in a mounted file.
 constexpr const char* kMakeCluster = R"(set -e
+printf '%s\n' "${POSTGRES_PASSWORD:-unset}" >/tmp/seedbed-password
 eval "initdb --username=\"\$POSTGRES_USER\" --auth=trust --locale=C.UTF-8 --no-sync \
-  $POSTGRES_INITDB_ARGS"
+  --pwfile=/tmp/seedbed-password $POSTGRES_INITDB_ARGS"
 echo "host all all all $POSTGRES_HOST_AUTH_METHOD" >>/data/pg_hba.conf
 echo "listen_addresses = '*'" >>/data/postgresql.conf
-echo "unix_socket_directories = '/tmp/seedbed-postgres'" >>/data/postgresql.conf
 touch /data/uninitialised)";
 
 // The arguments are the command. The first start initialises the database, with a server that the
@@ -28,7 +28,7 @@ PATH=$(dirname "$(command -v initdb)"):$PATH
 mkdir -p /tmp/seedbed-postgres/init
 rm -f /data/postmaster.pid /tmp/seedbed-postgres/.s.*
 if [ -e /data/uninitialised ]; then (
-  export PGHOST=/tmp/seedbed-postgres/init PGPORT=5432
+  export PGHOST=/tmp/seedbed-postgres/init PGPORT=5432 PGPASSWORD="${POSTGRES_PASSWORD:-unset}"
   [ -z "$POSTGRES_PASSWORD_FILE" ] || POSTGRES_PASSWORD=$(cat "$POSTGRES_PASSWORD_FILE")
   [ -z "$POSTGRES_DB_FILE" ] || POSTGRES_DB=$(cat "$POSTGRES_DB_FILE")
   export POSTGRES_PASSWORD POSTGRES_DB="${POSTGRES_DB:-$POSTGRES_USER}"
@@ -39,6 +39,7 @@ if [ -e /data/uninitialised ]; then (
   { echo "ALTER ROLE CURRENT_USER PASSWORD :'password';"
     [ "$POSTGRES_DB" = postgres ] || echo 'CREATE DATABASE :"db";'
   } | sql -d postgres -v password="$POSTGRES_PASSWORD" -v db="$POSTGRES_DB"
+  PGPASSWORD=$POSTGRES_PASSWORD
   for file in /docker-entrypoint-initdb.d/*; do
     case $file in
       *.sh) if [ -x "$file" ]; then "$file"; else bash -e "$file"; fi ;;
@@ -133,8 +134,14 @@ void stand_in_for_postgres(RoleDraft& role, const std::string& tag, Warnings& wa
   variables["PGDATA"] = "/data";
   variables.try_emplace("PGHOST", "/tmp/seedbed-postgres");
   variables["LC_ALL"] = "C.UTF-8";
+  // With these, a local client such as that of a query may need the password too.
+  if (is_set("POSTGRES_INITDB_ARGS") && is_set("POSTGRES_PASSWORD"))
+    variables.try_emplace("PGPASSWORD", variables["POSTGRES_PASSWORD"]);
   role.stop_signal = "SIGINT";
   role.data_image = command_line({"sh", "-c", kMakeCluster});
+  role.is_stand_in = true;
+  // No server of the host uses that folder. As an option, it also holds with another config_file.
+  role.command.insert(role.command.begin() + 1, {"-k", "/tmp/seedbed-postgres"});
   role.command.insert(role.command.begin(), {"sh", "-c", kStartPostgres, "sh"});
   // Puts the version into the log, and the program's hash into reproducers.
   role.add("setup", "postgres --version", place);
@@ -150,6 +157,7 @@ void stand_in_for_redis(RoleDraft& role) {
     command.insert(command.begin(), {"sh", "-c", R"(cd /data && exec "$@")", "sh"});
     return;
   }
+  role.is_stand_in = true;
   command.front() = "redis-server";
   const bool has_file = command.size() > 1 && !command[1].starts_with('-');
   command.insert(command.begin() + (has_file ? 2 : 1),
@@ -196,7 +204,8 @@ void stand_in_for_known_image(RoleDraft& role, Warnings& warnings) {
     stand_in_for_redis(role);
   } else if (name.repository == "mariadb" || name.repository == "mysql") {
     stand_in_for_mariadb(role);
-    if (starts_mariadb(role.service)) prepare_mounts_of_mariadb(role.service, warnings);
+    role.is_stand_in = starts_mariadb(role.service);
+    if (role.is_stand_in) prepare_mounts_of_mariadb(role.service, warnings);
   } else {
     return;
   }

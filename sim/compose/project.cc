@@ -249,6 +249,7 @@ Project read_once(const std::vector<std::filesystem::path>& files, Variables env
   }
   if (project.services.empty())
     merged.tree.refuse("there is no service, or none of a profile in COMPOSE_PROFILES");
+  project.name = merged.variables["COMPOSE_PROJECT_NAME"];
   project.folder = merged.folder;
   project.keys = std::move(merged.tree);
   project.warnings = std::move(reading.warnings);

@@ -19,6 +19,7 @@ struct Dependency {
   std::string service;
   std::string condition;  // "service_started", "service_healthy" and so on
   Place place;
+  std::string role = {};  // of that service
 };
 
 // A volume, a secret or a config.
@@ -48,9 +49,11 @@ struct Service {
   std::vector<std::string> networks;  // sorted
   std::vector<std::string> aliases;   // further host names
   Tree keys;                          // all that the files say, in the form of long_syntax.h
+  std::string role = {};              // the name of its role; see name_roles()
 };
 
 struct Project {
+  std::string name;               // as Docker derives it
   std::filesystem::path folder;   // absolute
   std::vector<Service> services;  // of the active profiles, in the order of the files
   Tree keys;                      // of the top level

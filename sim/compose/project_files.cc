@@ -152,6 +152,22 @@ class ProjectReader {
     return paths;
   }
 
+  // A variable without a value gets that of the included project, and not of the outer one.
+  void fill_in_variables(Tree& service, const Variables& variables) {
+    Tree* const build = service.find("build");
+    for (Tree* const list :
+         {service.find("environment"), build == nullptr ? nullptr : build->find("args")}) {
+      if (list == nullptr || !list->is_mapping()) continue;
+      for (Tree& variable : list->children()) {
+        const auto value = variables.find(variable.key);
+        if (!variable.is_null() || value == variables.end()) continue;
+        reading_.budget.spend_bytes(value->second.size(), variable.place);
+        reading_.secrets.note_use(value->first);
+        list->set(value->first, Tree(value->second, variable.place));
+      }
+    }
+  }
+
   void add_included(const Tree& item, Tree& document, int depth) {
     if (depth == kMaxChain)
       item.refuse(fmt::format("include: a cycle, or a chain of more than {} files", kMaxChain));
@@ -171,6 +187,7 @@ class ProjectReader {
       for (Tree entry : included[kind].entries()) {
         if (entry.find("build") != nullptr && entry["build"]["context"].is_null())
           entry.entry("build").set("context", folder.string());
+        if (std::string_view(kind) == "services") fill_in_variables(entry, variables);
         Tree& own = document.entry(kind).entry(entry.key);
         merge(entry, std::move(own));
         own = std::move(entry);

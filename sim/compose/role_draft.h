@@ -22,6 +22,8 @@ struct RoleDraft {
   std::string data_image{};   // a command that fills /data
   std::string stop_signal{};  // of the image
   bool is_known_image = false;
+  bool is_stand_in = false;           // the server of a known image, and not one of its tools
+  std::string ignored_build_steps{};  // of its Dockerfile, in words
   // Set if the service runs in its image: the list `mount` of options.service.
   std::optional<Tree> mounts_of_image{};
 };

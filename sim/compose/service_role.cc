@@ -3,16 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "sim/child/quoted_word.h"
+#include "sim/compose/containers/container_options.h"
+#include "sim/compose/containers/host_build.h"
 #include "sim/compose/known_images.h"
 #include "sim/compose/merge.h"
 #include "sim/compose/mounts.h"
 #include "sim/compose/service_image.h"
 #include "sim/compose/service_keys.h"
 #include "sim/compose/stop_options.h"
+#include "sim/core/hash.h"
 #include "sim/core/text/strings.h"
 
 namespace seedbed::compose_file {
@@ -50,7 +54,7 @@ Tree role_fields(RoleDraft& role, const RoleContext& context) {
     return (keys[key].is_null() ? keys : keys[key]).place;
   };
   Tree fields(Tree::Kind::kMapping, keys.place);
-  fields.set("name", role_name(service.name));
+  fields.set("name", service.role);
   if (service.replicas != 1) fields.set("count", std::to_string(service.replicas));
   if (!role.command.empty())
     fields.set("command", Tree(command_line(role.command), place_of("command")));
@@ -90,7 +94,7 @@ void add_restart_policy(const Service& service, Tree& options) {
 
 Tree dependency_fields(const Dependency& dependency) {
   Tree fields(Tree::Kind::kMapping, dependency.place);
-  fields.set("role", role_name(dependency.service));
+  fields.set("role", dependency.role);
   if (dependency.condition == "service_healthy") {
     fields.set("condition", "ready");
   } else if (dependency.condition == "service_completed_successfully") {
@@ -105,7 +109,7 @@ Tree dependency_fields(const Dependency& dependency) {
 }
 
 Tree service_options(const Service& service) {
-  const std::string role = role_name(service.name);
+  const std::string role = service.role;
   Tree options(Tree::Kind::kMapping, service.keys.place);
   options.set("role", role);
   for (const Dependency& dependency : service.depends_on)
@@ -128,7 +132,7 @@ void add_user(const RoleDraft& role, Tree& options, Warnings& warnings) {
   if (ids.size() > 2 || !std::ranges::all_of(ids, is_decimal))
     return warn_of_difference(user.place, "a user with a name", warnings);
   Tree& fields = options.entry("user").append(Tree(Tree::Kind::kMapping, user.place));
-  fields.set("role", role_name(role.service.name));
+  fields.set("role", role.service.role);
   fields.set("id", ids.front());
   if (ids.size() == 2) fields.set("group", ids.back());
 }
@@ -144,6 +148,7 @@ void add_role_in_image(const Service& service, std::string image, const RoleCont
   Tree options = service_options(service);
   merge(options, run_in_image(role, image, warnings));
   add_stop_options(role, options);
+  options.set("container", container_options(role, context.whole));
   scenario.entry("role").append(role_fields(role, context));
   scenario.entry("options").entry("service").append(std::move(options));
 }
@@ -157,6 +162,7 @@ bool add_role_of_host(const Service& service, const RoleContext& context, Tree& 
     service.keys.refuse(fmt::format("there is no folder {}", role.directory.string()));
   role.command = service.entrypoint.value_or(Words());
   for (const std::string& word : service.command.value_or(Words())) role.command.push_back(word);
+  apply_dockerfile(role);
   if (service.keys["x-seedbed"]["command"].is_null()) {
     stand_in_for_known_image(role, warnings);
     if (role.command.empty() || role.command.front().starts_with('-')) {
@@ -170,11 +176,14 @@ bool add_role_of_host(const Service& service, const RoleContext& context, Tree& 
   Tree& own = options.entry("service").append(service_options(service));
   own.set("stands_in_for", service.image.empty() ? "its build" : service.image);
   add_stop_options(role, own);
+  own.set("container", container_options(role, context.whole));
+  if (!role.ignored_build_steps.empty())
+    own.entry("not_simulated").append({role.ignored_build_steps, own.place});
   add_user(role, options, warnings);
   if (role.data_image.empty()) return true;
   Tree& image =
       options.entry("data").entry("image").append(Tree(Tree::Kind::kMapping, service.keys.place));
-  image.set("role", role_name(service.name));
+  image.set("role", service.role);
   image.set("command", role.data_image);
   return true;
 }
@@ -188,6 +197,22 @@ std::string role_name(const std::string& service) {
   const bool is_name_of_node = name.find_first_of("nc") == 0 && is_decimal(name.substr(1));
   if (name.empty() || name.front() < 'a' || is_name_of_node) name.insert(0, "s");
   return name.substr(0, kMaxRoleName);
+}
+
+void name_roles(std::vector<Service>& services) {
+  std::map<std::string, int> holders;
+  for (const Service& service : services) ++holders[role_name(service.name)];
+  const auto unique_name = [&](const std::string& service) {
+    constexpr size_t kKeptLetters = 25;
+    const std::string name = role_name(service);
+    if (holders[name] == 1) return name;
+    return fmt::format("{}-{:06x}", name.substr(0, kKeptLetters), hash_bytes(service) & 0xffffff);
+  };
+  for (Service& service : services) {
+    service.role = unique_name(service.name);
+    for (Dependency& dependency : service.depends_on)
+      dependency.role = unique_name(dependency.service);
+  }
 }
 
 void add_role(const Service& service, const RoleContext& context, Tree& scenario,

@@ -11,7 +11,11 @@ namespace seedbed::compose_file {
 // The name of a service, with what a role's name cannot have replaced.
 std::string role_name(const std::string& service);
 
+// Gives each service, and each of its dependencies, the name of a role that no other one has.
+void name_roles(std::vector<Service>& services);
+
 struct RoleContext {
+  const Project* whole = nullptr;  // null for a service that belongs to no Compose file
   std::filesystem::path project;
   std::filesystem::path scenario;  // from which the paths in the scenario count
   bool prefers_images = false;     // to the programs of the host

@@ -37,19 +37,23 @@ std::optional<double> milliseconds_in(std::string_view text) {
 
 }  // namespace
 
-void add_stop_options(const RoleDraft& role, Tree& options) {
+int64_t milliseconds_of(const Tree& duration) {
   constexpr double kDayMs = 86'400'000;
+  const std::optional<double> length = milliseconds_in(duration.text());
+  if (!length || *length > kDayMs)
+    duration.refuse(
+        fmt::format("'{}' is no duration of up to a day, such as 1m30s", duration.text()));
+  return std::lround(*length);
+}
+
+void add_stop_options(const RoleDraft& role, Tree& options) {
   if (const Tree& signal = role.service.keys["stop_signal"]; !signal.is_null()) {
     options.set("stop_signal", Tree(signal.text(), signal.place));
   } else if (!role.stop_signal.empty()) {
     options.set("stop_signal", role.stop_signal);
   }
   const Tree& period = role.service.keys["stop_grace_period"];
-  if (period.is_null()) return;
-  const std::optional<double> length = milliseconds_in(period.text());
-  if (!length || *length > kDayMs)
-    period.refuse(fmt::format("'{}' is no duration of up to a day, such as 1m30s", period.text()));
-  options.set("stop_grace_ms", std::to_string(std::lround(*length)));
+  if (!period.is_null()) options.set("stop_grace_ms", std::to_string(milliseconds_of(period)));
 }
 
 }  // namespace seedbed::compose_file

@@ -8,4 +8,7 @@ namespace seedbed::compose_file {
 // Throws ConfigError if the period is no duration, or longer than a day.
 void add_stop_options(const RoleDraft& role, Tree& options);
 
+// Of a duration as Compose files write it. Throws ConfigError.
+int64_t milliseconds_of(const Tree& duration);
+
 }  // namespace seedbed::compose_file

@@ -5,12 +5,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/compose/containers/container_options.h"
+#include "sim/compose/containers/outside_hosts.h"
 #include "sim/compose/invariants.h"
 #include "sim/compose/merge.h"
 #include "sim/compose/mounts.h"
 #include "sim/compose/service_keys.h"
 #include "sim/compose/service_role.h"
 #include "sim/compose/yaml_reader.h"
+#include "sim/run/plan/phases.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -31,6 +34,25 @@ faults:
     - {fault: graceful_stop}
     - {fault: rolling_restart, odds_percent: 25}
     - {fault: lost_reply, slots: 16, odds_percent: 75, duration_ms: 50..250, magnitude: 100..300}
+)";
+// Locks, pools and retries give up after seconds or minutes, and some timers fire once a minute. So
+// three runs in ten are longer, and have an outage that takes up to half of them. Delays
+// between retries grow during an outage, so the final turns come later too.
+constexpr std::string_view kLongerRuns = R"(
+draw:
+  - percent: 30
+    variant:
+      - weight: 6
+        set: [faults.end_ms=40000, limits.progress_ms=60000]
+        draw:
+          - &kind {field: faults.long_outage.fault, value: [kill, crash, pause, partition]}
+          - {field: faults.long_outage.duration_ms, value: [3000, 7000, 12000, 20000]}
+      - weight: 3
+        set: [faults.end_ms=140000, limits.progress_ms=180000]
+        draw: [*kind, {field: faults.long_outage.duration_ms, value: [35000, 50000, 70000]}]
+      - weight: 1
+        set: [faults.end_ms=400000, limits.progress_ms=300000]
+        draw: [*kind, {field: faults.long_outage.duration_ms, value: [130000, 200000]}]
 )";
 // A turn costs little beside the start of the services. Races need turns that begin together.
 constexpr std::string_view kFieldsWithClients = "workload: {operations: 500}";
@@ -71,14 +93,28 @@ std::vector<Service> running_services(const Project& project) {
   for (Service& service : services) {
     inherit_build(service, project);
     std::erase_if(service.depends_on, [&](const Dependency& dependency) {
-      const auto other = std::ranges::find(services, dependency.service, &Service::name);
-      if (other != services.end() && dependency.condition == "service_healthy" &&
-          other->health_test.empty() && other->keys["x-seedbed"]["ready"].is_null())
-        dependency.place.refuse(fmt::format("depends_on: {} has no healthcheck", other->name));
-      return other == services.end();
+      return std::ranges::count(services, dependency.service, &Service::name) == 0;
     });
   }
+  name_roles(services);
   return services;
+}
+
+// `scenario` has a role for each of the `services`, in their order.
+void require_health_checks(const std::vector<Service>& services, const Tree& scenario) {
+  for (const Service& service : services) {
+    for (const Dependency& dependency : service.depends_on) {
+      const auto other = static_cast<size_t>(
+          std::ranges::find(services, dependency.service, &Service::name) - services.begin());
+      const Tree& options = scenario["options"]["service"].children()[other];
+      const bool image_may_have_one = options["stands_in_for"].is_null() &&
+                                      options["container"]["without_image_health_check"].is_null();
+      if (dependency.condition == "service_healthy" && !image_may_have_one &&
+          scenario["role"].children()[other]["ready"].is_null())
+        dependency.place.refuse(
+            fmt::format("depends_on: {} has no healthcheck", dependency.service));
+    }
+  }
 }
 
 // All nodes reach each other.
@@ -138,7 +174,7 @@ Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
       for (const Tree& item : entry.as_list()) part.entry(entry.key).append(item);
     } else if (entry.key == "protocol" || entry.key == "component" || entry.key == "directory") {
       entry.refuse("the Compose file decides this field");
-    } else if (entry.key != "images" && entry.key != "secrets") {
+    } else if (entry.key != "images" && entry.key != "secrets" && entry.key != "hosts") {
       part.set(entry.key, entry);
     }
     merge(fields, std::move(part));
@@ -157,9 +193,44 @@ bool names_faults(const Tree& fields) {
          fields["swarm"].boolean(false) || fields["swarm_all"].boolean(false);
 }
 
-void add_all_defaults(Tree& scenario, const Tree& own, const Project& project) {
+// True if the file or a setting gives `field` of `group` a value, or a part of it.
+bool is_stated(const Tree& own, Settings settings, const char* group, const char* field) {
+  const std::string path = fmt::format("{}.{}", group, field);
+  return !own[group][field].is_null() || std::ranges::any_of(settings, [&](const std::string& one) {
+    return one.starts_with(path);
+  });
+}
+
+void add_time_scales(Tree& scenario, const Tree& own, Settings settings, const Project& project) {
+  constexpr int64_t kUsualSetupMs = 120'000;
+  constexpr int64_t kDayMs = 86'400'000;
+  const auto states_any = [&](const char* group, std::initializer_list<const char*> fields) {
+    return std::ranges::any_of(
+        fields, [&](const char* field) { return is_stated(own, settings, group, field); });
+  };
+  const bool states_bound = states_any("limits", {"progress_ms", "finish_ms", "settle_ms"});
+  if (!names_faults(own) && !states_any("faults", {"dose", "end_ms", "long_outage"})) {
+    add_defaults(scenario, kLongerRuns);
+    for (Tree& variant : scenario.entry("draw").children().front().entry("variant").children()) {
+      if (states_bound) variant.set("set", variant["set"].children().front());
+    }
+  }
+  Tree& limits = scenario.entry("limits");
+  if (!states_bound) limits.set("look_again_ms", std::to_string(kDefaultLookAgainMs));
+  if (const int64_t periods = start_periods_ms(project.services); periods > 0)
+    limits.set("setup_ms", std::to_string(std::min(kUsualSetupMs + periods, kDayMs)));
+}
+
+void add_all_defaults(Tree& scenario, const Tree& own, const Project& project,
+                      const std::vector<std::string>& outside_hosts) {
   add_defaults(scenario, kDefaultFields);
-  if (!names_faults(own)) add_defaults(scenario, kDefaultFaults);
+  if (!names_faults(own)) {
+    add_defaults(scenario, kDefaultFaults);
+    for (const std::string& role : outside_hosts)
+      add_defaults(
+          scenario,
+          fmt::format("faults: {{dose: [{{fault: http_error, role: '{}', slots: 4}}]}}", role));
+  }
   add_defaults(scenario, has_clients(scenario) || has_clients(own) ? kFieldsWithClients
                                                                    : kFieldsWithoutClients);
   if (!project.keys["x-seedbed"]["tests"].is_null() &&
@@ -179,25 +250,34 @@ std::vector<std::string> default_faults_of(const Project& project) {
   std::vector<std::string> names;
   for (const Tree& dose : defaults["faults"]["dose"].children())
     names.push_back(dose["fault"].text());
+  if (!project.keys["x-seedbed"]["hosts"].is_null()) names.emplace_back("http_error");
   return names;
 }
 
-Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings) {
+Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
+               Settings settings) {
   const std::vector<Service> services = running_services(project);
   if (services.empty()) project.keys["services"].refuse("none has a replica");
   Tree scenario(Tree::Kind::kMapping, project.keys["services"].place);
   scenario.set("protocol", "servers");
-  const RoleContext context{.project = project.folder,
+  const RoleContext context{.whole = &project,
+                            .project = project.folder,
                             .scenario = folder,
                             .prefers_images = project.keys["x-seedbed"]["images"].boolean(false)};
   for (const Service& service : services) add_role(service, context, scenario, warnings);
+  require_health_checks(services, scenario);
   add_shared_mounts(services, folder, scenario.entry("options").entry("service"), warnings);
   check_networks(services, warnings);
   check_volume_declarations(project, warnings);
 
   Tree own = own_fields(project.keys["x-seedbed"], services);
+  const std::vector<std::string> outside_hosts =
+      add_outside_hosts(project.keys["x-seedbed"]["hosts"], scenario);
   // The kit for servers has defaults of its own.
-  if (own["options"]["kit"].is_null()) add_all_defaults(scenario, own, project);
+  if (own["options"]["kit"].is_null()) {
+    add_all_defaults(scenario, own, project, outside_hosts);
+    add_time_scales(scenario, own, settings, project);
+  }
   // Without any set-up, the faults would not wait for the services that depend on others.
   if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
   merge(scenario, std::move(own));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -9,8 +10,13 @@
 
 namespace seedbed::compose_file {
 
+// Assignments that will be applied to the scenario, and that no default may contradict:
+// "limits.progress_ms=5000".
+using Settings = std::span<const std::string>;
+
 // The scenario's paths count from `folder`. Throws ConfigError.
-Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings);
+Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
+               Settings settings = {});
 
 // The names of the faults that translate() adds, because the project names none.
 std::vector<std::string> default_faults_of(const Project& project);

@@ -62,6 +62,7 @@ enum class Cause : uint8_t {
   kStarved,        // the machine was too busy for it
   kHostExhausted,  // the machine ran out of temporary space, memory or descriptors
   kRefusedCall,    // it failed after Seedbed had refused it a system call
+  kStandIn,        // it replaces a container image, and failed where the two differ
   kError,          // any other reason, such as a command that cannot be started
 };
 // The name in JSON and in stored files: "check", "hang", "refused_call".

@@ -8,6 +8,7 @@ namespace {
 
 constexpr Duration kPollingPause = 10ms;
 constexpr Site kLostReplies("fault.lost_replies", ChoiceClass::kAmbient);
+constexpr Site kHttpErrors("fault.http_errors", ChoiceClass::kAmbient);
 
 bool runs_code(World& world, NodeId target) {
   const Node& node = world.node(target);
@@ -94,6 +95,15 @@ void end_reply_loss(Stage& stage) {
   if (stage.programs != nullptr) stage.programs->reply_losses.erase(stage.fault.id);
 }
 
+void begin_http_errors(Stage& stage) {
+  if (stage.programs == nullptr) return;
+  stage.programs->http_errors[stage.fault.id] = {stage.fault, stage.draw(kHttpErrors, 0)};
+}
+
+void end_http_errors(Stage& stage) {
+  if (stage.programs != nullptr) stage.programs->http_errors.erase(stage.fault.id);
+}
+
 const FaultInfo kApplicationFaults[] = {
     {
         .kind = FaultKind::kLostReply,
@@ -108,6 +118,21 @@ const FaultInfo kApplicationFaults[] = {
         .begin = begin_reply_loss,
         .end = end_reply_loss,
         .unit = "in a thousand replies",
+        .magnitude = {200, 1000},
+    },
+    {
+        .kind = FaultKind::kHttpError,
+        .name = "http_error",
+        .group = FaultGroup::kApplication,
+        .meaning = "an HTTP request gets 429, 500 or 503, before or after it took effect",
+        .models = "a rate limit, or a gateway that gives up on its server",
+        .shown_by = "servers/example_http",
+        .in_swarms = false,
+        .aim = Aim::kLinks,
+        .line = "{targets} <-> {others}, {magnitude} in a thousand",
+        .begin = begin_http_errors,
+        .end = end_http_errors,
+        .unit = "in a thousand requests",
         .magnitude = {200, 1000},
     },
     {

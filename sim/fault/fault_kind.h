@@ -97,6 +97,7 @@ enum class FaultKind : uint8_t {
   kRollingRestart,
   kCommand,
   kLostReply,
+  kHttpError,
 };
 inline constexpr size_t kFaultNumbers = 128;  // above every kind
 

@@ -226,8 +226,10 @@ void draw_trigger(const Slot& slot, const FaultDose& dose, Fault& fault) {
 Fault draw_fault(const Slot& slot, const FaultMix& mix, const FaultDose& dose,
                  const Topology& topology) {
   Fault fault{.kind = dose.kind, .command = dose.command, .files = dose.files};
+  const Time latest =
+      dose.ends_in_time ? std::max(mix.begin, mix.end - dose.max_duration) : mix.end;
   fault.begin.at =
-      kStart + Duration(between(slot.draw(kWhen), nanoseconds(mix.begin), nanoseconds(mix.end)));
+      kStart + Duration(between(slot.draw(kWhen), nanoseconds(mix.begin), nanoseconds(latest)));
   fault.duration =
       Duration(between(slot.draw(kHowLong), dose.min_duration.count(), dose.max_duration.count()));
   fault.magnitude = between(slot.draw(kHowMuch), dose.min_magnitude, dose.max_magnitude);

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/core/hash.h"
+#include "sim/core/random.h"
 #include "sim/fault/fault_plan.h"
 
 namespace seedbed {
@@ -63,10 +65,19 @@ class ProgramFaults {
     Phase phase = Phase::kWaiting;
     Time down_until{};
   };
-  // A lost_reply in effect.
-  struct ReplyLoss {
+  // A lost_reply or an http_error in effect.
+  struct LinkFault {
+    // Draws whether the fault strikes an exchange between these two nodes.
+    bool strikes(NodeId one, NodeId other) {
+      const bool is_on_link = (contains(fault.targets, one) && contains(fault.others, other)) ||
+                              (contains(fault.others, one) && contains(fault.targets, other));
+      if (!is_on_link) return false;
+      bits = scramble(bits + 1);
+      return static_cast<int64_t>(below(bits, 1000)) < fault.magnitude;
+    }
+
     Fault fault;
-    uint64_t bits = 0;  // scrambled for each reply
+    uint64_t bits = 0;  // scrambled for each exchange
   };
 
   // Null while the node is down.
@@ -85,7 +96,8 @@ class ProgramFaults {
   std::vector<NodeId> leaders;  // the nodes that claim to lead, the latest last
   // By the ids of their faults.
   std::map<uint32_t, Restart> restarts;
-  std::map<uint32_t, ReplyLoss> reply_losses;
+  std::map<uint32_t, LinkFault> reply_losses;
+  std::map<uint32_t, LinkFault> http_errors;
   bool is_healed = false;
 };
 

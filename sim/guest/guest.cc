@@ -129,13 +129,15 @@ std::shared_ptr<Command> Guest::start(const ChildCommand& line, Port& port, Star
   return kernel_->commands.emplace_back(std::move(command));
 }
 
-void Guest::send_signal(const Command& command, int number) {
+void Guest::send_signal(const Command& command, int number, Receivers receivers) {
   const ChildDoor door;
   siginfo_t info{};
   info.si_signo = number;
   info.si_code = SI_USER;
   for (const auto& process : kernel_->processes) {
-    if (process->command.get() == &command) guest::send_signal(*kernel_, *process, info);
+    const bool is_meant = receivers == Receivers::kAll || process->id == command.first_process;
+    if (is_meant && process->command.get() == &command)
+      guest::send_signal(*kernel_, *process, info);
   }
 }
 

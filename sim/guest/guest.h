@@ -40,9 +40,12 @@ class NetworkStack;
 }
 
 struct GuestOptions {
+  const std::string& shown_name() const { return host_name.empty() ? name : host_name; }
+
   ChildCommand command;
   ChildLimits limits;
   std::string name = "localhost";  // of the machine
+  std::string host_name = {};      // what programs are told instead of `name`, unless it is empty
   int first_process_id = 100;
   int processors = 4;               // that the program is told of
   Duration start_delay{};           // by which the program's clock is ahead at its start
@@ -55,9 +58,10 @@ struct GuestOptions {
   std::shared_ptr<DataDirectory> data = nullptr;  // in `files`; null: /data is nothing special
   Credentials credentials = {};                   // with which commands start
   Duration uptime_offset = kUptimeAtStart;        // the machine's monotonic clock, minus the Port's
-  bool finds_lock_cycles = false;                 // run() throws Deadlock (deadlock.h)
-  Duration min_sleep{};                           // see Wait::slack
-  bool has_first_rules = false;                   // Supervision::FIRST, for old reproducers
+  Duration wall_time_at_start = kWallTimeAtStart;
+  bool finds_lock_cycles = false;  // run() throws Deadlock (deadlock.h)
+  Duration min_sleep{};            // see Wait::slack
+  bool has_first_rules = false;    // Supervision::FIRST, for old reproducers
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
 };
@@ -81,8 +85,9 @@ class Guest {
   // Starts a command beside those that run already (command.h); it runs with the next run(). The
   // end of a command is no failure. Throws ChildFailure if it cannot be started.
   std::shared_ptr<Command> start(const ChildCommand& line, Port& port, Start how = Start::kAfresh);
-  // Sends a signal to all processes of `command`.
-  void send_signal(const Command& command, int number);
+  enum class Receivers { kAll, kFirstProcess };
+  // Sends a signal to the processes of `command`.
+  void send_signal(const Command& command, int number, Receivers receivers = Receivers::kAll);
 
   void write_input(std::string_view bytes);
   enum class Until {

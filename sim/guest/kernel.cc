@@ -109,7 +109,7 @@ void Kernel::synchronize_clock() {
   ClockPage& page = vdso.clock();
   const Duration monotonic = options.uptime_offset + port->monotonic_time();
   page.monotonic = std::max(page.monotonic, monotonic);
-  page.wall_offset = kWallTimeAtStart + port->wall_time() - monotonic;
+  page.wall_offset = options.wall_time_at_start + port->wall_time() - monotonic;
   if (options.network != nullptr) options.network->set_time(monotonic - options.uptime_offset);
 }
 

@@ -103,6 +103,9 @@ class IndexReader {
               .volumes = {stored.volume().begin(), stored.volume().end()},
               .directory = stored.directory(),
               .user = stored.user(),
+              .stop_signal = stored.stop_signal(),
+              .health_test = {stored.health_test().begin(), stored.health_test().end()},
+              .health_timeout_ns = stored.health_timeout_ns(),
               .files = std::move(files)});
   }
 

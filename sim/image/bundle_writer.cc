@@ -121,6 +121,9 @@ void add_image(const Image& image, const Census& census, wire::Image& stored, La
   stored.mutable_volume()->Assign(image.volumes.begin(), image.volumes.end());
   stored.set_directory(image.directory);
   stored.set_user(image.user);
+  stored.set_stop_signal(image.stop_signal);
+  stored.mutable_health_test()->Assign(image.health_test.begin(), image.health_test.end());
+  stored.set_health_timeout_ns(image.health_timeout_ns);
   for (const auto& [path, packed] : *image.files) {
     wire::File& file = *stored.add_file();
     file.set_path(path);

@@ -94,19 +94,45 @@ void with_first_working(const std::vector<std::string>& tools, std::string_view 
       failures.empty() ? need : failures));
 }
 
+// skopeo refuses NAME:TAG@DIGEST. The digest alone names the image.
+std::string without_needless_tag(const std::string& name) {
+  const size_t digest = name.find('@');
+  const size_t tag = name.find_last_of(":/", digest);
+  const bool has_both = digest != std::string::npos && tag != std::string::npos && name[tag] == ':';
+  return has_both ? name.substr(0, tag) + name.substr(digest) : name;
+}
+
+// Docker's format of archives cannot hold layers in zstd, and that of OCI has no health check. So
+// the second is used only if the first fails.
+void save_in_either_format(const std::string& in_docker_format, const std::string& in_oci_format,
+                           const fs::path& folder) {
+  try {
+    run_tool(in_docker_format, folder);
+  } catch (const ConfigError&) {
+    std::error_code ignored;
+    fs::remove(folder / kArchiveName, ignored);
+    run_tool(in_oci_format, folder);
+  }
+}
+
 void fetch(std::string_view tool, const std::string& name, const fs::path& folder) {
   fmt::print(stderr, "getting the image {} with {}\n", name, tool);
   std::error_code ignored;
   fs::remove(folder / kArchiveName, ignored);
-  if (tool == "skopeo")
-    return run_tool(fmt::format("skopeo copy docker://{} docker-archive:{}", name, kArchiveName),
-                    folder);
+  if (tool == "skopeo") {
+    const std::string copy = "skopeo copy docker://" + without_needless_tag(name);
+    return save_in_either_format(fmt::format("{} docker-archive:{}", copy, kArchiveName),
+                                 fmt::format("{} oci-archive:{}", copy, kArchiveName), folder);
+  }
   try {
     run_tool(fmt::format("{} image inspect {}", tool, name), folder);  // it may exist only here
   } catch (const ConfigError&) {
     run_tool(fmt::format("{} pull {}", tool, name), folder);
   }
-  run_tool(fmt::format("{} save -o {} {}", tool, kArchiveName, name), folder);
+  const std::string save = fmt::format("{} save -o {}", tool, kArchiveName);
+  if (tool == "docker") return run_tool(fmt::format("{} {}", save, name), folder);
+  save_in_either_format(fmt::format("{} {}", save, name),
+                        fmt::format("{} --format oci-archive {}", save, name), folder);
 }
 
 // Returns the id of the image.

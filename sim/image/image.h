@@ -22,8 +22,11 @@ struct Image {
   std::vector<std::string> command;
   std::vector<std::string> environment;  // "NAME=VALUE"
   std::vector<std::string> volumes;
-  std::string directory;  // may be empty
-  std::string user;       // may be empty
+  std::string directory;                 // may be empty
+  std::string user;                      // may be empty
+  std::string stop_signal;               // may be empty
+  std::vector<std::string> health_test;  // "CMD" or "CMD-SHELL" and a command; else there is none
+  int64_t health_timeout_ns = 0;         // 0: the default
   std::shared_ptr<const guest::PackedFiles> files;
 };
 

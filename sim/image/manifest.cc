@@ -82,19 +82,24 @@ struct Members {
   std::vector<std::string> layers;
 };
 
-Members members_of_layout(const fs::path& source, Json document) {
-  for (int depth = 0; document.contains("manifests") && depth < kMaxIndirections; ++depth) {
-    std::vector<std::string> fitting;
-    for (const Json& descriptor : part(document, "manifests")) {
-      if (is_for_this_machine(part(descriptor, "platform")))
-        fitting.push_back(blob_name(descriptor));
-    }
-    if (fitting.empty()) throw ConfigError("it has no image for linux/amd64");
-    for (const std::string& name : fitting) {
-      if (name != fitting.front()) throw ConfigError("it has several images: save only one");
-    }
-    document = Json::parse(verified_text(source, fitting.front()));
+// Of an index's entries for this machine the first counts, as the image specification says. Entries
+// without a platform are different images, which only the user can choose from.
+std::string fitting_entry(const Json& index) {
+  std::string first;
+  for (const Json& descriptor : part(index, "manifests")) {
+    const Json& platform = part(descriptor, "platform");
+    if (!is_for_this_machine(platform)) continue;
+    if (first.empty()) first = blob_name(descriptor);
+    if (platform.is_null() && blob_name(descriptor) != first)
+      throw ConfigError("it has several images: save only one");
   }
+  if (first.empty()) throw ConfigError("it has no image for linux/amd64");
+  return first;
+}
+
+Members members_of_layout(const fs::path& source, Json document) {
+  for (int depth = 0; document.contains("manifests") && depth < kMaxIndirections; ++depth)
+    document = Json::parse(verified_text(source, fitting_entry(document)));
   Members members{.configuration = blob_name(part(document, "config"))};
   for (const Json& layer : part(document, "layers")) members.layers.push_back(blob_name(layer));
   return members;
@@ -114,11 +119,16 @@ Members members_of(const fs::path& source) {
 }
 
 Image image_with(const Json& settings) {
+  const Json& health = part(settings, "Healthcheck");
   Image image{.entry_point = texts_in(part(settings, "Entrypoint")),
               .command = texts_in(part(settings, "Cmd")),
               .environment = texts_in(part(settings, "Env")),
               .directory = text_in(part(settings, "WorkingDir")),
-              .user = text_in(part(settings, "User"))};
+              .user = text_in(part(settings, "User")),
+              .stop_signal = text_in(part(settings, "StopSignal")),
+              .health_test = texts_in(part(health, "Test"))};
+  if (const Json& timeout = part(health, "Timeout"); !timeout.is_null())
+    image.health_timeout_ns = timeout.get<int64_t>();
   for (const auto& volume : part(settings, "Volumes").items())
     image.volumes.push_back(volume.key());
   return image;

@@ -73,6 +73,12 @@ void add_entry(const LayerEntry& entry, PackedFiles& files, Allowance& allowance
 }  // namespace
 
 void apply_layer(const std::vector<LayerEntry>& layer, PackedFiles& files, Allowance& allowance) {
+  // A folder replaces a link of a lower layer, so that no whiteout in it follows that link.
+  for (const LayerEntry& entry : layer) {
+    if (!S_ISDIR(entry.file.mode)) continue;
+    const auto lower = files.find(place_of(entry.path, files));
+    if (lower != files.end() && S_ISLNK(lower->second.mode)) lower->second = entry.file;
+  }
   // Whiteouts apply only to the layers below, wherever they stand.
   for (const LayerEntry& entry : layer) {
     if (last_name(entry.path).starts_with(kWhiteout))

@@ -4,7 +4,9 @@ seedbed_library(programs
           seedbed::history seedbed::formats seedbed::check seedbed::workload seedbed::run
           seedbed::program_plan
   COLD EXCEPT supervision.proto)
-target_link_libraries(seedbed_programs PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+# These are linked by name, so that a project that runs no programs configures without them.
+target_link_libraries(seedbed_programs PRIVATE
+  sodium z $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 # Every node finds the Python library in /proc/seedbed, so its text is compiled in.
 foreach(module seedbed seedbed_client seedbed_kit seedbed_server)

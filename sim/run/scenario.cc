@@ -15,6 +15,7 @@
 #include "sim/run/options.h"
 #include "sim/run/plan/dose_rules.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/start_date.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/plan/varied_workload.h"
 #include "sim/run/rates.h"
@@ -279,6 +280,12 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   validate_network(data.network(), check);
   validate_disk(data.disk(), check);
   validate_clocks(data.clocks(), check);
+  if (const std::string& date = data.clocks().start_date(); !date.empty() && !midnight_of(date)) {
+    check.fail(
+        "clocks.start_date",
+        fmt::format("clocks.start_date: '{}' is no day from 1971 to 2200, such as 2026-05-31",
+                    date));
+  }
   validate_faults(data.faults(), *scenario.protocol, check);
   if (const std::optional<Objection> objection = objection_to_doses(data, *scenario.protocol))
     check.fail(objection->field, objection->what);
@@ -295,6 +302,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   check.within("limits.early_final_ms", data.limits().early_final_ms(), 0, kDay);
   if (data.limits().has_early_final_ms() && !subject_of(scenario).has_own_io)
     check.fail("limits.early_final_ms", "limits.early_final_ms needs 'protocol: \"servers\"'");
+  check.within("limits.look_again_ms", data.limits().look_again_ms(), 0, kDay);
   check.within("limits.settle_ms", data.limits().settle_ms(), 0, kDay);
   if (data.limits().has_events()) {
     check.within("limits.events", data.limits().events(), 1, int64_t{1} << 50);

@@ -383,6 +383,9 @@ void Simulation::add_faults(const FaultPlan& more) {
       if (script_ != nullptr) choices_.draw_faults(seed_);  // forgets the list
       choices_.replay_faults({});
     };
+    setup_.views->get<RunHold>()->has_violation = [this] {
+      return std::ranges::any_of(checkers_, [](const auto& one) { return one->violated(); });
+    };
   }
   const bool branches = script_ != nullptr && script_->branch_size() > 0;
   options.takes_more = branches;
@@ -508,6 +511,11 @@ void Simulation::finish() {
 void Simulation::direct() {
   const Time end_of_faults = kStart + origin_of(setup_phase_) + faults_end(scenario_.data);
   scheduler_.sleep(end_of_faults - scheduler_.now());
+  const std::shared_ptr<RunHold> hold =
+      subject_of(scenario_).has_own_io ? setup_.views->get<RunHold>() : nullptr;
+  if (hold != nullptr && hold->patience > Duration::zero())
+    scheduler_.extend_time_limit(kStart + origin_of(setup_phase_) + longest_run(scenario_.data) +
+                                 hold->patience);
   // The faults ended first, in this very instant: their end was scheduled before.
   while (!clients_are_done(/*but_outside=*/true)) clients_changed_.wait();
   // The others have as much time as progress may take, and are not missed after that.
@@ -529,8 +537,17 @@ void Simulation::direct() {
   } else {
     scheduler_.sleep(settle_time(scenario_.data));
   }
-  if (subject_of(scenario_).has_own_io && setup_.views->get<RunHold>()->is_held) return;
+  if (hold != nullptr && hold->patience > Duration::zero())
+    await_late_state(*hold, end_of_faults + hold->patience + settle_time(scenario_.data));
+  if (hold != nullptr && hold->is_held) return;
   scheduler_.stop(RunEnd::kCompleted);
+}
+
+void Simulation::await_late_state(const RunHold& hold, Time deadline) {
+  const auto has_settled = [](const auto& checker) { return checker->has_settled(); };
+  while (scheduler_.now() < deadline && !hold.has_violation() &&
+         !std::ranges::all_of(checkers_, has_settled))
+    scheduler_.sleep(100ms);
 }
 
 // `but_outside`: or cannot reach the servers any more.

@@ -28,6 +28,7 @@ class SetupPhase;
 class Steering;
 class StepWatcher;
 class Tallies;
+struct RunHold;
 
 class Simulation {
  public:
@@ -86,6 +87,7 @@ class Simulation {
   void add_faults(const FaultPlan& more);
   void arm_after_setup();
   void direct();
+  void await_late_state(const RunHold& hold, Time deadline);
   Tally count_faults() const;
   bool clients_are_done(bool but_outside) const;
   uint64_t operations_needed() const;

@@ -118,6 +118,18 @@ void choose_verdict(RunResult& result) {
   result.verdict = Verdict::kPass;
 }
 
+void hint_at_certificate(RunResult& result) {
+  const std::string prefix = fmt::format("{}: ", kInvalidCertificateProbe);
+  const auto found = std::ranges::find_if(
+      result.probes, [&](const auto& probe) { return probe.first.starts_with(prefix); });
+  if (found == result.probes.end() || result.verdict == Verdict::kPass) return;
+  const std::string hint = fmt::format(" ({})", found->first.substr(prefix.size()));
+  result.reason += hint;
+  for (CheckResult& check : result.checks) {
+    if (check.name == result.reason_check) check.message += hint;
+  }
+}
+
 void withdraw_after_unsimulated_use(RunResult& result) {
   if (result.verdict != Verdict::kViolation && result.verdict != Verdict::kLiveness) return;
   const std::string prefix = fmt::format("{}: ", kUnsimulatedUseProbe);
@@ -199,6 +211,7 @@ void count_weaknesses(RunResult& result, const ProtocolSpec& protocol) {
 void decide_by_checks(RunResult& result) {
   choose_verdict(result);
   withdraw_after_unsimulated_use(result);
+  hint_at_certificate(result);
 }
 
 void decide(RunResult& result, uint64_t minimum_ok) {

@@ -51,8 +51,26 @@ x-seedbed:
   network: {loss_permille: 1..5}
   faults: {dose: [{fault: kill}]}
   options: {show_stderr: false}
+  hosts: {pay.example: {replies: {/a: {status: 201, body: b}}}}
 )";
 constexpr const char* kVariablesText = "# note\nexport A='x'\nB=\"a\\n${A}\" # more\nC: $B\nD\n";
+
+constexpr const char* kDockerfileText = R"(# escape=\
+ARG V=1
+FROM debian AS base
+ENV A="x ${V:-y}" \
+    B=$A/c
+RUN <<-"EOF"
+  true
+EOF
+FROM base
+WORKDIR /app
+COPY --chown=1 [".", "/app/"]
+ADD *.env ./
+ENTRYPOINT ["env", "-i"]
+HEALTHCHECK --timeout=1s CMD true
+STOPSIGNAL SIGINT
+)";
 
 class Mutator {
  public:
@@ -110,6 +128,26 @@ TEST(ComposeFuzz, TranslatesOrRefusesEachMutation) {
   remove_all(folder);
   EXPECT_GT(accepted, kRounds / 10);
   EXPECT_LT(accepted, kRounds / 2);
+}
+
+TEST(ComposeFuzz, AnyDockerfileIsRead) {
+  const std::filesystem::path folder = testing::TempDir() + "build_" + std::to_string(getpid());
+  create_directories(folder);
+  std::ofstream(folder / "compose.yaml") << "services: {app: {build: ., command: x}}";
+  const Project project = read_project({folder / "compose.yaml"}, {});
+  Mutator mutator;
+  int with_variables = 0;
+  constexpr int kRounds = 2000;
+  for (int round = 0; round < kRounds; ++round) {
+    std::string text = mutator.mutated(kDockerfileText);
+    std::erase(text, '\xff');  // another encoding is refused
+    std::ofstream(folder / "Dockerfile") << text;
+    Warnings warnings;
+    const Tree fields = translate(project, folder, warnings);
+    with_variables += fields["role"].children().front()["env"].is_null() ? 0 : 1;
+  }
+  remove_all(folder);
+  EXPECT_GT(with_variables, kRounds / 2);
 }
 
 TEST(ComposeFuzz, ACommandLineKeepsItsWords) {

@@ -237,6 +237,21 @@ class Layers(Case):
         self.assertEqual(self.output_of("cd /t; echo * */*; cat h", lower, upper),
                          ["a b f größe h l a/kept a/m b/new l/kept l/m", "linked"])
 
+    def test_an_opaque_folder_that_replaces_a_link_leaves_its_target(self):
+        lower = tar(entry("t/real/kept"), symlink("t/link", "real"))
+        upper = tar(folder("t/link"), entry("t/link/.wh..wh..opq"), entry("t/link/new"))
+        self.assertEqual(self.output_of("cd /t; echo */*", lower, upper), ["link/new real/kept"])
+
+    def test_the_first_entry_of_an_index_that_fits_is_taken(self):
+        files = layout([base()], Cmd=["sh", "-c", "echo first"])
+        entries = json.loads(files["index.json"])["manifests"]
+        variant = {"digest": "sha256:" + "0" * 64,
+                   "platform": {"os": "linux", "architecture": "amd64", "variant": "v3"}}
+        files["index.json"] = json.dumps({"manifests": [*entries, variant]}).encode()
+        self.write("image", archive(files))
+        self.write_scenario()
+        self.assertEqual(self.log(), ["first"])
+
     def test_all_formats_give_the_same_files(self):
         def zstd(data):
             return subprocess.run(["zstd"], input=data, capture_output=True, check=True).stdout
@@ -382,6 +397,42 @@ class Compose(Case):
         self.assertEqual(self.log("compose.yaml"),
                          ["{a}", "70", "main modules modules/m", "mounted"])
         self.assertIn("echo", (self.folder / "code/main").read_text())
+
+    def test_the_health_check_and_the_stop_signal_of_an_image_count(self):
+        main = "trap 'echo got QUIT; exit 0' QUIT; while :; do sleep 1; done"
+        project = """
+            services:
+              app: {x-seedbed: {image: image}}
+              web:
+                x-seedbed: {image: image}
+                command: sleep 1000
+                healthcheck: {disable: true}
+                depends_on: {app: {condition: service_healthy}}
+            x-seedbed:
+              faults: {end_ms: 3000, dose: {fault: graceful_stop, role: app, odds_percent: 100}}
+            """
+        self.write("compose.yaml", project)
+        self.write_image(base(), Cmd=["sh", "-c", main], StopSignal="SIGQUIT",
+                         Healthcheck={"Test": ["CMD-SHELL", "sleep 2"]})
+        self.assertEqual(self.log("compose.yaml"), ["got QUIT"])
+        self.write_image(base(), Cmd=["sh", "-c", main],
+                         Healthcheck={"Test": ["CMD", "sleep", "2"], "Timeout": 10**9})
+        self.assertIn("its timeout is 1000 ms",
+                      " ".join(self.start("run", "compose.yaml").stdout.split()))
+        self.write_image(base(), Cmd=["sh", "-c", main])
+        self.assertIn("has no health check",
+                      " ".join(self.start("run", "compose.yaml").stdout.split()))
+
+    def test_skopeo_gets_a_digest_without_its_tag_and_may_write_the_other_format(self):
+        self.write("image", archive(layout([base()], Cmd=["sh", "-c", "echo fetched"])))
+        pinned = "@sha256:" + "1" * 64
+        self.write("compose.yaml",
+                   self.NO_FAULTS + f"services: {{app: {{image: 'own.invalid:5000/a:1{pinned}'}}}}")
+        copy = f"{shutil.which('cp')} {self.folder}/image image.tar"
+        self.write_tool("skopeo", f'copy) [ "$3" = oci-archive:image.tar ] && {copy};;')
+        self.assertEqual(self.log("compose.yaml"), ["fetched"])
+        self.assertEqual((self.folder / "calls").read_text().splitlines()[-1],
+                         f"skopeo copy docker://own.invalid:5000/a{pinned} oci-archive:image.tar")
 
     def write_tool(self, name, cases):
         self.write(f"tools/{name}", f"""\

@@ -308,7 +308,7 @@ class Template(Project):
 
     def test_the_hunt_finds_the_bug_and_the_fix_of_the_readme_passes(self):
         advice = self.seedbed(PASS, "init", "--template", "application")
-        self.assertIn("seedbed hunt compose.yaml", advice)
+        self.assertIn("seedbed hunt compose.yaml --explorer auto --time 10m", advice)
         if not HAS_POSTGRES or subprocess.run([sys.executable, "-c", "import psycopg2"],
                                               capture_output=True, check=False).returncode:
             self.skipTest("needs the packages postgresql-15 and python3-psycopg2")

@@ -280,6 +280,9 @@ class Example(Case):
                               "--seed", "1", "--json", *certain)
         for fault in faults:
             self.assertGreater(json.loads(result)["faults"][fault], 0, fault)
+        result = self.seedbed(PASS, "run", str(SCENARIOS / "servers/example_http.textproto"),
+                              "--seed", "1", "--json")
+        self.assertGreater(json.loads(result)["faults"]["http_error"], 0)
 
 
 if __name__ == "__main__":

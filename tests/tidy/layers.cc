@@ -53,7 +53,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/programs/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",
         "sim/history/", "sim/check/", "sim/workload/", "sim/run/"},
-       {"fmt/", "google/protobuf/", "nlohmann/", "sys/"}},
+       {"fmt/", "google/protobuf/", "nlohmann/", "sys/", "sodium.h", "zlib.h"}},
       // Turns Compose files into scenarios. The one door to libyaml.
       {"sim/compose/",
        {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "protocols/servers/servers.pb.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/service.h"
 
@@ -15,7 +16,9 @@ namespace {
 
 class HealthyCheck final : public programs::RecordsCheck {
  public:
-  explicit HealthyCheck(const Setup& setup) : RecordsCheck("Healthy", setup) {
+  explicit HealthyCheck(const Setup& setup)
+      : RecordsCheck("Healthy", setup),
+        patience_(setup.views->get<programs::LateLooks>(setup)->mention_of_patience()) {
     for (const NodeId server : setup.servers) unhealthy_[server] = std::nullopt;
   }
 
@@ -49,13 +52,15 @@ class HealthyCheck final : public programs::RecordsCheck {
                                   "limits.settle_ms",
                                   name));
     }
-    conclude(CheckStatus::kLiveness, fmt::format("after the faults, {} {}", name, problem->text),
-             {*problem}, problem->event,
+    conclude(CheckStatus::kLiveness,
+             fmt::format("after the faults, {} {}{}", name, problem->text, patience_), {*problem},
+             problem->event,
              {.expected = "a server that recovers; a slow one needs a larger limits.settle_ms",
               .diagnosis = {.role = run().role(server)}});
   }
 
  private:
+  std::string patience_;
   // Each with its latest problem, if it has been examined since its start.
   std::map<NodeId, std::optional<Fact>> unhealthy_;
 };

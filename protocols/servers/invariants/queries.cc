@@ -9,6 +9,7 @@
 #include "protocols/servers/invariants/sql_client.h"
 #include "sim/check/payload.h"
 #include "sim/core/join.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
@@ -42,13 +43,16 @@ std::string name_of(const wire::Query& query) {
   return programs::clean_name(query.name().empty() ? "no rows: " + query.sql() : query.name());
 }
 
+Time healing_of(const programs::Machine& server) {
+  return kStart + server.shared().phase->origin() + faults_end(*server.setup().scenario);
+}
+
 // Blocks until the faults are over and the clients are done.
 void await_settling_time(programs::Machine& server) {
   const Setup& setup = server.setup();
   Scheduler& scheduler = server.env().scheduler();
   if (has_setup_phase(*setup.scenario)) server.shared().phase->await_end();
-  const Time healed =
-      kStart + server.shared().phase->origin() + faults_end(*setup.scenario) + kDelayAfterFaults;
+  const Time healed = healing_of(server) + kDelayAfterFaults;
   if (healed > scheduler.now()) scheduler.sleep(healed - scheduler.now());
   const auto finished = setup.views->get<FinishedClients>();
   while (finished->nodes.size() < setup.clients.size()) server.shared().node_got_ready.wait();
@@ -71,22 +75,31 @@ wire::QueryAnswer ask(programs::Machine& server, int index) {
   if (programs::await_certain_membership(server))
     answer = answer_of(*run_sql_client(server, query, script_of_query(query.sql())));
   answer.set_query(index);
+  answer.set_is_asked_again(!answer.row().empty() &&
+                            server.shared().looks->may_look_again(healing_of(server)));
   server.env().probe(answer);
   return answer;
 }
 
-// Blocks until each query has an answer. Returns true if one has rows.
+// Blocks until each query has its last answer. Returns true if one has rows.
 bool ask_until_answered(programs::Machine& server, std::vector<int> open) {
   bool has_rows = false;
+  std::set<int> late;
   // The database may still be recovering.
   for (Duration pause = kFirstPause;; pause = std::min(2 * pause, kMaxPause)) {
     std::erase_if(open, [&](int index) {
       const wire::QueryAnswer answer = ask(server, index);
+      if (answer.is_asked_again()) {
+        const std::string name = name_of(queries_of(server.setup())[index]);
+        if (late.insert(index).second)
+          programs::reach_with_detail(server.env(), programs::kLateLookProbe, "the query " + name);
+        return false;
+      }
       has_rows |= !answer.row().empty();
       return answer.failure().empty();
     });
     if (open.empty()) return has_rows;
-    server.env().sleep(pause);
+    server.env().sleep(server.shared().looks->pause_after(healing_of(server), pause));
   }
 }
 
@@ -107,7 +120,9 @@ void examine_tables(programs::Machine& server, const std::vector<int>& queries) 
 class QueriesCheck final : public programs::RecordsCheck {
  public:
   explicit QueriesCheck(const Setup& setup)
-      : RecordsCheck("NoRows", setup), examined_(setup.views->get<ExaminedTables>()) {
+      : RecordsCheck("NoRows", setup),
+        looks_(setup.views->get<programs::LateLooks>(setup)),
+        examined_(setup.views->get<ExaminedTables>()) {
     for (int i = 0; i < queries_of(setup).size(); ++i) {
       results_.push_back({.name = name_of(queries_of(setup)[i]), .status = CheckStatus::kPass});
       for (const NodeId server : setup.servers) {
@@ -130,6 +145,11 @@ class QueriesCheck final : public programs::RecordsCheck {
       open->second = answer->failure();
       return;
     }
+    if (answer->is_asked_again()) {
+      open->second = "it had rows, and the run ended before the next look";
+      asked_again_.insert(answer->query());
+      return;
+    }
     unanswered_.erase(open);
     CheckResult& result = results_[answer->query()];
     ++result.evaluated;
@@ -138,6 +158,7 @@ class QueriesCheck final : public programs::RecordsCheck {
     result.message =
         fmt::format("on {} the query returned ({}): {}", run().name_with_role(event.node),
                     answer->columns(), join_with(answer->row(), "; "));
+    if (asked_again_.contains(answer->query())) result.message += looks_->mention_of_patience();
     result.event = event.index;
     result.facts = {fact(event, "has the row " + answer->row(0))};
     result.contrast.expected = "no rows";
@@ -189,6 +210,8 @@ class QueriesCheck final : public programs::RecordsCheck {
                        1);
   }
 
+  std::shared_ptr<programs::LateLooks> looks_;
+  std::set<int> asked_again_;
   std::shared_ptr<ExaminedTables> examined_;
   std::vector<CheckResult> results_;                          // of each query
   std::map<std::pair<int, NodeId>, std::string> unanswered_;  // with the latest reason

@@ -10,9 +10,11 @@
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
 #include "sim/guest/trace/tracee.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/node/final_turns.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/service.h"
 #include "sim/run/plan/phases.h"
@@ -37,11 +39,13 @@ class TestClient final : public Process {
     prepare_node(machine_);
     announce_when_ready(machine_, nullptr);
     if (has_setup_phase(*machine_.setup().scenario)) machine_.shared().phase->await_end();
-    programs::take_turns(machine_.env(), task_, machine_.shared().phase->origin(),
-                         machine_.recorder(), [&](const programs::Turn& turn) {
-                           run_tests(turn);
-                           return programs::AfterTurn::kContinues;
-                         });
+    const auto take = [&](const programs::Turn& turn) {
+      run_tests(turn);
+      return programs::AfterTurn::kContinues;
+    };
+    programs::take_turns(
+        machine_.env(), task_, machine_.shared().phase->origin(), machine_.recorder(), take,
+        nullptr, late_looks_of(machine_, [this] { return std::exchange(has_failed_, false); }));
   }
 
  private:
@@ -66,6 +70,7 @@ class TestClient final : public Process {
       machine_.send_signal(*job, SIGKILL);
       end.set_outcome(wire::CommandEnd::KILLED);
     } else if (!job->succeeded()) {
+      has_failed_ |= turn.is_final;
       end.set_outcome(wire::CommandEnd::FAILED);
       end.set_status(guest::describe_status(*job->status));
       end.set_output(job->describe_output());
@@ -75,11 +80,13 @@ class TestClient final : public Process {
 
   programs::Machine machine_;
   ClientTask task_;
+  bool has_failed_ = false;  // in the latest round of final turns
 };
 
 class TestsCheck final : public programs::RecordsCheck {
  public:
-  explicit TestsCheck(const Setup& setup) : RecordsCheck("Tests", setup) {}
+  explicit TestsCheck(const Setup& setup)
+      : RecordsCheck("Tests", setup), looks_(setup.views->get<programs::LateLooks>(setup)) {}
 
   EventKinds interests() const override {
     using enum EventKind;
@@ -90,6 +97,10 @@ class TestsCheck final : public programs::RecordsCheck {
     fault_has_fired_ |= programs::shows_fired_fault(event);
     if (event.kind == EventKind::kChoice && event.name == sites::kTurnEvent)
       is_in_final_turn_[event.node] = event.value == 1;
+    if (event.kind == EventKind::kChoice && event.name == programs::kLookAgainEvent) {
+      looked_again_ = true;
+      failures_.erase(event.node);
+    }
     const auto* end = payload_as<wire::CommandEnd>(event);
     if (end == nullptr || end->outcome() == wire::CommandEnd::KILLED) return;
     const bool is_final = is_in_final_turn_[event.node];
@@ -97,20 +108,37 @@ class TestsCheck final : public programs::RecordsCheck {
     evaluated();
     has_judged_final_turn_ |= is_final;
     if (end->outcome() == wire::CommandEnd::SUCCEEDED) return;
-    violate(event,
-            fmt::format("{}, the command of {} {}{}",
-                        fault_has_fired_ ? "after the faults were over" : "without any fault",
-                        run().name_with_role(event.node), end->status(), end->output()),
-            {fact(event, in_words(*end))},
-            {.expected = "exit status 0", .diagnosis = {.role = run().role(event.node)}});
+    const Failure failure{.fact = fact(event, in_words(*end)),
+                          .message = fmt::format(
+                              "{}, the command of {} {}{}",
+                              fault_has_fired_ ? "after the faults were over" : "without any fault",
+                              run().name_with_role(event.node), end->status(), end->output())};
+    if (!is_final || looks_->patience() == Duration::zero()) return report(failure, "");
+    failures_.try_emplace(event.node, failure);
   }
 
   void finish() override {
+    if (!failures_.empty())
+      report(failures_.begin()->second, looked_again_ ? looks_->mention_of_patience() : "");
     if (!has_judged_final_turn_)
       conclude(CheckStatus::kInconclusive, "the tests never ran to their end in a final turn");
   }
 
  private:
+  struct Failure {
+    Fact fact;
+    std::string message;
+  };
+
+  void report(const Failure& failure, const std::string& addition) {
+    conclude(CheckStatus::kViolation, failure.message + addition, {failure.fact},
+             failure.fact.event,
+             {.expected = "exit status 0", .diagnosis = {.role = run().role(failure.fact.node)}});
+  }
+
+  std::shared_ptr<programs::LateLooks> looks_;
+  std::map<NodeId, Failure> failures_;  // in each client's latest round of final turns
+  bool looked_again_ = false;
   std::map<NodeId, bool> is_in_final_turn_;
   bool fault_has_fired_ = false;
   bool has_judged_final_turn_ = false;

@@ -8,9 +8,10 @@ namespace seedbed {
 namespace {
 
 constexpr auto kCauseNames = std::to_array<std::string_view>(
-    {"check", "assertion", "unreachable", "logged", "exit", "panic", "hang", "memory", "flood",
-     "deadlock", "time_limit", "late_setup", "silence", "bad_output", "own_timers", "starved",
-     "host_exhausted", "refused_call", "error"});
+    {"check",      "assertion",      "unreachable",  "logged",     "exit",
+     "panic",      "hang",           "memory",       "flood",      "deadlock",
+     "time_limit", "late_setup",     "silence",      "bad_output", "own_timers",
+     "starved",    "host_exhausted", "refused_call", "stand_in",   "error"});
 static_assert(kCauseNames.size() == static_cast<size_t>(Cause::kError) + 1);
 
 }  // namespace

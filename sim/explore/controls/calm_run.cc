@@ -1,5 +1,7 @@
 #include "sim/explore/controls/calm_run.h"
 
+#include <algorithm>
+
 #include "sim/core/check.h"
 #include "sim/explore/byte_comparison.h"
 #include "sim/explore/campaign/check_counts.h"
@@ -18,7 +20,11 @@ bool fails_every_seed(const Scenario& scenario, const RunResult& result) {
   if (is_expected(scenario, result.verdict)) return false;
   if (result.verdict != Verdict::kInconclusive)
     return result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
-  return result.diagnosis.cause >= Cause::kExit && scenario.data.drawn().empty();
+  const auto is_about_faults = [](const std::string& drawn) {
+    return drawn.starts_with("faults.") || drawn.starts_with("limits.progress_ms=");
+  };
+  return result.diagnosis.cause >= Cause::kExit &&
+         std::ranges::all_of(scenario.data.drawn(), is_about_faults);
 }
 
 explore::Report report_of_calm_failure(const RunResult& result) {

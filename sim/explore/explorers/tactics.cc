@@ -9,6 +9,7 @@
 
 #include "sim/explore/explorers/dense_run.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/rates.h"
 #include "sim/world/sites.h"
@@ -103,6 +104,8 @@ void Tactics::draw_doses(run::FaultDraws& draws) {
     taken = *dose;
     if (dice_.percent(30)) narrow_duration(taken);
   }
+  if (std::optional<run::Dose> outage = dose_of_long_outage(scenario_.data))
+    *draws.add_dose() = std::move(*outage);
 }
 
 // Short faults leave time for more of them, and uniform durations are seldom short.

@@ -12,7 +12,7 @@ Outcome sys_uname(const Call& call) {
   utsname host{};
   uname(&host);
   utsname names{.sysname = "Linux", .release = "6.1.0", .version = "#1 SMP"};
-  call.kernel.options.name.copy(names.nodename, sizeof(names.nodename) - 1);
+  call.kernel.options.shown_name().copy(names.nodename, sizeof(names.nodename) - 1);
   std::string_view(host.machine).copy(names.machine, sizeof(names.machine) - 1);
   call.write(call[0], names);
   return 0;

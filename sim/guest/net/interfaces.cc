@@ -25,6 +25,7 @@ std::array<Interface, 2> interfaces_of(const NetworkStack& stack) {
             .prefix_bits = kSubnetBits,
             .ipv6 = {.address = own, .prefix = kNodePrefix},
             .ipv6_prefix_bits = 64,
+            .lists_ipv6 = stack.options().lists_ipv6_address,
             .flags = IFF_UP | IFF_RUNNING,
             .hardware_type = ARPHRD_ETHER,
             .hardware_address = {2, 0, byte(3), byte(2), byte(1), byte(0)},

@@ -18,6 +18,7 @@ struct Interface {
   int prefix_bits = 0;
   Endpoint ipv6;
   int ipv6_prefix_bits = 0;
+  bool lists_ipv6 = true;
   uint32_t flags = 0;          // IFF_UP and others
   uint16_t hardware_type = 0;  // ARPHRD_ETHER or ARPHRD_LOOPBACK
   std::array<uint8_t, 6> hardware_address{};

@@ -56,25 +56,29 @@ std::string reverse_dns_name(Endpoint end) {
   return name;
 }
 
-// The records of the first host that has this name. Nodes come before roles.
+// As many as fit into an answer, beside the longest question.
+constexpr size_t kMaxDnsAddresses = 15;
+
+// The addresses of all hosts that have this name, or the first name of an address. Nodes come
+// before roles.
 std::vector<DnsRecord> find_dns_records(std::vector<Host> hosts, std::string_view labels) {
+  std::vector<DnsRecord> records;
   hosts.insert(hosts.begin(), {"localhost", kLoopbackAddress});
   for (const Host& host : hosts) {
     const Endpoint ipv4{host.address};
     const Endpoint ipv6 =
         ipv4.is_loopback() ? kIpv6Loopback : Endpoint{host.address, 0, kNodePrefix};
     const DnsRecord ipv6_record{DnsType::kAaaa, ipv6.address_bytes(AF_INET6)};
-    if (is_dns_name(labels, "ip6-" + host.name)) return {ipv6_record};
+    if (records.empty() && is_dns_name(labels, "ip6-" + host.name)) return {ipv6_record};
     // Scripts find a node with `getent hosts`, which would prefer an IPv6 address.
     if (is_dns_name(labels, host.name)) {
-      std::vector<DnsRecord> records{{DnsType::kA, ipv4.address_bytes(AF_INET)}};
-      if (ipv4.is_loopback()) records.push_back(ipv6_record);
-      return records;
+      records.push_back({DnsType::kA, ipv4.address_bytes(AF_INET)});
+      if (ipv4.is_loopback()) return {records.front(), ipv6_record};
     }
     if (is_dns_name(labels, reverse_dns_name(ipv4)) || is_dns_name(labels, reverse_dns_name(ipv6)))
       return {{DnsType::kPtr, dns_labels(host.name)}};
   }
-  return {};
+  return records;
 }
 
 // The labels at the start of `bytes`; empty if they are malformed. The first name of a message has
@@ -91,8 +95,8 @@ std::string_view leading_dns_labels(std::string_view bytes) {
 
 }  // namespace
 
-std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts,
-                                            std::string_view query) {
+std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts, std::string_view query,
+                                            uint64_t order) {
   constexpr uint16_t kIsAnswer = 0x8000;
   constexpr uint16_t kOpcode = 0x7800;
   constexpr uint16_t kAuthoritative = 0x400;
@@ -131,6 +135,10 @@ std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts,
   const DnsType type{dns_word_at(body, labels.size())};
   if (type != DnsType::kAny)
     std::erase_if(records, [&](const DnsRecord& record) { return record.type != type; });
+  if (type == DnsType::kA && !records.empty())
+    std::rotate(records.begin(), records.begin() + static_cast<ptrdiff_t>(order % records.size()),
+                records.end());
+  records.resize(std::min(records.size(), kMaxDnsAddresses));
   return answer(DnsStatus::kOk);
 }
 

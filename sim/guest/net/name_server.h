@@ -15,7 +15,9 @@ namespace seedbed::guest::net {
 inline constexpr Endpoint kNameServer{0x7f000035, 53};
 
 // The answer, of at most 512 bytes. Nothing if `query` lacks a header, or is itself an answer.
-std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts, std::string_view query);
+// `order` decides which of several addresses comes first.
+std::optional<std::string> answer_dns_query(const std::vector<Host>& hosts, std::string_view query,
+                                            uint64_t order = 0);
 
 // The name, in small letters, whose IPv4 address `query` asks for in vain. Nothing for any other
 // query, since resolvers try those beside it, and for the reserved names of the loopback address.

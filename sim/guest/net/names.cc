@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 #include "sim/guest/net/name_server.h"
 #include "sim/guest/net/stack.h"
 
@@ -12,11 +14,18 @@ std::optional<std::string> resolver_file(const NetworkStack& stack, std::string_
   if (path == "/etc/hosts") {
     // Only the name server has IPv6 addresses, so a program that takes either version gets IPv4.
     std::string text = "127.0.0.1 localhost\n";
-    for (const Host& host : stack.options().hosts)
-      text += fmt::format("{} {}\n", dotted(host.address), host.name);
+    const StackOptions& options = stack.options();
+    std::map<std::string_view, int> holders;
+    for (const Host& host : options.hosts) ++holders[host.name];
+    for (const Host& host : options.hosts) {
+      const bool is_own = host.address == options.address && host.name == options.host_name;
+      if (is_own || holders[host.name] == 1)
+        text += fmt::format("{} {}\n", dotted(host.address), host.name);
+    }
     return text;
   }
   if (path == "/etc/hostname") {
+    if (!stack.options().host_name.empty()) return stack.options().host_name + "\n";
     for (const Host& host : stack.options().hosts) {
       if (host.address == stack.options().address) return host.name + "\n";
     }

@@ -243,7 +243,10 @@ class NetlinkSocket final : public Socket {
       case RTM_GETLINK: list(RTM_NEWLINK, describe_link); return 0;
       case RTM_GETADDR:
         if (family != AF_INET6) list(RTM_NEWADDR, describe_address);
-        if (family != AF_INET) list(RTM_NEWADDR, describe_ipv6_address);
+        for (const Interface& interface : interfaces_) {
+          if (family != AF_INET && interface.lists_ipv6)
+            answer(request, RTM_NEWADDR, describe_ipv6_address(interface));
+        }
         return 0;
       case RTM_GETROUTE:
         if (family != AF_INET6)

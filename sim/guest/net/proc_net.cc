@@ -78,6 +78,7 @@ std::string ipv6_address_table(const NetworkStack& stack) {
   constexpr int kHostScope = 0x10;
   std::string text;
   for (const Interface& interface : interfaces_of(stack)) {
+    if (!interface.lists_ipv6) continue;
     for (const uint32_t word : interface.ipv6.prefix) text += fmt::format("{:08x}", word);
     text += fmt::format("{:08x} {:02x} {:02x} {:02x} 80 {:>8}\n", interface.ipv6.address,
                         interface.index, interface.ipv6_prefix_bits,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "sim/core/hash.h"
 #include "sim/guest/net/name_server.h"
 
 namespace seedbed::guest::net {
@@ -245,7 +246,9 @@ void NetworkStack::deliver_datagram(const Packet& packet, std::vector<Packet>& a
   if (packet.to == kNameServer && (receiver == nullptr || receiver->local != kNameServer)) {
     if (const auto name = unknown_host_in(options_.hosts, packet.bytes))
       options_.on_unknown_host(*name);
-    if (std::optional<std::string> answer = answer_dns_query(options_.hosts, packet.bytes)) {
+    // As in Docker, the order changes from query to query. Each has a random id.
+    const uint64_t order = mix(hash_bytes(packet.bytes), static_cast<uint64_t>(now_.count()));
+    if (std::optional<std::string> answer = answer_dns_query(options_.hosts, packet.bytes, order)) {
       answers.push_back({.kind = Packet::Kind::kDatagram,
                          .from = packet.to,
                          .to = packet.from,

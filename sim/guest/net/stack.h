@@ -45,7 +45,10 @@ struct Host {
 struct StackOptions {
   IpAddress address = kSubnet + 1;
   uint32_t incarnation = 1;  // keeps the connections of two incarnations apart
-  std::vector<Host> hosts;   // all nodes, this one included
+  // All nodes, this one included. Only the name server knows a name that several of them share.
+  std::vector<Host> hosts;
+  bool lists_ipv6_address = true;  // of its interface; programs can use it either way
+  std::string host_name = {};      // empty: the first name of this node in `hosts`
   // Called when a socket begins to serve a port, and for each look-up of an unknown host.
   std::function<void()> on_listen = [] {};
   std::function<void(const std::string& name)> on_unknown_host = [](const std::string&) {};

@@ -118,7 +118,7 @@ MachineEntries make_machine_entries() {
       {"/proc/thread-self", link_to_thread},
       {"/proc/uptime", uptime_file},
       {"/proc/sys/kernel/hostname",
-       [](const Call& call) { return text_file(call.kernel.options.name + "\n"); }},
+       [](const Call& call) { return text_file(call.kernel.options.shown_name() + "\n"); }},
       {"/proc/sys/kernel/random/boot_id", boot_id},
       {"/proc/sys/kernel/random/uuid", random_uuid},
       {"/sys/devices/system/cpu/online", processor_range},

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "sim/run/plan/observations.h"
 #include "sim/workload/client_process.h"
@@ -112,6 +113,28 @@ class TurnTaker {
     while (takes_turns_ && last < before + plan_.final_operations) perform(++last);
   }
 
+  // Repeats the final turns that a reproducer keeps. It does not list the repetitions, because
+  // without them a late item would seem lost.
+  void look_again(const LookingAgain& again) {
+    const Time healing = kStart + faults_end_.time_since_epoch();
+    const auto got_no_answer = [&] {
+      return recorder_.operations() > operations_before_round_ &&
+             recorder_.ok_operations() == ok_before_round_;
+    };
+    for (bool is_first = true;
+         takes_turns_ && !final_positions_.empty() && again.looks->may_look_again(healing) &&
+         (got_no_answer() || again.is_unsatisfied());
+         is_first = false) {
+      if (is_first) again.announce();
+      mark(env_, kLookAgainEvent);
+      env_.sleep(again.looks->pause_after(healing));
+      const uint64_t before = begin_round();
+      for (const uint64_t position : final_positions_) {
+        if (takes_turns_) take(before + position, kLateTurnEvent);
+      }
+    }
+  }
+
  private:
   static constexpr int kPausesInQuietTime = 16;
 
@@ -122,8 +145,10 @@ class TurnTaker {
   // Returns the number before those of the next round of final turns.
   uint64_t begin_round() {
     const uint64_t earlier = rounds_++;
-    return earlier == 0 ? plan_.operations
-                        : last_make_up() + (earlier - 1) * plan_.final_operations;
+    operations_before_round_ = recorder_.operations();
+    ok_before_round_ = recorder_.ok_operations();
+    return before_round_ = earlier == 0 ? plan_.operations
+                                        : last_make_up() + (earlier - 1) * plan_.final_operations;
   }
 
   bool take_early_round() {
@@ -141,11 +166,16 @@ class TurnTaker {
 
   void perform(uint64_t nth) {
     if (!is_kept(task_, nth)) return;
+    if (rounds_ > 0) final_positions_.insert(nth - before_round_);
+    take(nth, sites::kTurnEvent);
+  }
+
+  void take(uint64_t nth, std::string_view event) {
     const Turn turn{
         .number = nth,
         .is_final = (nth > plan_.operations && nth <= last_final_) || nth > last_make_up(),
         .seed = choices_.ambient(kTurnSeed, scope_, nth) >> 11};
-    mark(env_, sites::kTurnEvent, turn);
+    mark(env_, event, turn);
     const uint64_t records = recorder_.records();
     const AfterTurn after = take_(turn);
     takes_turns_ = after == AfterTurn::kContinues;
@@ -166,6 +196,11 @@ class TurnTaker {
   const uint64_t last_final_;  // of the first round
   uint64_t rounds_ = 0;        // of final turns, that have begun
   bool takes_turns_ = true;
+  // Of the latest round of final turns: the number before its first, and the counts before it.
+  uint64_t before_round_ = 0;
+  uint64_t operations_before_round_ = 0;
+  uint64_t ok_before_round_ = 0;
+  std::set<uint64_t> final_positions_;  // in their rounds, from 1, of the turns that were taken
 };
 
 }  // namespace
@@ -178,13 +213,14 @@ bool is_kept(const ClientTask& task, uint64_t turn) {
 
 void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
                 const std::function<AfterTurn(const Turn&)>& take,
-                const AwaitEarlyFinals& await_early_finals) {
+                const AwaitEarlyFinals& await_early_finals, const LookingAgain& again) {
   if (task.progress.done) return;
   TurnTaker taker(env, task, origin, recorder, take);
   taker.take_normal_turns();
   taker.make_up_for_lost_work();
   if (!await_early_finals || !taker.take_early_final_turns(await_early_finals))
     taker.take_final_turns();
+  if (again.looks != nullptr) taker.look_again(again);
   task.progress.done = true;
   mark(env, kClientDoneEvent);
   task.finished();

@@ -10,6 +10,7 @@
 #include <functional>
 #include <string_view>
 
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/records/recorder.h"
 #include "sim/run/protocol.h"
 #include "sim/world/env.h"
@@ -41,11 +42,20 @@ bool is_kept(const ClientTask& task, uint64_t turn);
 // Blocks until the final turns may begin early, or until `timeout` has passed.
 using AwaitEarlyFinals = std::function<void(Duration timeout)>;
 
+// For a client whose final turns may be repeated (late_looks.h).
+struct LookingAgain {
+  const LateLooks* looks = nullptr;
+  // Asked after each round of final turns, beside the question whether any operation ended ok.
+  std::function<bool()> is_unsatisfied = nullptr;
+  std::function<void()> announce = nullptr;  // called before the first repetition
+};
+
 // Blocks until the client has taken its last turn, and then calls task.finished. The times of the
 // plan count from `origin`. A client that takes no more turns is done when the final ones would
 // begin. Early final turns are repeated unless all their operations end ok.
 void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
                 const std::function<AfterTurn(const Turn&)>& take,
-                const AwaitEarlyFinals& await_early_finals = nullptr);
+                const AwaitEarlyFinals& await_early_finals = nullptr,
+                const LookingAgain& again = {});
 
 }  // namespace seedbed::programs

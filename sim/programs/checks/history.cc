@@ -16,9 +16,11 @@
 #include "sim/history/formats/format.h"
 #include "sim/history/formats/model_words.h"
 #include "sim/history/formats/service_words.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/history_parts.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/checks/set_items.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/scenario.pb.h"
 
@@ -64,13 +66,41 @@ HistoryReading read_jepsen_lines(const std::vector<JepsenLine>& lines) {
                       *find_format("jepsen-json"));
 }
 
+bool is_job_queue(const HistoryPart& part) { return part.settings.model() == "job-queue"; }
+
+// An audit that was repeated has only shown that a job was late.
+std::vector<const RecordedOperation*> binding_operations(const HistoryPart& part) {
+  std::vector<const RecordedOperation*> operations = part.operations;
+  std::erase_if(operations, [&](const RecordedOperation* operation) {
+    return is_job_queue(part) && operation->is_superseded && operation->function == "audit";
+  });
+  return operations;
+}
+
+std::optional<SetItems> items_of(const RecordsView& run, const HistoryPart& part) {
+  const std::string& model = part.settings.model();
+  if ((!model.empty() && model != "set") || part.settings.has_initial()) return std::nullopt;
+  return SetItems::of(run, part.operations);
+}
+
+// A new item could make the system deliver an old one, so such final turns are not repeated.
+bool adds_in_final_turns(const HistoryPart& part) {
+  return std::ranges::any_of(part.operations, [](const RecordedOperation* operation) {
+    return operation->is_final && (operation->function == "add" || operation->function == "submit");
+  });
+}
+
 // Judges one part of the history.
 class ModelCheck final : public RecordsCheck {
  public:
   ModelCheck(const Setup& setup, const HistoryPart& part)
       : RecordsCheck(part.check, setup),
+        part_(part),
         settings_(part.settings),
-        lines_(jepsen_lines(part.operations)) {}
+        lines_(jepsen_lines(binding_operations(part))) {}
+
+  // After finish(): the only anomaly is a job that the latest audit lacks.
+  bool awaits_job() const { return awaits_job_; }
 
   // True if the operations are well formed, and none ended ok.
   bool is_idle() const {
@@ -81,6 +111,7 @@ class ModelCheck final : public RecordsCheck {
 
   void finish() override {
     if (lines_.empty()) return;
+    if (settings_.consistency() == kEventual) return judge_eventual_set();
     HistoryReading reading = read_jepsen_lines(lines_);
     if (!reading.history) return refuse_history(reading.findings);
     if (const ServiceModel* service = find_service_model(settings_.model()))
@@ -100,11 +131,61 @@ class ModelCheck final : public RecordsCheck {
     if (settings_.consistency() == kSequential) return judge_sequential(history, *model);
     const CheckOutcome outcome = check_linearizable(history, *model, {.orders = false});
     evaluated(outcome.operations);
+    if (outcome.status == CheckStatus::kViolation && names_item()) return;
     if (outcome.status != CheckStatus::kPass)
       report(outcome.status, outcome.message, outcome.facts, outcome.contrast);
   }
 
  private:
+  // Concludes that a set is not linearizable, if one of its items shows that.
+  bool names_item() {
+    const std::optional<SetItems> items = items_of(run(), part_);
+    std::optional<ItemAnomaly> anomaly;
+    if (items) anomaly = items->worst_anomaly(SetItems::LastReads::kAny);
+    if (!anomaly) return false;
+    if (anomaly->kind == ItemAnomaly::Kind::kLate) {
+      anomaly->message +=
+          R"(. If items may become visible eventually, declare history { model: "set" )"
+          R"(consistency: "eventual" })";
+    }
+    report_item(*std::move(anomaly));
+    return true;
+  }
+
+  void judge_eventual_set() {
+    const std::optional<SetItems> items = items_of(run(), part_);
+    if (!items) {
+      return conclude(CheckStatus::kInconclusive,
+                      "an eventual set knows only `add`, and `read` with a list as its result");
+    }
+    std::optional<ItemAnomaly> anomaly = items->worst_anomaly(SetItems::LastReads::kFinal);
+    evaluated(items->judged_items());
+    if (anomaly && anomaly->kind != ItemAnomaly::Kind::kLate)
+      return report_item(*std::move(anomaly));
+    if (const std::optional<std::string> key = items->unread_key()) {
+      conclude(CheckStatus::kInconclusive,
+               fmt::format("no read({}) of a final turn ended ok, so a lost item could not show",
+                           one_line(*key, 100)));
+    }
+  }
+
+  void report_item(ItemAnomaly anomaly) {
+    if (anomaly.kind == ItemAnomaly::Kind::kLost) anomaly.message += mention_of_looks();
+    const EventIndex noticed = anomaly.facts.back().event;
+    conclude(CheckStatus::kViolation, std::move(anomaly.message), std::move(anomaly.facts), noticed,
+             {.expected = std::move(anomaly.expected)});
+  }
+
+  // The end of a message about something lost.
+  std::string mention_of_looks() const {
+    const auto looks = run().setup().views->get<LateLooks>(run().setup());
+    if (looks->patience() == Duration::zero()) return "";
+    if (std::ranges::any_of(part_.operations, &RecordedOperation::is_superseded))
+      return looks->mention_of_patience();
+    return " (it may only be late: Seedbed looks again only with final turns that do nothing but "
+           "read)";
+  }
+
   const Fact& fact_in_line(uint64_t line) const {
     return *lines_[std::clamp<uint64_t>(line, 1, lines_.size()) - 1].fact;
   }
@@ -169,8 +250,12 @@ class ModelCheck final : public RecordsCheck {
     std::vector<Fact> facts;
     for (const Entry* entry : anomaly.entries) facts.push_back(last_fact(entry));
     const EventIndex noticed = facts.back().event;
-    conclude(outcome.status(), fmt::format("{}: {}", anomaly.name, anomaly.message),
-             std::move(facts), noticed);
+    const bool is_loss = anomaly.name == "lost-job";
+    awaits_job_ = is_loss && outcome.anomalies.size() == 1;
+    conclude(
+        outcome.status(),
+        fmt::format("{}: {}{}", anomaly.name, anomaly.message, is_loss ? mention_of_looks() : ""),
+        std::move(facts), noticed);
   }
 
   void judge_sequential(const History& history, const Model& model) {
@@ -228,7 +313,9 @@ class ModelCheck final : public RecordsCheck {
     conclude(status, std::move(message), std::move(facts), noticed, std::move(contrast));
   }
 
+  const HistoryPart& part_;
   const run::HistoryCheck& settings_;
+  bool awaits_job_ = false;
   std::vector<JepsenLine> lines_;
   std::map<EventIndex, uint64_t> line_of_;  // from 1, by the event number in the history
 };
@@ -236,7 +323,12 @@ class ModelCheck final : public RecordsCheck {
 // Has a result for each model of the scenario. result() is the most severe of them.
 class AllModelsCheck final : public RecordsCheck {
  public:
-  explicit AllModelsCheck(const Setup& setup) : RecordsCheck("History", setup) {}
+  explicit AllModelsCheck(const Setup& setup) : RecordsCheck("History", setup) {
+    setup.views->get<LateLooks>(setup)->awaits_items = [this](NodeId client) {
+      const auto awaits = [&](const HistoryPart& part) { return awaits_items(part, client); };
+      return std::ranges::any_of(split(), awaits);
+    };
+  }
 
   void finish() override {
     const std::vector<HistoryPart> parts = split();
@@ -264,6 +356,19 @@ class AllModelsCheck final : public RecordsCheck {
  private:
   const run::HistoryCheck& settings() const { return run().setup().scenario->history(); }
   std::vector<HistoryPart> split() const { return split_history(settings(), run().operations); }
+
+  bool awaits_items(const HistoryPart& part, NodeId client) const {
+    if (adds_in_final_turns(part)) return false;
+    if (is_job_queue(part)) {
+      ModelCheck check(run().setup(), part);
+      check.finish();
+      return check.awaits_job();
+    }
+    const std::optional<SetItems> items = items_of(run(), part);
+    if (!items || !items->lacks_items(client)) return false;
+    const std::optional<ItemAnomaly> worst = items->worst_anomaly(SetItems::LastReads::kFinal);
+    return !worst || worst->kind >= ItemAnomaly::Kind::kLost;  // no wait mends a duplicate
+  }
 
   // True if the scenario asks for the check of `part`, whatever the run records.
   bool is_named(const HistoryPart& part, const HistoryPart& first) const {

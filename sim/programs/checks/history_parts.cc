@@ -51,6 +51,7 @@ std::string_view check_name(const HistoryPart& part) {
   const run::HistoryCheck& settings = part.settings;
   if (const ServiceModel* service = find_service_model(settings.model())) return service->check;
   if (settings.consistency() == kSequential) return "Sequential";
+  if (settings.consistency() == kEventual) return "EventualSet";
   if (settings.consistency() == kLinearizable || !settings.model().empty()) return "Linearizable";
   const bool has_transactions =
       std::any_of(part.operations.begin(), part.operations.end(),
@@ -78,11 +79,17 @@ std::optional<Objection> objection_to_main_model(const run::HistoryCheck& settin
   }
   if (consistency.empty() || consistency == kLinearizable || consistency == kSequential)
     return std::nullopt;
-  if (find_level(consistency) == nullptr) {
+  if (consistency == kEventual) {
+    if (settings.model() == "set" && !settings.has_initial()) return std::nullopt;
     return Objection{"history.consistency",
-                     fmt::format("history.consistency: '{}' is not linearizable, sequential or an "
-                                 "isolation level (seedbed list levels)",
-                                 consistency)};
+                     "history.consistency: 'eventual' needs the model \"set\", without `initial`"};
+  }
+  if (find_level(consistency) == nullptr) {
+    return Objection{
+        "history.consistency",
+        fmt::format("history.consistency: '{}' is not linearizable, sequential, eventual or an "
+                    "isolation level (seedbed list levels)",
+                    consistency)};
   }
   if (settings.model().empty()) return std::nullopt;
   return Objection{"history.model", "an isolation level judges transactions: leave the model out"};

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/contacts.h"
@@ -20,6 +21,7 @@ class TurnsProgress final : public RecordsCheck {
   explicit TurnsProgress(const Setup& setup)
       : RecordsCheck("Progress", setup),
         finals_begin_(kStart + faults_end(*setup.scenario) + setup.liveness_bound / 2),
+        patience_(setup.views->get<LateLooks>(setup)->mention_of_patience()),
         contacts_(setup.views->get<Contacts>(setup)) {
     for (const NodeId client : setup.clients) unfinished_[client] = std::nullopt;
   }
@@ -35,7 +37,7 @@ class TurnsProgress final : public RecordsCheck {
     if (event.kind == EventKind::kOutside) outside_.push_back(event.node);
     if (event.kind != EventKind::kChoice) return;
     finals_begin_ += origin_in(event).value_or(Duration::zero());
-    if (event.name == sites::kTurnEvent) {
+    if (event.name == sites::kTurnEvent || event.name == kLateTurnEvent) {
       unfinished_[event.node] = fact(event, fmt::format("begins turn {}", event.id));
     } else if (event.name == kTurnEndEvent) {
       unfinished_[event.node].reset();
@@ -70,8 +72,8 @@ class TurnsProgress final : public RecordsCheck {
               Contrast contrast = {}) {
     if (const std::optional<CheckResult> late = contacts_->late_start())
       return conclude(late->status, late->message, {}, kNoEvent, late->contrast);
-    conclude(CheckStatus::kLiveness, message + contacts_->mention_of_refusal(), std::move(facts),
-             at, std::move(contrast));
+    conclude(CheckStatus::kLiveness, message + contacts_->mention_of_refusal() + patience_,
+             std::move(facts), at, std::move(contrast));
   }
 
   bool is_outside(NodeId node) const {
@@ -106,6 +108,7 @@ class TurnsProgress final : public RecordsCheck {
   }
 
   Time finals_begin_;
+  std::string patience_;
   std::shared_ptr<Contacts> contacts_;
   // The clients that are not done, each with the beginning of its open turn.
   std::map<NodeId, std::optional<Fact>> unfinished_;

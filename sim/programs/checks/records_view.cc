@@ -4,11 +4,13 @@
 
 #include "sim/check/payload.h"
 #include "sim/history/history.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/programs/records/values.h"
 #include "sim/programs/records/words.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/workload/sites.h"
 
 namespace seedbed::programs {
 namespace {
@@ -39,7 +41,7 @@ std::string value_text(const Operation& operation) {
 
 EventKinds RecordsView::interests() {
   using enum EventKind;
-  return EventKinds(kInvoke, kReturn, kProbe, kFaultBegin, kFaultEnd, kEnd);
+  return EventKinds(kInvoke, kReturn, kProbe, kFaultBegin, kFaultEnd, kEnd, kChoice);
 }
 
 void RecordsView::follow(const TraceEvent& event) {
@@ -47,6 +49,7 @@ void RecordsView::follow(const TraceEvent& event) {
   switch (event.kind) {
     case EventKind::kInvoke: return invoked(event);
     case EventKind::kReturn: return returned(event);
+    case EventKind::kChoice: return follow_turns(event);
     case EventKind::kProbe:
       if (const auto* seen = payload_as<wire::Observation>(event)) {
         observations.push_back(
@@ -76,7 +79,15 @@ void RecordsView::invoked(const TraceEvent& event) {
   operations.push_back({.invoked = fact(event, "invokes " + words),
                         .function = operation.function,
                         .key = operation.key,
-                        .value = value_text(operation)});
+                        .value = value_text(operation),
+                        .is_final = in_final_turns_.contains(event.node)});
+}
+
+void RecordsView::follow_turns(const TraceEvent& event) {
+  if (event.name == sites::kTurnEvent && event.value == 1) in_final_turns_.insert(event.node);
+  if (event.name != kLookAgainEvent) return;
+  for (RecordedOperation& operation : operations)
+    operation.is_superseded |= operation.is_final && operation.invoked.node == event.node;
 }
 
 void RecordsView::returned(const TraceEvent& event) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,6 +27,8 @@ struct RecordedOperation {
   std::string value;
   Outcome outcome = Outcome::kInfo;
   std::optional<std::string> result;  // of an ok operation; otherwise the error
+  bool is_final = false;              // it was invoked in a final turn
+  bool is_superseded = false;         // its client has repeated the final turns since
 };
 
 struct RecordedObservation {
@@ -64,10 +67,12 @@ class RecordsView {
  private:
   void invoked(const TraceEvent& event);
   void returned(const TraceEvent& event);
+  void follow_turns(const TraceEvent& event);
 
   const Setup& setup_;
   std::map<uint64_t, size_t> open_operations_;  // positions, by the id in the trace
   std::map<uint64_t, size_t> open_faults_;
+  std::set<NodeId> in_final_turns_;
   EventIndex followed_ = kNoEvent;
 };
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <string_view>
 #include <utility>
 
 #include "sim/programs/network/addresses.h"
@@ -36,14 +38,21 @@ void count_for_evidence(net::StackOptions& options, const std::shared_ptr<Progra
   };
 }
 
-net::StackOptions stack_options_of(const Env& env, const Setup& setup, const HostNames& names) {
+net::StackOptions stack_options_of(const Env& env, const Setup& setup, const HostNames& names,
+                                   const std::string& host_name) {
   net::StackOptions options{.address = ip_address_of(env.self()),
-                            .incarnation = number(env.incarnation())};
+                            .incarnation = number(env.incarnation()),
+                            .host_name = host_name};
   for (const NodeId server : setup.servers)
     options.hosts.push_back({fmt::format("n{}", number(server)), ip_address_of(server)});
   for (const NodeId client : setup.clients)
     options.hosts.push_back({fmt::format("c{}", number(client)), ip_address_of(client)});
   for (const auto& [name, node] : names) options.hosts.push_back({name, ip_address_of(node)});
+  // On a node with an address of IPv6, which Docker's networks lack, glibc sorts the addresses of a
+  // name. It would then always choose the same replica.
+  std::set<std::string_view> distinct;
+  for (const auto& [name, node] : names) distinct.insert(name);
+  options.lists_ipv6_address = distinct.size() == names.size();
   count_for_evidence(options, setup.views->get<ProgramCounts>(), env.self());
   return options;
 }
@@ -51,12 +60,15 @@ net::StackOptions stack_options_of(const Env& env, const Setup& setup, const Hos
 }  // namespace
 
 NodeNetwork::NodeNetwork(Env& env, const Setup& setup, const HostNames& names,
-                         OrphanedConnections& orphans, std::function<void()> wake)
+                         const std::string& host_name, OrphanedConnections& orphans,
+                         std::function<void()> wake)
     : env_(env),
       orphans_(orphans),
       wake_(std::move(wake)),
-      stack_(std::make_shared<net::NetworkStack>(stack_options_of(env, setup, names))),
+      stack_(std::make_shared<net::NetworkStack>(stack_options_of(env, setup, names, host_name))),
       lost_replies_(env.self(), setup.views->get<ProgramFaults>()),
+      http_errors_(env.self(), setup.views->get<ProgramFaults>()),
+      counts_(setup.views->get<ProgramCounts>()),
       timers_changed_(env.scheduler()) {
   env.on<connection::Segment>([this](NodeId from, const connection::Segment& segment) {
     receive(from, packet_of(segment));
@@ -70,6 +82,22 @@ NodeNetwork::NodeNetwork(Env& env, const Setup& setup, const HostNames& names,
 void NodeNetwork::receive(NodeId from, net::Packet packet) {
   packet.from.address = ip_address_of(from);
   packet.to.address = ip_address_of(env_.self());
+  if (auto interception = http_errors_.on_receive(packet))
+    return intercept(std::move(*interception));
+  deliver(packet);
+}
+
+void NodeNetwork::intercept(HttpErrors::Interception interception) {
+  if (interception.reset_of_server) {
+    env_.log(interception.note);
+    orphans_.add(env_.self(), *interception.reset_of_server);
+    transmit(std::move(*interception.reset_of_server));
+    env_.spawn("orphans", [this] { reset_orphans(); });
+  }
+  if (interception.to_caller) deliver(*interception.to_caller);
+}
+
+void NodeNetwork::deliver(const net::Packet& packet) {
   stack_->receive(packet, now());
   // The program runs first, so that its answer can carry the acknowledgement.
   if (stack_->take_news()) wake_();
@@ -94,7 +122,7 @@ void NodeNetwork::reset_orphans() {
   constexpr int kRetries = 8;  // as for an orphan in Linux
   for (int retry = 0; retry < kRetries && !orphans_.resets(env_.self()).empty(); ++retry) {
     env_.sleep(200ms * (1 << retry));
-    for (net::Packet& reset : orphans_.resets(env_.self())) send(std::move(reset));
+    for (net::Packet& reset : orphans_.resets(env_.self())) transmit(std::move(reset));
   }
 }
 
@@ -152,6 +180,14 @@ bool NodeNetwork::loses_reply(const net::Packet& packet, NodeId to) {
 }
 
 void NodeNetwork::send(net::Packet packet) {
+  const NodeId to{packet.to.address - net::kSubnet};
+  if (!packet.bytes.empty()) counts_->nodes[env_.self()].has_sent_data = true;
+  if (auto interception = http_errors_.on_send(packet, to))
+    return intercept(std::move(*interception));
+  transmit(std::move(packet));
+}
+
+void NodeNetwork::transmit(net::Packet packet) {
   const NodeId to{packet.to.address - net::kSubnet};
   if (packet.kind == net::Packet::Kind::kDatagram ||
       packet.kind == net::Packet::Kind::kPortUnreachable) {

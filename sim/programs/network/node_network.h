@@ -17,8 +17,10 @@
 #include "sim/core/wait.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/net/stack.h"
+#include "sim/programs/network/http_errors.h"
 #include "sim/programs/network/lost_replies.h"
 #include "sim/programs/network/orphaned_connections.h"
+#include "sim/programs/records/program_counts.h"
 #include "sim/run/protocol.h"
 #include "sim/world/env.h"
 
@@ -33,9 +35,10 @@ using HostNames = std::vector<std::pair<std::string, NodeId>>;
 
 class NodeNetwork {
  public:
-  // `wake` is called when a socket has something new for the program. It must not block.
-  NodeNetwork(Env& env, const Setup& setup, const HostNames& names, OrphanedConnections& orphans,
-              std::function<void()> wake);
+  // `host_name` is empty unless the node is a container. `wake` is called when a socket has
+  // something new for the program. It must not block.
+  NodeNetwork(Env& env, const Setup& setup, const HostNames& names, const std::string& host_name,
+              OrphanedConnections& orphans, std::function<void()> wake);
   NodeNetwork(const NodeNetwork&) = delete;
   NodeNetwork& operator=(const NodeNetwork&) = delete;
 
@@ -47,6 +50,9 @@ class NodeNetwork {
 
  private:
   void receive(NodeId from, guest::net::Packet packet);
+  void deliver(const guest::net::Packet& packet);
+  void intercept(HttpErrors::Interception interception);
+  void transmit(guest::net::Packet packet);
   void send_due_packets();
   void send(guest::net::Packet packet);
   bool loses_reply(const guest::net::Packet& packet, NodeId to);
@@ -59,6 +65,8 @@ class NodeNetwork {
   std::function<void()> wake_;
   std::shared_ptr<guest::net::NetworkStack> stack_;
   LostReplies lost_replies_;
+  HttpErrors http_errors_;
+  std::shared_ptr<ProgramCounts> counts_;
   Signal timers_changed_;
   std::optional<Duration> timers_due_;  // when run_timers() wakes up by itself
 };

@@ -1,13 +1,13 @@
 #include "sim/programs/node/first_start.h"
 
 #include <algorithm>
-#include <csignal>
 #include <map>
 #include <optional>
 
 #include "sim/guest/data/data_directory.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/network/datagram.pb.h"
+#include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/world/connection.pb.h"
 
@@ -70,11 +70,7 @@ void end_first_start(Machine& server) {
 }
 
 bool passes_ready_test(Machine& server) {
-  constexpr Duration kTimeout = 5s;
-  JobOptions test = job_of_role(server, server.role().ready());
-  test.is_logged = false;
-  const std::shared_ptr<Job> job = server.run(test, kTimeout);
-  if (!job->status) server.send_signal(*job, SIGKILL);
+  const std::shared_ptr<Job> job = run_health_check(server);
   if (job->succeeded()) end_first_start(server);
   return job->succeeded();
 }

@@ -20,11 +20,12 @@
 #include "sim/guest/trace/launch.h"
 #include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/network/addresses.h"
+#include "sim/programs/node/container/host_names.h"
+#include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/inspector.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/python_library.h"
-#include "sim/programs/node/role_host_names.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/records/values.h"
@@ -105,6 +106,9 @@ NodeDiskOptions disk_of_node(const DataOptions& data, const RolePlan& role, cons
   if (role.data_command) {
     disk.image = command_of_node(setup, node);
     disk.image->line = fill_in(*role.data_command, setup, node);
+    const std::vector<std::string> removals = variables_kept_from(role);
+    disk.image->environment.insert(disk.image->environment.begin(), removals.begin(),
+                                   removals.end());
   }
   for (const std::string& path : role.own->data_path())
     disk.folders.push_back(fill_in(path, setup, node));
@@ -153,7 +157,8 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   port_.enable_stalls(
       draw_stall_plan(env.scheduler().choices(), stalls),
       time_for_stalls(env.scheduler(), setup, begin_of_stalls(stalls, *setup.scenario)));
-  network_.emplace(env, setup, role_host_names(setup, run_->plan), run_->orphans,
+  if (plan_.container) host_name_ = hostname_of_container(plan_, env.self());
+  network_.emplace(env, setup, role_host_names(setup, run_->plan), host_name_, run_->orphans,
                    [this] { pacer_.wake(); });
   disk_.emplace(env, disk_of_node(*run_->options.data, plan_, setup, env.self()),
                 [this] { pacer_.wake(); });
@@ -180,7 +185,7 @@ void Machine::boot() {
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
   }
-  if (breakdown) break_down(*breakdown);
+  if (breakdown) break_down(blame_stand_in(*this, *breakdown, 0));
   // Without sockets the machine only sets the node up, and its ProgramRunner draws the switches.
   if (network_) port_.enable_switches(Ratio(run_->options.supervision.switch_percent(), 100));
   env_.spawn("programs", [this] { pump(); });
@@ -202,7 +207,8 @@ guest::GuestOptions Machine::options_of_guest() {
       guest_options(env_, run_->options.supervision, &setup_, *run_->programs,
                     {.command = {.directory = plan_.command.directory},
                      .limits = run_->options.limits,
-                     .name = name_});
+                     .name = name_,
+                     .host_name = host_name_});
   port_.watch(options.files);
   if (!network_) {
     const ChildDoor door;
@@ -231,7 +237,9 @@ guest::GuestOptions Machine::options_of_guest() {
 }
 
 std::vector<std::string> Machine::environment() const {
-  std::vector<std::string> changes{"PYTHONUNBUFFERED=1"};
+  std::vector<std::string> changes = variables_kept_from(plan_);
+  changes.emplace_back("PYTHONUNBUFFERED=1");
+  if (!host_name_.empty() && !plan_.image) changes.push_back("HOSTNAME=" + host_name_);
   if (network_) {
     // A proxy of the user's is not part of the simulated network.
     changes.insert(changes.end(), {"http_proxy", "https_proxy", "all_proxy", "grpc_proxy",
@@ -240,7 +248,7 @@ std::vector<std::string> Machine::environment() const {
     changes.push_back(fmt::format("SEEDBED_RECORDS={}", guest::kRecordFile));
   }
   const Supervision& settings = run_->options.supervision;
-  if (!plan_.image && !settings.closed_environment())
+  if (!plan_.image && !is_stand_in(plan_) && !settings.closed_environment())
     changes.insert(changes.end(), settings.made_up_secret().begin(),
                    settings.made_up_secret().end());
   for (const std::string& change : role().env()) changes.push_back(filled(change));
@@ -260,7 +268,7 @@ std::shared_ptr<Job> Machine::start(JobOptions options) {
     breakdown = breakdown_of(failure);
     breakdown->command = job->options.line;
   }
-  if (breakdown) break_down(*breakdown);
+  if (breakdown) break_down(blame_stand_in(*this, *breakdown, 0));
   if (!job->command->template_end.empty()) {
     reach_with_detail(env_, kRestartTemplateProbe,
                       fmt::format("{}, up to {}", role().name(), job->command->template_end));
@@ -291,8 +299,8 @@ void Machine::close_input(const Job& job) {
   pacer_.wake();
 }
 
-void Machine::send_signal(const Job& job, int number) {
-  guest_->send_signal(*job.command, number);
+void Machine::send_signal(const Job& job, int number, guest::Guest::Receivers receivers) {
+  guest_->send_signal(*job.command, number, receivers);
   pacer_.wake();
 }
 
@@ -319,6 +327,10 @@ bool Machine::data_directory_is_empty() const {
 
 std::string Machine::line_of_program(const std::string& command) const {
   return image_ ? image_->with_entry_point(command) : command;
+}
+
+const container::Image* Machine::image_of_container() const {
+  return image_ && plan_.container ? &image_->image() : nullptr;
 }
 
 std::string Machine::filled(std::string_view text) const {
@@ -441,8 +453,12 @@ bool Machine::has_first_rules() const {
 // Returns true if a job has changed its status.
 bool Machine::update_jobs() {
   if (after_slice) after_slice();
-  for (const std::string& use : run_->mounts.take_findings())
-    reach_with_detail(env_, kUnsimulatedUseProbe, use);
+  for (const MountWatch::Finding& use : run_->mounts.take_findings())
+    reach_with_detail(env_, use.probe, use.sentence);
+  if (network_ && !has_first_rules()) {
+    for (const std::string& remark : run_->certificates.take_findings())
+      reach_with_detail(env_, kInvalidCertificateProbe, remark);
+  }
   bool has_changed = false;
   for (const std::shared_ptr<Job>& job : jobs_) {
     const guest::Command& command = *job->command;
@@ -451,8 +467,11 @@ bool Machine::update_jobs() {
     has_changed |= job->status != command.status || command.has_ended();
     job->status = command.status;
     job->has_ended = command.has_ended();
-    if (job->has_ended && job->follows_daemon && job->succeeded())
+    if (job->ends_with_first_process) {
+      if (job->status && !job->has_ended) send_signal(*job, SIGKILL);
+    } else if (job->has_ended && job->follows_daemon && job->succeeded()) {
       job->status = command.last_status;
+    }
   }
   std::erase_if(jobs_, [](const auto& job) { return job->has_ended; });
   return has_changed;

@@ -60,7 +60,8 @@ struct Job {
   // status of the process that ended last if `follows_daemon` is set.
   std::optional<int> status;
   bool follows_daemon = false;
-  bool has_ended = false;  // all its processes have
+  bool ends_with_first_process = false;  // as a container does: the others are then killed
+  bool has_ended = false;                // all its processes have
   std::deque<std::string> last_lines;
   std::deque<std::string> last_errors;  // of stderr alone
 
@@ -88,7 +89,8 @@ class Machine {
   std::shared_ptr<Job> run(JobOptions options, Duration timeout = kForever);
   void write_input(const Job& job, std::string_view bytes);
   void close_input(const Job& job);
-  void send_signal(const Job& job, int number);
+  void send_signal(const Job& job, int number,
+                   guest::Guest::Receivers receivers = guest::Guest::Receivers::kAll);
   // For SocketOwner::close_sockets().
   void close_sockets() { network_->close_sockets(); }
 
@@ -116,6 +118,8 @@ class Machine {
   const run::Role& role() const { return *plan_.own; }
   // The line that starts the role's server or client. With an image, `command` may be empty.
   std::string line_of_program(const std::string& command) const;
+  // Null unless the role is a container that runs in its image.
+  const container::Image* image_of_container() const;
   SharedRun& shared() const { return *run_; }
   guest::Guest& guest() const { return *guest_; }
   guest::FileTree& files() const { return *guest_->options().files; }
@@ -143,6 +147,7 @@ class Machine {
   const RolePlan& plan_;
   std::optional<RoleImage> image_;  // set at boot if the role has one
   std::string name_;
+  std::string host_name_;  // of a container; otherwise empty
   WorldPort port_;
   Recorder recorder_;
   Pacer pacer_;

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/first_start.h"
 #include "sim/programs/node/node_setup.h"
 
@@ -42,7 +43,7 @@ constexpr Duration kPauseOfNewcomer = 1s;
 void await_joining(Machine& server, const std::shared_ptr<Job>& program) {
   Membership& membership = membership_of(server);
   const NodeId self = server.env().self();
-  const bool has_test = !server.role().ready().empty();
+  const bool has_test = has_health_check(server);
   const auto is_joining = [&] { return membership.is_changing() && membership.change_of(self); };
   while (is_joining() && !membership.change_of(self)->confirmed)
     server.shared().node_got_ready.wait();

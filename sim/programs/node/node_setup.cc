@@ -9,6 +9,8 @@
 #include "sim/core/join.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/network/addresses.h"
+#include "sim/programs/node/container/health_check.h"
+#include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/first_start.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/composer_role.h"
@@ -21,7 +23,6 @@ namespace {
 
 constexpr Duration kFirstReadinessPause = 100ms;
 constexpr Duration kMaxReadinessPause = 1s;
-constexpr Duration kReadinessTimeout = 5s;
 constexpr size_t kShownCommandBytes = 60;
 
 // What is to be said of a job that has failed, or has not ended.
@@ -78,23 +79,22 @@ void run_own_setup(Machine& machine) {
 }
 
 void await_readiness(Machine& machine, const Job* program) {
-  JobOptions test = job_of_role(machine, machine.role().ready());
-  test.is_logged = false;
   for (Duration pause = kFirstReadinessPause;; pause = std::min(2 * pause, kMaxReadinessPause)) {
     machine.env().sleep(pause);
     const std::shared_ptr<Job> job =
-        machine.run(test, std::min(kReadinessTimeout, time_left_for_setup(machine)));
+        run_health_check(machine, std::min(health_timeout(machine), time_left_for_setup(machine)));
     if (job->succeeded()) return;
     const bool has_exited = program != nullptr && program->has_ended;
     if (has_exited || time_left_for_setup(machine) <= 2 * kMaxReadinessPause) {
-      const Breakdown of_test = breakdown_of(*job);
+      Breakdown of_test = breakdown_of(*job);
+      if (!job->status && machine.plan().container)
+        of_test.what += fmt::format(" (its timeout is {} ms)", health_timeout(machine) / 1ms);
       const Breakdown quoted = has_exited ? breakdown_of(*program) : of_test;
       fail_as_late(machine,
                    {.what = fmt::format("never got ready: `{}` {}{}", of_test.command, of_test.what,
                                         has_exited ? "; the server " + quoted.what : ""),
                     .output = quoted.output});
     }
-    if (!job->status) machine.send_signal(*job, SIGKILL);
   }
 }
 
@@ -147,7 +147,7 @@ void fail_as_late(Machine& machine, Breakdown late) {
         "before faults.end_ms = {}; with faults {{ after_setup: true }} the faults wait for it",
         faults_end(data) / 1ms);
   }
-  machine.break_down(late);
+  machine.break_down(blame_stand_in(machine, std::move(late), 0));
 }
 
 JobOptions job_of_role(const Machine& machine, std::string_view command) {
@@ -166,7 +166,7 @@ void forget_setup_on_disk(const Machine& machine) {
 
 void announce_when_ready(Machine& machine, const Job* program) {
   if (!is_setting_up(machine)) return;
-  if (!machine.role().ready().empty()) await_readiness(machine, program);
+  if (has_health_check(machine)) await_readiness(machine, program);
   end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
   machine.shared().node_got_ready.notify_all();
@@ -193,7 +193,7 @@ void fail_with(Machine& machine, const Job& job) {
   if (!packages.empty() && number(machine.env().incarnation()) == 1)
     breakdown.due =
         "a program that keeps running; the role needs the packages " + join_with(packages, " ");
-  machine.break_down(breakdown);
+  machine.break_down(blame_stand_in(machine, std::move(breakdown), job.status.value_or(0)));
 }
 
 }  // namespace seedbed::programs

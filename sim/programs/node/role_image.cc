@@ -33,7 +33,7 @@ void RoleImage::install(const Machine& machine, guest::GuestOptions& guest) {
   guest.log->note_image(machine.role().name(), image_->digest);
   if (guest.files->own_root() != nullptr) return;  // from an earlier incarnation
   const std::shared_ptr<guest::RootFiles> root = root_for(machine, guest.command.directory);
-  root->environment = {kPathOfContainers, "HOME=" + account.home, "HOSTNAME=" + guest.name};
+  root->environment = {kPathOfContainers, "HOME=" + account.home, "HOSTNAME=" + guest.shown_name()};
   root->environment.insert(root->environment.end(), image_->environment.begin(),
                            image_->environment.end());
   guest.files->set_root(root);

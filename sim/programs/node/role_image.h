@@ -21,6 +21,8 @@ class RoleImage {
   // Gives the machine that boots with `guest` the files, the user and the variables of the image.
   // Throws ChildFailure.
   void install(const Machine& machine, guest::GuestOptions& guest);
+  // Call install() first.
+  const container::Image& image() const { return *image_; }
   // The entry point, followed by `command` or else the image's. Call install() first.
   std::string with_entry_point(const std::string& command) const;
 

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <utility>
 
+#include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/records/values.h"
@@ -86,13 +87,18 @@ void ServerFaults::stop() {
 
 // Blocks.
 void ServerFaults::stop_server() {
+  using Receivers = guest::Guest::Receivers;
   const RolePlan& service = machine_.plan();
+  const container::Image* const image = machine_.image_of_container();
+  const int signal = service.stop_signal.value_or(
+      stop_signal_named(image == nullptr ? "" : image->stop_signal).value_or(SIGTERM));
   const Duration grace = std::min(service.stop_grace, time_left_for_faults(machine_));
-  machine_.log(fmt::format("(the program gets signal {}, and has {} ms to stop{})",
-                           service.stop_signal, grace / 1ms,
+  machine_.log(fmt::format("(the program gets signal {}, and has {} ms to stop{})", signal,
+                           grace / 1ms,
                            grace < service.stop_grace ? ", because the faults end" : ""));
   const std::shared_ptr<Job> job = server_;
-  machine_.send_signal(*job, service.stop_signal);
+  machine_.send_signal(*job, signal,
+                       service.container ? Receivers::kFirstProcess : Receivers::kAll);
   if (machine_.wait_until([&] { return job->has_ended; }, grace)) {
     machine_.log(fmt::format("(the program {})", guest::describe_status(*job->status)));
   } else {
@@ -103,9 +109,8 @@ void ServerFaults::stop_server() {
 bool ServerFaults::has_got_ready() {
   if (!has_started_ || std::exchange(tests_readiness_, true)) return is_ready_;
   machine_.env().spawn("readiness after a restart", [this] {
-    const std::string& test = machine_.role().ready();
-    while (server_ != nullptr && !test.empty() && !faults_->is_healed &&
-           !run_test(test)->succeeded())
+    while (server_ != nullptr && has_health_check(machine_) && !faults_->is_healed &&
+           !run_health_check(machine_)->succeeded())
       machine_.env().sleep(kPauseBetweenTests);
     is_ready_ = true;
   });

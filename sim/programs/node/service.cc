@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
+#include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/run/plan/observations.h"
@@ -21,7 +22,6 @@ constexpr Duration kFirstRestartDelay = 100ms;
 constexpr Duration kMaxRestartDelay = 60s;
 constexpr Duration kLifetimeThatResetsDelay = 10s;
 
-constexpr Duration kHealthTimeout = 5s;
 constexpr Duration kHealthPause = 1s;
 
 SharedRun::NodeState& state_of(const Machine& machine) {
@@ -54,10 +54,10 @@ bool is_met(const Machine& machine, const RolePlan::Dependency& dependency) {
   });
 }
 
-bool is_awaited_to_complete(const Machine& machine) {
+bool is_awaited(const Machine& machine, Condition condition) {
   for (const RolePlan& role : machine.shared().plan.roles) {
     for (const RolePlan::Dependency& one : role.depends_on) {
-      if (one.condition == Condition::kCompleted && one.role == machine.role().name()) return true;
+      if (one.condition == condition && one.role == machine.role().name()) return true;
     }
   }
   return false;
@@ -65,17 +65,11 @@ bool is_awaited_to_complete(const Machine& machine) {
 
 // Blocks. Returns what is wrong with `server`, or an empty text.
 std::string examine_health(Machine& machine, const Job& server) {
-  if (machine.role().ready().empty()) {
+  if (!has_health_check(machine)) {
     machine.wait_until([&] { return server.has_ended; }, kHealthPause);
-  } else {
-    JobOptions test = job_of_role(machine, machine.role().ready());
-    test.is_logged = false;
-    const std::shared_ptr<Job> job = machine.run(test, kHealthTimeout);
-    if (!job->status) machine.send_signal(*job, SIGKILL);
-    if (!job->succeeded()) {
-      return fmt::format("failed its health check: `{}` {}", test.line,
-                         job->status ? job->describe_end() : "did not end");
-    }
+  } else if (const std::shared_ptr<Job> job = run_health_check(machine); !job->succeeded()) {
+    return fmt::format("failed its health check: `{}` {}", job->options.line,
+                       job->status ? job->describe_end() : "did not end");
   }
   const bool is_meant_to_end =
       server.succeeded() && machine.plan().restart != RolePlan::Restart::kAlways;
@@ -96,6 +90,11 @@ void await_dependencies(Machine& machine) {
 }
 
 void announce_start(Machine& machine) {
+  if (is_awaited(machine, Condition::kReady) && !has_health_check(machine)) {
+    machine.break_down(
+        not_tested("has no health check, and neither has its image, but another "
+                   "service waits until it is healthy"));
+  }
   if (!machine.shared().plan.has_services || state_of(machine).has_started) return;
   state_of(machine).has_started = true;
   machine.shared().node_got_ready.notify_all();
@@ -119,7 +118,7 @@ bool Restarts::has_policy() const { return machine_.plan().restart != RolePlan::
 
 bool Restarts::await_restart(const Job& server, Duration lifetime) {
   count_exit(machine_, server);
-  if (server.succeeded() && is_awaited_to_complete(machine_)) {
+  if (server.succeeded() && is_awaited(machine_, Condition::kCompleted)) {
     state_of(machine_).has_completed = true;
     machine_.shared().node_got_ready.notify_all();
     return false;
@@ -156,7 +155,7 @@ void watch_health(Machine& machine, const std::shared_ptr<Job>& server) {
           job == nullptr || has_completed(machine) ? "" : examine_health(machine, *job);
       emit_observation(env, kHealthEvent, {.bytes = problem});
       if (!problem.empty()) {
-        env.sleep(kHealthPause);
+        env.sleep(machine.shared().looks->pause_after(healing, kHealthPause));
       } else if (job == nullptr || job->has_ended) {
         return;
       } else {

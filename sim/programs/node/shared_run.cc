@@ -9,6 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
 #include "sim/programs/node/inspector.h"
+#include "sim/run/plan/start_date.h"
 
 namespace seedbed::programs {
 namespace {
@@ -36,10 +37,14 @@ SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_
       phase(setup.views->get<SetupPhase>(scheduler)),
       attempt(setup.views->get<Attempt>()),
       counts(setup.views->get<ProgramCounts>()),
+      mounts(setup.scenario->directory()),
+      certificates(programs->log(), start_of_wall_clock(*setup.scenario)),
+      looks(setup.views->get<LateLooks>(setup)),
       node_got_ready(*scheduler),
       scheduler_(*scheduler) {
   scheduler->stream().watch(*this);
   scheduler->stream().watch(orphans);
+  looks->extend_run(*scheduler);
   if (Inspection::active != nullptr && options.data)
     inspector = std::make_shared<Inspector>(*scheduler, setup, *Inspection::active);
   if (!RealDeadline::is_set()) return;
@@ -70,6 +75,7 @@ void SharedRun::on_event(const TraceEvent& event) {
     if (is(Error::kIo) || is(Error::kNoSpace)) nodes[event.node].had_disk_error = true;
   } else if (const FaultInfo* fault = find_fault(event.name)) {
     const bool begins = event.kind == EventKind::kFaultBegin;
+    has_had_fault = true;
     show("==", fmt::format("{} {}: {}", event.name, begins ? "begins" : "ends", event.bytes));
     if (takes_disks(fault->cost)) nodes[event.node].disk_is_damaged = true;
   }

@@ -11,9 +11,11 @@
 #include "sim/guest/epoch.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/run_state.h"
+#include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/latest_turns.h"
+#include "sim/programs/network/certificate_watch.h"
 #include "sim/programs/network/orphaned_connections.h"
-#include "sim/programs/node/mount_watch.h"
+#include "sim/programs/node/container/mount_watch.h"
 #include "sim/programs/node/node_options.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/records/program_counts.h"
@@ -33,7 +35,7 @@ class SharedRun final : public EventSink {
     bool has_started = false;       // its server has; only in a run with services
     bool has_completed = false;     // see service.h
     bool is_ready = false;
-    bool is_ready_for_finals = false;  // see early_finals.h
+    bool is_ready_for_finals = false;  // see final_turns.h
     bool client_exited = false;        // with status 0, so a restart does not run it again
     bool had_disk_error = false;       // in this incarnation
     bool disk_is_damaged = false;
@@ -61,6 +63,9 @@ class SharedRun final : public EventSink {
   std::map<NodeId, NodeState> nodes;
   OrphanedConnections orphans;
   MountWatch mounts;
+  CertificateWatch certificates;
+  std::shared_ptr<LateLooks> looks;
+  bool has_had_fault = false;
   std::shared_ptr<Inspector> inspector;  // null without an Inspection
   bool nodes_are_set_up = false;         // and the scenario's set-up commands have run
   Signal node_got_ready;                 // also when one starts or completes, or all are set up

@@ -10,7 +10,7 @@
 
 #include "sim/child/runtimes.h"
 #include "sim/programs/channels/turns.h"
-#include "sim/programs/node/early_finals.h"
+#include "sim/programs/node/final_turns.h"
 #include "sim/programs/node/first_start.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/member_host.h"
@@ -111,6 +111,7 @@ class ServerHost final : public Process, public SocketOwner {
     options.uses_template = machine_.role().restart_from_template() && server_ == nullptr;
     server_ = machine_.start(std::move(options));
     server_->follows_daemon = true;
+    server_->ends_with_first_process = machine_.plan().container.has_value();
   }
 
   Machine machine_;
@@ -145,7 +146,8 @@ class ClientHost final : public Process {
                         task_.plan.faults_end + origin + task_.plan.quiet - env.now());
     take_turns(
         env, task_, origin, machine_.recorder(), [&](const Turn& turn) { return take_turn(turn); },
-        early_finals_of(machine_));
+        early_finals_of(machine_),
+        late_looks_of(machine_, [&] { return machine_.shared().looks->awaits_items(env.self()); }));
     if (client_ != nullptr) machine_.close_input(*client_);
   }
 

@@ -11,6 +11,7 @@
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/plan/start_date.h"
 
 namespace seedbed::programs {
 namespace {
@@ -104,6 +105,7 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, const S
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
   options.has_first_rules = settings.rules() == Supervision::FIRST;
   options.log = run.log();
+  if (setup != nullptr) options.wall_time_at_start = start_of_wall_clock(*setup->scenario);
   options.finds_lock_cycles = settings.stall_percent() > 0;
   if (guest::Strace* const strace = guest::Strace::active())
     strace->use_clock([&scheduler = env.scheduler()] { return scheduler.now() - kStart; });

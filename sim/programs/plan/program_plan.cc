@@ -6,6 +6,7 @@
 #include "sim/core/check.h"
 #include "sim/core/text/strings.h"
 #include "sim/programs/plan/options.pb.h"
+#include "sim/run/plan/phases.h"
 
 namespace seedbed::programs {
 namespace {
@@ -29,6 +30,25 @@ ImagePlan image_of_service(const Service& service, const std::string& directory)
   return image;
 }
 
+ContainerPlan plan_of_container(const servers::wire::Container& container) {
+  ContainerPlan plan{.name = container.name(),
+                     .hostname = container.hostname(),
+                     .networks = {container.network().begin(), container.network().end()},
+                     .takes_image_health_check = !container.without_image_health_check(),
+                     .is_stand_in = container.is_stand_in(),
+                     .ignored_build_steps = container.ignored_build_steps()};
+  if (container.has_health_timeout_ms()) plan.health_timeout = container.health_timeout_ms() * 1ms;
+  return plan;
+}
+
+// A command and a test template have no final turns, and declared losses are no delays.
+Duration patience_of(const run::Scenario& data, const Options& options) {
+  if (options.supervision().rules() == maelstrom::wire::Supervision::FIRST || options.has_exec() ||
+      !data.test_template().empty() || !options.lost_writes().empty())
+    return {};
+  return look_again_time(data);
+}
+
 void apply_service(const Service& service, const Options& options, RolePlan& role) {
   if (runs_in_image(service)) role.image = image_of_service(service, role.command.directory);
   for (const auto& one : service.depends_on())
@@ -36,7 +56,8 @@ void apply_service(const Service& service, const Options& options, RolePlan& rol
   role.aliases.assign(service.alias().begin(), service.alias().end());
   role.restart = restart_named(service.restart()).value();
   role.max_restarts = service.max_restarts();
-  role.stop_signal = stop_signal_named(service.stop_signal()).value();
+  if (!service.stop_signal().empty()) role.stop_signal = stop_signal_named(service.stop_signal());
+  if (service.has_container()) role.container = plan_of_container(service.container());
   if (service.has_stop_grace_ms()) role.stop_grace = service.stop_grace_ms() * 1ms;
   role.stands_in_for = service.stands_in_for();
   role.not_simulated.assign(service.not_simulated().begin(), service.not_simulated().end());
@@ -72,6 +93,7 @@ ProgramPlan plan_of(const run::Scenario& data, const google::protobuf::Message* 
   const auto* const of_servers = dynamic_cast<const Options*>(options);
   ProgramPlan plan{.setup = {data.setup().begin(), data.setup().end()},
                    .has_services = of_servers != nullptr && !of_servers->service().empty()};
+  if (of_servers != nullptr) plan.patience = patience_of(data, *of_servers);
   for (const run::Role& role : data.role()) {
     plan.roles.push_back({.own = &role, .command = command_of(data, &role)});
     if (of_servers != nullptr) apply_options(*of_servers, plan.roles.back());
@@ -116,6 +138,19 @@ std::optional<int> stop_signal_named(std::string_view name) {
     if (name == std::to_string(number)) return number;
   }
   return std::nullopt;
+}
+
+bool is_host_name(std::string_view name) {
+  constexpr size_t kMaxNameBytes = 253;
+  constexpr size_t kMaxLabelBytes = 63;
+  if (name.empty() || name.size() > kMaxNameBytes ||
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") != std::string_view::npos)
+    return false;
+  for (size_t dot = 0; (dot = name.find('.')) != std::string_view::npos;
+       name.remove_prefix(dot + 1)) {
+    if (dot > kMaxLabelBytes) return false;
+  }
+  return name.size() <= kMaxLabelBytes;
 }
 
 bool runs_in_image(const Service& service) {

@@ -38,6 +38,17 @@ struct ImagePlan {
   std::map<std::string, std::string> mounts;  // paths of the host, by target
 };
 
+// What Docker would do for the nodes of a role, beyond the rules of any service (node/container/).
+struct ContainerPlan {
+  std::string name;      // before the number of a replica; may be empty
+  std::string hostname;  // empty: each node has its own
+  std::vector<std::string> networks;
+  std::optional<std::chrono::nanoseconds> health_timeout;
+  bool takes_image_health_check = true;
+  bool is_stand_in = false;
+  std::string ignored_build_steps;
+};
+
 struct RolePlan {
   enum class Condition { kStarted, kReady, kCompleted };
   enum class Restart { kNo, kOnFailure, kAlways };
@@ -63,13 +74,15 @@ struct RolePlan {
   std::vector<Dependency> depends_on = {};
   std::vector<std::string> aliases = {};
   Restart restart = Restart::kNo;
-  uint32_t max_restarts = 0;  // in one incarnation; 0: no limit
-  int stop_signal = SIGTERM;
+  uint32_t max_restarts = 0;            // in one incarnation; 0: no limit
+  std::optional<int> stop_signal = {};  // none: a container image's, or else SIGTERM
   std::chrono::nanoseconds stop_grace = std::chrono::seconds(10);
+  std::optional<ContainerPlan> container = {};
 
   // How its nodes differ from a container.
-  std::string stands_in_for = {};                         // the name of an image
-  std::map<std::string, std::string> shared_mounts = {};  // sources, by target (node/mount_watch.h)
+  std::string stands_in_for = {};  // the name of an image
+  std::map<std::string, std::string> shared_mounts =
+      {};  // sources, by target (node/container/mount_watch.h)
   std::vector<std::string> host_sockets = {};
   std::vector<std::string> not_simulated = {};
 };
@@ -81,6 +94,8 @@ struct ProgramPlan {
   std::vector<RolePlan> roles;     // in the scenario's order
   std::vector<std::string> setup;  // commands that the first server runs once all nodes are ready
   bool has_services = false;       // so nodes announce their start to each other
+  // For so long after the faults, eventual state may still arrive (channels/late_looks.h).
+  std::chrono::nanoseconds patience{};
 };
 
 // The scenario must be valid, and must outlive the plan. `options` are those of any protocol.
@@ -96,6 +111,8 @@ servers::wire::Options* options_of_servers(Scenario& scenario);
 std::optional<RolePlan::Condition> condition_named(std::string_view name);
 std::optional<RolePlan::Restart> restart_named(std::string_view name);
 std::optional<int> stop_signal_named(std::string_view name);  // "SIGTERM", "term" or "15"
+// True for labels of up to 63 small letters, digits, '_' and '-', with dots between them.
+bool is_host_name(std::string_view name);
 bool runs_in_image(const servers::wire::Service& service);
 
 }  // namespace seedbed::programs

@@ -30,6 +30,7 @@ struct ProgramCounts {
       return life;
     }
 
+    bool has_sent_data = false;
     bool listens = false;
     uint64_t log_lines = 0;                           // of a server, only those of its command
     std::map<std::string, FailedLookUps> unresolved;  // by name

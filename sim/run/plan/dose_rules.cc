@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <vector>
 
@@ -130,9 +131,9 @@ std::optional<Objection> objection_to_dose(const run::Scenario& data, const Prot
     object("command", "only the fault \"command\" runs a command");
   if (fault.group == FaultGroup::kApplication && dose.for_good_percent() > 0)
     object("for_good_percent", fmt::format("{} cannot last for good", fault.name));
-  if (fault.kind == FaultKind::kLostReply &&
+  if ((fault.kind == FaultKind::kLostReply || fault.kind == FaultKind::kHttpError) &&
       (dose.magnitude().min() < 0 || dose.magnitude().max() > 1000))
-    object("magnitude", "the magnitude of lost_reply is 0 to 1000");
+    object("magnitude", fmt::format("the magnitude of {} is 0 to 1000", fault.name));
   return first;
 }
 
@@ -145,6 +146,17 @@ bool fits_roles(const Scenario& scenario, const FaultInfo& fault) {
 
 std::optional<Objection> objection_to_doses(const run::Scenario& data,
                                             const ProtocolSpec& protocol) {
+  constexpr std::array<std::string_view, 5> kOutages{"kill", "crash", "pause", "partition",
+                                                     "graceful_stop"};
+  const run::LongOutage& outage = data.faults().long_outage();
+  if (!outage.fault().empty() &&
+      (std::ranges::count(kOutages, outage.fault()) == 0 || !subject_of(protocol).has_own_io)) {
+    return Objection{"faults.long_outage",
+                     fmt::format("faults.long_outage needs 'protocol: \"servers\"', and one of {}",
+                                 join_with(kOutages, ", "))};
+  }
+  if (outage.duration_ms() < 0)
+    return Objection{"faults.long_outage", "faults.long_outage has a negative duration"};
   for (int i = 0; i < data.faults().dose_size(); ++i) {
     if (const auto objection = objection_to_dose(data, protocol, data.faults().dose(i))) {
       return Objection{fmt::format("faults.dose[{}].{}", i, objection->field),

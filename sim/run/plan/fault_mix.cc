@@ -41,7 +41,20 @@ FaultMix fault_mix_of(const run::Scenario& data) {
   mix.begin = kStart + faults_begin(data);
   mix.end = std::max(mix.begin, kStart + faults_end(data));
   for (const run::Dose& dose : data.faults().dose()) mix.doses.push_back(dose_from(dose));
+  if (const std::optional<run::Dose> outage = dose_of_long_outage(data))
+    mix.doses.emplace_back(dose_from(*outage)).ends_in_time = true;
   return mix;
+}
+
+std::optional<run::Dose> dose_of_long_outage(const run::Scenario& data) {
+  const run::LongOutage& outage = data.faults().long_outage();
+  if (outage.fault().empty()) return std::nullopt;
+  run::Dose dose;
+  dose.set_fault(outage.fault());
+  dose.set_odds_percent(100);
+  dose.mutable_duration_ms()->set_min(outage.duration_ms());
+  dose.mutable_duration_ms()->set_max(outage.duration_ms());
+  return dose;
 }
 
 }  // namespace seedbed

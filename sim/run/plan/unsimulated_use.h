@@ -6,5 +6,7 @@ namespace seedbed {
 
 // Its detail says what the program did.
 inline constexpr const char* kUnsimulatedUseProbe = "servers.unsimulated_use";
+// Has a sentence as its detail, which the message of a failure gets as a hint.
+inline constexpr const char* kInvalidCertificateProbe = "servers.invalid_certificate";
 
 }  // namespace seedbed

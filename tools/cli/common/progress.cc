@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
+#include <utility>
 
 namespace seedbed {
 namespace {
@@ -26,6 +28,14 @@ void Progress::show(const CampaignResult& so_far,
 
 void Progress::show(std::string_view work) {
   if (is_due()) print(std::string(work));
+}
+
+void Progress::estimate(const CampaignResult& so_far, size_t workers) {
+  if (so_far.runs == so_far.runs_before || std::exchange(has_estimated_, true)) return;
+  // The first runs were made side by side.
+  const std::string text =
+      estimate_of_hunt(so_far.planned - so_far.runs_before, so_far.elapsed, workers);
+  if (!text.empty()) fmt::print(stderr, "{}{}\n", line_stands_ ? "\r\x1b[K" : "", text);
 }
 
 bool Progress::is_due() {
@@ -85,6 +95,16 @@ std::string progress_line(const CampaignResult& so_far,
     line += " · ETA " + duration_text(std::chrono::seconds(static_cast<int64_t>(*left)));
   }
   return line;
+}
+
+std::string estimate_of_hunt(uint64_t runs, Seconds each, size_t workers) {
+  constexpr std::chrono::minutes kShortHunt{2};
+  const Seconds whole = each * std::ceil(static_cast<double>(runs) / static_cast<double>(workers));
+  if (runs >= kEndless || whole < kShortHunt) return "";
+  return fmt::format(
+      "going by the first run, these {} seeds will take about {}. To search for a fixed time "
+      "instead, use --explorer auto --time 10m",
+      runs, duration_text(std::chrono::duration_cast<std::chrono::seconds>(whole)));
 }
 
 std::string duration_text(std::chrono::seconds duration) {

@@ -24,6 +24,8 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void show(const CampaignResult& so_far, std::optional<std::chrono::milliseconds> time_limit);
+  // Says once, after the first run, how long a hunt will take, if that is longer than a break.
+  void estimate(const CampaignResult& so_far, size_t workers);
   // Shows what is being done beside the seeds.
   void show(std::string_view work);
 
@@ -34,6 +36,7 @@ class Progress {
   Terminal terminal_;
   std::chrono::steady_clock::time_point shown_ = std::chrono::steady_clock::now();
   bool line_stands_ = false;
+  bool has_estimated_ = false;
 };
 
 // Progress of making a contradiction small: a line on stderr that is rewritten, on a terminal only.
@@ -60,6 +63,9 @@ std::string minimiser_line(const CounterexampleProgress& now);
 // The line, without what moves the cursor.
 std::string progress_line(const CampaignResult& so_far,
                           std::optional<std::chrono::milliseconds> time_limit);
+
+// What Progress::estimate() says of `runs` that take `each`; empty for a short hunt.
+std::string estimate_of_hunt(uint64_t runs, std::chrono::duration<double> each, size_t workers);
 
 // "2s", "3m", "2h05m".
 std::string duration_text(std::chrono::seconds duration);

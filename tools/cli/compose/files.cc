@@ -41,14 +41,14 @@ compose_file::Project read_compose_project(const std::vector<std::filesystem::pa
 // The scenario's paths count from the folder of the first file.
 compose_file::ScenarioText translate_compose_files(
     const std::vector<std::filesystem::path>& files, const Context& context,
-    std::vector<std::string>* default_faults = nullptr) {
+    TypedSettings settings = {}, std::vector<std::string>* default_faults = nullptr) {
   const auto servers = std::ranges::find(context.protocols, "servers", &ProtocolSpec::name);
   if (servers == context.protocols.end())
     throw UnknownProtocol({.name = "servers", .place = files.front().native()}, {});
   const compose_file::Project project = read_compose_project(files, context);
   compose_file::Warnings warnings;
   const compose_file::Tree fields = compose_file::translate(
-      project, std::filesystem::absolute(files.front()).parent_path(), warnings);
+      project, std::filesystem::absolute(files.front()).parent_path(), warnings, settings);
   print_compose_warnings(warnings, context);
   if (default_faults != nullptr) *default_faults = compose_file::default_faults_of(project);
   return {fields, *servers};
@@ -103,7 +103,7 @@ LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& co
                                      TypedSettings settings) {
   std::vector<std::string> default_faults;
   const compose_file::ScenarioText text =
-      translate_compose_files({file.path}, context, &default_faults);
+      translate_compose_files({file.path}, context, settings, &default_faults);
   return {load_translation(text, file, context, settings),
           [text](std::string_view field) { return text.place_of(field); },
           std::move(default_faults)};

@@ -75,7 +75,10 @@ Cycle::Hunted Cycle::hunt_with_controls(CampaignOptions options,
   }
   Progress progress(context_.terminal);
   options.interrupted = interrupted;
+  const bool estimates = !options.time && subject_of(options.scenarios.front()).is_users_code;
+  const size_t workers = std::max<size_t>(options.workers, 1);
   options.progress = [&, time = options.time](const CampaignResult& so_far) {
+    if (estimates) progress.estimate(so_far, workers);
     progress.show(so_far, time);
   };
   HuntControls controls(std::move(options), [&](std::string_view work) { progress.show(work); });

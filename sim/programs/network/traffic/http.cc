@@ -1,4 +1,6 @@
 // HTTP/1.0 and 1.1 (RFC 9112). A unit is a line, or as much of a body as has come.
+#include <zlib.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -26,6 +28,21 @@ std::optional<uint64_t> http_number(std::string_view text, int base) {
 bool identifies_request(std::string_view lower_name) {
   return lower_name.ends_with("idempotency-key") || lower_name.ends_with("request-id") ||
          lower_name.ends_with("correlation-id");
+}
+
+// The first bytes of a body in the codings gzip or deflate. Empty if `bytes` are in neither.
+std::string inflated_start(std::string bytes) {
+  constexpr int kEitherHeader = MAX_WBITS + 32;
+  std::string text(kMaxKeptBodyBytes, '\0');
+  z_stream stream{.next_in = reinterpret_cast<Bytef*>(bytes.data()),
+                  .avail_in = static_cast<uInt>(bytes.size()),
+                  .next_out = reinterpret_cast<Bytef*>(text.data()),
+                  .avail_out = static_cast<uInt>(text.size())};
+  if (inflateInit2(&stream, kEitherHeader) != Z_OK) return "";
+  inflate(&stream, Z_SYNC_FLUSH);
+  text.resize(stream.total_out);
+  inflateEnd(&stream);
+  return text;
 }
 
 class HttpDecoder final : public Decoder {
@@ -75,6 +92,7 @@ class HttpDecoder final : public Decoder {
     std::string head;  // the start line, and the headers that are shown
     uint64_t status = 0;
     bool is_chunked = false;
+    bool is_compressed = false;
     std::optional<uint64_t> remaining;  // of the body or the chunk
     std::string body;                   // its first bytes
     uint64_t body_size = 0;
@@ -128,6 +146,7 @@ class HttpDecoder final : public Decoder {
     const std::string name = ascii_lower(line.substr(0, colon));
     const std::string_view value = without_blanks(line.substr(colon + 1));
     if (name == "transfer-encoding") message.is_chunked = ascii_lower(value).ends_with("chunked");
+    if (name == "content-encoding") message.is_compressed = ascii_lower(value) != "identity";
     if (identifies_request(name)) append_item(message.head, " ", "[" + field_text(line) + "]");
     if (name != "content-length") return true;
     message.remaining = http_number(value, 10);
@@ -163,7 +182,12 @@ class HttpDecoder final : public Decoder {
   }
 
   static std::string finish(Message& slot) {
-    const Message message = std::exchange(slot, {});
+    Message message = std::exchange(slot, {});
+    if (std::string text = message.is_compressed ? inflated_start(message.body) : "";
+        !text.empty()) {
+      message.body = std::move(text);
+      message.body_size = message.body.size();
+    }
     const std::string body = message.body_size > message.body.size()
                                  ? field_text(message.body, message.body_size)
                                  : field_text(without_blanks(message.body));

@@ -1,10 +1,9 @@
-#include "sim/programs/node/early_finals.h"
+#include "sim/programs/node/final_turns.h"
 
 #include <algorithm>
-#include <csignal>
 
+#include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
-#include "sim/programs/node/node_setup.h"
 #include "sim/run/plan/phases.h"
 
 namespace seedbed::programs {
@@ -12,14 +11,10 @@ namespace {
 
 // Blocks. Returns false if the role's `ready` command has not succeeded by `deadline`.
 bool gets_ready_by(Machine& server, Time deadline) {
-  if (server.role().ready().empty()) return true;
+  if (!has_health_check(server)) return true;
   const Scheduler& scheduler = server.env().scheduler();
-  JobOptions test = job_of_role(server, server.role().ready());
-  test.is_logged = false;
   for (Duration pause = 200ms; scheduler.now() < deadline; pause *= 2) {
-    const std::shared_ptr<Job> job = server.run(test, deadline - scheduler.now());
-    if (job->succeeded()) return true;
-    if (!job->status) server.send_signal(*job, SIGKILL);
+    if (run_health_check(server, deadline - scheduler.now())->succeeded()) return true;
     server.env().sleep(pause);
   }
   return false;
@@ -60,6 +55,15 @@ AwaitEarlyFinals early_finals_of(Machine& client) {
             !are_ready(client.setup().clients)))
       client.shared().node_got_ready.wait_for(deadline - client.env().now());
   };
+}
+
+LookingAgain late_looks_of(Machine& client, std::function<bool()> is_unsatisfied) {
+  return {.looks = client.shared().looks.get(),
+          .is_unsatisfied = std::move(is_unsatisfied),
+          .announce = [&client] {
+            reach_with_detail(client.env(), kLateLookProbe,
+                              "the final turns of " + client.role().name());
+          }};
 }
 
 }  // namespace seedbed::programs

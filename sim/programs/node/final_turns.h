@@ -1,5 +1,6 @@
-// limits.early_final_ms: the final turns wait until each server is ready again, and each client has
-// ended its other turns.
+// When the final turns of real servers' clients begin, and whether they are repeated. With
+// limits.early_final_ms they wait only until each server is ready again, and each client has ended
+// its other turns.
 #pragma once
 
 #include "sim/programs/channels/turns.h"
@@ -12,5 +13,8 @@ void watch_readiness_after_healing(Machine& server);
 
 // For take_turns(). Empty unless the scenario asks for early final turns.
 AwaitEarlyFinals early_finals_of(Machine& client);
+
+// For take_turns(): the client repeats its final turns while `is_unsatisfied`.
+LookingAgain late_looks_of(Machine& client, std::function<bool()> is_unsatisfied);
 
 }  // namespace seedbed::programs

@@ -1,10 +1,15 @@
-#include "sim/programs/node/mount_watch.h"
+#include "sim/programs/node/container/mount_watch.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
 #include "sim/guest/call.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/plan/unsimulated_use.h"
 
 namespace seedbed::programs {
 namespace {
@@ -26,7 +31,8 @@ void MountWatch::add(NodeId node, const RolePlan& role, guest::FileTree& files) 
   std::vector<Mount>& mounts = mounts_[node];
   if (mounts.empty()) {
     for (const auto& [target, source] : role.shared_mounts)
-      mounts.push_back({node, role.name(), source, target, without_links(files, target)});
+      mounts.push_back({node, role.name(), source, target, without_links(files, target),
+                        role.container.has_value()});
     for (const std::string& target : role.host_sockets)
       mounts.push_back({node, role.name(), "", target, without_links(files, target)});
   }
@@ -39,8 +45,8 @@ void MountWatch::add(NodeId node, const RolePlan& role, guest::FileTree& files) 
 void MountWatch::note(const Mount& mount, const std::string& path, guest::PathUse use) {
   if (!guest::is_within(path, mount.resolved_target)) return;
   if (mount.source.empty())
-    return report(mount,
-                  fmt::format("{} looked for the host's socket {}", mount.role, mount.target));
+    return report(mount, {kUnsimulatedUseProbe, fmt::format("{} looked for the host's socket {}",
+                                                            mount.role, mount.target)});
   const std::string rest = path.substr(mount.resolved_target.size());
   // Python writes this cache beside mounted sources, and works without it.
   if (rest.ends_with('/') || rest.find("/__pycache__") != std::string::npos) return;
@@ -58,14 +64,32 @@ void MountWatch::note_user(const Mount& mount, const std::string& rest_of_path, 
     if (node == mount.node) continue;
     const Mount& reader = writes ? *other : mount;
     const std::string path = reader.target + file.substr(reader.source.size());
+    const char* const probe = file.ends_with('/') && holds_sources(reader, file)
+                                  ? kListedSourcesProbe
+                                  : kUnsimulatedUseProbe;
     report(reader,
-           fmt::format("{} used {}, which another node ({}) changed in a shared mount", reader.role,
-                       one_line(path, kMaxReportedPathBytes), writes ? mount.role : other->role));
+           {probe, fmt::format("{} used {}, which another node ({}) changed in a shared mount",
+                               reader.role, one_line(path, kMaxReportedPathBytes),
+                               writes ? mount.role : other->role)});
   }
 }
 
-void MountWatch::report(const Mount& mount, std::string sentence) {
-  if (reported_.emplace(mount.role, mount.target).second) findings_.push_back(std::move(sentence));
+// Programs list the folders of their sources to find modules. A folder through which services hand
+// files to each other begins empty, apart from a file such as .gitkeep.
+bool MountWatch::holds_sources(const Mount& mount, const std::string& folder) const {
+  constexpr size_t kMaxNames = 100;
+  const bool is_bind_mount = folder.starts_with('.') || folder.starts_with('/');
+  if (!mount.is_of_container || !is_bind_mount) return false;
+  const ChildDoor door;
+  std::error_code ignored;
+  const std::vector<std::string> names =
+      host_view().names_in(std::filesystem::path(directory_) / folder, kMaxNames, ignored);
+  return std::ranges::any_of(names, [](const std::string& name) { return !name.starts_with('.'); });
+}
+
+void MountWatch::report(const Mount& mount, Finding finding) {
+  if (reported_.insert({mount.role, mount.target, finding.probe}).second)
+    findings_.push_back(std::move(finding));
 }
 
 }  // namespace seedbed::programs

@@ -1,10 +1,11 @@
 // MountWatch: notices that the programs of a run rely on a mount that is not simulated. Each node
 // has its own copy of a shared volume, and no socket of the host.
 //
-//   watch.add(node, "api", service, files);   // after the node's set-up
-//   watch.take_findings();                    // "api looked for the host's socket /run/a.sock"
+//   watch.add(node, role, files);   // after the node's set-up
+//   watch.take_findings();          // "api looked for the host's socket /run/a.sock"
 #pragma once
 
+#include <array>
 #include <map>
 #include <set>
 #include <string>
@@ -17,13 +18,24 @@
 
 namespace seedbed::programs {
 
+// A service has listed a shared folder of sources, in which another one has made a file.
+inline constexpr char kListedSourcesProbe[] = "servers.listed_shared_sources";
+
 class MountWatch {
  public:
+  struct Finding {
+    const char* probe = "";  // kUnsimulatedUseProbe or kListedSourcesProbe
+    std::string sentence;
+  };
+
+  // The sources of bind mounts count from `directory`.
+  explicit MountWatch(std::string directory) : directory_(std::move(directory)) {}
+
   // Watches the programs that use `files` from now on. They must end before this object does.
   void add(NodeId node, const RolePlan& role, guest::FileTree& files);
 
-  // The sentences that are new since the last call. A role has at most one for each mount.
-  std::vector<std::string> take_findings() { return std::exchange(findings_, {}); }
+  // Those that are new since the last call. A role has at most one of a kind for each mount.
+  std::vector<Finding> take_findings() { return std::exchange(findings_, {}); }
 
  private:
   struct Mount {
@@ -32,6 +44,7 @@ class MountWatch {
     std::string source;  // empty for a socket
     std::string target;
     std::string resolved_target;
+    bool is_of_container = false;
   };
   struct Users {
     std::map<NodeId, const Mount*> readers;
@@ -40,13 +53,15 @@ class MountWatch {
 
   void note(const Mount& mount, const std::string& path, guest::PathUse use);
   void note_user(const Mount& mount, const std::string& rest_of_path, bool writes);
-  void report(const Mount& mount, std::string sentence);
+  bool holds_sources(const Mount& mount, const std::string& folder) const;
+  void report(const Mount& mount, Finding finding);
 
+  std::string directory_;
   std::map<NodeId, std::vector<Mount>> mounts_;  // a list never changes
   // By the source and the path below it. A final slash stands for the entries of a directory.
   std::map<std::string, Users> users_;
-  std::set<std::pair<std::string, std::string>> reported_;  // roles and targets
-  std::vector<std::string> findings_;
+  std::set<std::array<std::string, 3>> reported_;  // roles, targets and probes
+  std::vector<Finding> findings_;
 };
 
 }  // namespace seedbed::programs

@@ -1,0 +1,40 @@
+// Reads a Dockerfile into its instructions, as https://docs.docker.com/reference/dockerfile
+// describes them. It builds nothing.
+//
+//   for (const BuildStep& step : steps_of_target(read_dockerfile(text), "")) ...
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/child/variables.h"
+#include "sim/compose/command_words.h"
+
+namespace seedbed::compose_file {
+
+struct BuildStep {
+  size_t line = 1;
+  std::string name;       // in capitals
+  Words flags;            // such as "--from=build"
+  std::string arguments;  // on one line, without here-documents
+};
+
+// Accepts any text.
+std::vector<BuildStep> read_dockerfile(std::string_view text);
+
+// The ARGs before the first stage, and the steps of the stage `target` and of those on which it is
+// based. An empty `target` is the last stage. Empty if there is no such stage.
+std::vector<BuildStep> steps_of_target(const std::vector<BuildStep>& steps,
+                                       const std::string& target);
+
+// Splits at blanks, removes quotes, and replaces $NAME, ${NAME}, ${NAME:-TEXT} and ${NAME:+TEXT}.
+// Nothing if that needs a variable that `variables` lacks, such as one of the base image.
+std::optional<Words> expanded_words(std::string_view arguments, const Variables& variables);
+
+// The words of ["a", "b"]; nothing if `arguments` are no such list.
+std::optional<Words> listed_words(const std::string& arguments);
+
+}  // namespace seedbed::compose_file
