@@ -267,7 +267,7 @@ class Containers(Application):
         for source, code in (".", FOUND), ("./inbox", INCONCLUSIVE):
             self.write("compose.yaml", f"""
                 services:
-                  api: {{command: sh -c 'touch /app/made; sleep 99', volumes: &it ["{source}:/app"]}}
+                  api: {{command: sh -c 'touch /app/a; sleep 99', volumes: &it ["{source}:/app"]}}
                   worker: {{command: sh -c 'ls /app; sleep 0.3; exit 3', volumes: *it}}
                 """, NO_FAULTS)
             self.assertIn("worker used /app/, which another node (api)", self.run_project(code))

@@ -15,7 +15,6 @@ from machines import (
     FOUND,
     GO_CACHE,
     HUNT,
-    NONDETERMINISM,
     PASS,
     PROGRAMS,
     REFUSED,

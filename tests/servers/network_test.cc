@@ -35,7 +35,7 @@ class SocketNode final : public Process, public SocketOwner {
       : env(node_env),
         body_(std::move(body)),
         news_(env.scheduler()),
-        network_(env, {.servers = {kServer}, .clients = {kClient}}, {}, orphans,
+        network_(env, {.servers = {kServer}, .clients = {kClient}}, {}, "", orphans,
                  [this] { news_.notify_all(); }) {
     guest::GuestOptions options;
     network_.configure(options);
