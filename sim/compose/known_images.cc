@@ -164,14 +164,6 @@ void stand_in_for_redis(RoleDraft& role) {
                  {"--dir", "/data", "--protected-mode", "no"});
 }
 
-void prepare_mounts_of_mariadb(Service& service, Warnings& warnings) {
-  remove_database_volume(service, "/var/lib/mysql", warnings);
-  for (const Mount& mount : service.mounts) {
-    if (is_at_or_below(mount.target, "/etc/mysql") || mount.target.starts_with("/etc/my.cnf"))
-      warn_of_difference(mount.place, "reading the option files of MariaDB", warnings);
-  }
-}
-
 }  // namespace
 
 bool runs_program_of_image(const Service& service, const std::string& word, const char* name) {
@@ -205,7 +197,7 @@ void stand_in_for_known_image(RoleDraft& role, Warnings& warnings) {
   } else if (name.repository == "mariadb" || name.repository == "mysql") {
     stand_in_for_mariadb(role);
     role.is_stand_in = starts_mariadb(role.service);
-    if (role.is_stand_in) prepare_mounts_of_mariadb(role.service, warnings);
+    if (role.is_stand_in) remove_database_volume(role.service, "/var/lib/mysql", warnings);
   } else {
     return;
   }

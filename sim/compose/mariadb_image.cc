@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 
 #include "sim/compose/known_images.h"
+#include "sim/compose/mounts.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -24,10 +26,12 @@ touch /data/uninitialised)sh";
 // The arguments are the server's options. The first start initialises the database, with a server
 // that the health check cannot reach.
 constexpr const char* kStartServer = R"sh(set -e
-set -- mariadbd --no-defaults --datadir=/data/db --socket="$MYSQL_UNIX_PORT" --skip-name-resolve \
-  --character-set-server=utf8mb4 --innodb-log-file-size=8M "$@"
+set -- mariadbd --defaults-file="$MARIADB_HOME/server.cnf" --datadir=/data/db \
+  --socket="$MYSQL_UNIX_PORT" --skip-name-resolve "$@"
 direct_clients() { printf '[client]\nsocket=%s\n' "$MYSQL_UNIX_PORT" >"$MARIADB_HOME/my.cnf"; }
 mkdir -p "$MARIADB_HOME/init"
+printf '%s\n' [mysqld] character-set-server=utf8mb4 innodb-log-file-size=8M \
+  "$MARIADB_OPTION_FILES" >"$MARIADB_HOME/server.cnf"
 direct_clients
 if [ -e /data/uninitialised ]; then (
   export MARIADB_HOME="$MARIADB_HOME/init" MYSQL_UNIX_PORT="$MARIADB_HOME/init/socket"
@@ -88,6 +92,22 @@ std::string setting(const Service& service, const std::string& name) {
   return "";
 }
 
+// The lines of an option file that include those which the service mounts, and none of the host's.
+std::string mounted_option_files(const Service& service) {
+  std::string lines;
+  for (const Mount& mount : service.mounts) {
+    if (!is_at_or_below(mount.target, "/etc/mysql") && !mount.target.starts_with("/etc/my.cnf"))
+      continue;
+    if (std::error_code ignored;
+        mount.type == "bind" && std::filesystem::is_directory(mount.source, ignored)) {
+      lines += fmt::format("!includedir {}\n", mount.target);
+    } else if (mount.target.ends_with(".cnf")) {
+      lines += fmt::format("!include {}\n", mount.target);
+    }
+  }
+  return lines;
+}
+
 void read_variables(Service& service) {
   const Place place = service.keys["image"].place;
   const auto is_set = [&](const char* name) { return !setting(service, name).empty(); };
@@ -102,6 +122,7 @@ void read_variables(Service& service) {
     if (is_set(name)) service.environment[std::string("MARIADB_") + name] = setting(service, name);
   }
   if (!is_set("ROOT_HOST")) service.environment["MARIADB_ROOT_HOST"] = "%";
+  service.environment["MARIADB_OPTION_FILES"] = mounted_option_files(service);
   service.environment["MARIADB_HOME"] = kHome;
   service.environment["MYSQL_UNIX_PORT"] = kSocket;
 }

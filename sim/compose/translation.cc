@@ -13,7 +13,7 @@
 #include "sim/compose/service_keys.h"
 #include "sim/compose/service_role.h"
 #include "sim/compose/yaml_reader.h"
-#include "sim/run/plan/phases.h"
+#include "sim/run/defaults.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -202,7 +202,7 @@ bool is_stated(const Tree& own, Settings settings, const char* group, const char
 }
 
 void add_time_scales(Tree& scenario, const Tree& own, Settings settings, const Project& project) {
-  constexpr int64_t kUsualSetupMs = 120'000;
+  const run::Limits& usual = default_scenario().limits();
   constexpr int64_t kDayMs = 86'400'000;
   const auto states_any = [&](const char* group, std::initializer_list<const char*> fields) {
     return std::ranges::any_of(
@@ -216,9 +216,9 @@ void add_time_scales(Tree& scenario, const Tree& own, Settings settings, const P
     }
   }
   Tree& limits = scenario.entry("limits");
-  if (!states_bound) limits.set("look_again_ms", std::to_string(kDefaultLookAgainMs));
+  if (!states_bound) limits.set("look_again_ms", std::to_string(usual.look_again_ms()));
   if (const int64_t periods = start_periods_ms(project.services); periods > 0)
-    limits.set("setup_ms", std::to_string(std::min(kUsualSetupMs + periods, kDayMs)));
+    limits.set("setup_ms", std::to_string(std::min(usual.setup_ms() + periods, kDayMs)));
 }
 
 void add_all_defaults(Tree& scenario, const Tree& own, const Project& project,

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "sim/child/process_tree.h"
 #include "sim/guest/code/places.h"
 #include "sim/guest/work/untimed_work.h"
 
@@ -15,6 +16,8 @@ namespace {
 constexpr std::chrono::microseconds kSupervisorTimePerStep{5};
 // A loop reads the clock if it does so at least once in this many steps.
 constexpr uint64_t kStepsOfTimedRound = 16;
+// A process is part of such a loop if it has used one of so many shares of its processor time.
+constexpr int kSharesOfBurst = 16;
 
 int start_factor(const Kernel& kernel) {
   const bool is_starting = kernel.first_process != 0 && kernel.output->bytes_written() == 0;
@@ -86,7 +89,10 @@ void check_burst(const Kernel& kernel, const Thread& last) {
   if (used <= step_limit(kernel) || last.state == Thread::State::kFinished) return;
   const bool reads_clock =
       last.step_of_reading && last.steps - *last.step_of_reading < kStepsOfTimedRound;
-  if (reads_clock && kernel.now() - kernel.burst_began < used) fail_as_untimed(kernel, last);
+  // The loader of each new program reads the clock too, but that is no part of the loop.
+  const bool has_looped = processor_time_of(last.process.host_id) >= used / kSharesOfBurst;
+  if (reads_clock && has_looped && kernel.now() - kernel.burst_began < used)
+    fail_as_untimed(kernel, last);
   fail_as_hung(kernel, last, "a loop that never waits");
 }
 

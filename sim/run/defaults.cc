@@ -46,7 +46,10 @@ constexpr const char* kDefaults = R"(
     }
     buggify_fires_percent: 25
   }
-  limits { progress_ms: 10000 settle_ms: 2000 events: 20000000 memory_mib: 1024 setup_ms: 120000 }
+  limits {
+    progress_ms: 10000 settle_ms: 2000 events: 20000000 memory_mib: 1024 setup_ms: 120000
+    look_again_ms: 600000
+  }
   role { count: 1 }
   expect { verdict: "pass" }
   draw { percent: 100 variant { weight: 1 } }

@@ -6,6 +6,7 @@ behaviour, stand-ins and outside hosts.
 
 import glob
 import itertools
+import os
 import pathlib
 import re
 import shutil
@@ -411,12 +412,9 @@ class OutsideWorld(Application):
 
 
 class StandIns(Application):
-    def setUp(self):
-        super().setUp()
-        if not glob.glob("/usr/lib/postgresql/*/bin/initdb") and not shutil.which("initdb"):
-            self.skipTest("there is no PostgreSQL")
-
     def write_database(self, keys, extension=""):
+        if not glob.glob("/usr/lib/postgresql/*/bin/initdb"):
+            self.need("initdb")
         self.write("compose.yaml", f"""
             services:
               db:
@@ -440,6 +438,23 @@ class StandIns(Application):
         self.write_database("""environment: {POSTGRES_PASSWORD: x}
                 command: postgres -c config_file=/etc/my.conf
                 volumes: ["./my.conf:/etc/my.conf:ro"]""")
+        self.run_project(PASS)
+
+    def test_mariadb_reads_the_option_files_that_the_service_mounts(self):
+        self.need("mariadb-install-db")
+        self.variables["LD_LIBRARY_PATH"] = os.environ.get("LD_LIBRARY_PATH", "")
+        self.write("own.cnf", "[mysqld]\nmax_connections = 23\n")
+        self.write("compose.yaml", """
+            services:
+              db:
+                image: mariadb
+                environment: {MARIADB_ROOT_PASSWORD: x}
+                healthcheck: {test: healthcheck.sh --connect}
+                volumes: ["./own.cnf:/etc/mysql/conf.d/own.cnf:ro"]
+            x-seedbed:
+              faults: {dose: [], end_ms: 600}
+              no_rows: {setting: SELECT 1 FROM DUAL WHERE @@max_connections != 23}
+            """)
         self.run_project(PASS)
 
     def test_what_only_the_image_has_makes_the_run_inconclusive(self):

@@ -109,7 +109,8 @@ class Queries(Project):
             options { no_rows { role: "db" client: "./psql" sql: "SELECT 1" } }
             faults { end_ms: 500 }
             """)
-        for script, text in (("cat >/dev/null", "no complete answer"), ("sleep 99", "ended first")):
+        for script, text in (("cat >/dev/null", "no complete answer"),
+                             ("sleep 9999", "ended first")):
             self.write("psql", f"#!/bin/sh\n{script}\n")
             (self.folder / "psql").chmod(0o755)
             report = self.seedbed(INCONCLUSIVE, "run", "s.textproto", "--seed", "1")

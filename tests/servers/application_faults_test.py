@@ -183,7 +183,8 @@ class LostReply(Case):
 
 class Stops(Case):
     def stop(self, trap, keys, *words, end_ms=9000):
-        self.write("app.sh", f"trap '{trap}' USR1 TERM; echo serves\nwhile :; do sleep 9; done")
+        self.write("app.sh", f"trap '{trap}' USR1 TERM; echo serves\n"
+                   "while :; do sleep 9 & wait; done")
         self.project(f"services: {{app: {{command: sh app.sh, {keys}}}}}\n",
                      "fault: graceful_stop, duration_ms: 700",
                      faults=f"begin_ms: 1000, end_ms: {end_ms}")
@@ -210,7 +211,7 @@ class Stops(Case):
 
     def test_a_rolling_restart_waits_until_each_node_is_ready(self):
         self.write("app.sh", "trap 'rm /data/up' TERM; sleep 2; touch /data/up; echo serves\n"
-                   "sleep 999")
+                   "sleep 999 & wait")
         self.project("""
             services:
               api: {command: sh app.sh, scale: 3, healthcheck: {test: test -e /data/up}}

@@ -64,7 +64,7 @@ std::optional<std::string> take_reference(std::string_view& text, const Variable
   const auto found = variables.find(std::string(inner.substr(0, length_of_name(inner))));
   const std::string value = found == variables.end() ? "" : found->second;
   const std::string_view rule = inner.substr(length_of_name(inner));
-  if (rule.empty() && found != variables.end()) return value;
+  if (rule.empty()) return value;
   if (rule.find('$') != std::string_view::npos) return std::nullopt;
   if (rule.starts_with(":-")) return value.empty() ? std::string(rule.substr(2)) : value;
   if (rule.starts_with(":+")) return value.empty() ? "" : std::string(rule.substr(2));

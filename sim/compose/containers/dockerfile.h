@@ -31,7 +31,7 @@ std::vector<BuildStep> steps_of_target(const std::vector<BuildStep>& steps,
                                        const std::string& target);
 
 // Splits at blanks, removes quotes, and replaces $NAME, ${NAME}, ${NAME:-TEXT} and ${NAME:+TEXT}.
-// Nothing if that needs a variable that `variables` lacks, such as one of the base image.
+// A variable that is not set is empty. Nothing for any other form, or for more than 64 KiB.
 std::optional<Words> expanded_words(std::string_view arguments, const Variables& variables);
 
 // The words of ["a", "b"]; nothing if `arguments` are no such list.

@@ -82,7 +82,7 @@ class HostBuild {
   }
 
   bool follow_variables(const BuildStep& step) {
-    // A reference to the base image's PATH must not hide the other variables of its line.
+    // Of the base image's variables only this one is certain. It marks a value as the image's.
     Variables known = variables_;
     known.try_emplace("PATH", "/usr/bin");
     Words words = expanded_words(step.arguments, known).value_or(Words());

@@ -137,7 +137,7 @@ std::optional<ItemAnomaly> SetItems::missing_in(const Set& set, LastReads last_r
     const auto with = without.base();  // the next read
     if (is_last(*without) ||
         (with == set.reads.end() && (has_final_reads || last_reads == LastReads::kAny)))
-      return loss(*add, *without);
+      return loss(set, *add, *without);
     const Duration age = without->operation->invoked.time - add->ended->time;
     if (with == set.reads.end() || (longest_delay && age <= longest)) continue;
     longest = age;
@@ -146,15 +146,19 @@ std::optional<ItemAnomaly> SetItems::missing_in(const Set& set, LastReads last_r
   return longest_delay;
 }
 
-ItemAnomaly SetItems::loss(const RecordedOperation& add, const Read& read) const {
+ItemAnomaly SetItems::loss(const Set& set, const RecordedOperation& add, const Read& read) const {
   const std::string item = clean_name(add.value);
-  return {
-      ItemAnomaly::Kind::kLost,
-      fmt::format("{} is lost: its add by {} had completed at {:.3f}s, and it is missing from {}",
-                  item, run_->name(add.invoked.node), seconds_into_run(*add.ended),
-                  words_for(*read.operation)),
-      {add.invoked, *add.ended, *read.operation->ended},
-      "the same with " + item};
+  std::string message = fmt::format(
+      "{} is lost: its add by {} had completed at {:.3f}s, and it is missing from {}", item,
+      run_->name(add.invoked.node), seconds_into_run(*add.ended), words_for(*read.operation));
+  const auto has_it = [&](const Read& other) { return other.counts.contains(add.value); };
+  if (const auto seen = std::find_if(set.reads.rbegin(), set.reads.rend(), has_it);
+      seen != set.reads.rend())
+    message += fmt::format(", although {} had it", words_for(*seen->operation));
+  return {ItemAnomaly::Kind::kLost,
+          std::move(message),
+          {add.invoked, *add.ended, *read.operation->ended},
+          "the same with " + item};
 }
 
 ItemAnomaly SetItems::delay(const RecordedOperation& add, const Read& without,

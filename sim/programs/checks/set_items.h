@@ -56,7 +56,7 @@ class SetItems {
 
   std::optional<ItemAnomaly> surplus_in(const Set& set) const;
   std::optional<ItemAnomaly> missing_in(const Set& set, LastReads last_reads) const;
-  ItemAnomaly loss(const RecordedOperation& add, const Read& read) const;
+  ItemAnomaly loss(const Set& set, const RecordedOperation& add, const Read& read) const;
   ItemAnomaly delay(const RecordedOperation& add, const Read& without, const Read& with) const;
   std::string words_for(const RecordedOperation& read) const;
 

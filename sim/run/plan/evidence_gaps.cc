@@ -151,8 +151,9 @@ class EvidenceGaps {
            .cause = fmt::format("the name {} did not resolve for {} ({}x), so whatever needs that "
                                 "host was not tested",
                                 name, join_with(found->second.roles, ", "), found->second.look_ups),
-           .remedy = "Correct the name, or add a stand-in: a role with that `alias` in "
-                     "options.service, or a Compose service with it in its network's `aliases`"});
+           .remedy =
+               "Correct the name, or add a stand-in: an entry of `hosts` in the x-seedbed of a "
+               "Compose file, or a role with that `alias` in options.service"});
     }
   }
 

@@ -28,12 +28,11 @@ inline Duration finish_bound(const run::Scenario& data) {
 inline bool states_recovery_bound(const run::Limits& limits) {
   return limits.has_progress_ms() || limits.has_finish_ms() || limits.has_settle_ms();
 }
-inline constexpr int kDefaultLookAgainMs = 600'000;
 // From the end of the faults until eventual state that is still missing counts as lost.
 inline Duration look_again_time(const run::Scenario& data) {
   const run::Limits& limits = data.limits();
-  const int otherwise = states_recovery_bound(limits) ? 0 : kDefaultLookAgainMs;
-  return std::chrono::milliseconds(limits.has_look_again_ms() ? limits.look_again_ms() : otherwise);
+  if (states_recovery_bound(limits) && !limits.has_look_again_ms()) return {};
+  return std::chrono::milliseconds(VALUE_OR_DEFAULT(limits, look_again_ms));
 }
 // The longest set-up, with faults.after_setup.
 inline Duration setup_bound(const run::Scenario& data) {
