@@ -26,6 +26,7 @@ VERSIONS = {
     "1": "if [ $0 = 3 ]; then check durable false; fi",
     "2": "if [ $0 = 4 ]; then check ordered false; fi",
     "3": "",
+    "4": "exit 1",
 }
 
 
@@ -76,6 +77,7 @@ class Benchmark(unittest.TestCase):
 
     def test_mistakes_are_named(self):
         self.expect(4, "cannot install toy-9", *self.toy(9, 3))
+        self.expect(4, "the set-up of toy 4 is broken", *self.toy(4, 3))
         self.expect(4, "no project or bug 'tyo'", *self.toy(1, 3), "tyo")
         self.expect(4, "needs either a list `finding`", *self.toy(1, 3, "'durable'"))
 

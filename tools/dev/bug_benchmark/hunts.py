@@ -19,6 +19,8 @@ from .install import CACHE, install
 
 MAX_RUNS = 1_000_000
 MIN_HUNT_SECONDS = 20  # a shorter hunt would mostly start programs
+# Drawn settings can break a program too, but hardly with so many seeds in a row.
+SEEDS_OF_BROKEN_SETUP = 3
 
 
 def processor_seconds() -> float:
@@ -51,6 +53,7 @@ class Hunt:
 
     def findings(self, runs: int = MAX_RUNS, seconds: float = math.inf) -> Iterator[Finding]:
         """Blocks until the next finding, or until either limit is reached."""
+        broken_starts = 0
         while self.runs < runs and self.seconds < seconds:
             print(f"{self.title}: {self.runs} runs, {self.seconds:.0f} core-seconds",
                   file=sys.stderr)
@@ -61,6 +64,11 @@ class Hunt:
             if result["runs"] > self._longest_stretch:
                 self._longest_stretch, self.gaps = result["runs"], result["missing"]
             failures = [one for one in result["failures"] if one["verdict"] != "inconclusive"]
+            is_broken = any(one["calm"] and one["check"] == "ProgramRuns" for one in failures)
+            broken_starts = broken_starts + 1 if is_broken else 0
+            if broken_starts == SEEDS_OF_BROKEN_SETUP:
+                raise BenchmarkError(f"the set-up of {self.title} is broken, since a program fails "
+                                     f"without any fault: {failures[0]['message']}")
             if failures:
                 yield self._describe(failures[0], folder)
 
