@@ -16,7 +16,7 @@ namespace {
 constexpr std::chrono::microseconds kSupervisorTimePerStep{5};
 // A loop reads the clock if it does so at least once in this many steps.
 constexpr uint64_t kStepsOfTimedRound = 16;
-// A process is part of such a loop if it has used one of so many shares of its processor time.
+// A process counts as part of that loop if it has used at least 1/16 of the loop's processor time.
 constexpr int kSharesOfBurst = 16;
 
 int start_factor(const Kernel& kernel) {

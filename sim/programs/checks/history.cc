@@ -367,7 +367,7 @@ class AllModelsCheck final : public RecordsCheck {
     const std::optional<SetItems> items = items_of(run(), part);
     if (!items || !items->lacks_items(client)) return false;
     const std::optional<ItemAnomaly> worst = items->worst_anomaly(SetItems::LastReads::kFinal);
-    return !worst || worst->kind >= ItemAnomaly::Kind::kLost;  // no wait mends a duplicate
+    return !worst || worst->kind >= ItemAnomaly::Kind::kLost;  // duplicates are final
   }
 
   // True if the scenario asks for the check of `part`, whatever the run records.

@@ -19,7 +19,7 @@ from .install import CACHE, install
 
 MAX_RUNS = 1_000_000
 MIN_HUNT_SECONDS = 20  # a shorter hunt would mostly start programs
-# Drawn settings can break a program too, but hardly with so many seeds in a row.
+# Drawn settings can also make a program fail, but rarely in this many consecutive seeds.
 SEEDS_OF_BROKEN_SETUP = 3
 
 
