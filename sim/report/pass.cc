@@ -27,12 +27,10 @@ void heading(Page& page, const ReportInput& input, const Ink& ink) {
   const size_t held = static_cast<size_t>(
       std::count_if(result.checks.begin(), result.checks.end(),
                     [](const CheckResult& check) { return check.status == CheckStatus::kPass; }));
-  page.paragraph(2,
-                 result.mutant.empty()
-                     ? fmt::format("{} held, over {} that ended ok.", count_text(held, "promise"),
-                                   count_text(result.operations.ok, "operation"))
-                     : fmt::format("The mutant was not caught: with this seed it kept {}.",
-                                   count_text(held, "promise")));
+  page.paragraph(2, result.mutant.empty()
+                        ? fmt::format("{} passed.", count_text(held, "check"))
+                        : fmt::format("The planted bug did not show with this seed: {} passed.",
+                                      count_text(held, "check")));
   qualifications(page, input.protocol, result.probes);
   for (const std::string& gap : result.warnings) page.paragraph(2, "Warning: " + plain(gap) + ".");
   page.blank();
@@ -113,6 +111,16 @@ void checks(Page& page, const ReportInput& input) {
   page.item("checks", text + list_text(texts, two_lines() - text.size()));
 }
 
+// A pass can have checks without a result. They limit what it means, so they are never left out.
+void checks_that_did_not_pass(Page& page, const RunResult& result) {
+  std::vector<std::string> texts;
+  for (const CheckResult& check : result.checks) {
+    if (check.status == CheckStatus::kPass) continue;
+    texts.push_back(fmt::format("{}{}({})", check.name, kHardBlank, to_string(check.status)));
+  }
+  if (!texts.empty()) page.item("not passed", list_text(texts, two_lines()));
+}
+
 // Programs have probes of their own. Those of the protocol only say how the programs were run.
 void probes(Page& page, const ProtocolSpec& protocol, Tally tally) {
   const auto is_own = [](const auto& probe) { return is_goal(probe.first); };
@@ -134,10 +142,14 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style) {
   page.item("run", fmt::format("{}; {}", cast(input), extent(input)));
   drawn_configuration(page, input.result);
   page.item("operations", operations_text(input.result.operations));
-  timeline(page, input);
+  if (style.details) timeline(page, input);
   faults(page, input.result.faults);
-  checks(page, input);
-  probes(page, input.protocol, input.result.probes);
+  if (style.details) {
+    checks(page, input);
+    probes(page, input.protocol, input.result.probes);
+  } else {
+    checks_that_did_not_pass(page, input.result);
+  }
   page.item("provenance", provenance(input));
   written_files(page, input);
   page.blank();

@@ -64,8 +64,9 @@ struct ReportInput {
 };
 
 struct ReportStyle {
-  bool colour = false;  // terminal escapes, in addition to words
-  bool utf8 = false;    // the diagram is drawn with box characters
+  bool colour = false;   // terminal escapes, in addition to words
+  bool utf8 = false;     // the diagram is drawn with box characters
+  bool details = false;  // a pass also shows its timeline, what each check examined, and its probes
 };
 
 // One screen (at most 30 lines) about a run that passed.

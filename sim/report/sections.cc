@@ -45,11 +45,11 @@ std::vector<NextStep> steps_after_pass(const ReportInput& input) {
   std::vector<NextStep> steps;
   const bool mutant = !input.result.mutant.empty();
   steps.push_back({hunt_command(input), mutant ? "look for a seed with which the planted bug shows"
-                                               : "the same with other seeds"});
+                                               : "try many other seeds"});
   if (!input.kept_bug.empty()) {
-    steps.push_back(
-        {fmt::format("{} replay {}", program_of(input), input.kept_bug),
-         mutant ? "see a kept run in which it does" : "see a planted bug, and what catches it"});
+    steps.push_back({fmt::format("{} replay {}", program_of(input), input.kept_bug),
+                     mutant ? "replay a saved run in which the bug shows"
+                            : "see how a check catches a planted bug"});
   } else if (!mutant && !input.protocol.checks.empty()) {
     const auto& components = input.protocol.components;
     const ProtocolSpec& listed = components.empty() ? input.protocol : *components[0].protocol;
@@ -88,15 +88,14 @@ std::vector<NextStep> steps_after_failure(const ReportInput& input) {
   std::vector<NextStep> steps;
   if (!files.empty()) {
     steps.push_back({run_command(input, result.seed) + files,
-                     cannot_shrink ? "write down what happened"
-                                   : "write down what happened, and what went wrong"});
+                     cannot_shrink ? "save the trace" : "save the trace and a reproducer"});
   }
   if (!cannot_shrink) {
     steps.push_back({fmt::format("{} shrink {} --out small.repro", program_of(input), record),
-                     "leave out all that it does not need"});
+                     "remove what the failure does not need"});
   }
   steps.push_back({fmt::format("{} show {} {}", program_of(input), trace, around(input)),
-                   "read the events that led to it"});
+                   "read the events before the failure"});
   return steps;
 }
 
@@ -162,7 +161,7 @@ std::string extent(const ReportInput& input) {
 }
 
 std::string operations_text(const OperationCounts& counts) {
-  return fmt::format("{} ok, {} fail, {} info (outcome unknown)", count_text(counts.ok),
+  return fmt::format("{} ok, {} failed, {} with unknown outcome", count_text(counts.ok),
                      count_text(counts.fail), count_text(counts.info));
 }
 

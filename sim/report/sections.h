@@ -22,7 +22,7 @@ std::string run_name(const RunResult& result);
 std::string cast(const ReportInput& input);
 // "32.100 s simulated in 0.018 s, 48,211 events".
 std::string extent(const ReportInput& input);
-// "200 ok, 3 fail, 6 info (outcome unknown)".
+// "200 ok, 3 failed, 6 with unknown outcome".
 std::string operations_text(const OperationCounts& counts);
 // "raft, revision a1b2c3d, trace hash 0x00c0ffee00c0ffee".
 std::string provenance(const ReportInput& input);

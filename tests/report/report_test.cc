@@ -31,7 +31,17 @@ TEST(Report, PassTellsWhatTheRunDid) {
   const RunResult result = passed(run.story);
   const std::string text = render(story_input(run.story, result));
   expect_golden("report/pass.txt", text);
-  EXPECT_LE(lines_of(text), 30u);
+  expect_golden("report/pass_details.txt",
+                render(story_input(run.story, result), {.details = true}));
+}
+
+TEST(Report, PassNamesAnInconclusiveCheckEvenWithoutDetails) {
+  const LostEntry run;
+  RunResult result = passed(run.story);
+  result.checks[0].status = CheckStatus::kInconclusive;
+  const std::string text = render(story_input(run.story, result));
+  EXPECT_NE(text.find("2 checks passed."), std::string::npos) << text;
+  EXPECT_NE(text.find("not passed  ElectionSafety (inconclusive)\n"), std::string::npos) << text;
 }
 
 TEST(Report, PassNamesTheChecksThatDidMostAndWhoCouldHaveSeenWhat) {
@@ -39,7 +49,7 @@ TEST(Report, PassNamesTheChecksThatDidMostAndWhoCouldHaveSeenWhat) {
   RunResult result = passed(run.story);
   result.checks.push_back({.name = "Progress", .status = CheckStatus::kPass, .evaluated = 2});
   result.checks[0].status = CheckStatus::kInconclusive;
-  const std::string text = render_pass(story_input(run.story, result));
+  const std::string text = render_pass(story_input(run.story, result), {.details = true});
   EXPECT_NE(text.find("1 by what clients saw, 3 by disks, messages and servers: ElectionSafety 2\n"
                       "              (inconclusive), Linearizable 209,"),
             std::string::npos)
@@ -72,7 +82,7 @@ TEST(Report, PassFitsAScreenHoweverMuchThereIsToSay) {
   }
   ReportInput input = story_input(story, result);
   input.trace_path = "run.seedtrace";
-  EXPECT_LE(lines_of(render_pass(input)), 30u);
+  EXPECT_LE(lines_of(render_pass(input, {.details = true})), 30u);
 }
 
 TEST(Report, ViolationShowsSentenceFactsFaultsDiagramAndHowToSeeItAgain) {

@@ -59,7 +59,7 @@ PageJson page_verdict(const ReportInput& input, EventIndex noticed) {
                    {"check", printable(result.reason_check)},
                    {"message", printable(result.reason)},
                    {"reproduce", printable(input.reproduce)},
-                   {"report", printable_lines(render(input))},
+                   {"report", printable_lines(render(input, {.details = true}))},
                    {"event", number(noticed)},
                    {"checks", page_checks(input)}};
   verdict["details"] = {{"Run", printable(cast(input) + "; " + extent(input))},

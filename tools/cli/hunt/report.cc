@@ -429,13 +429,13 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
       const std::string file =
           shell_word(std::filesystem::proximate(found->reproducer_file).string());
       return {{fmt::format("{} shrink {} --out small.repro", context.called, file),
-               "leave out all that it does not need"}};
+               "remove what the failure does not need"}};
     }
     steps.push_back({fmt::format("{} run {} --seed {} --record run.repro", context.called,
                                  selection.arguments, seed_text(found->seed)),
-                     "write down what went wrong in a run"});
+                     "save a reproducer of the failing run"});
     steps.push_back({fmt::format("{} shrink run.repro --out small.repro", context.called),
-                     "leave out all that it does not need"});
+                     "remove what the failure does not need"});
     return steps;
   }
   const Scenario& scenario = hunt.selections.front().scenario;

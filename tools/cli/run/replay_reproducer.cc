@@ -95,7 +95,7 @@ std::vector<NextStep> next_steps_after(const Reproducer& reproducer, const std::
   std::vector<NextStep> next;
   if (!was_shrunk(reproducer.script)) {
     next.push_back({fmt::format("{} shrink {} --out small.repro", context.called, file),
-                    "leave out all that it does not need"});
+                    "remove what the failure does not need"});
   }
   if (!reproducer.check.empty())
     next.push_back({fmt::format("{} explain {}", context.called, file), "find out why it fails"});

@@ -90,7 +90,7 @@ void judge_gaps(const TestPlan& plan, TestResult& test) {
     test.gaps.push_back(gap);
     if (plan.gaps == GapPolicy::kWarn ||
         (plan.gaps == GapPolicy::kWarnOfCoverage && !can_be_declared(gap.kind))) {
-      test.warnings.push_back("no run failed, but the coverage has gaps: " + to_string(gap));
+      test.warnings.push_back("no run failed, but the test has gaps: " + to_string(gap));
     } else {
       failing.push_back(to_string(gap));
     }
@@ -98,7 +98,7 @@ void judge_gaps(const TestPlan& plan, TestResult& test) {
   if (failing.empty()) return;
   fail_test(
       test, TestOutcome::kGaps,
-      fmt::format("no run failed, but the coverage has gaps:\n  {}", join_with(failing, "\n  ")));
+      fmt::format("no run failed, but the test has gaps:\n  {}", join_with(failing, "\n  ")));
 }
 
 }  // namespace
