@@ -24,6 +24,8 @@ TEST(BadInput, UnknownNamesComeWithTheNearestOne) {
   expect_errors(Shell(),
                 {{"seedbed rnu kv/calm", "did you mean 'run'?"},
                  {"seedbed run kv/clam", "did you mean 'kv/calm'?"},
+                 {"seedbed run kv", "name one of the scenarios of 'kv': kv/"},
+                 {"seedbed hunt kv/", "kv/calm, "},
                  {"seedbed run calm", "did you mean 'kv/calm'?"},
                  {"seedbed run kv/calm --mutant kv.forgetfull", "did you mean 'kv.forgetful'?"},
                  {"seedbed run kv/calm --set workload.operatoins=5", "did you mean 'operations'?"},

@@ -12,6 +12,7 @@
 
 #include "sim/compose/project.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/history/formats/encoding.h"
 #include "sim/run/suggest.h"
 
@@ -71,6 +72,18 @@ ScenarioFile ScenarioFiles::find(const std::string& wanted) const {
 }
 
 void ScenarioFiles::unknown(const std::string& wanted) const {
+  const std::string system = wanted.ends_with('/') ? wanted : wanted + '/';
+  std::vector<std::string> names;
+  std::vector<std::string> of_system;
+  for (const ScenarioFile& file : all()) {
+    names.push_back(file.name);
+    if (file.name.starts_with(system)) of_system.push_back(file.name);
+  }
+  if (!of_system.empty()) {
+    throw ConfigError(fmt::format(
+        "name one of the scenarios of '{}': {}. `seedbed list scenarios {}` describes them", wanted,
+        join_with(of_system, ", "), system));
+  }
   std::error_code ignored;
   if (fs::is_directory(wanted, ignored)) {
     throw ConfigError(
@@ -79,8 +92,6 @@ void ScenarioFiles::unknown(const std::string& wanted) const {
   if (looks_like_a_path(wanted)) {
     throw ConfigError(fmt::format("{}: there is no such file (seedbed list scenarios)", wanted));
   }
-  std::vector<std::string> names;
-  for (const ScenarioFile& file : all()) names.push_back(file.name);
   throw ConfigError(unknown_name("scenario", wanted, names, "seedbed list scenarios"));
 }
 
