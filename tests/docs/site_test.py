@@ -57,6 +57,14 @@ class BuiltSite(unittest.TestCase):
         ]
         self.assertEqual(missing, [])
 
+    def test_llms_txt_has_a_summary_and_leads_to_the_markdown_of_the_pages(self) -> None:
+        text = (SITE / "llms.txt").read_text(encoding="utf-8")
+        self.assertRegex(text, r"\A# Seedbed\n\n> Seedbed .+\n\n## ")
+        pages = re.findall(r"^- \[.+?\]\((.+?)\): \S", text, re.MULTILINE)
+        self.assertLessEqual({"docs/concepts.md", "integrations/skills/seedbed/SKILL.md"}, {*pages})
+        for page in pages:
+            self.assertEqual((SITE / page).read_bytes(), (ROOT / page).read_bytes(), page)
+
 
 class Generator(unittest.TestCase):
     def setUp(self) -> None:

@@ -107,9 +107,9 @@ TEST_F(GoTest, AHuntThatShowsTooLittleFails) {
   expect(hunt("TestNothingJudges"), 1, {"4 of 4 runs were inconclusive", "has shown nothing"});
   expect(hunt("TestCheckerExaminesNothing"), 1, {"4 of 4 runs were inconclusive"});
   expect(hunt("TestSomeInconclusive"), 1, {"of 8 runs", "exceeds MaxInconclusivePercent"});
-  expect(hunt("TestGap"), 1, {"the coverage has gaps", "sometimes: rare"});
-  expect(hunt("TestGap", "SEEDBED_SEED=0x10"), 0, {"seeds 16..16", "the coverage has gaps"});
-  expect(hunt("TestAllowedGap"), 0, {"the coverage has gaps"});
+  expect(hunt("TestGap"), 1, {"the test has gaps", "sometimes: rare"});
+  expect(hunt("TestGap", "SEEDBED_SEED=0x10"), 0, {"seeds 16..16", "the test has gaps"});
+  expect(hunt("TestAllowedGap"), 0, {"the test has gaps"});
   expect(hunt("TestDefaultFaults"), 0, {"never fired"});
   const Ran quiet = shell_.run("cd first && ../hunts -test.run TestAllowedGap");
   expect(quiet, 0, {"TestAllowedGap: warning: ", "sometimes: rare"});

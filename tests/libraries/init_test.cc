@@ -50,6 +50,19 @@ TEST(Init, NamesTheCauseOfBadArguments) {
   }
 }
 
+TEST(Init, CopiesTheSkillIntoAProjectAndNeverReplacesIt) {
+  const UserShell shell;
+  const std::string copy = "shop/.agents/skills/seedbed/SKILL.md";
+  shell.write("shop/.agents/skills/other/SKILL.md", "mine");
+  EXPECT_TRUE(mentions(shell.run("seedbed init --template skill shop"), copy));
+  EXPECT_TRUE(shell.read(copy).starts_with("---\nname: seedbed\ndescription: "));
+  shell.write(copy, "edited");
+  const Ran again = shell.run("seedbed init --template skill shop");
+  EXPECT_EQ(again.code, 4);
+  EXPECT_TRUE(is_one_error(again.out, "exists, so nothing was written"));
+  EXPECT_EQ(shell.read(copy), "edited");
+}
+
 TEST(Init, CompletesLanguages) {
   EXPECT_EQ(UserShell().run("seedbed completion --words init --lang j").out, "java\njavascript\n");
 }

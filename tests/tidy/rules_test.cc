@@ -286,6 +286,8 @@ TEST(PageTitle, IsNeededOnceAndFirst) {
   EXPECT_EQ(check_page_title({"a.md", "text\n"}).size(), 1u);
   EXPECT_EQ(check_page_title({"a.md", "# A\n\n# B\n"}).size(), 1u);
   EXPECT_EQ(check_page_title({"a.md", "text\n# A\n"}).size(), 1u);
+  EXPECT_EQ(check_page_title({"a.md", "---\nname: a\n---\n# A\n"}).size(), 0u);
+  EXPECT_EQ(check_page_title({"a.md", "---\nname: a\n---\ntext\n"}).size(), 1u);
   EXPECT_EQ(check_page_title({"a.md", ""}).size(), 1u);
   EXPECT_EQ(check_page_title({"a.md", "# A\n\n```\n# comment\n```\n## B\n"}).size(), 0u);
 }

@@ -178,9 +178,14 @@ Findings check_page_title(const SourceFile& file) {
   if (!file.path.ends_with(".md")) return {};
   Findings findings;
   int number = 0, titles = 0;
-  bool in_code = false, seen_text = false;
+  bool in_code = false, seen_text = false, in_front_matter = false;
   for (const std::string_view line : lines(file.text)) {
     ++number;
+    // YAML between two lines of dashes may precede the title, as the format of skills demands.
+    if (in_front_matter || (number == 1 && line == "---")) {
+      in_front_matter = number == 1 || line != "---";
+      continue;
+    }
     if (line.starts_with("```")) in_code = !in_code;
     const bool title = !in_code && line.starts_with("# ");
     if (title && ++titles > 1) {

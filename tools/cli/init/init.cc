@@ -99,9 +99,30 @@ std::vector<std::string> next_commands(const Project& project, const std::string
   return commands;
 }
 
+// Copies the instructions for coding agents to where such agents look for skills.
+int copy_skill(const fs::path& root, const fs::path& project) {
+  const fs::path skills = project / ".agents/skills";
+  const fs::path file = (skills / "seedbed/SKILL.md").lexically_normal();
+  if (std::error_code ignored; fs::exists(file, ignored)) {
+    throw ConfigError(fmt::format(
+        "'{}' exists, so nothing was written: remove it to get a new copy", file.string()));
+  }
+  write_project(read_project(root / "integrations/skills", {}), skills);
+  Page page;
+  page.paragraph(0,
+                 "The file tells a coding agent how to test this project with Seedbed. If your "
+                 "agent reads skills from another folder, such as .claude/skills, move the folder "
+                 "`seedbed` there.");
+  page.blank();
+  page.verbatim("written", file.string());
+  fmt::print("{}", page.take());
+  return kExitExpected;
+}
+
 int create_project(const InitArguments& arguments, const Context& context) {
   if (arguments.folder.empty()) throw ConfigError("the name of the folder is empty");
   const fs::path root = data_root(context);
+  if (arguments.template_name == "skill") return copy_skill(root, arguments.folder);
   const Projects projects = projects_below(root);
   const std::string language =
       chosen_language(projects, arguments.template_name ? arguments.language.value_or("python")
@@ -111,8 +132,8 @@ int create_project(const InitArguments& arguments, const Context& context) {
   if (arguments.template_name && ((name != "application" && name != "server" && name != "store") ||
                                   !fs::is_directory(folder / name))) {
     throw ConfigError(
-        "the templates are 'application' in Python, 'server' in Python, Go and Java, and 'store' "
-        "in Python, Go and Rust");
+        "the templates are 'application' in Python, 'server' in Python, Go and Java, 'store' "
+        "in Python, Go and Rust, and 'skill'");
   }
   Project project;
   learn::read_message(folder / (name + ".textproto"), &project);
@@ -148,17 +169,20 @@ std::vector<std::string> project_languages(const Context& context) {
 
 void add_init(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<init::InitArguments>();
-  CLI::App& verb = add_verb(app, "init", "Write a small project that tests a service of its own",
-                            "  seedbed init --lang python\n"
-                            "  seedbed init --lang go bank\n"
-                            "  seedbed init --template application wallet");
+  CLI::App& verb =
+      add_verb(app, "init", "Write an example project with a bug, and a test that finds it",
+               "  seedbed init --lang python\n"
+               "  seedbed init --lang go bank\n"
+               "  seedbed init --template application wallet\n"
+               "  seedbed init --template skill");
   verb.add_option("FOLDER", arguments->folder,
                   "Where the project goes; no file there is replaced [the current folder]");
   verb.add_option("--lang", arguments->language, "cpp, go, java, javascript, python or rust")
       ->type_name("LANGUAGE");
   verb.add_option("--template", arguments->template_name,
                   "application: a service with a database and a Compose file; server: a server "
-                  "with its adapter; store: an embedded store with its adapter")
+                  "with its adapter; store: an embedded store with its adapter; skill: only the "
+                  "instructions for coding agents, in .agents/skills")
       ->type_name("NAME");
   verb.callback([=, &context] {
     *chosen = [=, &context] { return init::create_project(*arguments, context); };

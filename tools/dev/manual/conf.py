@@ -6,7 +6,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parent))
 
 project = "Seedbed"
-extensions = ["myst_parser", "navigation", "source_links"]
+extensions = ["myst_parser", "navigation", "source_links", "llms_txt"]
 root_doc = "README"
 include_patterns = [
     "README.md",
@@ -14,6 +14,7 @@ include_patterns = [
     "CONTRIBUTING.md",
     "docs/**.md",
     "exercises/*/README.md",
+    "integrations/skills/*/SKILL.md",
     "protocols/**.md",
     "results/*.md",
 ]

@@ -27,21 +27,24 @@ def toctree(entries: list[str], option: str = "") -> str:
     return "\n".join(["", "", "```{toctree}", ":hidden:", option, "", *entries, "```", ""])
 
 
-def toctrees_of_index(index: str) -> str:
-    trees = [toctree([INDEX])]
-    for section in index.split("\n## ")[1:]:
+def groups_of_index(app: Sphinx) -> dict[str, list[tuple[str, str]]]:
+    """Returns the title and the name of each page, under the headings of the index."""
+    groups = {}
+    for section in (app.srcdir / f"{INDEX}.md").read_text(encoding="utf-8").split("\n## ")[1:]:
         heading, _, body = section.partition("\n")
-        entries = []
-        for label, page in re.findall(r"\[([^\]]+)\]\(([^):]+)\.md\)", body):
-            title = " ".join(label.replace("`", "").split())
-            entries.append(f"{title} <{posixpath.normpath('docs/' + page)}>")
-        trees.append(toctree(entries, f":caption: {heading}"))
-    return "".join(trees)
+        groups[heading] = [
+            (" ".join(label.replace("`", "").split()), posixpath.normpath("docs/" + page))
+            for label, page in re.findall(r"\[([^\]]+)\]\(([^):]+)\.md\)", body)
+        ]
+    return groups
 
 
 def append_toctrees(app: Sphinx, page: str, source: list[str]) -> None:
     if page == app.config.root_doc:
-        source[0] += toctrees_of_index((app.srcdir / f"{INDEX}.md").read_text(encoding="utf-8"))
+        source[0] += toctree([INDEX])
+        for heading, pages in groups_of_index(app).items():
+            entries = [f"{title} <{name}>" for title, name in pages]
+            source[0] += toctree(entries, f":caption: {heading}")
     elif page in CHILDREN:
         source[0] += toctree([CHILDREN[page]], ":glob:")
 
