@@ -12,6 +12,7 @@
 
 #include "tests/docs/pages.h"
 #include "tests/docs/transcript.h"
+#include "tests/full_suite.h"
 #include "tests/pattern/pattern.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
@@ -109,8 +110,14 @@ TEST_P(Commands, PrintWhatThePageShows) {
       "'{2}/docs' '{2}/nodes' '{2}/tests' '{2}/scenarios' .",
       program("seedbed"), program(".."), repository());
   ASSERT_EQ(shell.run(link).code, 0);
+  // Each command has a shell of its own, so these lines restore its variables and its folder.
+  std::string prelude = R"(export PATH="$PWD/tools:$PATH" PYTHONPATH="$PWD/nodes/python"; )";
   for (const Transcript& transcript : transcripts(read(kRoot / GetParam()))) {
-    const Ran ran = shell.run(transcript.command);
+    if (transcript.is_for_full_suite && !is_full_suite()) return;
+    if (!transcript.prerequisite.empty() && shell.run(prelude + transcript.prerequisite).code != 0)
+      GTEST_SKIP() << "the rest of the page needs " << transcript.prerequisite;
+    const Ran ran = shell.run(prelude + transcript.command);
+    if (Regex(R"(cd \S+)").matches(transcript.command)) prelude += transcript.command + "; ";
     SCOPED_TRACE(fmt::format("$ {}\n{}{}", transcript.command, ran.out, ran.err));
     EXPECT_EQ(first_difference(transcript, ran.out), "");
     const bool shows_nothing =
@@ -143,6 +150,25 @@ TEST(Guide, ALineThatIsNotPrintedIsFound) {
   EXPECT_EQ(difference("one\nthree\n"), "three");
   EXPECT_EQ(difference("one\n"), "(nothing more)");
   EXPECT_EQ(difference("...\nthree\n...\ntwo 2.5 s\n"), "two 2.5 s");
+  EXPECT_EQ(difference("one\ntwo ... s\nthree\n"), "");
+  EXPECT_EQ(difference("one\ntwo ... ms\nthree\n"), "two ... ms");
+}
+
+TEST(Guide, NumbersVaryInOneBlockAndWordsInNone) {
+  const std::string block = "```console\n$ ls\ntook 2.5 s, hash 0x1f\n```\n";
+  const auto all = transcripts("<!-- numbers vary -->\n" + block + block);
+  EXPECT_EQ(first_difference(all.at(0), "took 1,200 s, hash 0xab\n"), "");
+  EXPECT_NE(first_difference(all.at(0), "took 2.5 ms, hash 0x1f\n"), "");
+  EXPECT_NE(first_difference(all.at(1), "took 1,200 s, hash 0xab\n"), "");
+}
+
+TEST(Guide, ConditionsApplyOnlyBelowTheirComments) {
+  const std::string block = "```console\n$ ls\n```\n";
+  const auto all = transcripts(block + "<!-- needs: go version -->\n<!-- full suite -->\n" + block);
+  EXPECT_EQ(all.at(0).prerequisite, "");
+  EXPECT_FALSE(all.at(0).is_for_full_suite);
+  EXPECT_EQ(all.at(1).prerequisite, "(go version)");
+  EXPECT_TRUE(all.at(1).is_for_full_suite);
 }
 
 TEST(Pages, EveryProtocolHasItsSection) {
