@@ -42,29 +42,51 @@ namespace seedbed {
 namespace {
 
 constexpr std::string_view kShortHelp =
-    R"(Seedbed runs real protocols over a simulated network, disks and clocks, injects
-faults by seed, and checks that the protocols keep their promises. The same seed
-gives the same run, always.
+    R"(Seedbed runs a distributed system on a simulated network, disks and clocks,
+injects faults, and checks the results. A scenario describes the test. A number,
+the seed, decides every random choice, so you can repeat a run that fails.
 
-Three commands to try:
-  {0} list                          what there is
-  {0} run SCENARIO                  run it once, with a fresh seed
-  {0} hunt SCENARIO --seeds 1000    look for a seed that breaks it
-
+Commands to try:
+  {0} list scenarios                list the scenarios
+  {0} run SCENARIO                  run one of them with a random seed
+  {0} hunt SCENARIO --seeds 1000    search for a seed that fails
+{1}
 More: {0} help, and {0} help COMMAND.
 )";
 
-constexpr std::string_view kFooter = R"(Exit codes:
-  0  the verdict is the expected one     5  nothing matched
-  1  it is another definite one          6  nondeterminism
-  2  inconclusive                        7  a hunt found nothing, and was too
-  3  internal error                         short to reach every fault
-  4  wrong arguments or bad input        130  interrupted
+constexpr const char* kShortHelpOnOwnPrograms =
+    R"(  seedbed init --lang python demo       create a sample project with a test
+  seedbed hunt compose.yaml             test your application under faults
+  seedbed exec --seeds 200 -- COMMAND   make a flaky test fail repeatably
+)";
 
-Examples:
-  {0} list scenarios
-  {0} run raft/partitions --seed 42 --trace failure.trace
-  {0} hunt raft/partitions --seeds 1000 --json)";
+constexpr std::string_view kFooter = R"(Examples:
+  # Run a scenario once, and then search 1000 seeds for a failure.
+  seedbed list scenarios
+  seedbed run {0} --seed 42
+  seedbed hunt {0} --seeds 1000
+{1}
+Exit codes:
+  0    success: every run had the verdict that its scenario expects
+  1    a run had another verdict, such as a violation; diff: the runs differ
+  2    inconclusive: a limit was reached, or too little happened to judge
+  3    an internal error, or the results could not be written
+  4    wrong arguments or bad input
+  5    nothing to list, show or explain, or a reproducer no longer fits
+  6    nondeterminism: two runs of one seed differed
+  7    no run failed, but the test is incomplete: it has a gap (such as a fault
+       that never fired), a shard is missing, or `test` ran out of time
+  130  interrupted
+{2}
+`seedbed help COMMAND` shows a command's options, with defaults in [brackets].)";
+
+constexpr const char* kExamplesOfOwnPrograms =
+    R"(  # Create a sample application, and test its Compose file under faults.
+  seedbed init --template application wallet
+  seedbed hunt wallet/compose.yaml --explorer auto --time 10m --fail-fast
+  # Find a seed with which a flaky test fails every time.
+  seedbed exec --seeds 200 -- pytest -k test_queue
+)";
 
 // Prints everything that was held back. A full disk must not look like success.
 void flush_results() {
@@ -92,35 +114,44 @@ bool is_seedbed_with(std::string_view name, const Context& context) {
           std::any_of(others.begin(), others.end(), is_named));
 }
 
+std::string program_description(const Context& context) {
+  return fmt::format(
+      "{} runs a distributed system on a simulated network, disks and clocks, injects faults, and "
+      "checks the results. A scenario describes the test. A number, the seed, decides every random "
+      "choice, so you can repeat a run that fails.{}",
+      context.program.name,
+      if_runs_programs(context,
+                       " You can test your own application or server, repeat a flaky test, or "
+                       "study built-in systems such as Raft."));
+}
+
+std::string program_footer(const Context& context) {
+  return fmt::format(
+      kFooter, is_seedbed_with("raft", context) ? "raft/partitions" : "SCENARIO",
+      if_runs_programs(context, kExamplesOfOwnPrograms),
+      if_runs_programs(context,
+                       "  `exec` and `maelstrom` have exit codes of their own: see their help.\n"));
+}
+
 class CommandLine {
  public:
   CommandLine(int argc, char** argv, const Context& context)
-      : arguments_(argv + 1, argv + argc), context_(context), app_("", context.program.name) {
-    app_.description(fmt::format(
-        "{} runs protocols over a simulated world, breaks things by seed, and checks promises.",
-        context.program.name));
+      : arguments_(argv + 1, argv + argc),
+        context_(context),
+        app_(program_description(context), context.program.name) {
     app_.require_subcommand(0, 1);
-    app_.footer(fmt::format(kFooter, context.program.name));
-    app_.set_version_flag("--version", version_line(context.program));
-    app_.formatter(help_formatter());
-    for (const auto add :
-         {add_list,    add_run,    add_play,   add_hunt,    add_test,    add_merge,
-          add_compare, add_choose, add_replay, add_shrink,  add_explain, add_regress,
-          add_pack,    add_check,  add_show,   add_state,   add_analyze, add_diff,
-          add_export,  add_serve,  add_init,   add_compose, add_learn,   add_completion}) {
-      add(app_, context_, &chosen_);
-    }
-    if (is_seedbed_with("servers", context)) add_exec(app_, context_, &chosen_, exec_command_);
-    // Only listed here. Seedbed's own main() runs it, because it needs a protocol's code.
-    if (is_seedbed_with("maelstrom", context))
-      app_.add_subcommand("maelstrom", "Test a program with Maelstrom's own command line");
-    app_.add_subcommand("help", "Explain a command: its arguments, options and examples")
-        ->add_option("COMMAND", "One of those above");
+    app_.set_help_flag("-h,--help", "Show this help");
+    app_.set_version_flag("--version", version_line(context.program))
+        ->description("Show the version");
+    app_.formatter(help_formatter(context.program.name));
+    add_verbs();
+    app_.footer(program_footer(context));  // after the verbs, which would inherit it
   }
 
   int execute(Relaunch& relaunch) {
     if (arguments_.empty()) {
-      fmt::print(kShortHelp, context_.program.name);
+      fmt::print(kShortHelp, context_.program.name,
+                 if_runs_programs(context_, kShortHelpOnOwnPrograms));
       return kExitExpected;
     }
     if (arguments_.size() > 1 && arguments_[0] == "completion" && arguments_[1] == "--words") {
@@ -155,6 +186,31 @@ class CommandLine {
   }
 
  private:
+  // The help lists the verbs in this order. A new verb inherits the present group of `app_`.
+  void add_verbs() {
+    const auto add = [&](auto... adders) { (adders(app_, context_, &chosen_), ...); };
+    app_.group("First steps");
+    add(add_list, add_run, add_play, add_init, add_learn);
+    app_.group("Find bugs");
+    add(add_hunt);
+    if (is_seedbed_with("servers", context_)) add_exec(app_, context_, &chosen_, exec_command_);
+    add(add_test, add_merge, add_check);
+    // Only listed here. Seedbed's own main() runs it, because it needs a protocol's code.
+    if (is_seedbed_with("maelstrom", context_))
+      app_.add_subcommand("maelstrom", "Test a program with Maelstrom's workloads and options");
+    app_.group("Reproduce a failure");
+    add(add_replay, add_shrink, add_regress, add_pack);
+    app_.group("Understand a run");
+    add(add_explain, add_show, add_state, add_diff, add_analyze, add_export);
+    app_.group("Compare systems");
+    add(add_compare, add_choose);
+    app_.group("Other commands");
+    add(add_compose, add_serve, add_completion);
+    add_verb(app_, "help", "Show the arguments, options and examples of a command",
+             "  seedbed help hunt")
+        .add_option("COMMAND", "The command to describe; without it, all commands are listed");
+  }
+
   void require_known_verb() const {
     const std::string& first = arguments_.front();
     if (first.starts_with("-")) return;
@@ -253,15 +309,16 @@ ScenarioFiles Context::scenario_files(const std::optional<std::string>& replacem
 
 CLI::App& add_verb(CLI::App& app, const std::string& name, const std::string& what,
                    const std::string& examples) {
-  CLI::App& verb = *app.add_subcommand(name, what);
-  std::string footer = "Examples:\n" + examples;
-  constexpr std::string_view kName = "seedbed";
-  for (size_t at = footer.find(kName); at != std::string::npos;
-       at = footer.find(kName, at + app.get_name().size())) {
-    footer.replace(at, kName.size(), app.get_name());
-  }
-  verb.footer(footer);
-  return verb;
+  return *app.add_subcommand(name, what)->footer("Examples:\n" + examples);
+}
+
+void add_details_flag(CLI::App& verb, bool& details) {
+  verb.add_flag("--details", details,
+                "Also show the timeline, what each check examined, and the probes");
+}
+
+std::string if_runs_programs(const Context& context, const std::string& text) {
+  return is_seedbed_with("servers", context) ? text : "";
 }
 
 int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protocols,

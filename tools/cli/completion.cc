@@ -196,7 +196,7 @@ int complete(const Words& words, const CLI::App& app, const Context& context) {
 void add_completion(CLI::App& app, const Context& context, Command* chosen) {
   auto shell = std::make_shared<std::string>();
   CLI::App& verb =
-      add_verb(app, "completion", "Print a script with which a shell completes commands",
+      add_verb(app, "completion", "Print a script for tab completion in bash, zsh or fish",
                "  eval \"$(seedbed completion bash)\"\n"
                "  eval \"$(seedbed completion zsh)\"\n"
                "  seedbed completion fish | source");

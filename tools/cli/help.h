@@ -9,8 +9,9 @@
 
 namespace seedbed {
 
-// The formatter of the top-level command. Subcommands inherit it.
-std::shared_ptr<CLI::Formatter> help_formatter();
+// The formatter of the top-level command. Subcommands inherit it. It writes `program` in place of
+// `seedbed` in the commands that descriptions and examples quote.
+std::shared_ptr<CLI::Formatter> help_formatter(const std::string& program = "seedbed");
 
 // Formats "seedbed: error: ...", wrapped to `columns`, or on one line if `columns` is 0. Commands
 // in parentheses are never split.

@@ -208,21 +208,25 @@ int list(const ListArguments& arguments, const Context& context) {
 
 void add_list(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<ListArguments>();
-  CLI::App& verb = add_verb(app, "list", "Show what there is",
-                            "  seedbed list\n"
-                            "  seedbed list mutants raft\n"
-                            "  seedbed list scenarios --json");
+  CLI::App& verb =
+      add_verb(app, "list", "List the systems, scenarios, faults, checks or planted bugs",
+               "  seedbed list\n"
+               "  seedbed list scenarios raft\n"
+               "  seedbed list mutants raft\n"
+               "  seedbed list faults --json");
   verb.add_option(
       "WHAT", arguments->what,
-      fmt::format("{}, syscalls, or findings (of a store of hunts);\nwithout it an overview",
+      fmt::format("One of {}, syscalls and findings. Mutants are planted bugs, levels are "
+                  "isolation levels, and findings are the failures of earlier hunts [an overview]",
                   join_with(catalogue_names(), ", ")));
   verb.add_option("FILTER", arguments->filter,
-                  "Only what has this text in it, or is of this protocol");
-  verb.add_option("--scenarios", arguments->directory, "Look up scenarios there, and nowhere else")
+                  "List only the entries of this protocol, or those that contain this text");
+  verb.add_option("--scenarios", arguments->directory, "Look up the names of scenarios only in DIR")
       ->type_name("DIR");
-  verb.add_option("--store", arguments->store, "Whose findings [where hunts keep theirs]")
+  verb.add_option("--store", arguments->store,
+                  "Read the findings from this store [the default store of hunt]")
       ->type_name("FILE");
-  verb.add_flag("--json", arguments->json, "A JSON array of objects on stdout");
+  verb.add_flag("--json", arguments->json, "Print the list as a JSON array of objects");
   verb.callback([=, &context] { *chosen = [=, &context] { return list(*arguments, context); }; });
 }
 

@@ -8,26 +8,30 @@ namespace seedbed {
 
 void add_pack(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<PackArguments>();
-  CLI::App& verb =
-      add_verb(app, "pack", "Put a reproducer of your programs and all that it reads in one file",
-               "  seedbed exec --seeds 1 --record flaky.repro -- sh -c 'exit 1'\n"
-               "  seedbed pack flaky.repro\n"
-               "  seedbed replay flaky.bundle");
+  CLI::App& verb = add_verb(
+      app, "pack",
+      "Bundle a reproducer with your programs, for another machine\n"
+      "The bundle is one file with the reproducer, the programs, and the files that the run reads.",
+      if_runs_programs(
+          context, "  seedbed exec --seeds 200 --record flaky.repro -- pytest -k test_queue\n") +
+          "  seedbed pack flaky.repro\n"
+          "  seedbed replay flaky.bundle");
   verb.add_option("FILE", arguments->reproducer, "A reproducer that fails on this machine")
       ->required();
-  verb.add_option("--out", arguments->out, "Write the bundle there [FILE, ending in .bundle]")
+  verb.add_option("--out", arguments->out,
+                  "Write the bundle to FILE [the reproducer's name, ending in .bundle]")
       ->type_name("FILE");
-  verb.add_option("--include", arguments->included,
-                  "Pack this file or folder too, such as the sources for\n"
-                  "the debugger; may be given several times")
+  verb.add_option(
+          "--include", arguments->included,
+          "Also pack this file or folder, such as sources for the debugger; may be repeated")
       ->type_name("PATH")
       ->allow_extra_args(false);
   verb.add_option("--allow", arguments->allowed,
-                  "Pack this key, dot file or secret variable if the run\n"
-                  "reads it; may be given several times")
+                  "Allow this key file, dot file or secret variable into the bundle if the run "
+                  "reads it; may be repeated")
       ->type_name("PATH|NAME")
       ->allow_extra_args(false);
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return pack_reproducer(*arguments, context); }; });
 }

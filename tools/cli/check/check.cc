@@ -24,6 +24,7 @@ struct CheckArguments {
   std::optional<std::string> time;
   std::optional<std::string> file;
   std::optional<std::string> certificate;  // to be verified
+  bool details = false;
   HistoryCheckOptions options;
 };
 
@@ -46,7 +47,8 @@ int check_trace(const HistoryFile& file, const CheckArguments& arguments, const 
     fmt::print("{}", result_text(recorded.scenario, result,
                                  {.events = log.events(),
                                   .trace_path = shell_word(file.path()),
-                                  .script = recorded.script ? &*recorded.script : nullptr},
+                                  .script = recorded.script ? &*recorded.script : nullptr,
+                                  .details = arguments.details},
                                  context));
   }
   page.write(
@@ -122,7 +124,50 @@ int check(CheckArguments arguments, const Context& context) {
   // Of a run all checks of its scenario are asked, unless a model is.
   const bool all = file.is_trace() && !options.format && !options.model && !options.consistency;
   if (all) expect_nothing_about_histories(options);
+  if (!all && arguments.details)
+    throw ConfigError("--details: needs a trace, without --model, --consistency or --format");
   return all ? check_trace(file, arguments, context) : check_history(file, options, context);
+}
+
+void add_history_options(CLI::App& verb, HistoryCheckOptions& options) {
+  start_group(verb, "What to check");
+  verb.add_option("--model", options.model,
+                  "The kind of object that the operations act on (seedbed list models) [inferred "
+                  "from the operations]")
+      ->type_name("MODEL");
+  verb.add_option(
+          "--consistency", options.consistency,
+          "linearizable, sequential, staleness (measures how far reads lag), or an isolation level "
+          "(seedbed list levels) [linearizable; for transactions strict-serializable]")
+      ->type_name("PROMISE");
+  verb.add_option("--max-versions", options.max_versions,
+                  "For staleness: each read must return one of the last K values")
+      ->type_name("K");
+  verb.add_option("--max-staleness", options.max_staleness,
+                  "For staleness: each read may lag by at most this time, such as 50ms")
+      ->type_name("DURATION");
+  verb.add_flag("--allow-negative-balances", options.negative_balances,
+                "For a bank: accept balances below zero");
+  start_group(verb, "How to read a history");
+  verb.add_option("--format", options.format,
+                  "The format of the history (seedbed list formats) [detected from its content]")
+      ->type_name("FORMAT");
+  verb.add_option(
+          "--initial", options.initial,
+          "The initial value of each object, or nil for none [the convention of the format]")
+      ->type_name("VALUE");
+  verb.add_option("--nil-read", options.nil_read,
+                  "What a read of nil means: nothing (the object had no value) or unknown (the "
+                  "result was not recorded)")
+      ->type_name("MEANING");
+  verb.add_option("--failed-cas", options.failed_cas,
+                  "What a failed compare-and-set means: mismatch (the value differed) or no-effect "
+                  "(only that nothing changed)")
+      ->type_name("MEANING");
+  verb.add_option("--order", options.order,
+                  "What orders the events: lines (their position in the file) or times (their "
+                  "timestamps) [lines; both are checked if they disagree]")
+      ->type_name("ORDER");
 }
 
 }  // namespace
@@ -131,7 +176,11 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<CheckArguments>();
   HistoryCheckOptions& options = arguments->options;
   CLI::App& verb =
-      add_verb(app, "check", "Judge a recorded run, or anybody's history, without running anything",
+      add_verb(app, "check",
+               "Check a recorded trace, or a history from a tool such as Jepsen\n"
+               "A history lists the operations of clients and their results. It is checked against "
+               "a consistency condition. A trace gets all checks of its scenario, unless you name "
+               "a model or a condition. The system itself is not run.",
                "  seedbed run raft/partitions --seed 42 --trace partitions.trace\n"
                "  seedbed check partitions.trace\n"
                "  seedbed check history.edn --initial 0 --json\n"
@@ -141,53 +190,30 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed check partitions.trace --consistency staleness --max-staleness 50ms\n"
                "  seedbed check --verify queue.cert");
   verb.add_option("FILE", arguments->file,
-                  "A trace (run --trace), or a history in any\nformat of 'list formats'; gzip is "
-                  "unpacked,\nand - is standard input");
-  verb.add_option("--model", options.model,
-                  "Judge by this model, one of 'list models'\n[the one that fits]")
-      ->type_name("MODEL");
-  verb.add_option(
-          "--consistency", options.consistency,
-          "linearizable, sequential, or staleness,\nwhich measures reads; or one of 'list\nlevels' "
-          "[linearizable; of transactions\nstrict-serializable]")
-      ->type_name("PROMISE");
-  verb.add_option("--max-versions", options.max_versions,
-                  "Of staleness: a read must find one of the\nlast K values")
-      ->type_name("K");
-  verb.add_option("--max-staleness", options.max_staleness,
-                  "Of staleness: a read must find what was\nthere at most so long ago, as in 50ms")
-      ->type_name("DURATION");
+                  "A trace from `run --trace`, or a history (seedbed list formats). It may be "
+                  "compressed with gzip, and - reads stdin");
+  add_history_options(verb, options);
+  start_group(verb, "Limits");
   verb.add_option(
           "--steps", options.effort.steps,
-          "Give up after so many steps of a search\n[a second's, or some for each operation]")
+          "Give up the search after N steps [about a second's worth; more for a long history]")
       ->type_name("N");
   verb.add_option("--time", arguments->time,
-                  "Processor time for the search, if it needs it, as in 30s")
+                  "Let an undecided search use this much processor time, such as 30s")
       ->type_name("DURATION");
-  verb.add_option("--certificate", options.certificate, "Write a proof of the verdict there")
-      ->type_name("FILE");
-  verb.add_option("--html", options.html, "Write a page that shows the run or history there")
+  start_group(verb, "Certificates");
+  verb.add_option("--certificate", options.certificate,
+                  "Write a certificate, a proof of the verdict, to FILE")
       ->type_name("FILE");
   verb.add_option("--verify", arguments->certificate,
-                  "Prove this certificate again, from the history\nthat it names, or from FILE")
+                  "Verify a certificate against the history that it names, or against FILE")
       ->type_name("CERT");
-  verb.add_option("--format", options.format, "Of a history [detected from its content]")
-      ->type_name("FORMAT");
-  verb.add_option(
-          "--initial", options.initial,
-          "What objects hold at first, nil for nothing\n[as the format's own tools have it]")
-      ->type_name("VALUE");
-  verb.add_option("--nil-read", options.nil_read, "What a read of nil found: nothing, or unknown")
-      ->type_name("MEANING");
-  verb.add_option("--failed-cas", options.failed_cas,
-                  "What a failed cas tells: mismatch, or no-effect")
-      ->type_name("MEANING");
-  verb.add_option("--order", options.order,
-                  "What gives the order of events: lines, or\ntimes [lines]")
-      ->type_name("ORDER");
-  verb.add_flag("--allow-negative-balances", options.negative_balances,
-                "Of a bank: an account may hold less than nothing");
-  verb.add_flag("--json", options.json, "One JSON object on stdout");
+  start_group(verb, "Output");
+  add_details_flag(verb, arguments->details);
+  verb.add_flag("--json", options.json, "Print the result as one JSON object");
+  verb.add_option("--html", options.html, "Write an HTML page of the run or history to FILE")
+      ->type_name("FILE");
+  verb.get_option("--details")->excludes("--verify");
   verb.callback([=, &context] { *chosen = [=, &context] { return check(*arguments, context); }; });
 }
 

@@ -58,16 +58,17 @@ int answer_question(const ChooseArguments& arguments, const Context& context) {
 }
 
 void add_requirements(CLI::App& verb, Requirements& needs) {
-  verb.add_flag("--transactions", needs.transactions, "Need transactions over several keys");
-  verb.add_flag("--sql", needs.sql, "Need SQL");
-  verb.add_flag("--available", needs.available, "Need answers on both sides of a partition");
-  verb.add_flag("--caching", needs.caching, "Need a cache");
-  verb.add_flag("--streaming", needs.streaming, "Need a stream of changes");
-  verb.add_flag("--replay", needs.replay, "Need to rebuild state from past events");
+  verb.add_flag("--transactions", needs.transactions, "Require transactions over several keys");
+  verb.add_flag("--sql", needs.sql, "Require SQL");
+  verb.add_flag("--available", needs.available,
+                "Require answers on both sides of a network partition");
+  verb.add_flag("--caching", needs.caching, "Require a cache");
+  verb.add_flag("--streaming", needs.streaming, "Require a stream of changes");
+  verb.add_flag("--replay", needs.replay, "Require that state can be rebuilt from past events");
   verb.add_flag("--allow-stale-reads", needs.allows_stale_reads,
-                "A read may miss an acknowledged write for a while");
+                "Accept that a read may miss an acknowledged write for a while");
   verb.add_flag("--allow-lost-writes", needs.allows_lost_writes,
-                "An acknowledged write may be lost; includes stale reads");
+                "Accept that an acknowledged write may be lost; implies --allow-stale-reads");
 }
 
 }  // namespace
@@ -75,22 +76,26 @@ void add_requirements(CLI::App& verb, Requirements& needs) {
 
 void add_choose(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<choose::ChooseArguments>();
-  CLI::App& verb = add_verb(app, "choose", "Name an approach for your requirements, with evidence",
-                            "  seedbed choose --transactions --sql\n"
-                            "  seedbed choose --available --allow-stale-reads --max-latency 30ms\n"
-                            "  seedbed choose --caching --set network.latency_mean_us=5000 --json");
+  CLI::App& verb =
+      add_verb(app, "choose", "Recommend a design for your requirements, with measurements",
+               "  seedbed choose --transactions --sql\n"
+               "  seedbed choose --available --allow-stale-reads --max-latency 30ms\n"
+               "  seedbed choose --caching --set network.latency_mean_us=5000 --json");
+  start_group(verb, "Requirements");
   choose::add_requirements(verb, arguments->requirements);
   verb.add_option("--max-latency", arguments->max_latency,
-                  "A bound on the 99th percentile of latency without faults, as in 20ms")
+                  "The highest acceptable 99th percentile of latency without faults, such as 20ms")
       ->type_name("TIME");
-  verb.add_option("--seeds", arguments->seeds, "How many, or a range such as 1000..1999 [10]")
+  start_group(verb, "Measurement");
+  verb.add_option("--seeds", arguments->seeds, "Run the seeds 1 to N, or A to B [10]")
       ->type_name("N|A..B");
-  verb.add_option("--set", arguments->settings,
-                  "Change the network, disks, workload or faults of every candidate; may be given "
-                  "several times")
+  verb.add_option(
+          "--set", arguments->settings,
+          "Change the network, disks, workload or faults of every candidate; may be repeated")
       ->type_name("PATH=VALUE")
       ->allow_extra_args(false);
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  start_group(verb, "Output");
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   verb.callback([=, &context] {
     *chosen = [=, &context] { return choose::answer_question(*arguments, context); };
   });

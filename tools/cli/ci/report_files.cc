@@ -17,12 +17,11 @@
 namespace seedbed {
 
 void ReportArguments::add_to(CLI::App& verb) {
-  verb.add_option("--junit", junit, "Write the results there for a build server")
-      ->type_name("FILE");
-  verb.add_option("--sarif", sarif, "Write the findings there as SARIF 2.1.0")->type_name("FILE");
+  verb.add_option("--junit", junit, "Write the results to FILE as JUnit XML")->type_name("FILE");
+  verb.add_option("--sarif", sarif, "Write the findings to FILE as SARIF 2.1.0")->type_name("FILE");
   verb.add_option("--annotations", annotations,
-                  "Write the findings there as commands that a step of\n"
-                  "GitHub Actions prints to get annotations")
+                  "Write the findings to FILE as workflow commands of GitHub Actions. Print the "
+                  "file in a step to get annotations")
       ->type_name("FILE");
 }
 

@@ -24,25 +24,29 @@
 namespace seedbed {
 
 void SelectionArguments::add_to(CLI::App& verb) {
-  verb.add_option("--mutant", mutant, "Switch this planted bug on (seedbed list mutants)")
-      ->type_name("NAME");
   verb.add_option("--set", settings,
-                  "Change a field of the scenario, as in workload.operations=50;\n"
-                  "may be given several times (seedbed list options)")
+                  "Change a field of the scenario, as in workload.operations=50; may be repeated "
+                  "(seedbed list options)")
       ->type_name("PATH=VALUE")
       ->allow_extra_args(false);
-  verb.add_option("--command", command, "Each server is this program, in any language")
+  verb.add_option("--mutant", mutant, "Switch on a planted bug (seedbed list mutants)")
+      ->type_name("NAME");
+  verb.add_option("--command", command, "Run this program, written in any language, as each server")
       ->type_name("PROGRAM");
-  verb.add_option("--level", level, "How to run the program: auto, supervised or unmodified")
+  verb.add_option("--level", level,
+                  "The supervision mode of programs: supervised (intercept their system calls), "
+                  "unmodified (do not), or auto (supervise unless they use Seedbed's node library) "
+                  "[the scenario's, or auto]")
       ->type_name("LEVEL");
-  verb.add_flag("--real-time", real_time, "Run the program in real time; not reproducible");
-  verb.add_option("--scenarios", directory, "Look up scenarios there, and nowhere else")
+  verb.add_flag("--real-time", real_time,
+                "Run the program in real time. Such a run cannot be reproduced");
+  verb.add_option("--scenarios", directory, "Look up the names of scenarios only in DIR")
       ->type_name("DIR");
 }
 
 void SelectionArguments::add_clients_only_to(CLI::App& verb) {
   verb.add_flag("--clients-only", clients_only,
-                "Use only the checks that go by what clients can see\n(seedbed list checks)");
+                "Use only the checks that judge what clients saw (seedbed list checks)");
 }
 
 namespace {

@@ -67,7 +67,7 @@ void add_waits(Json& json, const ReportInput& input) {
 std::string result_text(const Scenario& scenario, const RunResult& result, const ReportFacts& facts,
                         const Context& context) {
   return render(report_input(scenario, result, facts, context),
-                {.colour = context.terminal.colour}) +
+                {.colour = context.terminal.colour, .details = facts.details}) +
          expectation_text(scenario, result);
 }
 

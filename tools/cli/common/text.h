@@ -30,6 +30,7 @@ struct ReportFacts {
   const ReportInput* small = nullptr;
   bool reproducible = true;
   const run::Script* script = nullptr;  // the script that the run followed, if any
+  bool details = false;                 // --details
 };
 
 // The input of a report about a run of the resolved `scenario`. It refers to the arguments.

@@ -9,7 +9,10 @@ namespace seedbed {
 
 void add_compose(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<ComposeArguments>();
-  CLI::App& verb = add_verb(app, "compose", "Print the scenario that Compose files stand for",
+  CLI::App& verb = add_verb(app, "compose",
+                            "Translate Compose files into a scenario, and print it\n"
+                            "Use this command to inspect or edit the translation. run, hunt and "
+                            "test read a Compose file directly.",
                             "  seedbed compose compose.yaml\n"
                             "  seedbed compose compose.yaml test.yaml > app.textproto\n"
                             "  seedbed compose compose.yaml --json");

@@ -5,14 +5,13 @@
 namespace seedbed {
 
 void CoverageArguments::add_to(CLI::App& verb) {
-  verb.add_flag("--coverage", summary, "Say how much of each program's code has run");
-  verb.add_option("--lcov", lcov, "Write the coverage of lines and functions there, as LCOV")
+  verb.add_flag("--coverage", summary, "Report how much of each program's code ran");
+  verb.add_option("--lcov", lcov, "Write line and function coverage to FILE in the LCOV format")
       ->type_name("FILE");
   verb.add_flag("--uncovered", uncovered, "List the functions that never ran");
   verb.add_option("--cover", binaries,
-                  "Measure this program or library; may have wildcards, and\n"
-                  "be given several times [all but the system's libraries,\n"
-                  "shell tools and interpreters]")
+                  "Measure this program or library; may contain wildcards, and may be repeated "
+                  "[all except the system's libraries, shell tools and interpreters]")
       ->type_name("BINARY")
       ->allow_extra_args(false);
 }

@@ -8,55 +8,91 @@
 namespace seedbed {
 namespace {
 
-void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
-  const auto add = [&](const char* name, auto& value, const char* type, const char* what) {
+constexpr const char* kExecExitCodes = R"(
+
+Exit codes:
+  A search exits with 0 if all seeds passed, 1 if one failed, 2 if it was
+  inconclusive, and 6 if a seed both passed and failed. A single run exits with
+  the command's status, with 124 after a deadlock or at a limit, with 125 if it
+  was inconclusive, and with 128+N if signal N killed the command. Wrong
+  arguments give 4, and an internal error gives 3.)";
+
+// Returns a function that adds an option with one value to `verb`.
+auto exec_option_adder(CLI::App& verb) {
+  return [&verb](const char* name, auto& value, const char* type, const char* what) {
     verb.add_option(name, value, what)->type_name(type)->allow_extra_args(false);
   };
+}
+
+// The options that choose which runs are made.
+void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
+  const auto add = exec_option_adder(verb);
   verb.add_option("COMMAND", arguments.command,
                   "A program and its arguments, after --. The files that it writes are discarded "
                   "after each run");
-  add("--seed", arguments.seed, "N", "Run once, and pass on the output and the exit status [1]");
-  add("--replay", arguments.replay, "FILE", "The same for a reproducer; COMMAND may be left out");
-  add("--seeds", arguments.hunt.seeds, "N|A..B", "Hunt for a failure among these seeds");
-  add("--time", arguments.hunt.time, "D", "Hunt for so long; without --seeds, among fresh seeds");
-  verb.add_flag("--suite", arguments.suite,
-                "COMMAND runs tests of Go, Rust, pytest or GoogleTest: hunt in each of them, and "
-                "rank those that fail. --time is for all, --seeds for each [20]. If the runner is "
-                "not recognised, write --suite=go, cargo, rust, pytest or gtest");
-  add("--shard", arguments.hunt.shard, "K/N", "Run the K-th of N parts of a suite's tests");
-  add("--junit", arguments.hunt.reports.junit, "FILE",
-      "Write a suite's results there for a build server");
-  add("--workers", arguments.hunt.workers, "W", "Processes that run seeds [one for each core]");
+  start_group(verb, "Search for a failure");
+  add("--seeds", arguments.hunt.seeds, "N|A..B",
+      "Run the seeds 1 to N, or A to B, until one fails");
+  add("--time", arguments.hunt.time, "D",
+      "Search for this long, such as 30s or 5m. Without --seeds, run new seeds until then");
   add_switch(verb, arguments.keep_going, {"--keep-going", "--fail-fast"},
              "Run all seeds, and count those that fail");
-  add("--shrink-time", arguments.hunt.shrink_time, "D",
-      "Shrink and explain a failure for about so long [30s]");
-  add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
-             "Show the failing seed as it is");
+  add("--workers", arguments.hunt.workers, "W",
+      "Run seeds in W processes at once [one for each core]");
+  add("--twice", arguments.hunt.twice, "PERMILLE",
+      "Run this many of every 1000 seeds twice, to detect nondeterminism [0]");
   add("--record", arguments.record, "FILE",
-      "Write the reproducer there; for a suite, a folder [under TMPDIR]");
-  add("--twice", arguments.hunt.twice, "PERMILLE", "Run that many seeds in a thousand twice [0]");
-  add("--time-limit", arguments.time_limit, "D", "Virtual time of one run [15m]");
-  add("--step-limit", arguments.step_limit, "D", "Processor time between two waits [2m]");
-  add("--run-timeout", arguments.hunt.run_timeout, "D", "Processor time of a run in a hunt [1h]");
-  add("--memory-limit,--run-memory", arguments.memory_limit, "SIZE",
-      "Resident memory of one run [16g]");
-  add("--output-limit", arguments.output_limit, "SIZE", "Output of one run [256m]");
+      "Write the reproducer to FILE, which with --suite is a folder [under TMPDIR]");
+  add("--shrink-time", arguments.hunt.shrink_time, "D",
+      "Spend about this long on shrinking and explaining a failure [30s]");
+  add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
+             "Report the failing seed without shrinking it");
+  start_group(verb, "Repeat one run");
+  add("--seed", arguments.seed, "N",
+      "Run once with this seed, and pass on the command's output and exit status [1]");
+  add("--replay", arguments.replay, "FILE",
+      "Repeat the run of a reproducer or bundle; COMMAND may be left out");
+  start_group(verb, "Test suites");
+  verb.add_flag("--suite", arguments.suite,
+                "Search in each test that COMMAND runs, and rank the flaky ones. --time is for all "
+                "tests together, and --seeds for each [20]. If the test runner is not recognised, "
+                "write --suite=go, cargo, rust, pytest or gtest");
+  add("--shard", arguments.hunt.shard, "K/N", "Run only part K of N of the suite's tests");
+  add("--junit", arguments.hunt.reports.junit, "FILE",
+      "Write the suite's results to FILE as JUnit XML");
+}
+
+void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
+  const auto add = exec_option_adder(verb);
+  start_group(verb, "Files and environment");
   add("--stdin", arguments.input, "FILE",
-      "The input of each run; - reads stdin to its end [stdin if it is a file, or else nothing]");
+      "Give each run this input; - reads all of stdin first [stdin if it is a regular file, "
+      "otherwise no input]");
   add("--write-back", arguments.write_back, "PATH",
-      "Keep what the shown run writes at or below PATH; may be given several times");
+      "Keep the files that the reported run writes at or below PATH; may be repeated");
   add("--shared-path", arguments.shared_paths, "PATH",
-      "Let all runs change the real files at or below PATH; may be given several times");
+      "Let all runs change the real files at or below PATH; may be repeated");
   verb.add_flag("--closed", arguments.closed,
-                "Give the command fixed variables and the project at a fixed path, so that a seed "
-                "is the same run on other machines");
+                "Give the command fixed environment variables and a fixed project path, so that a "
+                "seed gives the same run on other machines");
   add("--set", arguments.settings, "FIELD=VALUE",
-      "Change the scenario, as in options.supervision.max_stall_ms=10");
-  arguments.hunt.coverage.add_to(verb);
-  verb.add_flag("--strace", arguments.strace, "Print the system calls of the shown run");
+      "Change a setting, as in options.supervision.max_stall_ms=10; may be repeated");
+  start_group(verb, "Limits");
+  add("--time-limit", arguments.time_limit, "D", "The virtual time that one run may take [15m]");
+  add("--step-limit", arguments.step_limit, "D",
+      "The processor time that may pass until all threads wait again [2m]");
+  add("--run-timeout", arguments.hunt.run_timeout, "D",
+      "The processor time that one run of a search may take [1h]");
+  add("--memory-limit,--run-memory", arguments.memory_limit, "SIZE",
+      "The resident memory that one run may use [16g]");
+  add("--output-limit", arguments.output_limit, "SIZE", "The output that one run may print [256m]");
+  start_group(verb, "Output");
+  verb.add_flag("--json", arguments.json,
+                "Print the result and the command's output as one JSON object");
   verb.add_flag("--quiet", arguments.quiet, "Print only the command's output");
-  verb.add_flag("--json", arguments.json, "Print the result and the output as one JSON object");
+  verb.add_flag("--strace", arguments.strace, "Print the system calls of the reported run");
+  start_group(verb, "Code coverage");
+  arguments.hunt.coverage.add_to(verb);
 }
 
 }  // namespace
@@ -65,9 +101,21 @@ void add_exec(CLI::App& app, const Context& context, Command* chosen,
               const std::vector<std::string>& command) {
   auto arguments = std::make_shared<ExecArguments>();
   CLI::App& verb =
-      add_verb(app, "exec", "Run any command with seeded schedules, to repeat a flaky test",
-               "  seedbed exec --seed 7 -- date\n"
-               "  seedbed exec --seeds 20 -- sh -c 'sleep 60 & wait'");
+      add_verb(app, "exec",
+               "Find and repeat the failure of a flaky test, or of any command\n"
+               "The command runs unchanged in virtual time, and a seed decides the order of its "
+               "threads. Search for a failing seed with --seeds or --time, and then repeat the "
+               "failure with --seed or --replay.",
+               "  # Search for a seed with which a flaky test fails, and repeat that seed.\n"
+               "  seedbed exec --seeds 200 -- pytest -k test_queue\n"
+               "  seedbed exec --seed 17 -- pytest -k test_queue\n"
+               "  # Save the shrunk failure, and repeat it.\n"
+               "  seedbed exec --time 5m --record flaky.repro -- build/queue_test\n"
+               "  seedbed exec --replay flaky.repro\n"
+               "  # Find the flaky tests of a whole suite.\n"
+               "  seedbed exec --suite --time 2m -- go test ./...");
+  verb.footer(verb.get_footer() + kExecExitCodes);
+  add_exec_modes(verb, *arguments);
   add_exec_options(verb, *arguments);
   verb.callback([=, &context, &command] {
     arguments->command = command;

@@ -27,95 +27,108 @@ void make_folder_of(const std::string& path) {
       fmt::format("{}: cannot be written: {}; --store none keeps nothing", path, error.message()));
 }
 
+void add_special_hunts(CLI::App& verb, HuntArguments& arguments) {
+  start_group(verb, "Special hunts");
+  verb.add_flag("--crash-points", arguments.crash_points,
+                "Instead of injecting random faults, make one run for each disk operation of each "
+                "server, and cut the power at that operation. --seeds then defaults to 1");
+  verb.add_option(
+          "--detections", arguments.detections,
+          "With --mutant: hunt K times, and report how many runs it takes until the planted bug's "
+          "own check fails. --seeds [4000] and --time, as processor time, limit each hunt")
+      ->type_name("K");
+  verb.add_flag("--sabotage", arguments.sabotage,
+                "Plant generic bugs in the protocol, one at a time, and report which check detects "
+                "each (seedbed list mutants sabotage)");
+  verb.add_flag("--extremes", arguments.extremes,
+                "Report the most extreme conditions that each kind of message, disk operation and "
+                "timer met, and those that it never met. Uses no store");
+}
+
 }  // namespace
 
 void add_switch(CLI::App& verb, bool& value, const SwitchNames& names, const char* what) {
   CLI::Option* const on = verb.add_flag(names.on, value, what);
-  const std::string opposite = fmt::format("The default, and the opposite of {}", names.on);
+  const std::string opposite = fmt::format("The opposite of {}, and the default", names.on);
   verb.add_flag(names.off, opposite)->excludes(on);
 }
 
 void add_output_options(CLI::App& verb, HuntArguments& arguments) {
-  arguments.reports.add_to(verb);
-  verb.add_option("--html", arguments.html, "Write a page that shows the results there")
-      ->type_name("FILE");
+  start_group(verb, "Reproducers");
   verb.add_option("--record,--reproducers", arguments.record,
-                  fmt::format("Write a reproducer of each kind of finding into that folder\n"
-                              "[with an explorer: {}]",
+                  fmt::format("Write a reproducer, a file that repeats the run, for each kind of "
+                              "finding to DIR [none; with an explorer other than uniform: {}]",
                               kDefaultRecordFolder))
       ->type_name("DIR");
   add_switch(verb, arguments.shrink, {"--shrink", "--no-shrink"},
-             "Make each of them as small as it can be");
-  verb.add_option("--shrink-time", arguments.shrink_time, "Shrink each for at most so long [1m]")
+             "Remove from each reproducer what its failure does not need");
+  verb.add_option("--shrink-time", arguments.shrink_time,
+                  "The time limit for shrinking each reproducer [1m]")
       ->type_name("D");
-  verb.add_flag("--pages", arguments.pages, "Write the page of each beside it, as HTML");
+  verb.add_flag("--pages", arguments.pages, "Write an HTML page of the run beside each reproducer");
+  start_group(verb, "Output");
+  add_json_option(verb, arguments);
+  verb.add_option("--html", arguments.html, "Write an HTML page of the results to FILE")
+      ->type_name("FILE");
+  arguments.reports.add_to(verb);
 }
 
 void add_json_option(CLI::App& verb, HuntArguments& arguments) {
-  verb.add_flag("--json", arguments.json, "One JSON object on stdout");
+  verb.add_flag("--json", arguments.json, "Print the result as one JSON object");
 }
 
 void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& context) {
-  verb.add_option("SCENARIO", arguments.scenarios, "Paths, or names of `seedbed list scenarios`")
+  verb.add_option("SCENARIO", arguments.scenarios,
+                  "Scenario files, Compose files, or names from `seedbed list scenarios`")
       ->required();
-  verb.add_option("--seeds", arguments.seeds, "How many (1 to N), or which [200]")
+  start_group(verb, "Search");
+  verb.add_option("--seeds", arguments.seeds, "Run the seeds 1 to N, or A to B [200]")
       ->type_name("N|A..B");
   verb.add_option("--time", arguments.time,
-                  "Begin no run later than that, as in 30s, 5m, 2h;\n"
-                  "without --seeds: fresh seeds until then")
+                  "Start no new run after this much real time, such as 30s, 5m or 2h. Without "
+                  "--seeds, run new seeds until then")
       ->type_name("D");
   verb.add_option("--explorer", arguments.explorer,
-                  "Who chooses the runs: uniform, dense, pct, pos, branch,\n"
-                  "crash-points, mutate, or auto for all of them [uniform]")
+                  "How to choose the runs. uniform runs independent seeds. auto mixes such seeds "
+                  "with runs that are guided towards rare failures. The single strategies are "
+                  "dense, pct, pos, branch, crash-points and mutate [uniform]")
       ->type_name("NAME");
-  verb.add_option("--shard", arguments.shard,
-                  "Run the K-th of N parts of the seeds, counting from 1;\n"
-                  "merge reports the stores of all parts as one hunt")
-      ->type_name("K/N");
-  verb.add_option("--workers", arguments.workers, "Processes that run seeds [one for each core]")
-      ->type_name("W");
-  arguments.selection.add_to(verb);
-  arguments.selection.add_clients_only_to(verb);
   add_switch(verb, arguments.fail_fast, {"--fail-fast", "--keep-going"},
-             "End with the first finding");
+             "Stop at the first finding");
   verb.add_option("--gaps", arguments.gaps,
-                  "fail: a hunt with a gap exits with 7; warn: it only reports\n"
-                  "the gap [fail]")
+                  "What a gap does: fail (exit with 7) or warn (only report it) [fail]")
       ->type_name("WHAT");
   verb.add_option("--twice", arguments.twice,
-                  "Run that many seeds in a thousand twice and compare [10]")
+                  "Run this many of every 1000 seeds twice, to detect nondeterminism [10]")
       ->type_name("PERMILLE");
+  start_group(verb, "Scenario");
+  arguments.selection.add_to(verb);
+  arguments.selection.add_clients_only_to(verb);
+  add_output_options(verb, arguments);
+  verb.add_option(
+          "--store", arguments.store,
+          fmt::format("Save the results in this SQLite file, and skip the seeds that it already "
+                      "has for the same code and scenario; 'none' saves nothing [{}]",
+                      context.program.store.empty() ? kNowhere : context.program.store))
+      ->type_name("FILE");
+  start_group(verb, "Workers and limits");
+  verb.add_option("--workers", arguments.workers,
+                  "Run seeds in W processes at once [one for each core]")
+      ->type_name("W");
+  verb.add_option("--shard", arguments.shard,
+                  "Run only part K of N of the seeds, counting from 1. `merge` combines the stores "
+                  "of all parts")
+      ->type_name("K/N");
   verb.add_option("--run-timeout", arguments.run_timeout,
-                  "A run that computes or sleeps for longer hangs, which is a\n"
-                  "finding; waiting for a processor does not count\n"
-                  "[60s; 10m for real servers]")
+                  "Report a run as hanging if it takes longer than this. Time spent waiting for a "
+                  "processor does not count [60s; 10m for real servers]")
       ->type_name("D");
   verb.add_option("--run-memory,--memory-limit", arguments.run_memory,
-                  "A run that holds more is ended, which is a finding [2g]")
+                  "Stop and report a run that uses more memory than this [2g]")
       ->type_name("SIZE");
-  verb.add_option("--store", arguments.store,
-                  fmt::format("Keep results there, and do not run again what this\n"
-                              "revision has run; none: keep nothing\n[{}]",
-                              context.program.store.empty() ? kNowhere : context.program.store))
-      ->type_name("FILE");
-  add_output_options(verb, arguments);
+  start_group(verb, "Code coverage");
   arguments.coverage.add_to(verb);
-  verb.add_option("--detections", arguments.detections,
-                  "With --mutant: in that many ranges of fresh seeds, how many\n"
-                  "it takes until a check that names the mutant breaks;\n"
-                  "--seeds bounds each range [4000], and so does --time, in\n"
-                  "processor time")
-      ->type_name("K");
-  verb.add_flag("--sabotage", arguments.sabotage,
-                "Plant general mistakes in the protocol, one after the other, and\n"
-                "say which check notices each (seedbed list mutants sabotage)");
-  verb.add_flag("--extremes", arguments.extremes,
-                "Say for each message, disk operation and timer what the runs\n"
-                "have seen at most, and what never; keeps no results");
-  verb.add_flag("--crash-points", arguments.crash_points,
-                "Instead of the scenario's doses: one run for each disk operation\n"
-                "of each server, with a power cut there; --seeds is then [1]");
-  add_json_option(verb, arguments);
+  add_special_hunts(verb, arguments);
 }
 
 Strategy explorer_of(const HuntArguments& arguments) {

@@ -59,7 +59,7 @@ void add_switch(CLI::App& verb, bool& value, const SwitchNames& names, const cha
 
 void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& context);
 
-// The files that both hunt and merge can write (outcome.h).
+// The groups "Reproducers" and "Output", which hunt and merge share (outcome.h).
 void add_output_options(CLI::App& verb, HuntArguments& arguments);
 void add_json_option(CLI::App& verb, HuntArguments& arguments);
 

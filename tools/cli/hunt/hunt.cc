@@ -169,15 +169,19 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
 
 void add_hunt(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<HuntArguments>();
-  CLI::App& verb = add_verb(app, "hunt", "Run many seeds and report those that break something",
-                            "  seedbed hunt raft/partitions --seeds 1000\n"
-                            "  seedbed hunt raft/partitions raft/crashes --time 5m --json\n"
-                            "  seedbed hunt raft/everything --explorer auto --time 5m --shrink\n"
-                            "  seedbed hunt raft/partitions --seeds 1000..1999 --fail-fast\n"
-                            "  seedbed hunt raft/everything --sabotage\n"
-                            "  seedbed hunt raft/everything --extremes\n"
-                            "  seedbed hunt raft/crashes --mutant raft.b10-vote-before-sync "
-                            "--detections 20");
+  CLI::App& verb = add_verb(
+      app, "hunt",
+      "Run a scenario or Compose file with many seeds to find failures\n"
+      "A failing run is called a finding. The report gives a command that repeats each kind of "
+      "finding. It also lists gaps: things that the hunt should have tested and did not, such as a "
+      "fault that never fired.",
+      if_runs_programs(context,
+                       "  seedbed hunt compose.yaml --explorer auto --time 10m --fail-fast\n"
+                       "  seedbed hunt compose.yaml --record findings --shrink --junit report.xml\n"
+                       "  seedbed hunt maelstrom/echo --command ./echo.py --seeds 50\n") +
+          "  seedbed hunt raft/partitions --seeds 1000\n"
+          "  seedbed hunt raft/partitions raft/crashes --time 5m --json\n"
+          "  seedbed hunt raft/crashes --mutant raft.b10-vote-before-sync --detections 20");
   add_hunt_options(verb, *arguments, context);
   verb.callback([=, &context] {
     *chosen = [=, &context] {

@@ -243,19 +243,18 @@ int merge_stores(const MergeArguments& arguments, const Context& context) {
 void add_merge(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<MergeArguments>();
   CLI::App& verb =
-      add_verb(app, "merge", "Report the stores of a hunt's shards as one hunt",
+      add_verb(app, "merge", "Combine the results of a hunt that was split with --shard",
                "  seedbed hunt raft/everything --time 1h --shard 1/2 --store 1.sqlite\n"
                "  seedbed hunt raft/everything --time 1h --shard 2/2 --store 2.sqlite\n"
                "  seedbed merge 1.sqlite 2.sqlite --record found --shrink\n"
                "  seedbed merge shards/*.sqlite --into all.sqlite --json");
   verb.add_option("STORE", arguments->stores,
-                  "Written by hunt --store; the last hunt of each counts")
+                  "Files written by `hunt --store`. The last hunt of each is used")
       ->required();
-  verb.add_option("--into", arguments->into,
-                  "Add the results to that store, and report it [keep nothing]")
-      ->type_name("FILE");
   add_output_options(verb, arguments->outputs);
-  add_json_option(verb, arguments->outputs);
+  verb.add_option("--into", arguments->into,
+                  "Add the results to this store, and report that store [no store is changed]")
+      ->type_name("FILE");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return merge_stores(*arguments, context); }; });
 }

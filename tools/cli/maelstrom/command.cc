@@ -40,8 +40,9 @@ enum MaelstromExit : int {
 
 constexpr std::string_view kMaelstromUsage = R"(Usage: seedbed maelstrom test [OPTIONS]
 
-Runs Maelstrom's tests in virtual time, by a seed. A link named maelstrom that
-leads to seedbed does the same. For the options: seedbed maelstrom test --help
+Runs Maelstrom's tests in virtual time, so that a seed repeats a test. A
+symbolic link named maelstrom that points to seedbed does the same.
+For the options: seedbed maelstrom test --help
 
 Examples:
   seedbed maelstrom test -w echo --bin ./echo.py --node-count 1 --time-limit 10

@@ -58,33 +58,52 @@ void add_maelstrom_flags(CLI::App& app, TestFlags& flags) {
   const auto add = [&](const char* name, auto& value, const char* type, const std::string& help) {
     return app.add_option(name, value, help)->type_name(type);
   };
-  add("--bin", flags.bin, "FILE", "The program of each node");
-  app.add_option("ARGUMENT", flags.node_arguments, "For the program; put -- before its options");
-  add("-w,--workload", flags.workload, "NAME",
-      fmt::format("{} [lin-kv]", join_with(harness::workload_names(), ", ")));
-  add("--node-count", flags.node_count, "N", "The number of nodes, named from n0");
-  add("-n,--node", flags.node, "NAME", "A node; may be given several times [n1 to n5]")
+  app.add_option("ARGUMENT", flags.node_arguments,
+                 "Arguments for the program; put -- before any that begin with -");
+  start_group(app, "Nodes");
+  add("--bin", flags.bin, "FILE", "The program that each node runs");
+  add("--node-count", flags.node_count, "N", "Run N nodes, named n0, n1 and so on");
+  add("-n,--node", flags.node, "NAME", "The name of a node; may be repeated [n1 to n5]")
       ->allow_extra_args(false)
       ->take_all();
-  add("--nodes", flags.nodes, "LIST", "Nodes, separated by commas");
-  add("--nodes-file", flags.nodes_file, "FILE", "Nodes, one on each line");
-  add("--concurrency", flags.concurrency, "N", "Clients; 2n means two for each node [1n]");
-  add("--time-limit", flags.time_limit, "SECONDS", "How long clients work, in virtual time [60]");
-  add("--rate", flags.rate, "RATE", "Operations in a second, of all clients together [5]");
-  add("--test-count", flags.test_count, "N", "Run N tests, or until one is not valid [1]");
-  add("--latency", flags.latency, "MILLIS", "The mean, between nodes and services [0]");
-  add("--latency-dist", flags.latency_dist, "TYPE", "constant, uniform, exponential [constant]");
-  add("--nemesis", flags.nemesis, "FAULTS", "partition, kill, pause; separated by commas");
+  add("--nodes", flags.nodes, "LIST", "The names of the nodes, separated by commas");
+  add("--nodes-file", flags.nodes_file, "FILE",
+      "Read the names of the nodes from FILE, one on each line");
+  start_group(app, "Workload");
+  add("-w,--workload", flags.workload, "NAME",
+      fmt::format("One of {} [lin-kv]", join_with(harness::workload_names(), ", ")));
+  add("--concurrency", flags.concurrency, "N",
+      "The number of clients; 2n means two for each node [1n]");
+  add("--time-limit", flags.time_limit, "SECONDS",
+      "How long the clients send requests, in virtual time [60]");
+  add("--rate", flags.rate, "RATE", "Operations per second, of all clients together [5]");
+  add("--topology", flags.topology, "SPEC",
+      "The neighbours that broadcast suggests to nodes: grid, line, total, tree, tree2, tree3 or "
+      "tree4 [grid]");
+  add("--key-count", flags.key_count, "N",
+      "For txn and kafka: the number of keys in use at a time [10]");
+  add("--max-txn-length", flags.max_txn_length, "N",
+      "The maximum number of steps in a transaction [4]");
+  add("--max-writes-per-key", flags.max_writes_per_key, "N",
+      "For txn and kafka: the maximum number of writes to one key [16]");
+  start_group(app, "Network and faults");
+  add("--latency", flags.latency, "MILLIS",
+      "The mean latency of messages between nodes and services [0]");
+  add("--latency-dist", flags.latency_dist, "TYPE",
+      "The distribution of latencies: constant, uniform or exponential [constant]");
+  add("--nemesis", flags.nemesis, "FAULTS",
+      "The faults to inject, separated by commas: partition, kill, pause");
   add("--nemesis-interval", flags.nemesis_interval, "SECONDS",
       "The mean time between the start and the end of a fault [10]");
-  add("--topology", flags.topology, "SPEC", "grid, line, total, tree, tree2, tree3, tree4 [grid]");
+  start_group(app, "Checks");
   add("--availability", flags.availability, "SHARE",
-      "Of the operations, how many must succeed: total, or 0 to 1");
+      "The share of operations that must succeed: total, or a number from 0 to 1");
   add("--consistency-models", flags.consistency_models, "MODELS",
-      "For transactions; separated by commas [strict-serializable]");
-  add("--key-count", flags.key_count, "N", "Keys in use at a time, for txn and kafka [10]");
-  add("--max-txn-length", flags.max_txn_length, "N", "Steps of a transaction [4]");
-  add("--max-writes-per-key", flags.max_writes_per_key, "N", "For txn and kafka [16]");
+      "The isolation levels that transactions must satisfy, separated by commas "
+      "[strict-serializable]");
+  start_group(app, "Runs");
+  add("--test-count", flags.test_count, "N",
+      "Run N tests, and stop at the first that is not valid [1]");
   // Jepsen's flags for real clusters. They are accepted, and have no effect.
   for (const char* name : {"--username", "--password", "--ssh-private-key"})
     app.add_option(name)->group("");
@@ -94,21 +113,24 @@ void add_maelstrom_flags(CLI::App& app, TestFlags& flags) {
 }
 
 void add_other_flags(CLI::App& app, TestFlags& flags, TestRequest& request) {
-  app.add_flag("--log-stderr", request.log_stderr, "Print what the nodes write to stderr");
-  app.add_flag("--log-net-send", request.log_net_send, "Print each message when it is sent");
-  app.add_flag("--log-net-recv", request.log_net_recv, "Print each message when it is received");
-  app.add_option("--html", request.html, "Write a page that shows the last test there")
-      ->type_name("FILE");
-  app.add_option("--seed", flags.seed, "The seed of the first test; without it a fresh one")
-      ->type_name("N");
+  start_group(app, "Runs");
+  app.add_option("--seed", flags.seed, "The seed of the first test [a random one]")->type_name("N");
   app.add_option("--seeds", flags.seeds,
-                 "Run N seeds, from 1 or from --seed, or these, until one is not valid")
+                 "Run N seeds, starting at 1 or at --seed, or the seeds A to B. Stop at the first "
+                 "test that is not valid")
       ->type_name("N|A..B");
   app.add_option("--set", flags.set, "Change a limit, as in options.memory_limit_mib=8192")
       ->type_name("options.NAME=VALUE")
       ->allow_extra_args(false)
       ->take_all();
-  app.add_flag("--real-time", flags.real_time, "Run in real time; not reproducible");
+  app.add_flag("--real-time", flags.real_time,
+               "Run in real time. Such a test cannot be reproduced");
+  start_group(app, "Output");
+  app.add_flag("--log-stderr", request.log_stderr, "Print what the nodes write to stderr");
+  app.add_flag("--log-net-send", request.log_net_send, "Print each message when it is sent");
+  app.add_flag("--log-net-recv", request.log_net_recv, "Print each message when it is received");
+  app.add_option("--html", request.html, "Write an HTML page of the last test to FILE")
+      ->type_name("FILE");
 }
 
 // The parts of `text` between commas and white space.
@@ -309,8 +331,9 @@ SeedRange seeds_of(const TestFlags& flags) {
 
 std::optional<TestRequest> parse_test_flags(const std::vector<std::string>& arguments,
                                             std::span<const ProtocolSpec> protocols) {
-  CLI::App app("Test a program as Maelstrom does, but in virtual time and by a seed",
+  CLI::App app("Test a program as Maelstrom does, but in virtual time and repeatably",
                "seedbed maelstrom test");
+  app.set_help_flag("-h,--help", "Show this help");
   app.formatter(help_formatter());
   app.option_defaults()->take_last();
   app.footer(

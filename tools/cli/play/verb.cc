@@ -14,20 +14,26 @@ void add_play(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed play --puzzle raft-lost-entry");
   verb.add_option("SCENARIO", arguments->source,
                   "A scenario, a reproducer, or the folder of an exercise");
-  verb.add_option("--seed", arguments->seed, "Of the scenario [1]")->type_name("N");
-  verb.add_option("--stage", arguments->stage, "The part of the exercise [its first]")
+  start_group(verb, "What to play");
+  verb.add_option("--seed", arguments->seed, "The seed of the scenario's run [1]")->type_name("N");
+  verb.add_option("--stage", arguments->stage, "The part of the exercise to run [the first]")
       ->type_name("NAME");
+  CLI::Option* const puzzle =
+      verb.add_option("--puzzle", arguments->puzzle,
+                      "Open a puzzle instead of a scenario (seedbed learn puzzles)")
+          ->type_name("NAME");
+  start_group(verb, "Scenario");
   arguments->selection.add_to(verb);
   verb.remove_option(verb.get_option("--real-time"));
-  CLI::Option* const puzzle =
-      verb.add_option("--puzzle", arguments->puzzle, "Solve a puzzle (seedbed learn puzzles)")
-          ->type_name("NAME");
   for (const char* other : {"SCENARIO", "--seed", "--stage", "--mutant", "--set", "--command",
                             "--level", "--scenarios"})
     puzzle->excludes(other);
-  verb.add_option("--port", arguments->port, "Serve on this port of 127.0.0.1 [a free one]")
+  start_group(verb, "Browser");
+  verb.add_option("--port", arguments->port,
+                  "Serve the page on this port of 127.0.0.1 [a free one]")
       ->type_name("N");
-  verb.add_flag("--no-open", arguments->no_open, "Only print the address; start no browser");
+  verb.add_flag("--no-open", arguments->no_open,
+                "Print the page's address without opening a browser");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return serve_play(*arguments, context); }; });
 }

@@ -103,7 +103,7 @@ std::string real_report(const RealRunArguments& arguments, const Selection& sele
        "the same in the simulator, with all checks"});
   ReportInput input = report_input(resolved, result, facts, context);
   input.is_real = true;
-  return render(input, {.colour = context.terminal.colour});
+  return render(input, {.colour = context.terminal.colour, .details = arguments.details});
 }
 
 // A scenario's expectation is about simulated faults and all checks, so it does not apply here.

@@ -14,6 +14,7 @@ struct RealRunArguments {
   std::optional<std::string> addresses;
   std::optional<std::string> data;
   std::optional<std::string> history;
+  bool details = false;  // a copy of --details, which `run` declares
 
   // Call it after the options of simulated runs, which --real excludes, have been added.
   void add_to(CLI::App& verb);

@@ -60,47 +60,51 @@ int compare(const CompareArguments& arguments, const Context& context) {
 void add_compare(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<CompareArguments>();
   CLI::App& verb =
-      add_verb(app, "compare", "Measure scenarios beside each other, with the same seeds",
+      add_verb(app, "compare", "Measure several scenarios or settings with the same seeds",
                "  seedbed compare bank/locks bank/raft_cas bank/counters\n"
                "  seedbed compare two_phase_commit/coordinator_lost "
                "two_phase_commit/coordinator_group_lost --seeds 1..500\n"
                "  seedbed compare raft/calm --sweep network.latency_mean_us=1ms..9ms:2ms \\\n"
                "    --sweep servers=3,5 --measure p99:put --measure messages --plot raft.svg");
-  verb.add_option("SCENARIO", arguments->scenarios, "Paths, or names of `seedbed list scenarios`")
+  verb.add_option("SCENARIO", arguments->scenarios,
+                  "Scenario files, or names from `seedbed list scenarios`")
       ->required();
-  verb.add_option("--seeds", arguments->seeds, "How many, or a range such as 1000..1999 [100]")
+  start_group(verb, "Measurement");
+  verb.add_option("--seeds", arguments->seeds, "Run the seeds 1 to N, or A to B [100]")
       ->type_name("N|A..B");
   verb.add_option("--sweep", arguments->sweeps,
-                  fmt::format("Vary a field that --set takes: servers=3,5,7, or a range such as "
-                              "0..50, 0..50:10 or 1..64:x2. Fields move together as in "
-                              "a,b=1/2,3/4. Several sweeps make a grid of at most {} points; the "
-                              "first is the x axis",
+                  fmt::format("Vary a field of the scenario over a list (servers=3,5,7) or a range "
+                              "(0..50; 0..50:10 in steps of 10; 1..64:x2 by doubling). a,b=1/2,3/4 "
+                              "varies two fields together. Several sweeps form a grid of at most "
+                              "{} points, and the first is the x axis",
                               kMaxSweepPoints))
       ->type_name("PATH=VALUES")
       ->allow_extra_args(false);
   verb.add_option("--measure", arguments->measures,
-                  "A column of the table and a panel of the plot; may be given several times. "
-                  "p50, p99 or any percentile of latency, warm-p50, warm-p99, throughput, ok and "
-                  "messages, each also "
-                  "with :FUNCTION; served; served-in-faults; stale-reads; lost-writes; "
-                  "busiest-server; message-types; verdict:NAME; broken:CHECK; span:NAME; "
-                  "p99-span:NAME; longest-span:NAME; probe:NAME per run; "
-                  "probe:NAME/FUNCTION per successful "
-                  "operation, and share:NAME/FUNCTION in percent [p50, p99, ok]")
+                  "Add a column to the table and a panel to the plot; may be repeated. Of "
+                  "operations, optionally with :FUNCTION as in p99:get: p50, p99 or another "
+                  "percentile of latency, warm-p50, warm-p99, throughput, ok, messages. Of runs: "
+                  "served, served-in-faults, stale-reads, lost-writes, busiest-server, "
+                  "message-types, verdict:NAME, broken:CHECK. Of spans: span:NAME, p99-span:NAME, "
+                  "longest-span:NAME. Of probes: probe:NAME (per run), probe:NAME/FUNCTION (per "
+                  "successful operation), share:NAME/FUNCTION (in percent) [p50, p99, ok]")
       ->type_name("WHAT")
       ->allow_extra_args(false);
+  start_group(verb, "Scenario");
+  arguments->selection.add_to(verb);
+  start_group(verb, "Output");
+  verb.add_flag("--json", arguments->json, "Print the results as one JSON array");
   CLI::Option* plot =
       verb.add_option("--plot", arguments->plot,
-                      "Draw the measures; without --sweep, the scenarios are the x axis")
+                      "Write a plot of the measures. Without --sweep, the scenarios are the x axis")
           ->type_name("FILE.svg");
   verb.add_option("--title", arguments->title, "The title of the plot")
       ->type_name("TEXT")
       ->needs(plot);
-  verb.add_option("--x-label", arguments->x_label, "What the x axis measures [the swept path]")
+  verb.add_option("--x-label", arguments->x_label,
+                  "The label of the x axis [the field of the first sweep]")
       ->type_name("TEXT")
       ->needs(plot);
-  arguments->selection.add_to(verb);
-  verb.add_flag("--json", arguments->json, "One JSON array on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return compare(*arguments, context); }; });
 }

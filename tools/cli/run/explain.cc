@@ -352,25 +352,36 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
 void add_explain(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<ExplainArguments>();
   CLI::App& verb =
-      add_verb(app, "explain", "Say why a run failed: when it was decided, and by which faults",
-               "  seedbed explain raft.b01-commit-old-term\n"
-               "  seedbed explain raft/crashes --seed 14 --mutant raft.b01-commit-old-term\n"
-               "  seedbed explain failure.repro --html why.html");
+      add_verb(app, "explain",
+               "Find out which faults made a run fail, and when\n"
+               "The explanation comes from experiments: the command runs variants of the failing "
+               "run, and compares those that fail with those that pass.",
+               if_runs_programs(context, "  seedbed explain compose.yaml --seed 7\n") +
+                   "  seedbed explain raft.b01-commit-old-term\n"
+                   "  seedbed explain raft/crashes --seed 14 --mutant raft.b01-commit-old-term\n"
+                   "  seedbed explain failure.repro --html why.html");
   verb.add_option("RUN", arguments->subject,
-                  "A reproducer, the name of a kept one, or a trace; with\n--seed, a scenario")
+                  "A reproducer, a trace, or the name of a planted bug; with --seed, a scenario or "
+                  "a Compose file")
       ->required();
-  verb.add_option("--seed", arguments->seed, "Of the scenario's run; decimal or 0x...")
+  start_group(verb, "Experiments");
+  verb.add_option("--effort", arguments->effort, "Run N times as many variants [1]")
+      ->type_name("N");
+  verb.add_option("--time", arguments->time,
+                  "The time limit [8s, or 1m for your own programs, multiplied by --effort]")
+      ->type_name("D");
+  start_group(verb, "Scenario");
+  verb.add_option("--seed", arguments->seed, "The seed of the failing run, in decimal or as 0x...")
       ->type_name("N");
   arguments->selection.add_to(verb);
-  verb.add_option("--effort", arguments->effort, "Make N times as many runs [1]")->type_name("N");
-  verb.add_option("--time", arguments->time, "End by then [8s, for programs 1m; times\nthe effort]")
-      ->type_name("D");
+  start_group(verb, "Output");
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
+  verb.add_option("--html", arguments->html,
+                  "Write an HTML page of the run and its explanation to FILE")
+      ->type_name("FILE");
   verb.add_option("--passing", arguments->passing,
-                  "Write the nearest passing run there, as a reproducer")
+                  "Write the most similar passing run to FILE, as a reproducer")
       ->type_name("FILE");
-  verb.add_option("--html", arguments->html, "Write a page with the run and the explanation")
-      ->type_name("FILE");
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return explain_subject(*arguments, context); }; });
 }

@@ -365,22 +365,26 @@ int regress(const RegressArguments& arguments, const Context& context) {
 void add_regress(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<RegressArguments>();
   CLI::App& verb =
-      add_verb(app, "regress", "Replay every kept reproducer, with its bug and without",
-               "  seedbed regress scenarios/regressions\n"
-               "  seedbed regress my/reproducers --json");
+      add_verb(app, "regress",
+               "Replay saved reproducers, to check that their bugs stay fixed\n"
+               "The reproducer of a bug that you have fixed must pass. The reproducer of a planted "
+               "bug must fail with that bug switched on, and pass without it.",
+               "  seedbed regress findings --junit report.xml\n"
+               "  seedbed regress scenarios/regressions --json");
   verb.add_option("DIR", arguments->directory,
-                  "Where they are, or one of them [scenarios/regressions, or\n"
-                  "else those that came with this program]");
+                  "A folder of reproducers, or one reproducer [scenarios/regressions, or else "
+                  "those that came with this program]");
+  start_group(verb, "Your own programs");
   verb.add_option("--nearby", arguments->nearby,
-                  fmt::format("If your program or its scenario has changed: run that many\n"
-                              "schedules near the recorded one as well [{}]",
+                  fmt::format("If your program or its scenario has changed, also try N schedules "
+                              "of faults that resemble the recorded one [{}]",
                               RegressionOptions().nearby))
       ->type_name("N");
-  verb.add_option("--record", arguments->record,
-                  "Write a reproducer of each failing run of your programs there")
+  verb.add_option("--record", arguments->record, "Write a reproducer of each failing run to DIR")
       ->type_name("DIR");
+  start_group(verb, "Output");
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   arguments->reports.add_to(verb);
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return regress(*arguments, context); }; });
 }

@@ -122,14 +122,15 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
   const std::string& revision = context.program.revision;
   EventLog log(*recorded.scenario.protocol);
   TraceReader reader(replayed.trace, "the replay");
-  const bool passed = replayed.result.verdict == Verdict::kPass;
-  if (!passed) replay(reader, {&log});
+  const bool is_brief = replayed.result.verdict == Verdict::kPass && !arguments.details;
+  if (!is_brief) replay(reader, {&log});
   // The given trace shows this run only if the two are the same.
   const std::string trace = replayed.differs() ? "" : shell_word(arguments.trace);
   const ReportFacts facts{
       .events = log.events(),
       .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : trace,
-      .script = script_of(recorded)};
+      .script = script_of(recorded),
+      .details = arguments.details};
   const ComparedBytes compared{.scenario = recorded.scenario,
                                .bytes = replayed.bytes,
                                .has_payloads = true,
@@ -149,7 +150,7 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
     fmt::print("{}", dump(json));
     return;
   }
-  if (passed) {
+  if (is_brief) {
     Page page;
     page.line(fmt::format("{}  {}", verdict_text("pass", context.terminal),
                           plain(run_name(replayed.result))));
@@ -230,31 +231,40 @@ int replay_file(ReplayArguments arguments, const Context& context) {
 
 void add_replay(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<ReplayArguments>();
-  CLI::App& verb = add_verb(app, "replay", "Run a recorded run again and compare event by event",
-                            "  seedbed run raft/partitions --seed 42 --trace partitions.trace\n"
-                            "  seedbed replay partitions.trace\n"
-                            "  seedbed replay partitions.trace --json\n"
-                            "  seedbed replay raft.b01-commit-old-term --trace b01.trace");
+  CLI::App& verb =
+      add_verb(app, "replay",
+               "Repeat a recorded run from a reproducer, a bundle or a trace\n"
+               "The report says whether the replay was the same as the recorded run.",
+               if_runs_programs(context,
+                                "  seedbed replay failure.repro --inside n1 -- ls -l /data\n"
+                                "  seedbed replay flaky.bundle --overlay src/queue.py\n") +
+                   "  seedbed replay failure.repro --html failure.html\n"
+                   "  seedbed replay failure.repro --debug-at failure\n"
+                   "  seedbed replay raft.b01-commit-old-term --trace b01.trace");
   verb.add_option("FILE", arguments->trace,
-                  "Written by run --trace, run --record, shrink or pack; or the\nname of a kept "
-                  "reproducer, which is that of its mutant")
+                  "A file written by --record, --trace, test, shrink or pack; or the name of a "
+                  "planted bug, for its saved reproducer")
       ->required();
-  verb.add_option("--trace", arguments->new_trace,
-                  "Record every event of the replay there, for check,\nanalyze and export")
-      ->type_name("FILE");
-  verb.add_option("--html", arguments->html, "Write a page that shows the run there")
-      ->type_name("FILE");
-  verb.add_option("--strace", arguments->strace, "Print the system calls of that node to stderr")
-      ->type_name("NODE");
-  verb.add_option("--keep-files", arguments->keep_files,
-                  "Copy the files that each node wrote there")
-      ->type_name("DIR");
-  verb.add_option("--overlay", arguments->overlays,
-                  "Put this file or folder on top of a bundle's own, to try\na fix; may be given "
-                  "several times")
+  verb.add_option(
+          "--overlay", arguments->overlays,
+          "Use this file or folder in place of a bundle's copy, to try a fix; may be repeated")
       ->type_name("PATH")
       ->allow_extra_args(false);
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  start_group(verb, "Output");
+  add_details_flag(verb, arguments->details);
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
+  verb.add_option("--html", arguments->html, "Write an interactive HTML page of the run to FILE")
+      ->type_name("FILE");
+  verb.add_option("--trace", arguments->new_trace,
+                  "Write every event of the replay to FILE, for check, analyze and export")
+      ->type_name("FILE");
+  verb.add_option("--strace", arguments->strace,
+                  "Print the system calls of this node's programs to stderr")
+      ->type_name("NODE");
+  verb.add_option("--keep-files", arguments->keep_files,
+                  "Copy the files that each node's programs wrote to DIR")
+      ->type_name("DIR");
+  start_group(verb, "Debugging");
   const auto debug = std::make_shared<DebugArguments>();
   debug->add_to(verb);
   const auto inside = std::make_shared<InsideArguments>();

@@ -200,7 +200,8 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
                                                        context.called, file),
                                            "keep the schedule that fails here"}}
                   : next_steps_after(reproducer, file, context),
-      .script = &reproducer.script};
+      .script = &reproducer.script,
+      .details = arguments.details};
   print_replay(recorded, *shown, found, facts, arguments, context);
   shown->page.write(reproducer.scenario, shown->result, shown->trace, context,
                     {.script = &reproducer.script, .reproduce = again});

@@ -19,6 +19,7 @@ struct ReplayArguments {
   std::optional<std::string> keep_files;
   std::optional<std::string> strace;
   std::vector<std::string> overlays;
+  bool details = false;
   bool json = false;
 };
 

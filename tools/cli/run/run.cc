@@ -48,6 +48,7 @@ struct RunArguments {
   std::optional<std::string> keep_files;
   std::optional<std::string> strace;
   bool twice = false;
+  bool details = false;
   bool json = false;
   SelectionArguments selection;
   RealRunArguments real;
@@ -216,7 +217,8 @@ int run_once(const RunArguments& arguments, const Context& context) {
                                .wall = executed.wall,
                                .record_path = arguments.record ? shell_word(*arguments.record) : "",
                                .small = small ? &small->input() : nullptr,
-                               .reproducible = reproducible},
+                               .reproducible = reproducible,
+                               .details = arguments.details},
                               context));
   if (trace != nullptr) {
     trace->commit();
@@ -235,38 +237,51 @@ int run_once(const RunArguments& arguments, const Context& context) {
 
 void add_run(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<RunArguments>();
-  CLI::App& verb = add_verb(app, "run", "Run a scenario once and say what happened",
-                            "  seedbed run raft/partitions\n"
-                            "  seedbed run raft/partitions --seed 42 --trace failure.trace\n"
-                            "  seedbed run raft/partitions --seed 42 --twice\n"
-                            "  seedbed run raft/calm --real\n"
-                            "  seedbed run maelstrom/echo --command ./echo.py\n"
-                            "  seedbed run raft/partitions --set faults.end_ms=5000 --json");
-  verb.add_option("SCENARIO", arguments->scenario, "A path, or a name of `seedbed list scenarios`")
+  CLI::App& verb =
+      add_verb(app, "run",
+               "Run a scenario once, and report whether it passed\n"
+               "A scenario names the system, its workload and the faults to inject. The seed "
+               "decides every random choice, so the same seed repeats the run.",
+               if_runs_programs(context,
+                                "  seedbed run compose.yaml --seed 7 --html run.html\n"
+                                "  seedbed run maelstrom/echo --command ./echo.py\n") +
+                   "  seedbed run raft/partitions\n"
+                   "  seedbed run raft/partitions --seed 42 --details --trace run.trace\n"
+                   "  seedbed run raft/partitions --set faults.end_ms=5000 --json\n"
+                   "  seedbed run raft/calm --real");
+  verb.add_option("SCENARIO", arguments->scenario,
+                  "A scenario file, a Compose file, or a name from `seedbed list scenarios`")
       ->required();
-  verb.add_option("--seed", arguments->seed, "Decimal or 0x...; without it a fresh one")
+  start_group(verb, "Seed");
+  verb.add_option("--seed", arguments->seed, "The seed, in decimal or as 0x... [a random one]")
       ->type_name("N");
+  verb.add_flag("--twice", arguments->twice, "Run the seed twice, and report the first difference");
+  start_group(verb, "Scenario");
   arguments->selection.add_to(verb);
   arguments->selection.add_clients_only_to(verb);
-  verb.add_option("--trace", arguments->trace,
-                  "Record every event there, for replay, check and diff")
+  start_group(verb, "Output");
+  add_details_flag(verb, arguments->details);
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
+  verb.add_option("--html", arguments->html, "Write an interactive HTML page of the run to FILE")
       ->type_name("FILE");
   verb.add_option("--record", arguments->record,
-                  "Spell out there what went wrong, for replay and shrink")
+                  "Write a reproducer to FILE, for replay, shrink and explain")
       ->type_name("FILE");
-  verb.add_option("--html", arguments->html, "Write a page that shows the run there")
+  verb.add_option("--trace", arguments->trace,
+                  "Write every event to FILE, for show, replay, check and diff")
       ->type_name("FILE");
-  verb.add_option("--strace", arguments->strace, "Print the system calls of that node to stderr")
+  verb.add_option("--strace", arguments->strace,
+                  "Print the system calls of this node's programs to stderr")
       ->type_name("NODE");
   verb.add_option("--keep-files", arguments->keep_files,
-                  "Copy the files that each node wrote there")
+                  "Copy the files that each node's programs wrote to DIR")
       ->type_name("DIR");
-  verb.add_flag("--twice", arguments->twice,
-                "Run it again in other memory, and show where the two part if they do");
+  start_group(verb, "Without the simulator");
   arguments->real.add_to(verb);
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
-  verb.callback(
-      [=, &context] { *chosen = [=, &context] { return run_once(*arguments, context); }; });
+  verb.callback([=, &context] {
+    arguments->real.details = arguments->details;
+    *chosen = [=, &context] { return run_once(*arguments, context); };
+  });
 }
 
 }  // namespace seedbed

@@ -188,22 +188,25 @@ int shrink_file(const ShrinkArguments& arguments, const Context& context) {
 
 void add_shrink(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<ShrinkArguments>();
-  CLI::App& verb = add_verb(app, "shrink", "Make a reproducer as small as it can be",
-                            "  seedbed run raft/crashes --seed 14 --mutant "
-                            "raft.b01-commit-old-term --record b01.repro\n"
-                            "  seedbed shrink b01.repro --out small.repro\n"
-                            "  seedbed shrink small.repro --time 5m");
+  CLI::App& verb =
+      add_verb(app, "shrink", "Remove from a reproducer what its failure does not need",
+               "  seedbed run raft/crashes --seed 14 --mutant "
+               "raft.b01-commit-old-term --record b01.repro\n"
+               "  seedbed shrink b01.repro --out small.repro\n"
+               "  seedbed shrink small.repro --time 5m");
   verb.add_option("REPRO", arguments->reproducer,
-                  "A file written by run --record, or the name of a kept one")
+                  "A reproducer, as written by --record, or the name of a planted bug")
       ->required();
-  verb.add_option("--out", arguments->out, "Where the result goes [scenarios/regressions/NAME]")
+  verb.add_option("--out", arguments->out,
+                  "Write the shrunk reproducer to FILE [scenarios/regressions/NAME]")
       ->type_name("FILE");
-  verb.add_option("--time,--shrink-time", arguments->time, "End then, with the best so far [1m]")
+  verb.add_option("--time,--shrink-time", arguments->time,
+                  "Stop after this time, and keep the smallest reproducer so far [1m]")
       ->type_name("D");
   verb.add_option("--workers", arguments->workers,
-                  "Processes that run programs [one for each core]")
+                  "Run your own programs in W processes at once [one for each core]")
       ->type_name("W");
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return shrink_file(*arguments, context); }; });
 }

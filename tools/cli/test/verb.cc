@@ -134,49 +134,69 @@ void add_test_options(CLI::App& verb, TestArguments& arguments) {
     return verb.add_option(name, value, what)->type_name(type);
   };
   HuntArguments& hunt = arguments.hunt;
-  verb.add_option("SCENARIO", arguments.scenario, "A path, or a name of `seedbed list scenarios`")
+  verb.add_option("SCENARIO", arguments.scenario,
+                  "A scenario file, a Compose file, or a name from `seedbed list scenarios`")
       ->required();
-  add("--seeds", hunt.seeds, "N|A..B", "How many (1 to N), or which [100]");
-  add("--seed", arguments.seed, "N", "Run only this seed, and no kept reproducers");
+  start_group(verb, "Search");
+  add("--seeds", hunt.seeds, "N|A..B", "Run the seeds 1 to N, or A to B [100]");
+  add("--seed", arguments.seed, "N", "Run only this seed, and replay no reproducers");
   add("--time", hunt.time, "D",
-      "Begin no run later than that; without --seeds: fresh\nseeds until then");
-  add("--reproducers,--record", arguments.reproducers, "DIR",
-      "Where they are kept [seedbed_reproducers/NAME, beside\nthe scenario's file]");
+      "Start no new run after this much real time, such as 30s, 5m or 2h. Without --seeds, run new "
+      "seeds until then");
+  add("--explorer", hunt.explorer, "NAME",
+      "How to choose the runs, such as uniform or auto (seedbed help hunt) [uniform]");
   add_switch(verb, arguments.keep_going, {"--keep-going", "--fail-fast"},
-             "Run all seeds, also after a finding");
-  add("--shrink-time", hunt.shrink_time, "D", "Shrink a finding for at most so long [30s]");
-  add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"}, "Keep a finding as it is");
-  add("--gaps", arguments.gaps, "WHAT",
-      "What a gap does: fail; warn; or warn-coverage, which only\n"
-      "warns of unreached probes and single faults [fail]");
-  add("--optional-fault", arguments.optional_faults, "NAME",
-      "Only warn if this fault never fires; may be given\nseveral times")
-      ->allow_extra_args(false);
-  add("--max-inconclusive", arguments.max_inconclusive, "PERCENT",
-      "Fail if more of the runs are inconclusive [10]");
-  add("--explorer", hunt.explorer, "NAME", "Who chooses the runs, as for hunt [uniform]");
-  add("--workers", hunt.workers, "W", "Processes that run seeds [one for each core]");
-  add("--twice", hunt.twice, "PERMILLE", "Run that many seeds in a thousand twice [100]");
-  add("--run-timeout", hunt.run_timeout, "D", "The limit of one run, as for hunt [5m]");
-  add("--run-memory,--memory-limit", hunt.run_memory, "SIZE",
-      "The memory of one run, as for hunt [2g]");
+             "Run all seeds, even after one has failed");
+  add("--twice", hunt.twice, "PERMILLE",
+      "Run this many of every 1000 seeds twice, to detect nondeterminism [100]");
+  start_group(verb, "Scenario");
   hunt.selection.add_to(verb);
   add("--generated", arguments.generated, "NAME",
-      "The scenario's file is temporary: call it NAME, and\nkeep neither its path nor absolute "
-      "directories");
-  add("--junit", hunt.reports.junit, "FILE", "Write the results there for a build server");
+      "For a temporary scenario file: call the scenario NAME, and store neither its path nor "
+      "absolute directories in reproducers");
+  start_group(verb, "Reproducers");
+  add("--reproducers,--record", arguments.reproducers, "DIR",
+      "The folder of this test's reproducers [seedbed_reproducers/NAME, beside your scenario "
+      "file]");
+  add("--shrink-time", hunt.shrink_time, "D", "The time limit for shrinking a failure [30s]");
+  add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
+             "Save the failing run without shrinking it");
+  start_group(verb, "Incomplete tests");
+  add("--gaps", arguments.gaps, "WHAT",
+      "What to do about a gap, which is something that the runs left untested: fail, warn, or "
+      "warn-coverage, which excuses only the gaps that a short hunt has by chance, such as an "
+      "unreached probe or one fault that never fired [fail]");
+  add("--optional-fault", arguments.optional_faults, "NAME",
+      "Only warn if this fault never fires; may be repeated")
+      ->allow_extra_args(false);
+  add("--max-inconclusive", arguments.max_inconclusive, "PERCENT",
+      "Fail if more than this percentage of the runs is inconclusive [10]");
+  start_group(verb, "Output");
   add_json_option(verb, hunt);
+  add("--junit", hunt.reports.junit, "FILE", "Write the results to FILE as JUnit XML");
+  start_group(verb, "Workers and limits");
+  add("--workers", hunt.workers, "W", "Run seeds in W processes at once [one for each core]");
+  add("--run-timeout", hunt.run_timeout, "D",
+      "Report a run as hanging if it takes longer than this. Time spent waiting for a processor "
+      "does not count [5m]");
+  add("--run-memory,--memory-limit", hunt.run_memory, "SIZE",
+      "Stop and report a run that uses more memory than this [2g]");
 }
 
 }  // namespace
 
 void add_test(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<TestArguments>();
-  CLI::App& verb =
-      add_verb(app, "test", "Replay kept reproducers, hunt, and keep what is found, shrunk",
-               "  seedbed test raft/crashes --seeds 50\n"
-               "  seedbed test raft/crashes --explorer auto --time 5m --reproducers kept\n"
-               "  seedbed test raft/crashes --gaps warn --json");
+  CLI::App& verb = add_verb(
+      app, "test",
+      "Replay saved failures, then hunt and save a new one; for CI\n"
+      "A reproducer is a file that repeats a failing run. The test first replays its saved "
+      "reproducers. If none fails, it runs seeds until one fails, shrinks that failure, and saves "
+      "its reproducer for the next time.",
+      if_runs_programs(
+          context, "  seedbed test compose.yaml --explorer auto --time 5m --junit report.xml\n") +
+          "  seedbed test raft/crashes --seeds 50\n"
+          "  seedbed test raft/crashes --reproducers kept --gaps warn --json");
   add_test_options(verb, *arguments);
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return test_scenario(*arguments, context); }; });

@@ -213,20 +213,24 @@ int analyze(const AnalyzeArguments& arguments, const Context& context) {
 void add_analyze(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<AnalyzeArguments>();
   CLI::App& verb =
-      add_verb(app, "analyze", "Say where state lies, how it is accessed, or what a migration cost",
+      add_verb(app, "analyze", "Measure a run's stored state, access pattern or migration",
                "  seedbed analyze state run.seedtrace\n"
                "  seedbed analyze access history.edn --json\n"
                "  seedbed analyze migration run.seedtrace --plot latency.svg");
-  verb.add_option("WHAT", arguments->what, "state, access or migration")
+  verb.add_option("WHAT", arguments->what,
+                  "state (how data is spread over the nodes, and how it grows), access (how "
+                  "clients read and write it), or migration (what moving it cost)")
       ->required()
       ->check(CLI::IsMember({"state", "access", "migration"}).description(""));
-  verb.add_option("FILE", arguments->file, "A trace; for access also a history of another tool")
+  verb.add_option("FILE", arguments->file,
+                  "A trace from `run --trace`. For access, it may be another tool's history")
       ->required();
-  verb.add_option("--format", arguments->format, "Of the history [detected from its content]")
+  verb.add_option("--format", arguments->format,
+                  "The format of the history (seedbed list formats) [detected from its content]")
       ->type_name("NAME");
-  verb.add_option("--plot", arguments->plot, "For migration: draw latency over time")
+  verb.add_option("--plot", arguments->plot, "For migration: write a plot of latency over time")
       ->type_name("FILE.svg");
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return analyze(*arguments, context); }; });
 }

@@ -36,13 +36,15 @@ int diff(const DiffArguments& arguments, const Context& context) {
 
 void add_diff(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<DiffArguments>();
-  CLI::App& verb = add_verb(app, "diff", "Compare two traces and show where they part",
+  CLI::App& verb = add_verb(app, "diff", "Compare two runs, and show the first event that differs",
                             "  seedbed diff before.trace after.trace\n"
                             "  seedbed diff before.trace after.trace --json\n"
                             "  seedbed diff seed1.trace seed2.trace | less");
-  verb.add_option("A", arguments->first, "A trace, from run --trace; or a reproducer")->required();
-  verb.add_option("B", arguments->second, "Another")->required();
-  verb.add_flag("--json", arguments->json, "One JSON object on stdout");
+  verb.add_option("A", arguments->first,
+                  "A trace from `run --trace`, or a reproducer, which is run first")
+      ->required();
+  verb.add_option("B", arguments->second, "The trace or reproducer to compare with A")->required();
+  verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   verb.callback([=, &context] { *chosen = [=, &context] { return diff(*arguments, context); }; });
 }
 

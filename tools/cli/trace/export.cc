@@ -153,22 +153,26 @@ void add_export(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed export partitions.trace --to jepsen-edn --out history.edn\n"
                "  seedbed export partitions.trace --to jepsen-edn --key k1 --out k1.edn\n"
                "  seedbed export history.bincode --to seedbed --out run.history");
-  verb.add_option(
-          "HISTORY", arguments->history,
-          "A trace; a reproducer, which is run; or a history\nin any format of 'list formats'")
+  verb.add_option("HISTORY", arguments->history,
+                  "A trace, a history of clients' operations, or a reproducer, which is run first")
       ->required();
+  start_group(verb, "Formats and output");
   verb.add_option("--to", arguments->to,
-                  "perfetto, shiviz, mermaid, pcapng, or a format of\nhistories")
+                  "The format to write: perfetto, shiviz, mermaid, pcapng, or a format of "
+                  "histories (seedbed list formats); required")
       ->type_name("FORMAT")
       ->required();
-  verb.add_option("--format", arguments->format, "That of HISTORY [detected from its content]")
+  verb.add_option("--format", arguments->format,
+                  "The format of HISTORY [detected from its content]")
       ->type_name("FORMAT");
-  verb.add_option(
-          "--key", arguments->key,
-          "Only the operations on this key, with plain\nvalues, for tools that judge one object")
+  verb.add_option("--out", arguments->out, "Write to FILE [stdout]")->type_name("FILE");
+  start_group(verb, "Part of a history");
+  verb.add_option("--key", arguments->key,
+                  "Export only the operations on this key, with plain values, for tools that check "
+                  "a single object")
       ->type_name("KEY");
+  start_group(verb, "Part of a run");
   arguments->excerpt.add_to(verb);
-  verb.add_option("--out", arguments->out, "Where to [stdout]")->type_name("FILE");
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return export_file(*arguments, context); }; });
 }

@@ -89,14 +89,15 @@ std::vector<TraceEvent> headers_of(TraceReader& reader, const std::vector<EventI
 }  // namespace
 
 void ExcerptArguments::add_to(CLI::App& verb) {
-  verb.add_option("--from", from, "Of a run, only from this time on: 0s, 7.204s, 350ms")
+  verb.add_option("--from", from, "Start at this time of the run, such as 7.204s or 350ms")
       ->type_name("TIME");
-  verb.add_option("--until", until, "Only until this time")->type_name("TIME");
+  verb.add_option("--until", until, "End at this time of the run")->type_name("TIME");
   verb.add_option("--past-of", past_of,
-                  "Only the causal past of an event: its number, or\n'failure'")
+                  "Export only the events that led to this event: its number, or 'failure'")
       ->type_name("EVENT");
-  verb.add_option("--max-events", max_events,
-                  "Only the last N events; 0: all [mermaid: 100,\nshiviz: 2000, others: 0]")
+  verb.add_option(
+          "--max-events", max_events,
+          "Export only the last N events, or all if N is 0 [mermaid: 100, shiviz: 2000, others: 0]")
       ->type_name("N");
 }
 

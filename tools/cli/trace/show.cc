@@ -196,34 +196,48 @@ int state(const StateArguments& arguments, const Context& context) {
 
 void add_show(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<ShowArguments>();
-  CLI::App& verb = add_verb(app, "show", "Print the events of a trace in words",
+  CLI::App& verb = add_verb(app, "show", "Print the events of a run",
                             "  seedbed run raft/partitions --seed 42 --trace failure.trace\n"
                             "  seedbed show failure.trace --from 7s --to 8s --node n1\n"
                             "  seedbed show failure.trace --key k3 | less\n"
                             "  seedbed show small.repro");
   verb.add_option("TRACE", arguments->trace,
-                  "A trace, from run --trace; or a reproducer,\nwhich is run")
+                  "A trace from `run --trace`, or a reproducer, which is run first")
       ->required();
-  verb.add_option("--from", arguments->from, "Begin at this time of the run: 0s, 7.204s, 350ms");
-  verb.add_option("--to", arguments->to, "End at this time");
-  verb.add_option("--node", arguments->nodes, "Only what concerns this node\n(may be repeated)");
-  verb.add_option("--key", arguments->keys, "Only what names this key\n(may be repeated)");
-  verb.add_option("--component", arguments->component, "Only what concerns this component");
-  verb.add_flag("--all", arguments->all, "Timers, choices and steps of disk operations,\ntoo");
-  verb.add_flag("--json", arguments->json, "One JSON object for each event");
+  start_group(verb, "Which events");
+  verb.add_option("--from", arguments->from,
+                  "Start at this time of the run, such as 7.204s or 350ms")
+      ->type_name("TIME");
+  verb.add_option("--to", arguments->to, "End at this time of the run")->type_name("TIME");
+  verb.add_option("--node", arguments->nodes, "Show only the events of this node; may be repeated")
+      ->type_name("NODE");
+  verb.add_option("--key", arguments->keys,
+                  "Show only the events that mention this key; may be repeated")
+      ->type_name("KEY");
+  verb.add_option("--component", arguments->component,
+                  "In a run of several systems, show only this one's events")
+      ->type_name("NAME");
+  verb.add_flag("--all", arguments->all,
+                "Also show timers, random choices and the steps of disk operations");
+  start_group(verb, "Output");
+  verb.add_flag("--json", arguments->json, "Print one JSON object for each event");
   verb.callback([=, &context] { *chosen = [=, &context] { return show(*arguments, context); }; });
 }
 
 void add_state(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<StateArguments>();
-  CLI::App& verb = add_verb(app, "state", "Say what a trace proves about each node",
+  CLI::App& verb = add_verb(app, "state", "Show the state of each node at one moment of a run",
                             "  seedbed state failure.trace --at 7.204s --node n1");
   verb.add_option("TRACE", arguments->trace,
-                  "A trace, from run --trace; or a reproducer,\nwhich is run")
+                  "A trace from `run --trace`, or a reproducer, which is run first")
       ->required();
-  verb.add_option("--at", arguments->at, "At this time of the run [its end]");
-  verb.add_option("--node", arguments->nodes, "Only this node\n(may be repeated)");
-  verb.add_option("--component", arguments->component, "Only the state of this component");
+  verb.add_option("--at", arguments->at, "The time of the run, such as 7.204s [its end]")
+      ->type_name("TIME");
+  verb.add_option("--node", arguments->nodes, "Show only this node; may be repeated")
+      ->type_name("NODE");
+  verb.add_option("--component", arguments->component,
+                  "In a run of several systems, show only this one's state")
+      ->type_name("NAME");
   verb.callback([=, &context] { *chosen = [=, &context] { return state(*arguments, context); }; });
 }
 

@@ -27,12 +27,12 @@ void DebugArguments::add_to(CLI::App& replay) {
   verb = &replay;
   replay
       .add_option("--debug-at", event,
-                  "Stop there under gdb: the number of an event, as\n'show --json' gives it, or "
-                  "'failure'")
+                  "Stop in gdb at this event: its number from `show --json`, or 'failure'")
       ->type_name("EVENT");
-  replay.add_option("--debug-node", node, "Inspect the program of this node [that of the event]")
+  replay.add_option("--debug-node", node, "Debug the program of this node [the node of the event]")
       ->type_name("NODE");
-  replay.add_option("--gdb", gdb, "gdb with arguments of your own [gdb]")->type_name("COMMAND");
+  replay.add_option("--gdb", gdb, "The command that starts gdb, with any arguments [gdb]")
+      ->type_name("COMMAND");
 }
 
 void DebugArguments::validate() const {
@@ -43,13 +43,14 @@ void DebugArguments::validate() const {
 void InsideArguments::add_to(CLI::App& replay) {
   verb = &replay;
   replay
-      .add_option("--inside", node,
-                  "Run COMMAND on this node or role, and pass on its output\nand exit status")
+      .add_option(
+          "--inside", node,
+          "Run COMMAND on this simulated node or role, and pass on its output and exit status")
       ->type_name("NODE");
   replay
       .add_option("--at", moment,
-                  "The moment for --inside: a time such as 4.2s, the\nnumber of an event, or "
-                  "'failure' [failure]")
+                  "When to run COMMAND: a time such as 4.2s, the number of an event, or 'failure' "
+                  "[failure]")
       ->type_name("WHEN");
   replay.add_option("COMMAND", command, "For --inside: a program and its arguments, after --");
 }
