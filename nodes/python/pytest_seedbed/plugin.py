@@ -29,7 +29,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add("--seedbed-seed", type=_seed, metavar="N", help="run only this seed, and no reproducers")
     add("--seedbed-seeds", type=_seeds, metavar="N|A..B", help="the seeds of each hunt")
     add("--seedbed-explorer", metavar="NAME", help="who chooses the runs, such as auto or uniform")
-    add("--seedbed-gaps", choices=["fail", "warn"], help="what a gap in coverage does")
+    add("--seedbed-gaps", choices=["fail", "warn"], help="what a gap in the test does")
     add("--seedbed-workers", type=_count, metavar="N", help="processes of each hunt [all cores]")
     add("--seedbed-shrink-time", type=_time, default="30s", metavar="TIME", help="at most [30s]")
     add("--seedbed-command", metavar="PATH", help="the seedbed executable [the installed one]")

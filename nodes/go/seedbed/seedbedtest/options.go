@@ -13,7 +13,7 @@ var (
 	seedSetting       = newSetting("seed", "run only this seed, and no kept reproducers")
 	seedsSetting      = newSetting("seeds", "the seeds of each hunt: N, or A..B")
 	explorerSetting   = newSetting("explorer", "who chooses the runs, such as auto or uniform")
-	gapsSetting       = newSetting("gaps", "what a gap in coverage does: fail or warn")
+	gapsSetting       = newSetting("gaps", "what a gap in the test does: fail or warn")
 	workersSetting    = newSetting("workers", "the processes of each hunt [one for each core]")
 	shrinkTimeSetting = newSetting("shrink-time", "the limit for shrinking a failure [30s]")
 	commandSetting    = newSetting("command", "the seedbed executable [the one on the PATH]")

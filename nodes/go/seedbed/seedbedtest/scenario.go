@@ -24,7 +24,7 @@ type Scenario struct {
 	Text string   // other fields, as in a scenario's file
 
 	Seeds                  int  // how many to run; 0: 100
-	AllowGaps              bool // log a gap in coverage, and do not fail
+	AllowGaps              bool // log a gap in the test, and do not fail
 	MaxInconclusivePercent int  // of the runs; 0: 10; negative: none
 
 	// "servers" if the programs open their own sockets and files; empty if they send messages.
