@@ -35,6 +35,12 @@ def one_fault(name, at_ms=3000, more=""):
     )
 
 
+def listings(page):
+    """The scenarios and programs that a page of docs/ shows, in order."""
+    text = pathlib.Path(__file__).parents[2].joinpath("docs", page).read_text()
+    return re.findall(r"(?s)```(?:textproto|python|yaml)\n(.*?)```", text)
+
+
 class Case(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -307,6 +313,20 @@ class Records(Case):
         self.assertNotIn("were run before", hunt("--store", "hunts.db"))
         self.assertIn("has met at most", hunt("--extremes").lower())
 
+    def test_the_guide_to_outside_services_finds_and_fixes_a_double_charge(self):
+        shop, buyer, compose, _, payments, hosts, fix, *_ = listings("guide/outside_services.md")
+        self.write("shop.py", shop)
+        self.write("buyer.py", buyer)
+        self.write("fake_payments.py", payments)
+        self.write("compose.yaml", compose + hosts)
+        ran = self.seedbed("hunt", "compose.yaml", "--seeds", "10", "--fail-fast", "--workers", "1",
+                           "--twice", "0")
+        self.assertIn("[never logged: charged twice]", ran.stdout, ran.stderr)
+        self.write("shop.py", shop.replace("    for _ in", fix + "    for _ in"))
+        seed = re.search(r"seed (\d+):", ran.stdout)[1]
+        ran = self.seedbed("run", "compose.yaml", "--seed", seed)
+        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
+
 
 class Etcd(Case):
     def setUp(self):
@@ -331,8 +351,8 @@ class Etcd(Case):
         self.expect_passes_twice("servers/etcd_single", [1])
 
     def test_the_guide_passes(self):
-        guide = pathlib.Path(__file__).parents[2].joinpath("docs/guide/real_servers.md").read_text()
-        with_kit, adapter, own, client = re.findall(r"(?s)```(?:textproto|python)\n(.*?)```", guide)
+        with_kit, adapter = listings("guide/real_servers.md")
+        own, client = listings("reference/libraries/server_clients.md")
         self.write("adapter.py", adapter)
         self.write("user.py", client)
         for scenario in with_kit, with_kit.partition("options {")[0] + own:
