@@ -35,7 +35,8 @@ function(seedbed_install_command target suffix)
   string(CONFIGURE [[
     set(root "@PROJECT_SOURCE_DIR@")
     file(GLOB top RELATIVE "${root}" "${root}/*.md")
-    set(patterns docs/*.md docs/*.png docs/*.svg results/*.md results/*.svg protocols/*.md)
+    set(patterns docs/*.md docs/*.png docs/*.svg results/*.md results/*.svg protocols/*.md
+      integrations/skills/*.md)
     list(TRANSFORM patterns PREPEND "${root}/")
     file(GLOB_RECURSE pages RELATIVE "${root}" ${patterns})
     foreach(page IN LISTS top pages)

@@ -98,6 +98,7 @@ GROUPS = (
             real_servers servers service_models slow_runs stores traffic varied"""),
         (ENGINE, PROGRAMS, COMMAND_LINE, RELEASED_FILES, Sources((
             "docs/guide/real_servers.md", "docs/guide/your_own_workload.md",
+            "docs/guide/outside_services.md", "docs/reference/libraries/server_clients.md",
             "docs/reference/syscalls.md"))),
     ),
     Group(
