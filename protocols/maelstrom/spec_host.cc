@@ -153,18 +153,18 @@ ChildLimits limits_of(const Setup& setup) {
 std::vector<ProbeSpec> host_probes() {
   std::vector<ProbeSpec> probes{
       {"maelstrom.cooperative",
-       "Level: cooperative. The nodes say when they are done, and their time is virtual.", true},
+       "Mode: cooperative. The nodes say when they are done, and their time is virtual.", true},
       {"maelstrom.unmodified",
-       "Level: unmodified. The nodes are watched until they sleep. If they rely on timers of their "
+       "Mode: unmodified. The nodes are watched until they sleep. If they rely on timers of their "
        "own, add --real-time.",
        true},
       {"maelstrom.supervised",
-       "Level: supervised. The nodes' clocks, threads and random numbers follow the seed.", true},
+       "Mode: supervised. The nodes' clocks, threads and random numbers follow the seed.", true},
       {"maelstrom.real_time",
-       "Level: real time. This run is NOT REPRODUCIBLE: the seed fixes only its faults and "
+       "Mode: real time. This run is NOT REPRODUCIBLE: the seed fixes only its faults and "
        "requests.",
        true},
-      {"maelstrom.in_process", "Level: in process. The nodes are C++ over Env.", true},
+      {"maelstrom.in_process", "Mode: in process. The nodes are C++ over Env.", true},
       {"maelstrom.built_in",
        "The nodes are the built-in example. Test your own with --command ./node.", true},
       {"maelstrom.pending_timer",

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sim/core/join.h"
@@ -348,16 +349,22 @@ void planned_faults(Page& page, const RunResult& result, const Ink& ink) {
   }
 }
 
-// The last ones before the end, oldest first.
+// The last ones before the end, oldest first. The last of each kind is always among them, so that
+// frequent faults cannot hide the only crash.
 void fired_faults(Page& page, const ReportInput& input, EventIndex end, const Ink& ink) {
   const bool moment = end != kForever;
   const std::vector<FaultSpan> begun = fault_spans(input.events, end);
   if (begun.empty()) return;
   page.line("  " + ink.bold(moment ? "Faults that came before it" : "Faults that fired"));
-  const size_t left_out = begun.size() > kMostFaults ? begun.size() - kMostFaults : 0;
-  if (left_out > 0) page.line(fmt::format("         {}", count_text(left_out, "earlier one")));
-  for (size_t i = left_out; i < begun.size(); ++i) {
-    const FaultSpan& fault = begun[i];
+  std::vector<FaultSpan> shown;
+  std::set<std::string_view> kinds;
+  for (auto fault = begun.rbegin(); fault != begun.rend(); ++fault) {
+    if (kinds.insert(fault->begin->name).second || shown.size() < kMostFaults)
+      shown.insert(shown.begin(), *fault);
+  }
+  if (const size_t left_out = begun.size() - shown.size(); left_out > 0)
+    page.line(fmt::format("         {} of these kinds", count_text(left_out, "earlier one")));
+  for (const FaultSpan& fault : shown) {
     const std::string until = fault.end == nullptr
                                   ? (moment ? "still on at that time" : "to the end")
                                   : "until " + seconds_text(fault.end->time);

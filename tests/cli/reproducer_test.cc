@@ -136,6 +136,7 @@ TEST(HuntRecord, KeepsOneOfEachKindOfFinding) {
   EXPECT_EQ(ran.code, 1);
   EXPECT_NE(ran.err.find("recorded found/raft-crashes-CommitTermRule-"), std::string::npos)
       << ran.err;
+  EXPECT_EQ(ran.out.find("next:"), std::string::npos) << "recording and shrinking are done";
   EXPECT_EQ(shell.run(kProgram + " regress found").code, 0);
 }
 

@@ -77,7 +77,7 @@ TEST_F(Nodes, TimersFireInVirtualTimeAndTheRunRepeats) {
   node("broadcast", kRetryingBroadcast, kLossy);
   const Ran ran = run();
   EXPECT_EQ(ran.code, 0);
-  for (const char* part : {"run twice: the same", "Level: supervised", "message_loss"})
+  for (const char* part : {"run twice: the same", "Mode: supervised", "message_loss"})
     EXPECT_TRUE(contains(ran.out, part));
 }
 
@@ -236,10 +236,10 @@ TEST_F(Nodes, AReproducerReplaysAtTheLevelAtWhichItWasRecorded) {
   run("--json --record supervised.repro");
   run("--json --level unmodified --record watched.repro");
   shell.run("sed '/supervision {/,/}/d' watched.repro >released.repro");
-  EXPECT_TRUE(contains(seedbed("replay supervised.repro").out, "Level: supervised"));
+  EXPECT_TRUE(contains(seedbed("replay supervised.repro").out, "Mode: supervised"));
   for (const std::string file : {"watched.repro", "released.repro"}) {
     const std::string report = seedbed("replay " + file).out;
-    EXPECT_TRUE(contains(report, "Level: unmodified"));
+    EXPECT_TRUE(contains(report, "Mode: unmodified"));
     EXPECT_TRUE(contains(report, "the same run, event by event"));
   }
 }
@@ -308,7 +308,7 @@ TEST_F(Fallback, WithoutPtraceAPendingTimerMakesAViolationInconclusive) {
   const Ran ran = run();
   EXPECT_TRUE(contains(ran.out, "INCONCLUSIVE"));
   for (const char* part :
-       {"Level: unmodified", "--cap-add SYS_PTRACE", "a pending timer could explain"})
+       {"Mode: unmodified", "--cap-add SYS_PTRACE", "a pending timer could explain"})
     EXPECT_TRUE(contains(unwrapped(ran.out), part));
 
   node("echo",
@@ -335,7 +335,7 @@ TEST_F(Fallback, ItsRecordsReplayWithoutTheSupervisorEverywhere) {
   prefix.clear();
   for (const std::string file : {"r.repro", "t.seedtrace"}) {
     const std::string report = seedbed("replay " + file).out;
-    EXPECT_TRUE(contains(report, "Level: unmodified"));
+    EXPECT_TRUE(contains(report, "Mode: unmodified"));
     EXPECT_TRUE(contains(report, ", event by event"));
   }
 }

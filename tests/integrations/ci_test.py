@@ -116,7 +116,7 @@ class GitHub(ProjectTest):
         (reproducer,) = self.artifact.glob("found/*.repro")
         self.assertIn("<html", reproducer.with_suffix(".html").read_text("utf-8"))
         self.assertIn(f"seedbed replay seedbed-results/found/{reproducer.name}", message)
-        self.assertRegex(self.log, r"recorded .*, now \d+ and \d+ operations")
+        self.assertRegex(self.log, r"recorded .*, shrunk to \d+ faults? and \d+ operation")
         (failure,) = junit_problems(self.artifact / "hunt.xml").values()
         self.assertIn(reproducer.name, failure.get("message"))
         (result,) = self.uploads["seedbed/hunt"]["results"]
@@ -128,7 +128,7 @@ class GitHub(ProjectTest):
         shutil.copy(reproducer, kept)
         self.set_bug(False)
         self.assertEqual(self.job(**inputs, arguments=FEW_SEEDS), 0, self.log)
-        self.assertRegex(self.log, "(?s)1 reproducers, 0 failed.*PASS ")
+        self.assertRegex(self.log, "(?s)1 reproducer, 0 failed.*PASS ")
         self.assertEqual(workflow_commands(self.log), [])
         self.assertEqual([run["results"] for run in self.uploads.values()], [[], []])
 

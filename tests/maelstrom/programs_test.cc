@@ -14,8 +14,7 @@ TEST_F(Programs, AnUnmodifiedOneWithThreadsRunsTwiceTheSameThoughMessagesAreLost
   scenario("echo", "network { loss_permille { min: 50 max: 50 } }");
   const Ran ran = run("--level unmodified");
   EXPECT_EQ(ran.code, 0);
-  for (const char* part :
-       {"run twice: the same", "Level: unmodified", "message_loss", "reproduce:"})
+  for (const char* part : {"run twice: the same", "Mode: unmodified", "message_loss", "reproduce:"})
     EXPECT_TRUE(has(ran.out, part));
 }
 

@@ -167,6 +167,17 @@ TEST(Report, WeaknessAndBrokenAssumptionHaveTheirOwnOpening) {
                          "  The environment went beyond what demo promises to survive.\n"));
 }
 
+TEST(Report, FrequentFaultsDoNotHideAnEarlierOneOfAnotherKind) {
+  Story story({"n1", "n2"});
+  story.fault(1, EventKind::kFaultBegin, 1, "crash", "n1", 1);
+  for (int i = 2; i < 14; ++i) story.fault(i, EventKind::kFaultBegin, 2, "pause", "n2", 2);
+  RunResult result = story_result(story);
+  result.verdict = Verdict::kViolation;
+  const std::string text = render(story_input(story, result));
+  EXPECT_NE(text.find("4 earlier ones of these kinds"), std::string::npos) << text;
+  EXPECT_NE(text.find("crash n1, "), std::string::npos) << text;
+}
+
 TEST(Report, CallersChooseWhatToTypeNext) {
   const Story story({"n1"});
   const RunResult result = story_result(story);

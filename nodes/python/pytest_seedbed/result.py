@@ -29,7 +29,7 @@ def counts_of(result: Mapping[str, Any]) -> Counter[str]:
         "kept reproducers replayed": len(result["replays"]),
         "seeds run": hunt["runs"],
         "inconclusive": hunt["verdicts"].get("inconclusive", 0),
-        "gaps in coverage": len(result["gaps"]),
+        "gaps": len(result["gaps"]),
     }
     return +Counter(counts)
 

@@ -52,6 +52,8 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage&
     fmt::print(stderr, "{}: error: {}\n", context.program.name, hunt.result.store_failure);
   }
   write_reproducers(hunt, arguments, context);
+  hunt.records = arguments.record.has_value();
+  hunt.shrinks = arguments.shrink;
   for (const std::string& path : arguments.reports.paths()) hunt.files.push_back(shell_word(path));
   if (arguments.json) {
     Json json = hunt_json(hunt, hunt.options.revision);

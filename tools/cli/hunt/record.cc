@@ -14,6 +14,7 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
+#include "sim/report/text.h"
 #include "sim/run/plan/program_roles.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
@@ -46,16 +47,19 @@ std::string file_name(const Reproducer& reproducer, uint64_t seed) {
 // `reproducer` is in the file `path` already.
 void shrink_and_announce(Cycle& cycle, const Reproducer& reproducer, const std::string& path,
                          const HuntArguments& arguments) {
-  std::string what = fmt::format("{} lines", size_of(reproducer).faults);
+  std::string what = count_text(size_of(reproducer).faults, "fault");
   if (arguments.shrink && reproducer.check != kCheckerRuns && !interrupted()) {
     const Shrunk shrunk =
         cycle.shrink(reproducer, {.time = parse_duration("--shrink-time", arguments.shrink_time),
                                   .workers = campaign_options(arguments).workers,
                                   .file = path});
-    what += shrunk.failure.empty()
-                ? fmt::format(", now {} and {} operations", size_of(shrunk.best).faults,
-                              size_of(shrunk.best).operations)
-                : "; not shrunk: " + shrunk.failure;
+    if (shrunk.failure.empty()) {
+      what += fmt::format(", shrunk to {} and {}", count_text(size_of(shrunk.best).faults, "fault"),
+                          count_text(size_of(shrunk.best).operations, "operation"));
+      if (!shrunk.complete) what += "; shrinking has not finished, and `shrink` can continue it";
+    } else {
+      what += "; not shrunk: " + shrunk.failure;
+    }
   }
   fmt::print(stderr, "recorded {} ({})\n", path, what);
 }

@@ -424,13 +424,14 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
   const auto found = std::find_if(result.findings.begin(), result.findings.end(), tells_of_a_bug);
   if (found != result.findings.end() && can_be_recorded(*found)) {
     const Selection& selection = hunt.selections[found->scenario];
-    if (selection.scenario.data.real_time()) return steps;
+    if (selection.scenario.data.real_time() || hunt.shrinks) return steps;
     if (!found->reproducer_file.empty()) {
       const std::string file =
           shell_word(std::filesystem::proximate(found->reproducer_file).string());
       return {{fmt::format("{} shrink {} --out small.repro", context.called, file),
                "remove what the failure does not need"}};
     }
+    if (hunt.records) return steps;
     steps.push_back({fmt::format("{} run {} --seed {} --record run.repro", context.called,
                                  selection.arguments, seed_text(found->seed)),
                      "save a reproducer of the failing run"});

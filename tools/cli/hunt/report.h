@@ -24,6 +24,8 @@ struct Hunt {
   Json merged{};  // what only `merge` reports in JSON; null in a hunt
   bool gaps_are_warnings = false;
   std::vector<ControlRecords> controls{};  // by scenario
+  bool records = false;                    // reproducers are written after the report
+  bool shrinks = false;                    // reproducers are shrunk after the report
 };
 
 // The number of seeds of a hunt without --seeds: unlimited in practice.

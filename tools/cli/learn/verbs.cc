@@ -21,7 +21,8 @@ void add_marking_options(CLI::App& word, LearnArguments& arguments, CLI::Option*
   word.add_option("--seeds", arguments.seeds, "Run N seeds of each scenario [set by the exercise]")
       ->type_name("N");
   start_group(word, "Workers and limits");
-  word.add_option("--jobs", arguments.jobs, "Grade N solutions at once [one for each core]")
+  word.add_option("--jobs", arguments.jobs,
+                  "When grading several solutions, grade N at once [one for each core]")
       ->type_name("N")
       ->needs(exercise);
   word.add_option("--build-limit", arguments.build_limit,

@@ -353,7 +353,7 @@ int regress(const RegressArguments& arguments, const Context& context) {
                                {"built_in", built_in},
                                {"interrupted", interrupted()}}));
   } else {
-    fmt::print("\n{} reproducers, {} failed{}\n", files.size(), failed,
+    fmt::print("\n{}, {} failed{}\n", count_text(files.size(), "reproducer"), failed,
                interrupted() ? "; interrupted" : "");
   }
   write_regress_reports(rows, arguments.reports, context);

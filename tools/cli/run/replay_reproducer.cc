@@ -90,17 +90,18 @@ bool was_shrunk(const run::Script& script) {
   return script.quiet_size() + script.absent_size() + script.kept_size() > 0;
 }
 
-std::vector<NextStep> next_steps_after(const Reproducer& reproducer, const std::string& file,
-                                       const Context& context) {
+std::vector<NextStep> next_steps_after(const Reproducer& reproducer, Verdict verdict,
+                                       const std::string& file, const Context& context) {
   std::vector<NextStep> next;
-  if (!was_shrunk(reproducer.script)) {
+  const bool fails = !reproducer.check.empty() && verdict != Verdict::kPass;
+  if (verdict != Verdict::kPass && !was_shrunk(reproducer.script)) {
     next.push_back({fmt::format("{} shrink {} --out small.repro", context.called, file),
                     "remove what the failure does not need"});
   }
-  if (!reproducer.check.empty())
+  if (fails)
     next.push_back({fmt::format("{} explain {}", context.called, file), "find out why it fails"});
   next.push_back({fmt::format("{} show {}", context.called, file), "read its events"});
-  if (subject_of(reproducer.scenario).has_own_io && !reproducer.check.empty()) {
+  if (subject_of(reproducer.scenario).has_own_io && fails) {
     next.push_back({fmt::format("{} replay {} --inside n1 -- ls -l", context.called, file),
                     "run a command of your own on a node, at the failure"});
   }
@@ -199,7 +200,7 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
                   ? std::vector<NextStep>{{fmt::format("{} regress {} --record found",
                                                        context.called, file),
                                            "keep the schedule that fails here"}}
-                  : next_steps_after(reproducer, file, context),
+                  : next_steps_after(reproducer, shown->result.verdict, file, context),
       .script = &reproducer.script,
       .details = arguments.details};
   print_replay(recorded, *shown, found, facts, arguments, context);
