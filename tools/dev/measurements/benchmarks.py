@@ -43,7 +43,8 @@ def kernel(options: Options) -> None:
         ["uncompressed trace of the echo, bytes per event",
          found["BM_WorldWithFaultsAndTrace/5"]["trace_bytes_per_event"]],
         ["the same for `raft/everything`, seed 3", trace_bytes_per_event("raft/everything")]]
-    fill("kernel", parts=table(["quantity", "measured"], rows, f"Medians of {rounds} rounds:"))
+    fill("kernel", parts=table(["quantity", "measured"], rows,
+                               f"Medians of {rounds} rounds:" if rounds > 1 else "One round:"))
 
 
 def raft(options: Options) -> None:

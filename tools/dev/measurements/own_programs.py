@@ -4,12 +4,14 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 from .limited import Place, Sample, measure, place_in, verdict_of
-from .pages import ROOT, MeasurementError, Row, table
+from .pages import ROOT, MeasurementError, Row, fill, table
+from .runner import SEEDBED, Options, run
 
 PYTHON = "/usr/bin/python3 -S"
 PYTEST = f"{shlex.quote(sys.executable)} -m pytest"
@@ -78,6 +80,22 @@ CASES = [
 # Besides these pairs, each size is compared with its tenth.
 COMPARED_WITH = {"hot_loop": "hot_loop_xbatch", "stretches_after_spin": "stretches",
                  "unused_code": "unused_code_no_stalls"}
+# The tables of results/computing.md: each case, and what its program does.
+PUBLISHED = {
+    "work": {"busy_loop": "works until another thread's timer expires",
+             "calibration": "enlarges a loop until it takes a microsecond",
+             "hot_loop": "runs a hot loop in Java",
+             "stretches": "computes between short sleeps",
+             "stretches_after_spin": "does the same after one spin loop",
+             "busy_worker": "spins in five Python threads until they are stopped"},
+    "hunts": {"unused_code": "links Go's `net/http`",
+              "unused_code_no_stalls": "does the same, and runs without stalls",
+              "go_http": "tests an HTTP server in Go",
+              "pytest_threads": "tests threads with pytest"},
+    "growth": {"threads_300": "starts 300 threads that meet and sleep",
+               "threads_3000": "starts 3,000 such threads",
+               "connections_epoll_800": "serves 800 TCP connections with `epoll`",
+               "connections_epoll_8000": "serves 8,000 such connections"}}
 
 
 def arguments_of(case: Case, folder: Path) -> list[str]:
@@ -154,3 +172,26 @@ def compare(builds: dict[str, Path], pattern: str, scratch: Path, *, rounds: int
     if unbuilt:
         raise MeasurementError(f"could not be built: {', '.join(unbuilt)}")
     return all(verdict_of(results[case.name]["present"]) == case.expected for case in cases)
+
+
+def published_row(case: Case, description: str, folder: Path, rounds: int) -> Row:
+    run("sh", "-c", case.build, cwd=folder)
+    lines = {"native": shlex.split(case.command),
+             "present": [str(SEEDBED), *arguments_of(case, folder)]}
+    samples = medians({name: (line, place_in(folder, folder.parent / name))
+                       for name, line in lines.items()}, rounds, limit=60)
+    if (verdict := verdict_of(samples["present"])) != case.expected:
+        raise MeasurementError(f"{case.name}: {verdict}, not {case.expected}")
+    return [f"`{case.name}`", description, case.seeds,
+            *(float(f"{sample.seconds:.2g}") for sample in samples.values())]
+
+
+def computing(options: Options) -> None:
+    cases = {case.name: case for case in CASES}
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = Path(shutil.copytree(ROOT / "tests/bench/programs", Path(scratch) / "programs"))
+        for block, descriptions in PUBLISHED.items():
+            rows = [published_row(cases[name], description, folder, options.size(1))
+                    for name, description in descriptions.items()]
+            fill("computing", **{block: table(
+                ["case", "the program", "seeds", "one native run", "Seedbed, all seeds"], rows)})

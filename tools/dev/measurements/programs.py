@@ -9,7 +9,6 @@ from contextlib import closing
 from pathlib import Path
 from statistics import median
 
-from .hunts import scenarios
 from .pages import RESULTS, ROOT, MeasurementError, Row, cell, fill, table
 from .runner import BUILD, JUDGED, SEEDBED, Options, hunt, run
 
@@ -44,10 +43,10 @@ CHALLENGES = {
 NEMESIS_INTERVAL = 10  # Maelstrom's default, in seconds
 SHORTENING = 5  # divides the time limit and that interval
 
-# In lower case, each name is the prefix of its scenarios.
+SERVER_SCENARIOS = ("etcd", "postgres", "redis_always", "sqlite_full")
+# The command that prints each server's version.
 SERVERS = {
     "etcd": "etcd --version",
-    "NATS": "PATH=$PATH:/usr/sbin nats-server --version",
     "Postgres": "PATH=$PATH:/usr/lib/postgresql/15/bin postgres --version",
     "Redis": "redis-server --version",
     "SQLite": "/usr/bin/python3 -c 'import sqlite3; print(sqlite3.sqlite_version)'"}
@@ -113,7 +112,7 @@ def grading(options: Options) -> None:
     fill("grading", grades=table(
         ["submission", "copies", "points"],
         ([name, count, points] for (name, points), count in grades.items()),
-        f"With {seeds} seeds in each part, grading takes {graded.seconds:.0f} core-seconds, "
+        f"With `--seeds {seeds}`, grading takes {graded.seconds:.0f} core-seconds, "
         "builds included."))
 
 
@@ -121,16 +120,17 @@ def servers(options: Options) -> None:
     seeds = options.size(2)
     versions = ", ".join(f"{name} {version(command)}" for name, command in SERVERS.items())
     rows = []
-    for server in SERVERS:
-        for name in scenarios(f"servers/{server.lower()}*"):
-            if name.endswith("_everything"):  # tools/dev/known_bugs installs their versions
-                continue
-            result = hunt(name, seeds, "--twice", 0)
-            verdicts = ", ".join(f"{count} {verdict}"
-                                 for verdict, count in result.json["verdicts"].items() if count)
-            rows.append([f"`{Path(name).name}`", verdicts, f"{result.seconds / seeds:.1f}"])
+    for name in SERVER_SCENARIOS:
+        result = hunt(f"servers/{name}", seeds, "--twice", 0)
+        if failures := result.json["failures"]:
+            raise MeasurementError(f"servers/{name} has a finding: {failures[0]['message']}")
+        verdicts = ", ".join(f"{count} {verdict}"
+                             for verdict, count in result.json["verdicts"].items() if count)
+        once = sum(control["core_ns"] for control in result.json["controls"]) / 1e9
+        rows.append([f"`{name}`", verdicts, f"{(result.seconds - once) / seeds:.1f}",
+                     f"{once:.1f}"])
     fill("real_systems", hunts=table(
-        ["scenario", "verdicts", "core-seconds per seed"], rows,
+        ["scenario", "verdicts", "core-seconds per seed", "core-seconds once per hunt"], rows,
         f"`seedbed hunt servers/SCENARIO --seeds {seeds} --twice 0`, with {versions}:"))
 
 
