@@ -271,7 +271,10 @@ void Node::resume() {
   env_->thaw_tasks();
   std::deque<PacketPtr> waiting = std::move(waiting_);
   waiting_.clear();
-  for (PacketPtr& packet : waiting) hand_over(std::move(packet));
+  for (PacketPtr& packet : waiting) {
+    if (doomed_) break;  // an earlier message has triggered a crash, so the rest is never received
+    hand_over(std::move(packet));
+  }
 }
 
 void Node::add_service_time(Duration more) {

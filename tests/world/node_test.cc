@@ -160,6 +160,26 @@ TEST_F(NodeTest, APowerCutInTheInstantOfAFailStopIsOneCrash) {
   EXPECT_EQ(times_of(EventKind::kStart).size(), 2u);
 }
 
+TEST_F(NodeTest, AProcessThatIsDoomedWhileItResumesReceivesNoFurtherMessage) {
+  add("n1", [&](Env& env) {
+    env.on<wire::Note>([&](NodeId, const wire::Note&) {
+      if (!world.node(n1).doomed()) world.node(n1).doom();
+    });
+  });
+  add("n2", [](Env& env) {
+    env.sleep(10ms);
+    for (int i = 0; i < 3; ++i) env.send(n1, wire::Note());
+  });
+  at(1ms, [&] { world.node(n1).pause(); });
+  at(1s, [&] {
+    world.node(n1).resume();
+    world.node(n1).crash();
+  });
+  start_all();
+  scheduler.run();
+  EXPECT_EQ(kept.count(EventKind::kReceive), 1u);
+}
+
 TEST_F(NodeTest, ADoomedProcessDoesNothingAnyMore) {
   add("n1", [&](Env& env) {
     env.send(NodeId{2}, wire::Note());
