@@ -222,7 +222,10 @@ void Replica::checkpoint() {
     session.set_last_operation(operation);
   }
   env_.reached("crdt.checkpoint");
-  wal_.checkpoint(wal_.durable(), saved.SerializeAsString(), [](Status) {});
+  wal_.checkpoint(wal_.durable(), saved.SerializeAsString(), [this](Status) {
+    // The files may show a checkpoint that no sync will make durable, so do not wait for an append.
+    if (wal_.poisoned()) env_.spawn("stop", [this] { env_.fail_stop("the disk failed"); });
+  });
 }
 
 bool Replica::recover() {

@@ -97,6 +97,19 @@ TEST(Corpus, AReadOfTheShopThatOneQueryAnswersNeedsNoLogEntry) {
   EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
 }
 
+// The directory's sync fails after a checkpoint is renamed. If the server went on and were killed,
+// it would recover from a checkpoint that is only in the cache.
+TEST(Corpus, ARaftServerStopsWhenTheSyncOfItsCheckpointFails) {
+  const RunResult result = replay_kept("failed_checkpoint_sync.repro");
+  EXPECT_EQ(status_of(result, "LogRecovered"), CheckStatus::kPass) << result.reason;
+}
+
+// A replica resumes with a backlog of gossip, and one of those messages triggers its crash.
+TEST(Corpus, AReplicaOwesNoAnswerToGossipThatWaitedBehindItsCrash) {
+  const RunResult result = replay_kept("crash_within_backlog.repro");
+  EXPECT_EQ(status_of(result, "ToldAllNews"), CheckStatus::kPass) << result.reason;
+}
+
 TEST(Corpus, HasEveryPlantedBug) {
   std::set<std::string> kept;
   for (const Reproducer& reproducer : corpus()) {

@@ -166,6 +166,7 @@ void GroupMember::compact() {
   if (storage_.saving() || !raft_->may_compact() || !service_.wants_snapshot()) return;
   const Snapshot& snapshot = raft_->compact(service_.snapshot());
   storage_.save(snapshot, raft_->log().base(), [this, last = snapshot.last](bool kept) {
+    if (storage_.failed()) env_.spawn("stop", [this] { stop_for_disk(); });
     if (!kept) return;
     env_.reached("raft.group_snapshot_taken");
     if (raft_->snapshot().last == last) service_.kept(std::string_view(raft_->snapshot().state));

@@ -369,6 +369,8 @@ void Replica::compact(LogIndex through) {
   storage_.save(snapshot, raft_->log().base(), [this](bool kept) {
     if (kept) {
       env_.reached("snapshot taken");
+    } else if (storage_.failed()) {
+      env_.spawn("stop", [this] { stop_for_disk(); });
     } else {
       env_.reached("snapshot given up: no space");
     }

@@ -57,6 +57,9 @@ class Storage {
   // snapshot and the log are still there. Never blocks. Not while another one is being saved.
   void save(const Snapshot& snapshot, EntryId base, std::function<void(bool kept)> done);
   bool saving() const { return wal_.checkpointing() || installing_; }
+  // True after a disk error other than a lack of space. The server must then stop at once, also if
+  // it has nothing to append: its files may show a checkpoint that no sync will ever make durable.
+  bool failed() const { return wal_.poisoned(); }
 
  private:
   struct Waiting {
