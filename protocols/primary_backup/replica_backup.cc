@@ -104,9 +104,13 @@ Result<wire::Install::Response> Replica::on_install(NodeId from,
     return response;
   }
   const EntryId id = from_wire(request.snapshot().id());
-  // A copy of the message may come late, when the log has gone on from there: that must stay.
-  const bool lacks = id.index > store_.applied().index && !log_.holds(id);
-  if (lacks || store_.applied() == from_wire(request.replaces())) {
+  if (id.index >= store_.applied().index && log_.holds(id)) {
+    // The log leads to the same state. Its later entries may be acknowledged, so they must stay.
+    commit_ = std::max(commit_, id.index);
+    apply_committed();
+  } else if (id.index > store_.applied().index ||
+             store_.applied() == from_wire(request.replaces())) {
+    // In any other case, this is a late copy of the message, and the store has gone on since.
     install(id, request.snapshot().data());
   }
   await(journal_.commit());
