@@ -63,6 +63,8 @@ class Browser final : public Client {
     const auto answer = servers_.call<wire::Call>(*request, options_.timeout);
     // Even after a refusal, a copy that the network made may be executed.
     if (!answer) return Response::info(std::string(to_string(answer.error())));
+    // A copy may still create a session, but this client never gets its token.
+    if (answer->too_many_sessions()) return Response::refused("the user has too many sessions");
     if (answer->status() == wire::UNKNOWN) return Response::info("the store did not answer");
     if (function == kAlterField && request->action() == wire::LOGOUT)
       env_.reached("sessions.altered_logout");

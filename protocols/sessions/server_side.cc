@@ -35,7 +35,11 @@ class ServerSide final : public Server {
           {.id = crypto::sha256(reference.id), .created = time, .last_active = time, .data = {}});
       return has_room;
     });
-    if (!user || !has_room) return reply(wire::UNKNOWN);
+    if (!user || !has_room) {
+      Reply failure = reply(wire::UNKNOWN);
+      failure.set_too_many_sessions(user.has_value());
+      return failure;
+    }
     Reply answer = accept(reference.user, role_of(*user), user->sessions.back());
     answer.set_token(token_of(reference));
     return answer;
