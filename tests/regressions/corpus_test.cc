@@ -110,6 +110,22 @@ TEST(Corpus, AReplicaOwesNoAnswerToGossipThatWaitedBehindItsCrash) {
   EXPECT_EQ(status_of(result, "ToldAllNews"), CheckStatus::kPass) << result.reason;
 }
 
+// A new primary sends a snapshot that ends before the acknowledged entries of its backup.
+TEST(Corpus, ABackupKeepsItsEntriesBeyondASnapshot) {
+  const RunResult result = replay_kept("snapshot_before_acknowledged.repro");
+  EXPECT_EQ(status_of(result, "Durability"), CheckStatus::kPass) << result.reason;
+}
+
+TEST(Corpus, TheTimeToRecoverCountsFromTheEndOfASlowSync) {
+  const RunResult result = replay_kept("sync_outlasts_healing.repro");
+  EXPECT_EQ(status_of(result, "Recovers"), CheckStatus::kPass) << result.reason;
+}
+
+TEST(Corpus, ALoginThatIsRefusedForTooManySessionsIsAnAnswer) {
+  const RunResult result = replay_kept("too_many_sessions.repro");
+  EXPECT_EQ(status_of(result, "Responsive"), CheckStatus::kPass) << result.reason;
+}
+
 TEST(Corpus, HasEveryPlantedBug) {
   std::set<std::string> kept;
   for (const Reproducer& reproducer : corpus()) {

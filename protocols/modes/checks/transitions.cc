@@ -165,6 +165,8 @@ class Recovers final : public LedgerCheck {
 
   EventKinds interests() const override {
     return LedgerCheck::interests()
+        .with(EventKind::kFault)
+        .with(EventKind::kDiskComplete)
         .with(EventKind::kHeal)
         .with(EventKind::kOutside)
         .with(EventKind::kCut)
@@ -172,8 +174,20 @@ class Recovers final : public LedgerCheck {
   }
 
  private:
+  // Healing does not shorten a slow sync, so the faults last until the last one completes.
+  void follow_end_of_faults(const TraceEvent& event) {
+    if (event.kind == EventKind::kHeal) {
+      healed_ = fact(event, "the faults are over");
+    } else if (event.kind == EventKind::kFault && event.name == "slow_sync") {
+      slow_syncs_.emplace(event.node, event.id);
+    } else if (event.kind == EventKind::kDiskComplete && healed_ &&
+               slow_syncs_.contains({event.node, event.id})) {
+      healed_ = fact(event, "the last fault, a slow sync, is over");
+    }
+  }
+
   void judge(const TraceEvent& event) override {
-    if (event.kind == EventKind::kHeal) healed_ = fact(event, "the faults are over");
+    follow_end_of_faults(event);
     if (event.kind == EventKind::kOutside) lost_.insert(event.node);
     if (event.kind == EventKind::kCut) links_are_lost_ = true;
     if (payload_as<wire::ModeChanged>(event) != nullptr) evaluated();
@@ -199,6 +213,7 @@ class Recovers final : public LedgerCheck {
   }
 
   std::optional<Fact> healed_;
+  std::set<std::pair<NodeId, uint64_t>> slow_syncs_;  // by the number of the disk's operation
   std::set<NodeId> lost_;
   bool links_are_lost_ = false;
 };
