@@ -120,7 +120,7 @@ GROUPS = (
         "manual",
         folders("tests", "docs"),
         (*PRODUCT, INTEGRATIONS, MANUAL, FIXTURES,
-         Sources(folders("tests/consumer", "register trips"))),
+         Sources((*folders("tests/consumer", "register trips"), "tests/exec/timing.c"))),
     ),
     Group("pins", (), (PACKAGES,)),
     Group("tree", folders("tests", "suite tidy"), reads_everything=True),
