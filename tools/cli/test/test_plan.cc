@@ -96,9 +96,8 @@ void judge_gaps(const TestPlan& plan, TestResult& test) {
     }
   }
   if (failing.empty()) return;
-  fail_test(
-      test, TestOutcome::kGaps,
-      fmt::format("no run failed, but the test has gaps:\n  {}", join_with(failing, "\n  ")));
+  fail_test(test, TestOutcome::kGaps,
+            fmt::format("no run failed, but the test has gaps:\n  {}", join_with(failing, "\n  ")));
 }
 
 }  // namespace
