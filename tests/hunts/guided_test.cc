@@ -58,7 +58,7 @@ TEST(Guided, AFindingIsAReproducerThatReplaysAndShrinks) {
   EXPECT_EQ(replayed["trace_hash"], replayed["recorded"]["trace_hash"]);
   EXPECT_EQ(replayed["recorded"]["check"], "Linearizable");
   EXPECT_EQ(replayed["recorded"]["revision"], json["revision"]);
-  EXPECT_NE(shell.run(hunt + " --shrink").err.find(", now "), std::string::npos);
+  EXPECT_NE(shell.run(hunt + " --shrink").err.find(", shrunk to "), std::string::npos);
   EXPECT_EQ(shell.run(command).code, 1);
 }
 
