@@ -110,7 +110,7 @@ Result<wire::Install::Response> Replica::on_install(NodeId from,
     apply_committed();
   } else if (id.index > store_.applied().index ||
              store_.applied() == from_wire(request.replaces())) {
-    // In any other case, this is a late copy of the message, and the store has gone on since.
+    // The store is behind or has diverged. A late copy of the message meets neither condition.
     install(id, request.snapshot().data());
   }
   await(journal_.commit());
