@@ -43,7 +43,9 @@ void OutputLog::watch_mapping(Output output, const std::string& host_path) {
       std::ranges::count(mapped_, host_path, &MappedFile::host_path) > 0)
     return;
   output.is_mapping = true;
-  mapped_.push_back({std::move(output), host_path, {new HostCopy(host_path), close_watched_file}});
+  std::shared_ptr<HostCopy> file(new HostCopy(HostCopy::for_reading(host_path)),
+                                 close_watched_file);
+  mapped_.push_back({std::move(output), host_path, std::move(file)});
 }
 
 void OutputLog::add_mapped_files() {

@@ -109,6 +109,21 @@ class Calls(Case):
     def test_locks(self):
         self.expect_as_on_host("locks")
 
+    def test_a_program_that_was_written_through_a_mapping_runs_and_can_be_read_meanwhile(self):
+        # Linkers write their output in this way.
+        self.script("""
+            import subprocess
+            program = content("/bin/sleep")
+            for path in ("/data/sleep", "/tmp/sleep"):
+                os.ftruncate(file := create(path), len(program))
+                with mmap.mmap(file, 0) as memory: memory[:] = program
+                os.close(file), os.chmod(path, 0o755)
+                child = subprocess.Popen([path, "0.3"])
+                os.sync()
+                print(content(path) == program, child.poll(), child.wait())""",
+                    "faults { end_ms: 2000 }")
+        self.assertEqual(self.output(), ["True None 0"] * 2)
+
     def test_mappings(self):
         self.expect_as_on_host("mappings")
 

@@ -238,7 +238,8 @@ std::shared_ptr<Inode> DataDirectory::file_copied_to(const std::string& host_pat
 bool DataDirectory::collect_stores(const Inode& inode) {
   if (!shown_.at(inode.number).is_writable) return true;
   bool fits = true;
-  for (const auto& page : HostCopy(inode.content).differences_from(inode.cached->content))
+  const HostCopy copy = HostCopy::for_reading(inode.content);
+  for (const auto& page : copy.differences_from(inode.cached->content))
     fits &= storage_.store(inode.cached, page.offset, page.bytes);
   return fits;
 }
@@ -262,7 +263,8 @@ std::string DataDirectory::read(const Inode& inode, uint64_t offset, uint64_t ma
   const Content& content = inode.cached->content;
   if (offset >= content.size() || !shown_.at(inode.number).is_writable)
     return content.read(offset, max_bytes);
-  return HostCopy(inode.content).read(offset, std::min(max_bytes, content.size() - offset));
+  return HostCopy::for_reading(inode.content)
+      .read(offset, std::min(max_bytes, content.size() - offset));
 }
 
 }  // namespace seedbed::guest

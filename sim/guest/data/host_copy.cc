@@ -20,8 +20,12 @@ constexpr uint64_t kCopyChunkBytes = 64 * kPageBytes;
 
 }  // namespace
 
-HostCopy::HostCopy(std::string path)
-    : path_(std::move(path)), descriptor_(open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
+HostCopy::HostCopy(std::string path) : HostCopy(std::move(path), O_RDWR) {}
+
+HostCopy HostCopy::for_reading(std::string path) { return {std::move(path), O_RDONLY}; }
+
+HostCopy::HostCopy(std::string path, int access)
+    : path_(std::move(path)), descriptor_(open(path_.c_str(), access | O_CREAT | O_CLOEXEC, 0600)) {
   require(descriptor_ >= 0);
 }
 

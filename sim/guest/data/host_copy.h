@@ -21,6 +21,9 @@ class HostCopy {
 
   // Opens the file at `path`, and creates it if necessary.
   explicit HostCopy(std::string path);
+  // The same, for the const functions alone. Linux neither executes a file that is open for
+  // writing, nor opens a running program for writing.
+  static HostCopy for_reading(std::string path);
   ~HostCopy();
   HostCopy(const HostCopy&) = delete;
   HostCopy& operator=(const HostCopy&) = delete;
@@ -38,6 +41,7 @@ class HostCopy {
   std::vector<Difference> differences_from(const Content& content) const;
 
  private:
+  HostCopy(std::string path, int access);
   void require(bool succeeded) const;
 
   std::string path_;

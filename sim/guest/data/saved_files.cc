@@ -50,6 +50,7 @@ void SavedFiles::save() {
     if (entry.is_directory()) {
       subfolders_.insert(entry.path());
     } else {
+      // Opening for writing refuses a running program now, which restore() could not write.
       contents_[entry.path()] = HostCopy(entry.path()).load();
     }
   }

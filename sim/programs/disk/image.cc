@@ -51,7 +51,7 @@ void add_to_image(const guest::FileTree& files, const std::string& path, guest::
                                            .mode = inode.mode,
                                            .attributes = inode.attributes,
                                            .target = inode.target};
-  if (S_ISREG(inode.mode)) file.content = guest::HostCopy(inode.content).load();
+  if (S_ISREG(inode.mode)) file.content = guest::HostCopy::for_reading(inode.content).load();
   if (!S_ISDIR(inode.mode)) return;
   for (const auto& [name, type] : files.list(location))
     add_to_image(files, fmt::format("{}/{}", path, name), image);
