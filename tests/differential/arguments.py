@@ -40,6 +40,14 @@ def case_timers():
         yield call("timer_create", 1, struct.pack("qiii44x", 0, 10, notify, thread), zeros())
 
 
+def case_a_peer_that_closes_with_unread_data():
+    for kind in socket.SOCK_STREAM, socket.SOCK_SEQPACKET:
+        for method, argument in ("send", b"c"), ("recv", 9):
+            end, peer = socket.socketpair(type=kind)
+            end.send(b"a"), peer.send(b"b"), peer.close()
+            yield [attempt(getattr(end, method), argument) for _ in range(3)]
+
+
 def case_segments():
     for mode in 0o000, 0o400, 0o600, 0o066:
         segment = libc.shmget(0, 1, mode)

@@ -78,6 +78,7 @@ class RandomCalls(Case):
 
     def test_urgent_bytes(self):
         self.compare("urgent_bytes.py", f"{SEEDS}")
+        self.assertIn("setsockopt(SO_OOBINLINE at an urgent byte)", " ".join(self.report.split()))
 
     def test_signals(self):
         self.compare("random_calls.py", f"signals {{}} {SEEDS}")

@@ -66,6 +66,8 @@ def random_calls(seed):
         else:
             flags = pick([0, 0, 1])
             result = receiver.setsockopt(socket.SOL_SOCKET, socket.SO_OOBINLINE, flags)
+            # Linux's epoll does not notice the option by itself. Seedbed reports that difference.
+            poller.modify(receiver, select.EPOLLIN | select.EPOLLPRI)
         print(f"@{seed} {kind} {size} {flags} = {result}, then {state_of(receiver, poller)}")
 
 

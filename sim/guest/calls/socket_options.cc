@@ -156,6 +156,11 @@ Outcome sys_setsockopt(const Call& call) {
   if (const IntegerOption* option = find_integer_option(call)) {
     const bool is_byte = option->level == IPPROTO_IP && call.integer(4) == 1;
     const int value = is_byte ? read_option<uint8_t>(call) : read_option<int>(call);
+    // The byte becomes readable. Linux tells no epoll instance, but the simulated socket does.
+    if (is_option(call, SOL_SOCKET, SO_OOBINLINE) && value != 0 && options.urgent_inline == 0 &&
+        socket->is_at_mark()) {
+      call.unsupported("SO_OOBINLINE at an urgent byte");
+    }
     set_integer_option(*option, value, options);
   } else if (is_option(call, SOL_SOCKET, SO_RCVTIMEO)) {
     options.receive_timeout = read_timeout_option(call);

@@ -97,6 +97,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   }
 
   int64_t send(std::string_view bytes, const Envelope& envelope) override {
+    if (reports_error_first()) return -take_error();
     std::shared_ptr<UnixSocket> target = peer_.lock();
     if (envelope.address && !has_connections()) {
       if (const int error = find(*envelope.address, target)) return error;
@@ -120,6 +121,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
   int64_t receive(size_t max_bytes, bool peeks, Message& message) override {
     if (has_connections() && !peer_address_) return kind.type == SOCK_STREAM ? -EINVAL : -ENOTCONN;
+    if (reports_error_first()) return -take_error();
     if (inbox_.empty()) return error_ != 0 ? -take_error() : reading_ended_ ? 0 : -EAGAIN;
     const std::shared_ptr<UnixSocket> peer = peer_.lock();
     if (peer != nullptr && !peer->is_writable()) peer->wake();
@@ -156,6 +158,8 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
  private:
   bool has_connections() const { return kind.type != SOCK_DGRAM; }
+  // A stream reports a reset only to a reader, and only after the queued bytes.
+  bool reports_error_first() const { return error_ != 0 && kind.type == SOCK_SEQPACKET; }
 
   void wake() {
     ++wakeups_;
