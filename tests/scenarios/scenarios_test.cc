@@ -101,8 +101,6 @@ class CountThreads final : public EventSink {
 };
 
 TEST_P(Scenarios, HaveTheVerdictThatTheyExpectHoweverMessagesTravel) {
-  Scenario serialized = scenario;
-  set_field(serialized, "network.serialize=true");
   CountThreads threads;
   const uint64_t seeds = is_full_suite() ? 4 : 1;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -110,6 +108,9 @@ TEST_P(Scenarios, HaveTheVerdictThatTheyExpectHoweverMessagesTravel) {
     const RunResult objects = runner.run(scenario, seed, {.watchers = {&threads}});
     expect_verdict(objects);
     if (seed == 1) expect_guarantees(objects);
+    // The draws come first, because an assignment removes the variants that set the network.
+    Scenario serialized = resolve(scenario, seed);
+    set_field(serialized, "network.serialize=true");
     const RunResult bytes = runner.run(serialized, seed);
     EXPECT_EQ(objects.verdict, bytes.verdict);
     EXPECT_EQ(objects.trace_hash, bytes.trace_hash);
