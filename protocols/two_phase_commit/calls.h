@@ -2,6 +2,8 @@
 // left.
 #pragma once
 
+#include <functional>
+
 #include "protocols/parts/calls/retries.h"
 #include "protocols/two_phase_commit/directory.h"
 #include "sim/core/wait.h"
@@ -13,16 +15,22 @@ using calls::kNoDeadline;
 // For one attempt.
 inline constexpr Duration kAnswerTime = 120ms;
 
+struct Repetition {
+  Duration longest_pause = 400ms;
+  std::function<bool()> is_abandoned;  // may be empty; true ends the attempts before the deadline
+};
+
 // Blocks until there is an answer, or until the deadline: then kTimeout, and nobody knows what
 // happened. Between attempts are pauses that grow, and that chance spreads. What is asked so must
 // do no harm if it is done twice.
 template <class Rpc, class MakeRequest>
 Result<typename Rpc::Response> call_until(Env& env, Directory& directory, const Site& jitter,
-                                          NodeId to, NodeTime deadline, MakeRequest make_request) {
+                                          NodeId to, NodeTime deadline, MakeRequest make_request,
+                                          const Repetition& repetition = {}) {
   const calls::Policy policy{.attempt_timeout = kAnswerTime,
                              .pause = 1ns,
                              .jitter = 10ms,
-                             .longest_jitter = 400ms,
+                             .longest_jitter = repetition.longest_pause,
                              .site = &jitter};
   for (calls::Retries retries(env, policy, deadline); retries.next();) {
     auto answer = directory.call<Rpc>(to, make_request(), retries.timeout());
@@ -30,6 +38,7 @@ Result<typename Rpc::Response> call_until(Env& env, Directory& directory, const 
     // A leader that refuses has already delayed the request (await_original).
     const bool was_held = answer.error() == Error::kUnavailable && directory.roles().are_groups();
     if (!was_held) retries.back_off();
+    if (repetition.is_abandoned && repetition.is_abandoned()) break;
   }
   return Error::kTimeout;
 }

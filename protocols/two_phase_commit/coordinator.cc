@@ -210,11 +210,19 @@ wire::Outcome Coordinator::carry_out(Transaction& transaction, const wire::Run::
 }
 
 wire::Outcome Coordinator::work(Transaction& transaction, const wire::Run::Request& request) {
+  // A client that has begun anew waits for no answer. Its earlier transactions are the oldest in
+  // every queue for a lock, and would keep all others waiting until their clients time out too.
+  const auto is_abandoned = [&] {
+    return std::none_of(sessions_.begin(), sessions_.end(),
+                        [&](const auto& entry) { return entry.second.id == transaction.id; });
+  };
+  // The pauses are short, because a lock that is granted lies idle until the next attempt.
+  const Repetition repetition{.longest_pause = 160ms, .is_abandoned = is_abandoned};
   for (Part& part : transaction.parts) {
     if (part.steps.empty()) continue;
-    auto answer = call_until<wire::Work>(env_, directory_, kRepeatPause, part.participant,
-                                         env_.now() + options_.work_wait,
-                                         [&] { return work_request(transaction, part, request); });
+    auto answer = call_until<wire::Work>(
+        env_, directory_, kRepeatPause, part.participant, env_.now() + options_.work_wait,
+        [&] { return work_request(transaction, part, request); }, repetition);
     if (!answer) return wire::OUTCOME_ABORTED;
     if (answer->has_latest_begun()) observe_timestamp(answer->latest_begun());
     if (answer->outcome() != wire::OUTCOME_UNKNOWN) return answer->outcome();

@@ -49,9 +49,16 @@ TEST_F(LivenessTest, NoClientStarvesIfLeadersOfGroupsWaitForLocks) {
   expect_passes(storm({"servers=9", "options.coordinators=1", "options.replicas=3"}), 6);
 }
 
-TEST_F(LivenessTest, WoundWaitPreventsDeadlocksWithoutTimeouts) {
+TEST_F(LivenessTest, ClientsThatTimeOutDoNotClogTheQueueOfALock) {
   const Scenario scenario = storm(
       {"options.lock_wait_ms=600000", "options.idle_ms=600000", "workload.final_operations=2"});
+  expect_passes(scenario, 30);
+}
+
+TEST_F(LivenessTest, WoundWaitPreventsDeadlocksWithoutTimeouts) {
+  const Scenario scenario = storm({"options.lock_wait_ms=600000", "options.idle_ms=600000",
+                                   "options.request_timeout_ms=600000", "options.open_ms=600000",
+                                   "workload.final_operations=2"});
   expect_passes(scenario, 3);
   EXPECT_EQ(broken(with("two_phase_commit.never-wounds", scenario), "Progress", 3), 1u);
 }
