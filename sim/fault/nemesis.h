@@ -33,11 +33,11 @@ struct FaultDose {
   Ratio triggered_by_rare_step;
   uint64_t max_rare_step = 150;  // the latest such step
   Ratio for_good;                // odds of staying when the others are healed
-  bool ends_in_time = false;     // it begins early enough to last until its own end
   std::string role{};            // of the targets; empty: any
   std::string peer{};            // the role at the other end of their links; empty: any
   bool at_leader = false;        // the target is the leader when a fault begins
   std::string command{};         // see Fault
+  bool ends_in_time = false;     // it begins early enough to last until its own end
   std::string files{};           // see Fault
 };
 

@@ -52,9 +52,9 @@ struct StoredEvent {
   std::optional<bool> leads;
   // A line of a real server's log. Its text is the content, so that diagrams leave it out.
   bool is_log = false;
-  bool is_loss = false;  // a line of the log in which Seedbed says what a power cut has lost
   // The serialized message of a send or probe. Empty if it is very large, or a program's.
   std::string_view payload = {};
+  bool is_loss = false;  // a line of the log in which Seedbed says what a power cut has lost
   // Of a crash: the writes that it lost, in words. Real servers have `is_loss` lines instead.
   std::string_view lost_writes = {};
 };
