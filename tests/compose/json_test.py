@@ -65,6 +65,10 @@ class Reading(JsonCase):
             self.assert_means(content, text)
         self.assert_means({"description": {"$hex": "ff00C3"}}, r'description: "\xff\0\xc3"')
 
+    def test_the_suffix_may_have_capital_letters(self):
+        content = json.dumps(NODES).encode()
+        self.assertEqual(self.recorded("it.JSON", content), self.recorded("it.json", content))
+
     def test_a_file_is_found_and_listed_by_its_name(self):
         self.write("own/my/it.json", json.dumps({**NODES, "description": "in JSON"}))
         self.assertIn("in JSON", self.seedbed(PASS, "list", "scenarios", "--scenarios=own"))

@@ -337,6 +337,15 @@ class Leftovers(Case):
                 self.interrupt(number, lambda: any(self.temporary.glob("*/**/seedbed-node-*")),
                                *words)
 
+    def test_an_interrupted_pack_leaves_no_part_of_its_bundle(self):
+        self.server.write("test.sh", "exit 1")
+        self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "a.repro", "--", "sh",
+                            "test.sh")
+        self.server.write("test.sh", "echo x >/tmp/file; while sleep 0.001; do :; done")
+        self.interrupt(signal.SIGINT, lambda: any(self.temporary.glob("*/**/seedbed-node-*")),
+                       "pack", "a.repro")
+        self.assertEqual(list(self.server.folder.glob("a.bundle*")), [])
+
     def test_fail_fast_leaves_nothing(self):
         # One seed in eight fails at once, while the other worker is in a long run.
         self.server.write("server.sh", """

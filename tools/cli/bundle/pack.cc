@@ -20,6 +20,7 @@
 #include "sim/run/plan/subject.h"
 #include "tools/cli/bundle/screening.h"
 #include "tools/cli/bundle/verb.h"
+#include "tools/cli/common/crash.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/output_file.h"
@@ -159,6 +160,7 @@ int pack_reproducer(const PackArguments& arguments, const Context& context) {
   }
   PackReport report{.path = arguments.out.value_or(
                         std::filesystem::path(arguments.reproducer).replace_extension(".bundle"))};
+  const InterruptReport interrupt(fmt::format("{}: interrupted\n", context.program.name));
   OutputFile file(report.path);
   require_servers(reproducer.scenario, arguments.reproducer);
   restore_variables(reproducer.manifest, reproducer.scenario);

@@ -13,6 +13,7 @@
 #include "sim/compose/project.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/core/text/strings.h"
 #include "sim/history/formats/encoding.h"
 #include "sim/run/suggest.h"
 
@@ -116,8 +117,12 @@ std::vector<ScenarioFile> ScenarioFiles::all() const {
   return files;
 }
 
+bool has_json_suffix(std::string_view path) {
+  return ascii_lower(path).ends_with(kJsonScenarioSuffix);
+}
+
 bool has_scenario_suffix(std::string_view path) {
-  return path.ends_with(kScenarioSuffix) || path.ends_with(kJsonScenarioSuffix) ||
+  return path.ends_with(kScenarioSuffix) || has_json_suffix(path) ||
          compose_file::is_compose_file(path);
 }
 

@@ -46,6 +46,8 @@ class ScenarioFiles {
 
 // True if `path` ends like the file of a scenario, or like a Compose file.
 bool has_scenario_suffix(std::string_view path);
+// Whether `path` ends in .json, in any letter case.
+bool has_json_suffix(std::string_view path);
 
 // The whole file. Throws ConfigError if it cannot be read.
 std::string read_file(const std::filesystem::path& path);

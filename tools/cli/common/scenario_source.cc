@@ -14,7 +14,7 @@ LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& p
                                   const Context& context, TypedSettings settings) {
   if (compose_file::is_compose_file(file.path))
     return load_compose_scenario(file, context, settings);
-  if (file.path.extension() == kJsonScenarioSuffix)
+  if (has_json_suffix(file.path.native()))
     return load_json_scenario(file, place, context, settings);
   const std::string text = plain_text(read_file(file.path));
   return {load_scenario_text(text, file, place, context, settings),
