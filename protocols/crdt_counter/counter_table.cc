@@ -86,7 +86,7 @@ std::vector<const Counter*> CounterTable::changed_since(uint64_t version) {
 void CounterTable::store(PiecesField* field) {
   int index = 0;
   for (Row& row : rows_) {
-    if (row.serialized.empty()) report_.counters(index).SerializeToString(&row.serialized);
+    if (row.serialized.empty()) (void)report_.counters(index).SerializeToString(&row.serialized);
     *field->Add() = row.serialized;
     ++index;
   }

@@ -212,10 +212,10 @@ uint64_t Replica::store_counters() {
   }
   env_.reached("crdt_counter.saved_only_changes");
   for (const Counter* counter : saving_.changed_since(own_before)) {
-    counter->SerializeToString(stored_.add_counters());
+    (void)counter->SerializeToString(stored_.add_counters());
   }
   for (const Counter* counter : visible_.changed_since(learned_before)) {
-    if (news_) counter->SerializeToString(stored_.add_learned());
+    if (news_) (void)counter->SerializeToString(stored_.add_learned());
   }
   return next_change_file_++;
 }

@@ -9,6 +9,7 @@
 
 #include "protocols/event_log/change_signal.h"
 #include "protocols/event_log/core/cluster.h"
+#include "protocols/parts/machine/field_text.h"
 #include "protocols/parts/replicated/state_machine.h"
 #include "sim/world/env.h"
 
@@ -32,7 +33,7 @@ class Controller {
     bool restore(std::string_view bytes) { return cluster.restore(bytes); }
     uint64_t fingerprint() const { return hash_bytes(bytes()); }
     services::FieldList fields() const {
-      return {{"the metadata", cluster.metadata().ShortDebugString()}};
+      return {{"the metadata", services::one_line_text(cluster.metadata())}};
     }
   };
 

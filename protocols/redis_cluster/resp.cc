@@ -126,20 +126,19 @@ bool RespParser::fail(std::string why) {
 }
 
 void encode(const wire::Reply& reply, std::string& out) {
-  const auto end = std::back_inserter(out);
   if (reply.has_status() || reply.has_error()) {
     // An error may quote a client's words, which must not end the line.
     out += reply.has_status() ? '+' : '-';
     std::ranges::replace_copy_if(
-        reply.has_status() ? reply.status() : reply.error(), end,
+        reply.has_status() ? reply.status() : reply.error(), std::back_inserter(out),
         [](char byte) { return byte == '\r' || byte == '\n'; }, ' ');
     out += "\r\n";
   } else if (reply.has_integer()) {
-    fmt::format_to(end, ":{}\r\n", reply.integer());
+    out += fmt::format(":{}\r\n", reply.integer());
   } else if (reply.has_bulk()) {
-    fmt::format_to(end, "${}\r\n{}\r\n", reply.bulk().size(), reply.bulk());
+    out += fmt::format("${}\r\n{}\r\n", reply.bulk().size(), reply.bulk());
   } else if (reply.has_array()) {
-    fmt::format_to(end, "*{}\r\n", reply.array().elements().size());
+    out += fmt::format("*{}\r\n", reply.array().elements().size());
     for (const wire::Reply& element : reply.array().elements()) encode(element, out);
   } else {
     out += "$-1\r\n";

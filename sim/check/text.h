@@ -1,7 +1,7 @@
 // How checkers name times, nodes and clients in their sentences, so that all of them do it alike.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <string>
 #include <string_view>

@@ -49,7 +49,8 @@ std::string single_token(const Tree& value, const FieldDescriptor& field) {
   const std::string number = is_real ? "a number" : "a whole number";
   value.place.refuse(fmt::format(
       "{}: expected {}, and found '{}'", field.name(),
-      constants == nullptr ? number : "a name like " + constants->value(0)->name(), text));
+      constants == nullptr ? number : fmt::format("a name like {}", constants->value(0)->name()),
+      text));
 }
 
 // "5" or "1..5", as a mapping.
@@ -78,14 +79,14 @@ void ScenarioText::add_fields(const Tree& fields, const Descriptor& type,
     if (field == nullptr) {
       std::vector<std::string> names;
       names.reserve(static_cast<size_t>(type.field_count()));
-      for (int i = 0; i < type.field_count(); ++i) names.push_back(type.field(i)->name());
+      for (int i = 0; i < type.field_count(); ++i) names.emplace_back(type.field(i)->name());
       entry.place.refuse(unknown_name("field", entry.key, names, manual_));
     }
     if (field->is_repeated()) {
       // In options, an empty list replaces the default one.
       if (entry.is_list() && entry.children().empty() &&
           type.file() != run::Scenario::descriptor()->file())
-        add_line(field->name() + ": []", entry.place, depth);
+        add_line(fmt::format("{}: []", field->name()), entry.place, depth);
       for (const Tree& item : entry.as_list()) add_value(item, *field, protocol, depth);
     } else if (!entry.is_null()) {
       add_value(entry, *field, protocol, depth);
@@ -112,7 +113,7 @@ void ScenarioText::add_value(const Tree& value, const FieldDescriptor& field,
     protocol = protocol->components.at(components_++).protocol;
   }
   const bool is_short_range = type == run::Range::descriptor() && value.is_scalar();
-  add_line(field.name() + " {", value.place, depth);
+  add_line(fmt::format("{} {{", field.name()), value.place, depth);
   add_fields(is_short_range ? range_in(value) : value, *type, protocol, depth + 1);
   add_line("}", value.place, depth);
 }

@@ -8,7 +8,7 @@
 // What the world may do to a protocol is neither: see Result in sim/core/result.h.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <stdexcept>
 #include <string>

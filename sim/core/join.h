@@ -6,9 +6,8 @@
 // takes seconds. This function calls those that are compiled into the library.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
-#include <iterator>
 #include <string>
 #include <string_view>
 
@@ -21,7 +20,7 @@ std::string join_with(const Range& elements, std::string_view separator) {
   std::string_view before;
   for (const auto& element : elements) {
     text += before;
-    fmt::format_to(std::back_inserter(text), "{}", element);
+    text += fmt::format("{}", element);
     before = separator;
   }
   return text;

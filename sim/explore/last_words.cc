@@ -1,7 +1,7 @@
 // All state is static, because a signal handler may run on any stack at any time.
 #include "sim/explore/last_words.h"
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -37,8 +37,9 @@ constinit const Scheduler* stuck_run = nullptr;
 
 constexpr int kFatal[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGXCPU};
 
-template <class... Arguments>
-std::string_view say(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
+// `format` comes from FMT_COMPILE.
+template <class Format, class... Arguments>
+std::string_view say(const Format& format, Arguments&&... arguments) {
   const auto end = fmt::format_to_n(words.data(), words.size() - 1, format,
                                     std::forward<Arguments>(arguments)...);
   return {words.data(), std::min(end.size, words.size() - 1)};
@@ -95,23 +96,27 @@ void set_timer(int seconds) {
 
 std::string_view last_words(int signal, const siginfo_t& info) {
   const Scheduler* run = signal == SIGXCPU ? stuck_run : guard_state::run;
-  if (last_check != nullptr) return say("{}", sentence_of(last_check));
+  if (last_check != nullptr) return say(FMT_COMPILE("{}"), sentence_of(last_check));
   if (run == nullptr) return {};
   if (run->end() == RunEnd::kRefused) return run->end_message();
   const std::string_view task = run->current() == nullptr ? "handler" : run->current()->name();
   if (signal == SIGXCPU) {
-    return say("the task {} computes and computes: a loop must wait now and then, or end", task);
+    return say(
+        FMT_COMPILE("the task {} computes and computes: a loop must wait now and then, or end"),
+        task);
   }
   const bool touched = signal == SIGSEGV || signal == SIGBUS;
   if (touched && is_in_stacks(info.si_addr)) {
     return say(
-        "the task {} overflowed its stack of {} KiB: keep large variables on the heap, and "
-        "recursion short",
+        FMT_COMPILE(
+            "the task {} overflowed its stack of {} KiB: keep large variables on the heap, and "
+            "recursion short"),
         task, kDefaultStackBytes >> 10);
   }
-  if (touched) return say("the task {} used memory that is not there, at {}", task, info.si_addr);
-  if (signal == SIGFPE) return say("the task {} divided by zero", task);
-  return say("the task {} ended the program", task);
+  if (touched)
+    return say(FMT_COMPILE("the task {} used memory that is not there, at {}"), task, info.si_addr);
+  if (signal == SIGFPE) return say(FMT_COMPILE("the task {} divided by zero"), task);
+  return say(FMT_COMPILE("the task {} ended the program"), task);
 }
 
 void leave_last_words() {

@@ -1,6 +1,6 @@
 #include "sim/history/books.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 #include <utility>

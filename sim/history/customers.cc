@@ -1,6 +1,6 @@
 #include "sim/history/customers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

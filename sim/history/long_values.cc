@@ -1,6 +1,6 @@
 #include "sim/history/long_values.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <vector>
 

@@ -1,6 +1,6 @@
 #include "sim/history/operation.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

@@ -8,7 +8,7 @@ namespace {
 // fmt knows which characters are wide: it pads only a narrow one to two columns.
 size_t columns_of_character(std::string_view text, const Utf8Character& character) {
   if (character.size < 3) return 1;
-  return fmt::formatted_size("{:2}", text.substr(0, character.size)) == character.size ? 2 : 1;
+  return fmt::format("{:2}", text.substr(0, character.size)).size() == character.size ? 2 : 1;
 }
 
 }  // namespace

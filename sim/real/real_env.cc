@@ -99,7 +99,7 @@ Envelope RealEnv::envelope_of(Envelope::Role role, const SealedMessage& message)
   envelope.set_role(role);
   envelope.set_component(name_.path());
   envelope.set_type(std::string(message.type().name));
-  message.get().SerializeToString(envelope.mutable_payload());
+  (void)message.get().SerializeToString(envelope.mutable_payload());
   return envelope;
 }
 

@@ -27,7 +27,7 @@ using google::protobuf::TextFormat;
 std::vector<std::string> field_names(const Message& message) {
   std::vector<std::string> names;
   for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
-    names.push_back(message.GetDescriptor()->field(i)->name());
+    names.emplace_back(message.GetDescriptor()->field(i)->name());
   }
   return names;
 }
@@ -196,7 +196,7 @@ void visit_component(Scenario& scenario, int index, std::string_view path,
   }
   const std::shared_ptr<Message> options = options_of_component(scenario, index);
   visit_path(options.get(), path.substr(kOptionsPrefix.size()), visit);
-  component.mutable_options()->PackFrom(*options);
+  (void)component.mutable_options()->PackFrom(*options);
 }
 
 // Calls `visit` with the message that holds the field at `path`, and the last step of the path.

@@ -87,7 +87,7 @@ std::vector<std::string> values_of_type(const FieldDescriptor& field) {
   if (field.cpp_type() == FieldDescriptor::CPPTYPE_BOOL) return {"false", "true"};
   std::vector<std::string> values;
   if (const auto* type = field.enum_type()) {
-    for (int i = 0; i < type->value_count(); ++i) values.push_back(type->value(i)->name());
+    for (int i = 0; i < type->value_count(); ++i) values.emplace_back(type->value(i)->name());
   }
   return values;
 }
@@ -118,7 +118,9 @@ std::vector<OptionHelp> option_help(const ProtocolSpec& protocol) {
   std::vector<OptionHelp> rows;
   for (int i = 0; i < defaults.GetDescriptor()->field_count(); ++i) {
     const FieldDescriptor& field = *defaults.GetDescriptor()->field(i);
-    OptionHelp row{.name = field.name(), .values = field.type_name(), .default_value = "unset"};
+    OptionHelp row{.name = std::string(field.name()),
+                   .values = std::string(field.type_name()),
+                   .default_value = "unset"};
     if (const OptionSpec* range = declared_range(protocol, field.name())) {
       row.values = fmt::format("{}..{}", range->min, range->max);
     } else if (const std::vector<std::string> values = values_of_type(field); !values.empty()) {

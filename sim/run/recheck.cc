@@ -85,7 +85,7 @@ RecordedRun recorded_run(const TraceReader& reader, std::span<const ProtocolSpec
   // The trace holds all options: defaults of this program must not shine through.
   if (recorded.scenario.data.has_options()) {
     recorded.scenario.options->Clear();
-    recorded.scenario.data.options().UnpackTo(recorded.scenario.options.get());
+    (void)recorded.scenario.data.options().UnpackTo(recorded.scenario.options.get());
   }
   for (const std::string& mutant : header.mutants()) set_mutant(recorded.scenario, mutant);
   for (const trace::Note& note : header.notes()) {

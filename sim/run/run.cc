@@ -26,12 +26,12 @@ void build_tables_of(const google::protobuf::Descriptor* type) {
   if (prototype != nullptr) {
     std::unique_ptr<google::protobuf::Message> message(prototype->New());
     std::string text;
-    google::protobuf::TextFormat::PrintToString(*message, &text);
+    (void)google::protobuf::TextFormat::PrintToString(*message, &text);
     // The message is empty, so it lacks any required fields.
     google::protobuf::TextFormat::Parser parser;
     parser.AllowPartialMessage(true);
-    parser.ParseFromString(text, message.get());
-    message->ParsePartialFromString(message->SerializePartialAsString());
+    (void)parser.ParseFromString(text, message.get());
+    (void)message->ParsePartialFromString(message->SerializePartialAsString());
   }
   for (int i = 0; i < type->nested_type_count(); ++i) build_tables_of(type->nested_type(i));
 }

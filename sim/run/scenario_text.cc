@@ -37,7 +37,8 @@ std::string with_suggestion(const std::string& error, const Message& root) {
   const auto* descriptor = root.GetDescriptor()->file()->pool()->FindMessageTypeByName(type);
   if (descriptor == nullptr) return error;
   std::vector<std::string> names;
-  for (int i = 0; i < descriptor->field_count(); ++i) names.push_back(descriptor->field(i)->name());
+  for (int i = 0; i < descriptor->field_count(); ++i)
+    names.emplace_back(descriptor->field(i)->name());
   const std::string candidate = nearest(wanted, names);
   return candidate.empty() ? error : fmt::format("{} Did you mean '{}'?", error, candidate);
 }
@@ -111,7 +112,7 @@ void parse_message(const std::string& text, std::string_view written, std::strin
 void unpack_options(const google::protobuf::Any& packed, const ProtocolSpec& protocol,
                     std::string_view place, Message& given) {
   if (packed.UnpackTo(&given)) return;
-  const std::string& type = given.GetDescriptor()->full_name();
+  const std::string type(given.GetDescriptor()->full_name());
   if (packed.type_url().ends_with("/" + type)) {
     throw ConfigError(fmt::format(
         "{}: a text in 'options' is no UTF-8, which a `string` must be: make it `bytes` in {}",
@@ -150,7 +151,7 @@ std::shared_ptr<Message> read_options(const ProtocolSpec& protocol, const Writte
   if (written.fields) {
     TextFormat::ParseInfoTree places;
     parse_message(*written.fields, source.text, source.place, *given, &places);
-    if (given_options != nullptr) given_options->PackFrom(*given);
+    if (given_options != nullptr) (void)given_options->PackFrom(*given);
     overwrite_options(*options, *given, places);
   } else {
     options->MergeFrom(*given);
@@ -209,7 +210,7 @@ void read_components(Scenario& scenario, std::span<const std::optional<std::stri
     const WrittenOptions written{field + ".options", component.options(),
                                  option_fields[components.size()]};
     const std::shared_ptr<Message> options = read_options(protocol, written, source);
-    component.mutable_options()->PackFrom(*options);
+    (void)component.mutable_options()->PackFrom(*options);
     components.push_back({.name = component.name(),
                           .protocol = &protocol,
                           .uses = {component.uses().begin(), component.uses().end()}});

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <google/protobuf/io/tokenizer.h>
+#include <google/protobuf/stubs/common.h>
 
 #include <string>
 #include <string_view>
@@ -13,14 +14,20 @@ namespace seedbed {
 class FirstError final : public google::protobuf::io::ErrorCollector {
  public:
   explicit FirstError(std::string_view place) : place_(place) {}
-  void AddError(int line, google::protobuf::io::ColumnNumber column,
-                const std::string& message) override {
+  // Protocol Buffers calls RecordError since version 22, and AddError before. These functions do
+  // not say `override`, because most versions declare only one of the two.
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  void RecordError(int line, google::protobuf::io::ColumnNumber column, absl::string_view message) {
+    AddError(line, column, std::string(message));
+  }
+#endif
+  void AddError(int line, google::protobuf::io::ColumnNumber column, const std::string& message) {
     if (!text.empty()) return;
     this->line = line + 1;
     text = line < 0 ? fmt::format("{}: {}", place_, message)
                     : fmt::format("{}:{}:{}: {}", place_, line + 1, column + 1, message);
   }
-  void AddWarning(int, google::protobuf::io::ColumnNumber, const std::string&) override {}
+  void AddWarning(int, google::protobuf::io::ColumnNumber, const std::string&) {}
   std::string text;
   int line = 0;  // from 1; 0: none in particular
 

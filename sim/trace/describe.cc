@@ -71,7 +71,7 @@ std::string message_text(const google::protobuf::Message& message, size_t width)
   google::protobuf::TextFormat::Printer printer;
   printer.SetSingleLineMode(true);
   std::string text;
-  printer.PrintToString(message, &text);
+  (void)printer.PrintToString(message, &text);
   while (text.ends_with(' ')) text.pop_back();
   if (text.size() > width) text = text.substr(0, width < 3 ? 0 : width - 3) + "...";
   return text;

@@ -14,7 +14,7 @@ void serialize_canonically(const google::protobuf::Message& message, std::string
   google::protobuf::io::StringOutputStream stream(bytes);
   google::protobuf::io::CodedOutputStream coded(&stream);
   coded.SetSerializationDeterministic(true);
-  message.SerializePartialToCodedStream(&coded);
+  (void)message.SerializePartialToCodedStream(&coded);
 }
 
 void FullHash::on_event(const TraceEvent& event) {

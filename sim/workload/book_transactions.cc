@@ -1,6 +1,6 @@
 #include "sim/workload/book_transactions.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 #include <string>

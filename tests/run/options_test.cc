@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/core/arena/arena.h"
+#include "sim/trace/describe.h"
 #include "tests/run/test_options.pb.h"
 
 namespace seedbed {
@@ -24,14 +25,14 @@ TEST(DeclaredOptions, OneTableGivesTheOptionsAndTheirDefaults) {
   ProtocolSpec spec;
   declare_options<test::StoreOptions, options_of_each_type>(spec);
   EXPECT_EQ(spec.options.size(), 6u);
-  EXPECT_EQ(options_of(spec).ShortDebugString(),
+  EXPECT_EQ(message_text(options_of(spec), std::string::npos),
             R"(batch: 8 sync: true mode: CACHED label: "main" lease_ms: 0)");
 }
 
 TEST(DeclaredOptions, AnOptionWithoutADefaultStaysUnset) {
   const auto defaults = make_default_options(test::StoreOptions::default_instance(),
                                              {{"lease_ms", "has explicit presence", 1, 100}});
-  EXPECT_EQ(defaults->ShortDebugString(), "");
+  EXPECT_EQ(message_text(*defaults, std::string::npos), "");
 }
 
 TEST(DeclaredOptions, DefaultsThatARunAsksForLieOutsideItsArena) {

@@ -6,6 +6,7 @@
 #include "sim/core/hash.h"
 #include "sim/run/options.h"
 #include "sim/run/run.h"
+#include "sim/trace/describe.h"
 #include "tests/run/tunable_store.h"
 
 namespace seedbed {
@@ -21,8 +22,10 @@ TEST(OptionsText, AWrittenZeroOverridesTheDefaultWithAndWithoutTheType) {
        {"options { " + zeros + " }", "options: < " + zeros + " >",
         "options { [type.googleapis.com/seedbed.test.StoreOptions] { " + zeros + " } }"}) {
     const Scenario scenario = tunable_scenario(block);
-    EXPECT_EQ(scenario.options->ShortDebugString(), kZerosRead) << block;
-    EXPECT_EQ(parse_tunable(to_text(scenario)).options->ShortDebugString(), kZerosRead) << block;
+    EXPECT_EQ(message_text(*scenario.options, std::string::npos), kZerosRead) << block;
+    EXPECT_EQ(message_text(*parse_tunable(to_text(scenario)).options, std::string::npos),
+              kZerosRead)
+        << block;
   }
 }
 
@@ -70,7 +73,7 @@ TEST(ScenarioText, ANumberStandsForARange) {
   const Scenario scenario = tunable_scenario(
       "network { loss_permille: 20 latency_mean_us: 5 }\n"
       "faults { dose { fault: 'crash' duration_ms: 7 } rate { fault: 'slow_sync' ppm: 3 } }");
-  EXPECT_EQ(scenario.data.network().ShortDebugString(),
+  EXPECT_EQ(message_text(scenario.data.network(), std::string::npos),
             "latency_mean_us: 5 loss_permille { min: 20 max: 20 }");
   EXPECT_EQ(scenario.data.faults().dose(0).duration_ms().min(), 7);
   EXPECT_EQ(scenario.data.faults().rate(0).ppm().max(), 3);

@@ -17,12 +17,14 @@ const std::vector<std::string_view> kNoFiles = {"sim/core/",    "sim/world/", "s
 const std::vector<std::string_view> kOrdered = {"sim/core/", "sim/world/", "sim/fault/",
                                                 "protocols/"};
 const std::vector<std::string_view> kProtocols = {"protocols/"};
+const std::vector<std::string_view> kProduct = {"sim/", "protocols/", "tools/"};
 
 constexpr std::string_view kTime = "virtual time: Env::now() in a process, Time in sim/";
 constexpr std::string_view kChoice = "a keyed choice (sim/core/choice.h)";
 constexpr std::string_view kOneThread = "a run has one thread: use fibers, Mailbox and Future";
 constexpr std::string_view kTotalOrder =
     "std::map, std::set or a sorted vector: their order is total";
+constexpr std::string_view kStableText = "message_text or field_text: they add no random spaces";
 
 bool is_product_code(std::string_view path) {
   return (path.ends_with(".h") || path.ends_with(".cc")) &&
@@ -62,7 +64,10 @@ const std::vector<BannedWord>& banned_words() {
       {"unordered_map", kOrdered, kTotalOrder},
       {"unordered_set", kOrdered, kTotalOrder},
       {"catch (...)", kProtocols, "named exceptions: this would swallow ProcessKilled"},
-      {"fmt::join", {"sim/", "protocols/", "tools/"}, "join_with: it compiles much faster"},
+      {"fmt::join", kProduct, "join_with: it compiles much faster"},
+      {"<fmt/core.h>", kProduct, "<fmt/format.h>: only that has fmt::format in every version"},
+      {"DebugString", kProduct, kStableText},
+      {"ShortDebugString", kProduct, kStableText},
       {"std::regex", {"tests/"}, "Regex of tests/pattern: it is compiled once"},
   };
   return kWords;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/parts/machine/field_text.h"
 #include "protocols/timeline/client.h"
 #include "protocols/timeline/core/store.h"
 #include "sim/core/codec.h"
@@ -114,7 +115,7 @@ TEST_F(StoreTest, ABlockHidesPostsBeforeItsFanOutAndPreventsFollowsAndComments) 
   EXPECT_EQ(updates.size(), before);
   act(comment("ann", "p", "hello"));
   act(delete_post("ann", "p"));
-  EXPECT_EQ(store.thread("p").value_or(wire::Thread()).DebugString(), "text: \"x\"\n");
+  EXPECT_EQ(services::one_line_text(store.thread("p").value_or(wire::Thread())), "text: \"x\"");
 }
 
 TEST(Notice, OtherRecordsInTheLogAreNotNotices) {

@@ -1,6 +1,6 @@
 #include "protocols/calvin/core/rules.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <limits>
 

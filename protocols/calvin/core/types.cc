@@ -1,6 +1,6 @@
 #include "protocols/calvin/core/types.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace seedbed::calvin {
 

@@ -1,7 +1,7 @@
 #include "protocols/calvin/procedures/operation.h"
 
 #include <fmt/compile.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

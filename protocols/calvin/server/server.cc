@@ -1,6 +1,6 @@
 #include "protocols/calvin/server/server.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -231,7 +231,7 @@ void TrueHistory::add_changed_objects(const clocks::VersionVector& known,
 std::string TrueHistory::value(const std::string& key, const clocks::VersionVector& seen) {
   if (type_named_by(key) == "text") {
     const auto text = texts_.find(key);
-    return quoted(text == texts_.end() ? "" : text->second.value(seen));
+    return crdt::quoted(text == texts_.end() ? "" : text->second.value(seen));
   }
   ObjectHistory::Snapshot& object = of_object_[object_of(key)].at(seen);
   if (key != object_of(key)) return value_of(key, object.live);
@@ -256,7 +256,7 @@ std::string TrueHistory::value_of(std::string_view key, const Deeds& visible) co
       values.push_back(write->argument);
     }
     std::sort(values.begin(), values.end());
-    if (type == "united") return quoted(cart_text(union_of_carts(values)));
+    if (type == "united") return crdt::quoted(cart_text(union_of_carts(values)));
     return text_of_set(type == "orders" ? values : sorted(std::move(values)));
   }
   const Deed* last = last_by_stamp(latest(deeds));

@@ -77,7 +77,7 @@ std::string value_of_united(const Store& store, std::string_view key) {
     if (!store.rules().overrides_other_carts(entry.dot)) continue;
     for (const auto& [article, pieces] : cart_from(entry.value)) cart[article] = pieces;
   }
-  return quoted(to_text(cart));
+  return crdt::quoted(to_text(cart));
 }
 
 // Orders are a multiset: equal orders are listed separately.
@@ -131,7 +131,7 @@ MaybeChange change_text(const Wish& wish, const Store&, ReplicaId) {
 
 std::string value_of_text(const Store& store, std::string_view key) {
   const auto text = store.texts().find(key);
-  return quoted(text == store.texts().end() ? "" : text->second.content());
+  return crdt::quoted(text == store.texts().end() ? "" : text->second.content());
 }
 
 // A map has no functions of its own; only its fields can be updated.

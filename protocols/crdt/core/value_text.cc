@@ -41,7 +41,7 @@ std::string text_of_set(const std::vector<std::string>& elements) {
 }
 
 std::string text_of_register(const std::optional<std::string>& value) {
-  return value ? quoted(*value) : "nothing";
+  return value ? crdt::quoted(*value) : "nothing";
 }
 
 std::string text_of_flag(bool is_on) { return is_on ? "on" : "off"; }

@@ -215,7 +215,7 @@ void TrueHistory::on_record(const TraceEvent& event, const storage::RecordView& 
   const auto size = static_cast<int>(record.payload.size());
   if (record.type == kMembershipRecord) {
     wire::Counters changes;
-    changes.ParseFromArray(record.payload.data(), size);
+    (void)changes.ParseFromArray(record.payload.data(), size);
     Counters membership = memberships_[event.node].back();
     for (const wire::Counter& change : changes.counters()) {
       const NodeId server{change.node()};
@@ -226,7 +226,7 @@ void TrueHistory::on_record(const TraceEvent& event, const storage::RecordView& 
     step_.has_new_membership = true;
   } else if (record.type == kObjectRecord || record.type == kReapRecord) {
     wire::Object object;
-    object.ParseFromArray(record.payload.data(), size);
+    (void)object.ParseFromArray(record.payload.data(), size);
     on_object_record(event, object, record.type == kReapRecord);
   }
 }

@@ -7,9 +7,13 @@
 // A value is anything that Codec encodes, or a Protocol Buffers message.
 #pragma once
 
+#include <google/protobuf/message.h>
+#include <google/protobuf/text_format.h>
+
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -18,6 +22,17 @@
 
 namespace seedbed::services {
 
+// The text format of a message. ShortDebugString() would not do: newer versions of Protocol Buffers
+// add random spaces to it, which would change a trace from one process to the next.
+inline std::string one_line_text(const google::protobuf::Message& message) {
+  google::protobuf::TextFormat::Printer printer;
+  printer.SetSingleLineMode(true);
+  std::string text;
+  (void)printer.PrintToString(message, &text);
+  if (text.ends_with(' ')) text.pop_back();
+  return text;
+}
+
 template <class T>
 std::string field_text(const T& value) {
   using codec_internal::kIs;
@@ -25,8 +40,8 @@ std::string field_text(const T& value) {
     return std::to_string(static_cast<int64_t>(value));
   } else if constexpr (codec_internal::kIsString<T>) {
     return std::string(1, '"').append(value).append(1, '"');
-  } else if constexpr (requires { value.ShortDebugString(); }) {
-    return value.ShortDebugString();
+  } else if constexpr (std::is_base_of_v<google::protobuf::Message, T>) {
+    return one_line_text(value);
   } else if constexpr (kIs<T, std::optional>) {
     return value ? field_text(*value) : "none";
   } else if constexpr (kIs<T, std::variant>) {

@@ -56,7 +56,7 @@ class SameFingerprints final : public Checker {
 
     raft::FieldValues fields() const {
       world::StateReport parsed;
-      parsed.ParseFromString(report);
+      (void)parsed.ParseFromString(report);
       return raft::fields_of(parsed);
     }
   };

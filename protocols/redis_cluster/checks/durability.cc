@@ -45,7 +45,7 @@ class Disks : public storage::CheckpointAudit {
         });
     if (disk.config_bytes == disk.log.state().config) return;
     disk.config_bytes = disk.log.state().config;
-    disk.config.ParseFromString(disk.config_bytes);
+    (void)disk.config.ParseFromString(disk.config_bytes);
   }
 
   const Disk& of(NodeId node) { return disks_[node]; }

@@ -2,15 +2,16 @@
 
 #include <fmt/format.h>
 
+#include "protocols/parts/machine/field_text.h"
 #include "sim/core/join.h"
 
 namespace seedbed::redis_cluster {
 
 std::vector<std::pair<std::string, std::string>> State::fields() const {
   wire::Config decoded;
-  decoded.ParseFromString(config);
+  (void)decoded.ParseFromString(config);
   std::vector<std::pair<std::string, std::string>> fields{
-      {"the configuration", decoded.ShortDebugString()},
+      {"the configuration", services::one_line_text(decoded)},
       {"the shard", fmt::to_string(data.shard())},
       {"the position", fmt::format("{}:{}", data.position().stream, data.position().offset)}};
   for (const auto& [slot, keys] : data.slots()) {

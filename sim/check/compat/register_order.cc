@@ -1,6 +1,6 @@
 #include "sim/check/compat/register_order.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

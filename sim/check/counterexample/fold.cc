@@ -1,6 +1,6 @@
 #include "sim/check/counterexample/fold.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

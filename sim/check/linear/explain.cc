@@ -6,7 +6,7 @@
 // budget ends, the core is merely larger than it need be.
 #include "sim/check/linear/explain.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>

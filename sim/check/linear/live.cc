@@ -1,6 +1,6 @@
 #include "sim/check/linear/live.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

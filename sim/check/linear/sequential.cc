@@ -11,7 +11,7 @@
 // linearizable, and orders nearly those of time.
 #include "sim/check/linear/sequential.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>

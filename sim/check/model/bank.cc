@@ -1,7 +1,7 @@
 // Bank models that track either the total balance or each account's balance.
 #include "sim/check/model/bank.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

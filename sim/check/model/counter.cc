@@ -1,5 +1,5 @@
 // Counters. A state is a decimal number.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/check/model/method.h"
 #include "sim/check/model/model.h"

@@ -1,6 +1,6 @@
 #include "sim/check/replicas/availability.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

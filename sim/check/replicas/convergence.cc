@@ -1,6 +1,6 @@
 #include "sim/check/replicas/convergence.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>

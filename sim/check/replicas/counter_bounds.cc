@@ -1,6 +1,6 @@
 #include "sim/check/replicas/counter_bounds.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "sim/check/replicas/durability.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 // The rules of a feed. Acknowledgements and events together show which message is at which
 // position, and each watch is then compared with that sequence.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 // The rules of a job queue. The deliveries of each job are judged separately, and each audit is
 // compared with the jobs that were unfinished from its invocation to its return.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 // The rules of a lease. Each holder has the lock for one period. Its ok operations and their times
 // to live prove a part of that period, and those parts must not overlap.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

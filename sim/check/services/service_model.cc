@@ -1,6 +1,6 @@
 #include "sim/check/services/service_model.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #include "sim/check/workloads/etcd_replay.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "sim/check/workloads/unique_ids.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

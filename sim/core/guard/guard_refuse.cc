@@ -1,6 +1,6 @@
 #include "sim/core/guard/guard_refuse.h"
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include <array>
 #include <string_view>
@@ -24,7 +24,7 @@ Sentence sentence(std::string_view function, std::string_view instead, const voi
   Sentence sentence;
   const CallerName caller = caller_name(from);
   fmt::format_to_n(sentence.text.data(), sentence.text.size() - 1,
-                   "the code under test called {} (from {}{}{}): use {}", function,
+                   FMT_COMPILE("the code under test called {} (from {}{}{}): use {}"), function,
                    caller.text.data(), task == nullptr ? "" : " in task ",
                    task == nullptr ? std::string_view() : task->name(), instead);
   return sentence;

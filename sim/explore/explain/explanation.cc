@@ -62,7 +62,7 @@ class Searches {
       parent.send(search(trials).SerializeAsString());
     };
     Findings findings;
-    findings.ParseFromString(last_message_of(work, [this] { return must_stop(); }));
+    (void)findings.ParseFromString(last_message_of(work, [this] { return must_stop(); }));
     if (!findings.has_cost() || findings.cost().cut_off()) {
       if (!must_stop()) return std::nullopt;  // the worker has died
       cost_.set_cut_off(true);

@@ -14,6 +14,7 @@
 #include "sim/run/branch/steering.h"
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/simulation.h"
+#include "sim/trace/describe.h"
 #include "sim/workload/sites.h"
 #include "sim/world/sites.h"
 
@@ -83,12 +84,13 @@ class Chronicle final : public EventSink {
 
   ScriptFault date(const run::PlannedFault& line) {
     const EventPoint begin = begins_[line.id()];
-    ScriptFault fault{.line = in_words(line),
-                      .source = fmt::format("fault {{ {} }}", line.ShortDebugString()),
-                      .kind = line.fault(),
-                      .lasts = true,
-                      .event = begin.event,
-                      .begin = begin.time};
+    ScriptFault fault{
+        .line = in_words(line),
+        .source = fmt::format("fault {{ {} }}", message_text(line, std::string::npos)),
+        .kind = line.fault(),
+        .lasts = true,
+        .event = begin.event,
+        .begin = begin.time};
     if (ends_.contains(line.id())) fault.end = ends_[line.id()];
     return fault;
   }
@@ -99,7 +101,7 @@ class Chronicle final : public EventSink {
     if (moment.event != kNoEvent) last_choice_ = moment.time;
     const bool hits_message = sends_.contains(line.scope());
     return {.line = in_words(line),
-            .source = fmt::format("choice {{ {} }}", line.ShortDebugString()),
+            .source = fmt::format("choice {{ {} }}", message_text(line, std::string::npos)),
             .kind = line.site(),
             .subject = hits_message ? line.scope().substr(line.scope().find(' ') + 1) : "",
             .event = moment.event,

@@ -256,7 +256,7 @@ trace::Manifest manifest_of_last_run(const Scenario& scenario) {
 std::string to_text(const trace::Manifest& manifest) {
   google::protobuf::TextFormat::Printer printer;
   std::string spread;
-  printer.PrintToString(manifest, &spread);
+  (void)printer.PrintToString(manifest, &spread);
   std::string text = "manifest {\n";
   for (const std::string& line : split_terminated(spread, '\n')) {
     const bool is_inner = line.starts_with("  ") || line == "}";

@@ -35,7 +35,7 @@ void keep_recorded_rules(Scenario& recorded) {
   if (field == nullptr) return;
   Scenario written = recorded;
   written.options.reset(recorded.options->New());
-  recorded.data.options().UnpackTo(written.options.get());
+  (void)recorded.data.options().UnpackTo(written.options.get());
   if (written.options->GetReflection()->HasField(*written.options, field)) {
     copy_rules(written, recorded);
   } else {  // It is from before the supervisor.

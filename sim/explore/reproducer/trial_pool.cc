@@ -71,7 +71,7 @@ bool TrialPool::collect_one() {
   if (!ready) return false;
   const auto slot = std::next(slots_.begin(), static_cast<ptrdiff_t>(*ready));
   const std::optional<std::string> answer = slot->process.socket().receive();
-  finished_[std::exchange(slot->trial, {})].ParseFromString(answer.value_or(""));
+  (void)finished_[std::exchange(slot->trial, {})].ParseFromString(answer.value_or(""));
   if (!answer) slots_.erase(slot);
   return true;
 }

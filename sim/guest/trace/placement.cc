@@ -52,8 +52,10 @@ bool needs_placement(const SystemCall& call) {
   const auto& arguments = call.arguments;
   if (call.number == SYS_mremap)
     return arguments[3] == MREMAP_MAYMOVE && arguments[2] >= kHugePageBytes && arguments[1] > 0;
-  constexpr uint64_t kOwnPlaces =
-      MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_HUGETLB | MAP_32BIT | MAP_GROWSDOWN;
+#ifdef MAP_32BIT  // only x86-64 has it
+  if ((arguments[3] & MAP_32BIT) != 0) return false;
+#endif
+  constexpr uint64_t kOwnPlaces = MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_HUGETLB | MAP_GROWSDOWN;
   if (call.number != SYS_mmap || arguments[1] < kHugePageBytes || (arguments[3] & kOwnPlaces) != 0)
     return false;
   const AlignedMappings aligned = mappings_that_host_aligns();

@@ -12,8 +12,11 @@ namespace seedbed::guest {
 namespace {
 
 bool reads_clock(const SystemCall& call) {
+#ifdef SYS_time  // newer processors lack the older calls
+  if (call.number == SYS_time) return true;
+#endif
   return call.number == SYS_clock_gettime || call.number == SYS_gettimeofday ||
-         call.number == SYS_time || call.number == SYS_times || call.number == SYS_getrusage;
+         call.number == SYS_times || call.number == SYS_getrusage;
 }
 
 bool is_before_call(const Tracee& tracee) {

@@ -1,6 +1,6 @@
 #include "sim/history/formats/bank_words.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

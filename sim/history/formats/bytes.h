@@ -1,7 +1,7 @@
 // Bytes of a file that may say anything: every read is checked against what is left.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdint>
 #include <string_view>

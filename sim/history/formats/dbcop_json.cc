@@ -1,7 +1,7 @@
 // dbcop's JSON (https://github.com/rnbguy/dbcop): a list of sessions, each a list of transactions
 // {"events": [...], "committed": true}, alone or as "data" of an object. An event is
 // {"Write": {"variable": 0, "version": 1}} or ["w", 0, 1]; a read of null found nothing.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/jepsen/edn_ops.h"

@@ -1,7 +1,7 @@
 // dbcop's .hist texts (https://github.com/rnbguy/dbcop, docs/history-format.md): transactions in
 // brackets, [x:=1 y==2 z==?]; `!` behind one that did not commit; dashes between sessions; //
 // begins a comment. x==? found nothing.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/lines.h"

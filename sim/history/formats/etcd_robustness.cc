@@ -1,7 +1,7 @@
 // The operations.json of etcd's robustness tests (https://github.com/etcd-io/etcd,
 // tests/robustness/report): a JSON object for each request, with the times of its call and return.
 // A test writes one such file for each client, in client-N/ of its directory.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

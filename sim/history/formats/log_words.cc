@@ -1,6 +1,6 @@
 #include "sim/history/formats/log_words.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <utility>

@@ -1,7 +1,7 @@
 // The text of Plume, PolySI and IsoVista (Liu et al., OOPSLA 2024; Huang et al., VLDB 2023): a line
 // r(key,value,session,transaction) or w(...) for each step. The transaction -1 was aborted; what an
 // aborted one read is not known. The value 0 is the initial one.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "sim/history/formats/service_words.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <stdexcept>
@@ -66,7 +66,8 @@ class ServiceParser {
       : signature_(signature), notation_(notation) {}
 
   ServiceOperation parse(const Entry& entry) && {
-    operation_ = {.entry = &entry, .function = signature_.function};
+    operation_.entry = &entry;
+    operation_.function = signature_.function;
     read_fields(entry.operation.argument, signature_.value);
     if (entry.ok() && !signature_.result.names.empty()) {
       part_ = "result";

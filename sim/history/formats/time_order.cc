@@ -1,6 +1,6 @@
 #include "sim/history/formats/time_order.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>

@@ -1,6 +1,6 @@
 #include "sim/history/formats/utf8.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/history/printable.h"
 

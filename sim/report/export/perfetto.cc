@@ -40,7 +40,7 @@ class WireMessage {
   void add_fixed(int field, uint64_t value) { fields_.AddFixed64(field, value); }
   std::string bytes() const {
     std::string text;
-    fields_.SerializeToString(&text);
+    (void)fields_.SerializeToString(&text);
     return text;
   }
 

@@ -132,7 +132,7 @@ class BranchArchive {
     } else if constexpr (std::is_base_of_v<google::protobuf::Message, Value>) {
       std::string bytes = value.SerializeAsString();
       transfer(bytes);
-      value.ParseFromString(bytes);
+      (void)value.ParseFromString(bytes);
     } else {
       std::apply([this](auto&... members) { (this->transfer(members), ...); }, sent_members(value));
     }
@@ -149,7 +149,7 @@ std::unique_ptr<google::protobuf::Message> payload_of_step(const RecordedStep& r
       protobuf::DescriptorPool::generated_pool()->FindMessageTypeByName(recorded.payload_type);
   std::unique_ptr<protobuf::Message> payload(
       protobuf::MessageFactory::generated_factory()->GetPrototype(type)->New());
-  payload->ParseFromString(recorded.payload);
+  (void)payload->ParseFromString(recorded.payload);
   return payload;
 }
 

@@ -22,7 +22,7 @@ MessageShapes::Type MessageShapes::type_of(const google::protobuf::Message& mess
     const RunArena::Outside outside;
     type.reflection = message.GetReflection();
     descriptor = message.GetDescriptor();
-    for (int i = 0; i < descriptor->field_count(); ++i) descriptor->field(i)->type();
+    for (int i = 0; i < descriptor->field_count(); ++i) (void)descriptor->field(i)->type();
   }
   for (int i = 0; i < descriptor->field_count(); ++i) {
     const FieldDescriptor* field = descriptor->field(i);

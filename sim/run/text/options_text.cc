@@ -27,7 +27,8 @@ std::string fields_text(const Message& options, const Message& defaults) {
     const FieldDescriptor& field = *options.GetDescriptor()->field(i);
     if (field.is_repeated()) {
       const int size = reflection.FieldSize(options, &field);
-      if (size == 0 && reflection.FieldSize(defaults, &field) > 0) text += field.name() + ": []\n";
+      if (size == 0 && reflection.FieldSize(defaults, &field) > 0)
+        text += fmt::format("{}: []\n", field.name());
       for (int index = 0; index < size; ++index) text += value_text(options, field, index);
       continue;
     }

@@ -1,6 +1,6 @@
 #include "sim/run/text/unknown_protocol.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/run/suggest.h"
 

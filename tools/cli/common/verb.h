@@ -2,9 +2,7 @@
 // takes long to compile, so the build puts all files that include it into one unit.
 #pragma once
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include <CLI/CLI.hpp>
 #include <string>
 
 namespace seedbed {

@@ -343,7 +343,7 @@ StallAnalysis analyse_stalls(Runner& runner, const Reproducer& failure,
   if (!last.empty()) {
     const Json known = Json::parse(last);
     const std::vector<uint8_t> bytes = known.at("script");
-    analysis.script.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
+    (void)analysis.script.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
     analysis.is_shortest = known.at("is_shortest");
     analysis.kind = static_cast<FailureKind>(known.at("kind").get<int>());
     analysis.evidence = known.at("evidence");

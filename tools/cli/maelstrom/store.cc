@@ -1,11 +1,12 @@
 #include "tools/cli/maelstrom/store.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
+#include <ctime>
 
 #include "tools/cli/common/output_file.h"
 
@@ -18,9 +19,12 @@ namespace fs = std::filesystem;
 fs::path create_test_folder(const fs::path& parent) {
   fs::create_directories(parent);
   for (auto now = std::chrono::system_clock::now();; now += 1ms) {
-    fs::path path = parent / fmt::format("{:%Y%m%dT%H%M%S}.{:03}Z",
-                                         fmt::gmtime(std::chrono::system_clock::to_time_t(now)),
-                                         now.time_since_epoch() / 1ms % 1000);
+    const std::time_t seconds = std::chrono::system_clock::to_time_t(now);
+    std::tm date{};
+    std::array<char, 32> text{};
+    std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%S", gmtime_r(&seconds, &date));
+    fs::path path =
+        parent / fmt::format("{}.{:03}Z", text.data(), now.time_since_epoch() / 1ms % 1000);
     if (fs::create_directory(path)) return path;
   }
 }

@@ -1,7 +1,7 @@
 // What is open is a stack of its own, not the machine's: depth costs no more than length.
 #include "sim/history/formats/jepsen/edn_parser.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -6,7 +6,7 @@
 // process, as Jepsen has it: Knossos refuses a process that is asked again before it was answered.
 // Where only the order within each process is known, a return follows its invocation; a tool that
 // takes this for real time concludes too much, and a comment says so.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>

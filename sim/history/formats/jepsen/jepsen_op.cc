@@ -3,7 +3,7 @@
 // 2. An entry is unknown until its return is read; a process has at most one entry that runs.
 #include "sim/history/formats/jepsen/jepsen_op.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>

@@ -3,7 +3,7 @@
 // A jepsen.log has the same lines after the logger's name. So do the logs of Jepsen's etcd test in
 // Porcupine (https://github.com/anishathalye/porcupine, test_data/jepsen), which interprets them
 // differently.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/jepsen/edn_parser.h"
