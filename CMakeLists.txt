@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(seedbed VERSION 0.5.0 LANGUAGES CXX)
+project(seedbed VERSION 0.5.1 LANGUAGES CXX)
 
 # A project that adds this one to its own gets the libraries, and builds those that it links. The
 # rest it has to ask for.
@@ -20,8 +20,15 @@ include(SeedbedProtocols)
 
 find_package(Boost 1.74 REQUIRED CONFIG COMPONENTS context)
 find_package(fmt REQUIRED)
-find_package(Protobuf REQUIRED)
 find_package(nlohmann_json REQUIRED)
+# Since version 22, Protocol Buffers needs Abseil, which only its own package file links. CMake's
+# module serves where there is no such file, as on Debian 12.
+if(NOT TARGET protobuf::libprotobuf)
+  find_package(Protobuf CONFIG QUIET)
+endif()
+if(NOT TARGET protobuf::libprotobuf)
+  find_package(Protobuf REQUIRED)
+endif()
 seedbed_declare_kinds()
 
 add_subdirectory(sim)

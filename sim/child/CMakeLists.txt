@@ -1,1 +1,1 @@
-seedbed_library(child DEPENDS seedbed::core COLD)
+seedbed_library(child DEPENDS seedbed::core WARM)

@@ -1,1 +1,1 @@
-seedbed_library(fault DEPENDS seedbed::core seedbed::world)
+seedbed_library(fault WARM DEPENDS seedbed::core seedbed::world)

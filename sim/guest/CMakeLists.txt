@@ -1,4 +1,4 @@
-seedbed_library(guest DEPENDS seedbed::core seedbed::child COLD)
+seedbed_library(guest DEPENDS seedbed::core seedbed::child WARM)
 # These are linked by name, so that a project that uses none of them configures without them.
 target_link_libraries(seedbed_guest PRIVATE Zydis dw elf)
 

@@ -3,7 +3,7 @@ seedbed_library(programs
   DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::image seedbed::world seedbed::fault
           seedbed::history seedbed::formats seedbed::check seedbed::workload seedbed::run
           seedbed::program_plan
-  COLD EXCEPT supervision.proto)
+  WARM EXCEPT supervision.proto)
 # These are linked by name, so that a project that runs no programs configures without them.
 target_link_libraries(seedbed_programs PRIVATE
   sodium z $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)

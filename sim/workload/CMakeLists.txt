@@ -1,1 +1,1 @@
-seedbed_library(workload DEPENDS seedbed::core seedbed::world seedbed::history)
+seedbed_library(workload WARM DEPENDS seedbed::core seedbed::world seedbed::history)

@@ -21,7 +21,9 @@ add_custom_target(seedbed_scenarios_link DEPENDS scenarios_linked)
 
 # seedbed_program(NAME libraries...): the command line.
 function(seedbed_program name)
-  add_executable(${name} $<TARGET_OBJECTS:seedbed_program_main>)
+  # The linker keeps the first copy of a template, so optimised code precedes the cold commands.
+  add_executable(${name} $<TARGET_OBJECTS:seedbed_world> $<TARGET_OBJECTS:seedbed_trace>
+    $<TARGET_OBJECTS:seedbed_history> $<TARGET_OBJECTS:seedbed_program_main>)
   target_link_libraries(${name} PRIVATE seedbed::cli ${ARGN} seedbed_options)
   # A node that is a shared object finds the library in the program that loads it.
   set_target_properties(${name} PROPERTIES ENABLE_EXPORTS ON)

@@ -36,12 +36,12 @@ function(seedbed_include_messages result)
 endfunction()
 
 # seedbed_combine(TARGET FILES files... [PROTOS files...] [ALONE files...] [GROUPS patterns...]
-#                 [COLD_GROUP pattern]):
+#                 [WARM_GROUPS patterns...]):
 # compiles FILES in few units. The files whose path matches a pattern share units only with each
-# other; a release compiles those of COLD_GROUP with -O1. Units name their files from the root of
+# other; a release compiles those of WARM_GROUPS with -O1. Units name their files from the root of
 # the repository, so that the compiler cache recognises them in another clone.
 function(seedbed_combine target)
-  cmake_parse_arguments(ARG "" "COLD_GROUP" "FILES;PROTOS;ALONE;GROUPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "FILES;PROTOS;ALONE;GROUPS;WARM_GROUPS" ${ARGN})
   if(NOT SEEDBED_COMBINE OR NOT ARG_FILES)
     return()
   endif()
@@ -54,7 +54,8 @@ function(seedbed_combine target)
   endforeach()
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   get_directory_property(number SEEDBED_UNITS)  # of another target in this folder
-  foreach(pattern IN LISTS ARG_COLD_GROUP ARG_GROUPS ITEMS ".")
+  set(warm_units "")
+  foreach(pattern IN LISTS ARG_WARM_GROUPS ARG_GROUPS ITEMS ".")
     set(group ${paths})
     list(FILTER group INCLUDE REGEX ${pattern})
     list(FILTER paths EXCLUDE REGEX ${pattern})
@@ -69,13 +70,16 @@ function(seedbed_combine target)
         seedbed_include_messages(messages ${ARG_PROTOS})
       endif()
       file(CONFIGURE OUTPUT ${combined} CONTENT "#include \"${text}\"\n${messages}" @ONLY)
-      target_sources(${target} PRIVATE ${combined})
-      if(pattern STREQUAL "${ARG_COLD_GROUP}")
-        set_source_files_properties(${combined} PROPERTIES
-          COMPILE_OPTIONS $<$<CONFIG:Release>:-O1> SKIP_PRECOMPILE_HEADERS ON)
+      if(pattern IN_LIST ARG_WARM_GROUPS)
+        list(APPEND warm_units ${combined})
+      else()
+        target_sources(${target} PRIVATE ${combined})
       endif()
     endwhile()
   endforeach()
+  # These come last, because the linker keeps the first copy of a template that it finds.
+  target_sources(${target} PRIVATE ${warm_units})
+  seedbed_warm_sources(${warm_units})
 endfunction()
 
 # seedbed_combine_tests(TARGET files...): the same for tests, whose files may use the same names:

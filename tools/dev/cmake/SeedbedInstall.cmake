@@ -14,7 +14,9 @@ function(seedbed_install_command target suffix)
   if(TARGET ${target})
     # Libraries that an archive brings along are found wherever it is unpacked, by each other as
     # well: that is what the older kind of tag is for. The link path has those of a user's prefix.
-    set_target_properties(${target} PROPERTIES
+    # The build tree has the same path. Otherwise CMake would make room for it with empty entries,
+    # which make the loader search the current folder.
+    set_target_properties(${target} PROPERTIES BUILD_WITH_INSTALL_RPATH ON
       INSTALL_RPATH "$ORIGIN/../lib/seedbed" INSTALL_RPATH_USE_LINK_PATH ON)
     target_link_options(${target} PRIVATE LINKER:--disable-new-dtags)
     install(TARGETS ${target} RUNTIME_DEPENDENCY_SET ${target}_needs

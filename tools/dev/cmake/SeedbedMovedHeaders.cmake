@@ -12,7 +12,8 @@ function(seedbed_moved_schema earlier present)
     CONTENT "syntax = \"proto3\";\nimport public \"${present}\";\n")
   string(REGEX REPLACE "\\.proto$" ".pb" stem ${moved_headers}/${earlier})
   if(${moved_headers}/${earlier} IS_NEWER_THAN ${stem}.h)
-    execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND ${Protobuf_PROTOC_EXECUTABLE}
+    get_target_property(protoc protobuf::protoc LOCATION)
+    execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND ${protoc}
       --cpp_out=${moved_headers} -I ${moved_headers} -I ${PROJECT_SOURCE_DIR} ${earlier})
   endif()
   string(REGEX REPLACE "^.*/([^/]+)/[^/]+$" "seedbed_\\1" library ${present})

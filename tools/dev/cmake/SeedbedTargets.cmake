@@ -17,8 +17,12 @@ endif()
 if(PROJECT_IS_TOP_LEVEL AND CCACHE)
   # Objects are kept that were made with precompiled headers, and serve every clone on the machine.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros
+    env CCACHE_SLOPPINESS=pch_defines,time_macros
     CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
+endif()
+if(PROJECT_IS_TOP_LEVEL)
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER sh ${CMAKE_CURRENT_LIST_DIR}/keep_warnings)
+  list(PREPEND CMAKE_CXX_LINKER_LAUNCHER sh ${CMAKE_CURRENT_LIST_DIR}/keep_warnings)
 endif()
 
 add_library(seedbed_options INTERFACE)
@@ -48,6 +52,11 @@ target_compile_options(seedbed_options INTERFACE
 if(SEEDBED_COMBINE)
   target_compile_options(seedbed_options INTERFACE
     $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+endif()
+# GCC collects its garbage only above 1 GB. The scripts grant each compiler 2 GB.
+if(PROJECT_IS_TOP_LEVEL)
+  target_compile_options(seedbed_options INTERFACE
+    $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 endif()
 if(SEEDBED_SANITIZE)
   target_compile_options(seedbed_options INTERFACE
@@ -101,15 +110,15 @@ function(seedbed_link_optional target)
   endforeach()
 endfunction()
 
-# seedbed_library(NAME DEPENDS targets... [COLD|HOT|OPTIMISED] ...): every .cc and .proto of the
-# current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly the
-# named targets. In a COLD library no run spends its time; a HOT one handles every message. An
-# OPTIMISED protocol is compiled like the kernel. For ALONE, GROUPS and COLD_GROUP see
-# seedbed_combine(). Two libraries can share a folder: one has ONLY some sources, and the other
+# seedbed_library(NAME DEPENDS targets... [COLD|WARM|HOT|OPTIMISED] ...): every .cc and .proto of
+# the current folder and its parts becomes seedbed_NAME (alias seedbed::NAME), linked with exactly
+# the named targets. SeedbedPrecompiled.cmake explains COLD and WARM. A HOT library handles every
+# message, and an OPTIMISED protocol is compiled like the kernel. For ALONE, GROUPS and WARM_GROUPS
+# see seedbed_combine(). Two libraries can share a folder: one has ONLY some sources, and the other
 # everything EXCEPT those.
 function(seedbed_library name)
-  cmake_parse_arguments(ARG "COLD;HOT;OPTIMISED" "COLD_GROUP" "DEPENDS;ALONE;GROUPS;ONLY;EXCEPT"
-    ${ARGN})
+  cmake_parse_arguments(ARG "COLD;WARM;HOT;OPTIMISED" ""
+    "DEPENDS;ALONE;GROUPS;WARM_GROUPS;ONLY;EXCEPT" ${ARGN})
   seedbed_files(sources *.cc */*/*.cc)
   seedbed_files(headers *.h */*/*.h)
   seedbed_files(protos *.proto)
@@ -125,13 +134,14 @@ function(seedbed_library name)
   add_library(seedbed_${name} STATIC ${sources} ${headers})
   add_library(seedbed::${name} ALIAS seedbed_${name})
   set_target_properties(seedbed_${name} PROPERTIES EXPORT_NAME ${name})
-  # Above sim/run, each unit costs more than a second for its precompiled header alone.
+  # Above sim/run, each unit costs more than a second for its precompiled header alone. Later
+  # versions of protoc have other local names than those that seedbed_include_messages() knows.
   set(combined_protos "")
-  if(seedbed::run IN_LIST ARG_DEPENDS)
+  if(seedbed::run IN_LIST ARG_DEPENDS AND Protobuf_VERSION VERSION_LESS 4)
     set(combined_protos ${protos})
   endif()
   seedbed_combine(seedbed_${name} FILES ${sources} PROTOS ${combined_protos}
-    ALONE ${ARG_ALONE} GROUPS ${ARG_GROUPS} COLD_GROUP ${ARG_COLD_GROUP})
+    ALONE ${ARG_ALONE} GROUPS ${ARG_GROUPS} WARM_GROUPS ${ARG_WARM_GROUPS})
   if(protos)
     seedbed_protobuf(seedbed_${name} ${protos})
   endif()
@@ -147,9 +157,12 @@ function(seedbed_library name)
     target_compile_options(seedbed_${name} PRIVATE
       $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200>)
   endif()
-  if(ARG_COLD AND seedbed::run IN_LIST ARG_DEPENDS)
+  if(ARG_COLD)
     seedbed_compile_as(cold seedbed_${name})
-  elseif(ARG_COLD)
+  elseif(ARG_WARM AND seedbed_warm_needs_own_header)
+    seedbed_compile_as(warm seedbed_${name})
+  elseif(ARG_WARM)
+    seedbed_compile_as(kernel seedbed_${name})
     target_compile_options(seedbed_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
   elseif(seedbed::run IN_LIST ARG_DEPENDS AND NOT ARG_OPTIMISED)
     seedbed_compile_as(protocol seedbed_${name})
