@@ -24,19 +24,29 @@ consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow
     ${PROJECT_SOURCE_DIR}/tests/released/headers-3b3874d2.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-bda2e7a5.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-9763bd3c.txt
+    ${PROJECT_SOURCE_DIR}/tests/released/headers-1b806b82.txt
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(CompilesTheExamplesOfTheSecondRelease
+consumer_test(FindsThatPublicStructsOnlyGrowAtTheirEnd LABELS slow
+  COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/members.py ${prefix}
+  PROPERTIES FIXTURES_REQUIRED installed_package)
+consumer_test(KeepsTheMeaningOfEarlierInitialisers LABELS slow
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/initialisers ${CMAKE_CXX_COMPILER} ${prefix}
+  PROPERTIES FIXTURES_REQUIRED installed_package)
+consumer_test(CompilesTheExamplesOfTheSecondRelease LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples ${CMAKE_CXX_COMPILER} ${prefix}
     ${PROJECT_SOURCE_DIR}/tests/released/examples-3b3874d2 ${place}/examples
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsAgainstTheInstalledPackage LABELS slow
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed ${programs}
+  PROPERTIES FIXTURES_REQUIRED installed_package)
+consumer_test(BuildsFurtherProjectsAgainstTheInstalledPackage LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed
     ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips
-    ${CMAKE_CURRENT_SOURCE_DIR}/gateway ${programs}
+    ${CMAKE_CURRENT_SOURCE_DIR}/gateway
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFromSourceWhatItLinks LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})
-consumer_test(CallsTheScriptOfAClone
+consumer_test(CallsTheScriptOfAClone LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clone $<TARGET_FILE:seedbed> ${place}/clone)
 consumer_test(BuildsOnlyTheProtocolThatACommandUses LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/choice $<TARGET_FILE:seedbed> ${place}/choice)

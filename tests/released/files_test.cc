@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,6 +26,7 @@ const fs::path kHere = fs::path(repository()) / "tests/released";
 const fs::path kFiles3b3874d2 = kHere / "files-3b3874d2";
 const fs::path kFilesBda2e7a5 = kHere / "files-bda2e7a5";
 const fs::path kFiles9763bd3c = kHere / "files-9763bd3c";
+const fs::path kFiles1b806b82 = kHere / "files-1b806b82";
 constexpr std::string_view kReadme = "README.txt";
 
 // The folders of files, one for each release that left some.
@@ -208,19 +211,68 @@ TEST(FilesOf9763bd3c, AreJudgedAsTheirReadmeSays) {
   }
 }
 
-TEST(FilesOf9763bd3c, EveryCommandOfTheReadmeIsTestedWithItsExitStatus) {
+void expect_all_rows_among(const std::vector<std::pair<std::string, Documented>>& commands,
+                           const fs::path& files) {
   const Regex row(R"(\n\| `(\w+)` \| `(.*?)` \|.*\| (\d) \|)");
-  const std::string readme = read(kFiles9763bd3c / "README.md");
+  const std::string readme = read(files / "README.md");
   std::vector<std::string> documented;
   for (const RegexMatch& match : row.search_all(readme)) {
     documented.push_back(match[1] + ": " + match[2] + ": " + match[3]);
   }
   std::vector<std::string> tested;
-  for (const auto& [folder, one] : commands_of_9763bd3c()) {
+  for (const auto& [folder, one] : commands) {
     tested.push_back(folder + ": " + one.command + ": " + std::to_string(one.status));
   }
-  tested.back() = "store: seedbed replay store.repro: 5";
   EXPECT_EQ(tested, documented);
+}
+
+TEST(FilesOf9763bd3c, EveryCommandOfTheReadmeIsTestedWithItsExitStatus) {
+  auto commands = commands_of_9763bd3c();
+  commands.back().second.status = 5;
+  expect_all_rows_among(commands, kFiles9763bd3c);
+}
+
+TEST(FilesOf1b806b82, AreJudgedAsTheirReadmeSays) {
+  const std::vector<std::pair<std::string, Documented>> commands{
+      {"exec", {"cc -g -pthread -o counter counter.c", 0, {""}}},
+      {"exec", {"seedbed exec --replay counter.repro", 1, {"", "counter 1"}}},
+      {"exec", {"seedbed replay counter.repro --json", 1, {"", "\"check\":\"Succeeds\""}}},
+      {"exec", {"cc -g -O1 -pthread -o counter counter.c", 0, {""}}},
+      {"exec", {"seedbed regress .", 1, {"", "counter.repro  is back"}}},
+      {"bundle", {"seedbed replay coin.bundle", 1, {"", "VIOLATION", "Succeeds", "the same run"}}},
+      {"bundle", {"seedbed exec --replay coin.bundle", 1, {"", "tails"}}},
+      {"bundle", {"cc -O1 -static -nostdlib -DFIXED -o coin coin.c", 0, {""}}},
+      {"bundle", {"seedbed replay coin.bundle --overlay coin", 0, {"", "PASS"}}},
+      {"kit", {"seedbed replay register.repro", 1, {"", "VIOLATION", "\n  Linearizable: "}}},
+      {"kit", {"seedbed replay register.repro --inside store -- ls /data", 0, {""}}},
+      {"kit", {"seedbed regress .", 1, {"", "register.repro  is back"}}},
+      {"kit", {"seedbed hunt server.textproto --seeds 20 --fail-fast --workers 1 --store none", 1, {"", "FOUND"}}},
+      {"kit", {"seedbed merge controls.sqlite", 0, {"", "PASS", "3 runs", "\n  controls "}}},
+      {"compose", {"seedbed replay notes.repro", 1, {"", "VIOLATION", "\n  Linearizable: "}}},
+      {"compose", {"seedbed regress .", 1, {"", "notes.repro  is back"}}},
+      {"compose", {"seedbed check notes.seedtrace", 1, {"VIOLATION", "Linearizable"}}},
+      {"compose", {"seedbed replay notes.seedtrace", 1, {"", "VIOLATION"}}},
+      {"play", {"seedbed replay play.repro", 0, {"PASS", "crash", "partition"}}},
+      {"json", {"seedbed run calm.json --seed 1", 0, {"PASS"}}}};
+  expect_all_rows_among(commands, kFiles1b806b82);
+  // Each command gets a fresh copy of its folder, so it repeats the folder's latest build.
+  std::map<std::string, std::string> builds;
+  for (auto [folder, then] : commands) {
+    if (then.command.starts_with("cc ")) builds[folder] = then.command + " && ";
+    then.command = builds[folder] + then.command;
+    expect_as_documented(then, kFiles1b806b82 / folder);
+  }
+}
+
+TEST(FilesOf1b806b82, AReplayStillHasEveryFieldOfItsJson) {
+  const fs::path files = kFiles1b806b82 / "exec";
+  const Told told = tell(files, "cc -g -pthread -o counter counter.c && "
+                                "seedbed replay counter.repro --json 2>/dev/null");
+  const auto now = nlohmann::json::parse(told.output);
+  const auto then = nlohmann::json::parse(read(files / "replay.json")).flatten();
+  for (const auto& field : then.items()) {
+    EXPECT_TRUE(now.contains(nlohmann::json::json_pointer(field.key()))) << field.key();
+  }
 }
 
 TEST(Told, IsReadWithItsExitStatus) {
