@@ -1,5 +1,5 @@
 # The benchmark of programs, and what it shows about their limits.
-seedbed_python_suites(ExecBench exec_bench_test.py SLOW Tables Growth AddressSpace)
+seedbed_python_suites(ExecBench exec_bench_test.py SLOW Tables FULL Growth AddressSpace)
 
 # One binary for everything that is measured. It is not part of the test suite, for a test must not
 # depend on the clock; a tiny run of it is, so that it does not rot.
@@ -38,7 +38,7 @@ target_link_libraries(seedbed_bench PRIVATE
   echo_messages seedbed_options
   benchmark::benchmark
   benchmark::benchmark_main)
-add_test(NAME bench.smoke
-  COMMAND seedbed_bench --benchmark_min_time=0.0001
+seedbed_compile_as(kernel seedbed_bench)
+seedbed_script_test(bench.smoke LABELS slow
+  COMMAND $<TARGET_FILE:seedbed_bench> --benchmark_min_time=0.0001
     "--benchmark_filter=-/(500|5000|10000+)|Public")
-set_tests_properties(bench.smoke PROPERTIES LABELS slow)

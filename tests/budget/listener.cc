@@ -10,6 +10,11 @@
 namespace seedbed {
 namespace {
 
+std::string folder_of_program() {
+  const std::string program = program_invocation_short_name;
+  return program.substr(0, program.rfind("_test"));
+}
+
 // The protocol that a test is charged to: "raft" in raft_test, unless the test sets kCountsFor.
 std::string whose(const ::testing::TestInfo& test) {
   const ::testing::TestResult& result = *test.result();
@@ -17,17 +22,20 @@ std::string whose(const ::testing::TestInfo& test) {
     const ::testing::TestProperty& property = result.GetTestProperty(i);
     if (std::string_view(property.key()) == kCountsFor) return property.value();
   }
-  const std::string program = program_invocation_short_name;
-  return program.substr(0, program.rfind("_test"));
+  return folder_of_program();
 }
 
 class NoteProcessorTime final : public ::testing::EmptyTestEventListener {
-  void OnTestStart(const ::testing::TestInfo&) override { began_ = processor_seconds(); }
   void OnTestEnd(const ::testing::TestInfo& test) override {
-    note_processor_time(whose(test), processor_seconds() - began_,
-                        std::string(test.test_suite_name()) + "." + test.name());
+    const std::string folder = folder_of_program();
+    const double now = processor_seconds();
+    note_processor_time({.folder = folder,
+                         .protocol = whose(test),
+                         .seconds = now - noted_,
+                         .test = folder + ":" + test.test_suite_name() + "." + test.name()});
+    noted_ = now;
   }
-  double began_ = 0;
+  double noted_ = 0;  // so the first test also pays for the start of the program
 };
 
 [[maybe_unused]] const bool kListens = [] {

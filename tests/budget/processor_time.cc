@@ -23,12 +23,13 @@ double seconds_of(int who) {
 
 double processor_seconds() { return seconds_of(RUSAGE_SELF) + seconds_of(RUSAGE_CHILDREN); }
 
-void note_processor_time(std::string_view whose, double seconds, std::string_view test) {
-  const char* path = std::getenv("SEEDBED_PROCESSOR_TIME");
+void note_processor_time(const TestCost& cost) {
+  const char* path = std::getenv(kProcessorTimeVariable);
   if (path == nullptr) return;
   std::FILE* file = std::fopen(path, "a");
   if (file == nullptr) return;
-  fmt::print(file, "{} {:.3f} {}\n", whose, seconds, test);  // one write: others add rows, too
+  // One write, because other tests add rows too.
+  fmt::print(file, "{} {} {:.3f} {}\n", cost.folder, cost.protocol, cost.seconds, cost.test);
   std::fclose(file);
 }
 

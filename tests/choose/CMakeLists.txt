@@ -1,5 +1,6 @@
 if(NOT SEEDBED_SLOW_TESTS)
   return()
 endif()
-seedbed_test(choose DEPENDS seedbed::cli test_shell LABELS slow)
+seedbed_test(choose DEPENDS seedbed::cli test_shell LABELS slow
+  FULL Choose.TheCommandOfEachFigure*)
 add_dependencies(choose_test seedbed)

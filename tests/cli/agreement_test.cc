@@ -11,6 +11,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
+#include "tests/full_suite.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 
@@ -157,7 +158,7 @@ TEST_F(Agreement, RunReplayCheckAndRegressSayTheSameOfEachCheck) {
     SCOPED_TRACE(seed);
     const Ran reference = run(seed, "--json --trace a.trace --record kept/a.repro");
     const std::string verdict = reference.json()["verdict"];
-    verdicts.insert(verdict);
+    if (!verdicts.insert(verdict).second && !is_full_suite()) continue;
     expect_text_agrees(run(seed, ""), reference);
     for (const std::string command : {"replay kept/a.repro --trace b.trace", "replay a.trace",
                                       "check a.trace", "replay b.trace", "check b.trace"}) {

@@ -37,7 +37,7 @@ class Features(unittest.TestCase):
     def test_a_replay_stops_in_gdb_at_the_failure(self):
         if not shutil.which("gdb"):
             self.skipTest("package gdb is not installed")
-        self.seedbed(FOUND, f"run {BUG} --seed 14 --record run.repro")
+        self.seedbed(FOUND, f"run {BUG} --seed 14 --json --record run.repro")
         stack = self.seedbed(PASS, "replay run.repro --debug-at failure --gdb",
                              "gdb -nx -batch -ex backtrace")
         self.assertRegex(stack, r"#\d+ .*seedbed::")

@@ -38,7 +38,7 @@ TEST(Record, IsNeverAPassWhenALineMatchesNothing) {
 
 TEST(Shrink, LeavesLittleAndKeepsWhatItBreaks) {
   const Shell shell;
-  shell.run(kProgram + " run " + kPlanted + " --seed 14 --record a.repro");
+  shell.run(kProgram + " run " + kPlanted + " --seed 14 --json --record a.repro");
   const Ran shrunk = shell.run(kProgram + " shrink a.repro --out corpus.repro --time 1h --json");
   ASSERT_EQ(shrunk.code, 0) << shrunk.err;
   const auto json = shrunk.json();
@@ -52,7 +52,7 @@ TEST(Shrink, LeavesLittleAndKeepsWhatItBreaks) {
 
 TEST(Shrink, IsInterruptedWithTheBestSoFarOnDisk) {
   const Shell shell;
-  shell.run(kProgram + " run " + kPlanted + " --seed 14 --record a.repro");
+  shell.run(kProgram + " run " + kPlanted + " --seed 14 --json --record a.repro");
   const Ran ended =
       shell.run("signal_when INT 'test -e b.repro' " + kProgram + " shrink a.repro --out b.repro");
   EXPECT_TRUE(ended.code == 130 || ended.code == 0) << ended.code;
@@ -62,7 +62,7 @@ TEST(Shrink, IsInterruptedWithTheBestSoFarOnDisk) {
 TEST(Regress, FailsWithoutACorpusAndWhenABugIsNotShownAnyMore) {
   const Shell shell;
   EXPECT_EQ(shell.run("mkdir empty; " + kProgram + " regress empty").code, 5);
-  shell.run(kProgram + " run " + kPlanted + " --seed 14 --record a.repro");
+  shell.run(kProgram + " run " + kPlanted + " --seed 14 --json --record a.repro");
   shell.run("sed -i 's/^check: .*/check: \"VoteOnce\"/' a.repro");
   const Ran ran = shell.run(kProgram + " regress .");
   EXPECT_EQ(ran.code, 1);

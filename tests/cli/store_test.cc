@@ -6,6 +6,7 @@
 
 #include <filesystem>
 
+#include "tests/full_suite.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 
@@ -91,10 +92,12 @@ TEST(HuntStore, CoverageIsThatOfAllRuns) {
 
 TEST(HuntStore, NothingIsLostWhenItIsKilled) {
   const Shell shell;
-  const std::string line = std::string(kHunt) + "--seeds 4000 ";
+  const std::string line =
+      std::string(kHunt) + (is_full_suite() ? "--seeds 4000 " : "--seeds 1000 ");
+  const int kills = is_full_suite() ? 20 : 5;
   uint64_t before = 0;
   // A slow build may come to nothing with so little processor time; then it gets more.
-  for (int moment = 1; moment <= 20 || (before == 0 && moment <= 30); ++moment) {
+  for (int moment = 1; moment <= kills || (before == 0 && moment <= 30); ++moment) {
     const int ms = 100 + moment * 137 % 700 + (moment > 20 ? moment * 100 : 0);
     shell.run("signal_when KILL 'has_computed " + std::to_string(ms) + "' " + line + "--store s");
     const std::string path = shell.path("s");

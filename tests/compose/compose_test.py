@@ -380,7 +380,7 @@ class Runs(Case):
         self.assertIn("Healthy", self.seedbed(FOUND, "replay", "small.repro"))
         self.write("app.sh", "exec sleep 999")
         self.assertIn("a pass shows only that the servers became healthy", self.run_project(PASS))
-        self.seedbed(PASS, "regress", "stuck.repro")
+        self.seedbed(PASS, "regress", "stuck.repro", "--nearby", "2")
 
     def test_a_crash_loop_is_not_healthy(self):
         self.write("compose.yaml", """

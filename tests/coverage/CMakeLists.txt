@@ -1,3 +1,5 @@
 # Code coverage of programs, and the order of crash points, through the command line.
-seedbed_python_suites(CodeCoverage coverage_test.py QUICK Lines Mistakes
-  SLOW Hunts Exec Binaries CallStacks)
+seedbed_python_suites(CodeCoverage coverage_test.py
+  QUICK Lines Mistakes
+  SLOW Hunts Exec Binaries CallStacks
+  FULL Lines.test_a_stripped_go_program)

@@ -1,7 +1,11 @@
 # The data directory of real servers, through the command line. A suite whose programs are not
 # installed exits with 77.
-seedbed_python_suites(DataDirectory data_directory_test.py QUICK Syncs
-  SLOW Calls Crashes Faults Images CrashPoints Sqlite Redis Postgres)
-seedbed_python_suites(DataDirectory losses_test.py QUICK Tears Reports
-  SLOW GroupCommit FileSystems Space Errors Eviction Panics RealImages)
-seedbed_python_suites(DataDirectory image_cache_test.py QUICK ImageCache)
+seedbed_python_suites(DataDirectory data_directory_test.py
+  QUICK Syncs.test_an_option
+  SLOW Syncs Calls Crashes Faults Images CrashPoints
+  FULL Sqlite Redis Postgres)
+seedbed_python_suites(DataDirectory losses_test.py
+  QUICK Tears Reports
+  SLOW GroupCommit FileSystems Space Errors Eviction Panics
+  FULL RealImages)
+seedbed_python_suites(DataDirectory image_cache_test.py SLOW ImageCache)

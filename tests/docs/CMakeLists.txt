@@ -1,2 +1,4 @@
-seedbed_test(docs DEPENDS seedbed::run seedbed::check test_shell SLOW */Commands.*)
+seedbed_test(docs DEPENDS seedbed::run seedbed::check test_shell
+  SLOW */Commands.*
+  FULL */Commands.*/your_own_protocol)
 add_dependencies(docs_test seedbed)

@@ -1,12 +1,25 @@
 # `seedbed exec`, through the command line.
-seedbed_python_suites(Exec exec_test.py QUICK OneRun Deadlocks
-  SLOW Hunts GoTest Cargo CTest Pytest Java)
-seedbed_python_suites(Exec stalls_test.py QUICK Breakpoints Spins SLOW Races GoRaces)
+seedbed_python_suites(Exec exec_test.py
+  QUICK OneRun Deadlocks
+  SLOW Hunts GoTest Pytest Java
+  FULL Cargo CTest OneRun.test_a_long_start Hunts.test_a_stall_that_outlasts
+    Java.test_the_jvm_prints)
+seedbed_python_suites(Exec stalls_test.py
+  QUICK Breakpoints.test_seeds_repeat Spins.test_a_loop_that_no_thread_ends
+  SLOW Breakpoints Spins Races
+  FULL GoRaces)
 seedbed_python_suites(Exec runtimes_test.py QUICK Variables Files SLOW NodeJs)
-seedbed_python_suites(Exec lines_test.py QUICK PythonLines SLOW JavaRaces NodeJsLimits)
-seedbed_python_suites(Exec stall_sites_test.py QUICK Emulation Scenarios SLOW GoInitialization)
-seedbed_python_suites(Exec starts_test.py QUICK Groups SLOW Snapshots)
-seedbed_python_suites(Exec suite_test.py QUICK Kinds Suites
-  SLOW GoSuite CargoSuite PytestSuite GoogleTestSuite)
-seedbed_python_suites(Exec work_test.py QUICK Work WaitsForSockets
-  SLOW JavaCompiler NodeJsCompiler)
+seedbed_python_suites(Exec lines_test.py QUICK PythonLines FULL JavaRaces NodeJsLimits)
+seedbed_python_suites(Exec stall_sites_test.py QUICK Emulation SLOW Scenarios FULL GoInitialization)
+seedbed_python_suites(Exec starts_test.py
+  QUICK Groups.test_twenty_seeds
+  SLOW Groups Snapshots
+  FULL Snapshots.test_the_same_seeds)
+seedbed_python_suites(Exec suite_test.py
+  QUICK Kinds.test_the_reproducer Suites.test_a_test_that_always_fails
+  SLOW Kinds Suites PytestSuite GoSuite.test_one_command
+  FULL GoSuite CargoSuite GoogleTestSuite)
+seedbed_python_suites(Exec work_test.py
+  QUICK WaitsForSockets Work.test_a_sleeping_thread
+  SLOW Work
+  FULL JavaCompiler NodeJsCompiler)

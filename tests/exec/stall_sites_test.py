@@ -4,6 +4,7 @@ SEEDBED names the program, and the arguments name the suites.
 """
 
 import json
+import os
 import shutil
 import sys
 import unittest
@@ -37,9 +38,9 @@ class Scenarios(WithProgram):
             options {{ supervision {{ stall_percent: 100 stall_at: ["calls", "sync"] }} }}""")
 
     def stalls(self, *words):
-        """The events of the stalls in three runs."""
+        """The events of the stalls in a run, or in three runs of the full suite."""
         events = []
-        for seed in "123":
+        for seed in "123" if os.environ.get("SEEDBED_FULL") else "1":
             # Nothing judges these runs, so they are inconclusive.
             self.call(SEEDBED, "run", "a.textproto", "--seed", seed, "--trace", "a.seedtrace",
                       *words, code=2)

@@ -1,12 +1,19 @@
 # Gaps and their remedies, and the fields of roles, through the command line. A suite exits with 77
 # where the supervisor cannot run.
-seedbed_python_suites(Gaps gaps_test.py QUICK Work
-  SLOW Faults OutsideData DataPaths AfterSetup Roles)
-seedbed_python_suites(Controls controls_test.py QUICK Rollback
-  SLOW Mistakes Claims Doubts Calm Stores)
+seedbed_python_suites(Gaps gaps_test.py
+  QUICK Work.test_transactions
+  SLOW Work Faults OutsideData DataPaths AfterSetup Roles
+  FULL Work.test_a_scenario_without_a_check AfterSetup.test_every_explorer)
+seedbed_python_suites(Controls controls_test.py
+  QUICK Rollback.test_a_sound_test
+  SLOW Rollback Mistakes Claims Doubts Calm Stores)
 
 # Faults that cannot strike, and checks that cannot fail.
-seedbed_python_suites(Futile futile_test.py QUICK Doses Commands ComposeFiles
-  SLOW Checkers PythonClients JavaScriptClients JavaClients)
-seedbed_python_suites(Evidence evidence_test.py QUICK Table Contact
-  SLOW Logs Exits Names LateStart FULL Postgres MariaDB)
+seedbed_python_suites(Futile futile_test.py
+  QUICK Doses.test_all_verbs_agree
+  SLOW Doses Commands ComposeFiles Checkers PythonClients
+  FULL JavaScriptClients JavaClients)
+seedbed_python_suites(Evidence evidence_test.py
+  QUICK Table.test_a_hunt_with_a_finding
+  SLOW Table Contact Logs Exits Names LateStart
+  FULL Postgres MariaDB)

@@ -17,7 +17,6 @@ struct Runtime {
   std::string needs;  // a command that succeeds where the program can be built
   std::string build;
   std::string command;
-  int quick_runs = 20;  // outside of the full suite
 };
 
 void PrintTo(const Runtime& runtime, std::ostream* out) { *out << runtime.name; }
@@ -73,12 +72,10 @@ TEST_P(Runtimes, GiveOneHashOnEachCoreUnderLoadAndWithoutPrivileges) {
       clocks {{ max_offset_ms: 500 max_drift_ppm: 100 }} limits {{ settle_ms: 0 }})",
                                          runtime.command));
   std::set<std::string> hashes;
-  const int runs = is_full_suite() ? 20 : runtime.quick_runs;
+  const int runs = is_full_suite() ? 20 : 8;
   for (int nth = 0; nth < runs / 2; ++nth) hashes.insert(hash_of(nth, 1, nth % 3 == 2));
   EXPECT_EQ(hashes.size(), 1U);
-  if (runs == 20) {
-    EXPECT_FALSE(hashes.contains(hash_of(0, 2, false)));
-  }
+  EXPECT_FALSE(hashes.contains(hash_of(0, 2, false)));
 }
 
 INSTANTIATE_TEST_SUITE_P(
@@ -91,9 +88,9 @@ INSTANTIATE_TEST_SUITE_P(
         Runtime{"node", "node --version",
                 "(test -x /usr/bin/node && ln -s /usr/bin/node . || cp \"$(node -p "
                 "process.execPath)\" node)",
-                "./node ticker.js", 8},
+                "./node ticker.js"},
         Runtime{"java", "javac --version && test -x /usr/bin/java",
-                "javac --release 11 Ticker.java", "java -cp . Ticker", 6}),
+                "javac --release 11 Ticker.java", "java -cp . Ticker"}),
     [](const auto& info) { return info.param.name; });
 
 }  // namespace

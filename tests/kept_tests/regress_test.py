@@ -2,10 +2,12 @@
 
 import json
 import shutil
+import unittest
 
 from project import BANK, HUNT, PYTHON, RELEASED, ProjectTest
 
-RECORD = ["run", "kv.textproto", "--seed", "1", "--record", "regs/a.repro"]
+# A report in text would first shrink the run.
+RECORD = ["run", "kv.textproto", "--seed", "1", "--json", "--record", "regs/a.repro"]
 
 
 class Workflow(ProjectTest):
@@ -250,3 +252,7 @@ class Bugs(ProjectTest):
     def test_a_write_that_is_acknowledged_in_a_partition(self):
         scenario = node_scenario("replicas.py", 2, "partition", 'history { model: "register" }')
         self.survives_fix_and_notices_return(scenario, "Linearizable")
+
+
+if __name__ == "__main__":
+    unittest.main()

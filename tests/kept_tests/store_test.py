@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import unittest
 
 from project import HUNT, ROOT, SEEDBED, ProjectTest
 
@@ -84,3 +85,7 @@ class Store(ProjectTest):
             self.seedbed(1, *BANK, **options)
             self.assertTrue(store.is_file())
             self.assertIn("counts once", self.seedbed(0, "list", "findings", "--json", **options))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -2,5 +2,6 @@
 if(NOT SEEDBED_SLOW_TESTS)
   return()
 endif()
-seedbed_test(learn DEPENDS seedbed::cli test_shell LABELS slow)
+seedbed_test(learn DEPENDS seedbed::cli test_shell LABELS slow
+  FULL */Solutions.EveryOtherMistake*)
 add_dependencies(learn_test seedbed)

@@ -47,13 +47,12 @@ class Solutions : public ::testing::TestWithParam<std::string> {
     shell.write("work/" + name + suffix, text);
   }
   // Those that name a part, or those that do not. Grading a mistake of a late stage passes all
-  // earlier stages first, which takes minutes, so only the full suite goes beyond the first few.
+  // earlier stages first, which takes minutes, so only the full suite goes beyond the first one.
   std::vector<WrongSolution> wrong_ones(bool with_part) const {
-    constexpr size_t kFirstFew = 3;
     const std::string file = solutions_folder() + GetParam() + ".wrong";
     auto all = ::seedbed::learn::wrong_solutions(reference, shell.read(file), file);
     std::erase_if(all, [&](const WrongSolution& one) { return one.part.empty() == with_part; });
-    if (!is_full_suite() && all.size() > kFirstFew) all.resize(kFirstFew);
+    if (!is_full_suite() && !all.empty()) all.resize(1);
     return all;
   }
   bool is_design() const { return suffix == ".textproto"; }
@@ -78,7 +77,7 @@ TEST_P(Solutions, TheSkeletonStartsAndFailsEveryPart) {
 TEST_P(Solutions, TheReferencePasses) {
   hand_in(reference);
   const char* seeds = std::getenv("SEEDBED_SEEDS");
-  if (seeds == nullptr) seeds = is_full_suite() ? "50" : "4";
+  if (seeds == nullptr) seeds = is_full_suite() ? "50" : "2";
   const Ran ran = learn(std::string("grade --key tests --reveal --seeds ") + seeds);
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
 }

@@ -1,8 +1,14 @@
 # The libraries of nodes/ other than Python's, their projects, and `seedbed init`.
-seedbed_test(libraries DEPENDS test_shell SLOW */Projects.* */Records.* GoTest.* Packages.*)
+seedbed_test(libraries DEPENDS test_shell
+  SLOW */Projects.* */Records.* GoTest.*
+  FULL */Projects.*/cpp */Projects.*/java* */Projects.*/rust Packages.*
+    GoTest.AFunctionIsAClientOfEtcd GoTest.AKeptReproducer* GoTest.EachWayToFail*
+    GoTest.RolesOfRealServers*)
 add_dependencies(libraries_test seedbed)
 
 # All six libraries with real servers. A suite whose language is not installed exits with 77.
-seedbed_python_suites(LibrariesWithServers servers_test.py QUICK Python
-  SLOW PythonStyles Go JavaScript Java Rust Cpp
+seedbed_python_suites(LibrariesWithServers servers_test.py
+  QUICK Python.test_a_server_records
+  SLOW Python PythonStyles
+  FULL Go JavaScript Java Rust Cpp
   ENVIRONMENT CARGO_TARGET_DIR=${PROJECT_BINARY_DIR}/cargo)

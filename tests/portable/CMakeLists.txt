@@ -1,6 +1,16 @@
 # Failures that are found on one machine and replayed on another.
-seedbed_python_suites(Portable replay_test.py QUICK Causes Inside SetUp
-  SLOW Rebuilds RepeatCommands Closed Processor Leftovers)
-seedbed_python_suites(Portable kinds_test.py SLOW Kinds)
-seedbed_python_suites(Portable bundles_test.py QUICK Bundles SLOW BadBundles BundlesOfServers)
-seedbed_python_suites(Portable secrets_test.py QUICK Secrets SLOW PublishedFiles)
+seedbed_python_suites(Portable replay_test.py
+  QUICK Causes SetUp Inside.test_a_command_sees
+  SLOW Inside Rebuilds Closed Processor Leftovers
+  FULL RepeatCommands)
+seedbed_python_suites(Portable kinds_test.py
+  SLOW Kinds
+  FULL Kinds.test_go_test Kinds.test_pytest Kinds.test_store)
+seedbed_python_suites(Portable bundles_test.py
+  QUICK Bundles.test_a_file_without_content
+  SLOW Bundles BadBundles BundlesOfServers
+  FULL BundlesOfServers.test_servers_with)
+seedbed_python_suites(Portable secrets_test.py
+  QUICK Secrets.test_exec_keeps
+  SLOW Secrets PublishedFiles
+  FULL PublishedFiles.test_bundles_are)

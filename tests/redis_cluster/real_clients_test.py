@@ -6,12 +6,18 @@
 import contextlib
 import logging
 import random
+import shutil
 import subprocess
+import sys
 import threading
 import time
 import unittest
 
-import redis
+try:
+    import redis
+except ImportError:
+    print("package python3-redis is not installed")
+    sys.exit(77)
 from servers import (
     DEADLINE_SECONDS,
     HOST,
@@ -446,5 +452,8 @@ class SameRepliesAsRedis(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    if not shutil.which("redis-cli"):
+        print("package redis-tools is not installed")
+        sys.exit(77)
     logging.disable()  # redis-py logs each redirect and each refused connection.
     unittest.main()

@@ -1,3 +1,2 @@
 seedbed_test(scenarios DEPENDS seedbed::registry seedbed::explore
-  SLOW All/Scenarios.AreJudgedAlikeFromTheirTraces* All/Scenarios.HaveTheVerdict*
-    CrashPoints.TwoPhase*)
+  SLOW All/Scenarios.AreJudgedAlikeFromTheirTraces* CrashPoints.TwoPhase*)

@@ -76,7 +76,7 @@ class Case(unittest.TestCase):
 
     def shrunk(self):
         """The reproducer of the failure of seed 1, which replays."""
-        self.seedbed(FOUND, "run", "s.textproto", "--seed", "1", "--record", "run.repro")
+        self.seedbed(FOUND, "run", "s.textproto", "--seed", "1", "--json", "--record", "run.repro")
         self.seedbed(PASS, "shrink", "run.repro", "--workers", "1", "--out", "r.repro")
         self.seedbed(FOUND, "replay", "r.repro")
         return (self.folder / "r.repro").read_text()
@@ -93,7 +93,7 @@ class Members(Case):
         self.assertEqual((faults["add_server"], faults["remove_server"]), (2, 1))
         self.assertIn("exited with status 3 while this node leaves", self.log)
         self.scenario(STORE.replace("{peers}", "{peers} no_copy"), dose("add_server"))
-        self.assertIn("writes are kept", self.seedbed(FOUND, "run", "s.textproto", "--seed", "1"))
+        self.assertIn("writes are kept", self.run_once(FOUND)["check"])
 
     def test_the_shrinker_keeps_one_member_and_the_newcomer(self):
         self.cluster("""count: 4 spares: 2 command: "sleep 99" add_member: "true"

@@ -1,5 +1,11 @@
 # The kit for embedded stores. A suite whose programs are not installed exits with 77.
-seedbed_python_suites(Stores stores_test.py QUICK Judge Mistakes SLOW PlantedBugs Templates Sqlite)
+seedbed_python_suites(Stores stores_test.py
+  QUICK Judge
+  SLOW Mistakes PlantedBugs.test_a_commit_of PlantedBugs.test_a_listing
+    PlantedBugs.test_stale_reads PlantedBugs.test_a_missing_sync
+  FULL PlantedBugs Templates Sqlite)
 # The kit for servers.
 seedbed_python_suites(ServerKit server_kit_test.py
-  QUICK Loading FinalReads SLOW Adapters Workloads Templates)
+  QUICK Loading.test_own_fields_win
+  SLOW Loading FinalReads Adapters Workloads.test_a_cas Workloads.test_a_queue_out_of_order
+  FULL Workloads Templates)

@@ -1,3 +1,3 @@
 # tools/test itself.
-seedbed_python_suites(Groups declarations_test.py QUICK Tree Rules)
-seedbed_python_suites(Suite suite_test.py QUICK Outcomes SLOW Changes Record Ci)
+seedbed_python_suites(Suite suite_test.py
+  QUICK Pages Parts Timer Outcomes.test_a_stage_that_failed SLOW Outcomes Record Ci)

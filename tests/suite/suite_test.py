@@ -2,34 +2,49 @@
 
     python3 tests/suite/suite_test.py [SUITE]
 
-It runs in a small repository that has the real scripts and groups. The set-up, the compilers and
-the linters are fakes there, and each folder of tests has one script, which the real ctest runs.
+It runs in a small repository that has the real scripts. The set-up, most of the build and the
+linters are fakes there, and each folder of tests has one script, which the real ctest runs.
 """
 
+import json
 import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDERS = {"core": "engine", "raft": "systems", "guest": "programs", "cli": "commands",
-           "consumer": "packaging", "docs": "manual", "tidy": "tree", "smoke": None}
-EVERY_GROUP = set(FOLDERS.values()) - {None}
-USERS_OF_THE_PRODUCT = {"commands", "packaging", "manual", "tree"}
-SOURCES = ("sim/guest/kernel.cc", "sim/core/event.h", "nodes/python/seedbed.py", "docs/STYLE.md",
-           "web/src/main.ts", "integrations/hunt.sh", "CMakeLists.txt", "protocols/saga/spec.cc",
-           "protocols/servers/spec.cc", "tests/raft/cluster.cc")
+sys.path.append(str(ROOT / "tools/dev"))
+
+from suite.tree import is_page  # noqa: E402
+
+# Folders of tests.
+CODE = {"raft", "guest", "consumer", "outside_suites"}
+PAGES = {"docs", "tidy"}
+EMPTY = {"compose", "fuzz", "history", "images", "traffic", "released", "setup"}
+SYSTEMS = ("raft", "saga", "calvin", "dynamo", "cache", "outbox")
+SOURCES = ("sim/guest/kernel.cc", "docs/STYLE.md", "docs/reference/faults.md",
+           "tests/raft/cluster.cc", "tests/smoke/smoke_test.py")
 # A test takes its exit status from the file of its name in $ANSWERS.
 TEST = 'echo "$1" >>"$ANSWERS/ran"; echo "said by $1"; sh "$ANSWERS/$1" 2>/dev/null; s=$?\n' \
        '[ -e "$ANSWERS/$1" ] || s=0; exit $s'
 SETUP = """
-for name in require_packages wish_packages unpack_servers; do eval "$name() { :; }"; done
+for name in require_packages wish_packages unpack_servers; do
+  eval "$name() { echo \\$* >>$ANSWERS/packages; }"
+done
 absent_packages=()
-configure() { cp -r "$root/fake_build" -T "$root/build/$1"; }
-build() { cat "$ANSWERS/warnings" >"$root/build/$1/build.log" 2>/dev/null; "$root/test" build; }
+configure() { mkdir -p "$root/build/$1" && cp -r "$root/fake_build" -T "$root/build/$1"; }
+build() { configure "$1" && ninja -C "$root/build/$1" >/dev/null && "$root/test" build; }
+"""
+# Every target needs the same object file.
+NINJA = """
+rule compile
+  command = sh ../../tools/dev/cmake/keep_warnings c++ -o $out -c $in
+build kernel.o: compile ../../sim/guest/kernel.cc
+build all seedbed timed_test planted_mistake determinism_runner servers_test {}: phony kernel.o
 """
 PLANTED_MISTAKE = 'echo report >"${0%/bin/*}/sanitizer_reports/report.1"'
 
@@ -41,13 +56,15 @@ class Case(unittest.TestCase):
         self.answers.mkdir()
         self.variables = {"PATH": f"{self.place}/bin:{os.environ['PATH']}", "HOME": str(self.place),
                           "ANSWERS": str(self.answers)}
-        for folder in "suite", "setup", "linters":
+        for folder in "suite", "setup", "linters", "cmake":
             shutil.copytree(ROOT / "tools/dev" / folder, self.clone / "tools/dev" / folder)
         for file in "tools/test", "tools/dev/setup.sh", "tools/dev/system.sh", ".gitignore":
             shutil.copy(ROOT / file, self.clone / file)
         self.append("tools/dev/setup.sh", SETUP)
-        self.append("protocols/list.txt", "raft\nsaga\ncalvin\nservers\n")
-        for system in "raft", "saga", "calvin":
+        self.append("tests/budget/budgets.txt", "others 70\n")
+        self.append("sim/guest/kernel.cc", "int SYS_call;\n")
+        for system in SYSTEMS:
+            self.append("protocols/list.txt", f"{system}\n")
             self.append(f"scenarios/{system}/calm.textproto", f'protocol: "{system}"\n')
         for file in SOURCES:
             self.append(file, "")
@@ -61,20 +78,30 @@ class Case(unittest.TestCase):
         self.script("test", TEST)
         for tool in "lint", "site", "blind_spots", "instructions", "release", "known_bugs":
             self.script(f"tools/dev/{tool}", f"exec ./test {tool}")
-        self.script("tools/dev/budgets", "echo over budget: raft")
+        self.script("tools/dev/newest", 'cd "${0%/tools/*}" && mkdir -p build/newest && '
+                                        "cp -rT fake_build build/newest/build && ./test newest")
+        self.script("../bin/aarch64-linux-gnu-g++", "exec ./test aarch64")
+        for launcher in "dpkg-query", "go", "rustc", "node":  # the real ones are slow to answer
+            self.script(f"../bin/{launcher}", "true")
+        (self.place / "bin/python3").symlink_to(sys.executable)
         self.script("../bin/clang-format-14", "exec ./test clang-format")
         self.script("fake_build/bin/seedbed", "true")
         self.script("fake_build/bin/planted_mistake", PLANTED_MISTAKE)
         self.script("fake_build/bin/determinism_runner", 'echo "$0 $*" | tee -a "$ANSWERS/hashes"')
         self.append("fake_build/sanitizer_reports/.keep", "")
-        for folder in *FOLDERS, "servers":
+        folders = {*CODE, *PAGES, "smoke", "servers"}
+        self.append("fake_build/build.ninja",
+                    NINJA.format(" ".join(f"tests/{folder}/all" for folder in folders | EMPTY)))
+        self.append("fake_build/compile_commands.json", json.dumps(
+            [{"file": f"{self.clone}/sim/guest/kernel.cc", "command": "c++ -o kernel.o"}]))
+        for folder in folders:
             name = "servers:Snapshots.Run" if folder == "servers" else folder
             self.append(f"tests/{folder}/CMakeLists.txt", "")
             self.append("fake_build/CTestTestfile.cmake", f"subdirs(tests/{folder})\n")
             self.append(f"fake_build/tests/{folder}/CTestTestfile.cmake", f"""
                 add_test({name} ../../../../test {folder})
                 set_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)""")
-        for folder in "compose", "fuzz", "history", "images", "traffic":
+        for folder in EMPTY:
             self.append(f"fake_build/tests/{folder}/CTestTestfile.cmake", "")
         self.append("fake_build/tests/raft/CTestTestfile.cmake", """
             add_test(slow ../../../../test slow)
@@ -102,165 +129,205 @@ class Case(unittest.TestCase):
         (self.answers / test).write_text(script)
 
     def run_suite(self, *words, status=0):
-        """Returns the groups whose test ran. Sets `output`, and `ran` to the tests and tools."""
+        """Returns which of CODE and PAGES ran. Sets `output`, and `ran` to all tests and tools."""
         (self.answers / "ran").write_text("")
         done = subprocess.run([self.clone / "tools/test", *words], env=self.variables, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.output, self.ran = done.stdout, (self.answers / "ran").read_text().split()
         self.assertEqual(done.returncode, status, self.output)
         self.assertRegex(self.output, r"\n\d+ passed, \d+ failed(, \d+ skipped)?\n\Z")
-        return {FOLDERS[test] for test in self.ran if FOLDERS.get(test)}
+        return set(self.ran) & (CODE | PAGES)
 
 
 class Outcomes(Case):
-    def test_a_new_clone_leaves_out_what_has_passed_and_counts_it_apart(self):
-        self.assertEqual(self.run_suite(), EVERY_GROUP)
+    def test_a_new_clone_leaves_out_what_has_passed(self):
+        self.assertEqual(self.run_suite(), CODE | PAGES)
         self.assertNotIn("slow", self.ran)
         self.assertNotIn("said by raft", self.output)
-        first_count = int(re.search(r"^(\d+) passed", self.output, re.MULTILINE)[1])
         self.git("clone", "--quiet", ".", "../second")
         self.clone = self.place / "second"
         self.assertEqual(self.run_suite("--fast"), set())
         self.assertIn("smoke", self.ran)
-        self.assertIn("left out: systems: unchanged since it last passed", self.output)
-        self.assertIn("left out: 8 tests that passed before", self.output)
-        self.assertIn(f"\n{first_count - 8} passed, 0 failed\n", self.output)
-        for record in (self.place / ".cache/seedbed").rglob("*.json"):
-            self.assertNotIn(str(self.place), record.read_text())
+        self.assertRegex(self.output, r"left out: tests: \d+ tests passed before")
 
-    def test_a_group_that_failed_runs_again(self):
+    def test_a_stage_that_failed_runs_again(self):
         self.answer("raft", "exit 1")
         self.run_suite(status=1)
         self.assertIn("FAILED:   raft\n    said by raft\n", self.output)
-        self.assertEqual(self.run_suite(status=1), {"systems"})
+        self.assertEqual(self.run_suite(status=1), CODE)
 
-    def test_a_test_that_was_skipped_runs_until_it_passes(self):
+    def test_a_skip_is_named_even_when_its_stage_is_left_out(self):
         self.answer("guest", "exit 77")
-        self.run_suite()
-        self.assertIn("skipped:  guest: said by guest", self.output)
-        self.assertEqual(self.run_suite(), {"programs"})
-        self.assertNotIn("servers", self.ran)
-        self.assertIn(", 1 skipped", self.output)
-        self.answer("guest", "exit 0")
-        self.assertEqual(self.run_suite(), {"programs"})
-        self.assertEqual(self.run_suite(), set())
+        for ran in CODE | PAGES, set():
+            self.assertEqual(self.run_suite(), ran)
+            self.assertIn("skipped:  guest: said by guest", self.output)
+            self.assertIn(", 1 skipped", self.output)
 
     def test_a_test_that_cannot_be_started_fails(self):
-        self.append("fake_build/tests/core/CTestTestfile.cmake", "\nadd_test(lost /no/such/file)")
+        self.append("fake_build/tests/raft/CTestTestfile.cmake", "\nadd_test(lost /no/such/file)")
         self.run_suite(status=1)
         self.assertIn("FAILED:   lost", self.output)
 
+    def test_the_log_has_the_processor_time_of_folders_and_of_the_dearest_tests(self):
+        self.answer("raft", 'seq 40 | sed "s/.*/raft raft & test&/" >>"$SEEDBED_PROCESSOR_TIME"')
+        self.run_suite("tests")
+        self.assertIn("than their budget for raft", self.output)
+        log = (self.clone / "build/test.log").read_text()
+        self.assertIn("820.0  tests/raft\n", log)
+        self.assertEqual(re.findall(r"  test(\d+)\n", log), [str(n) for n in range(40, 10, -1)])
 
-class Changes(Case):
-    def test_a_change_runs_the_groups_that_it_can_affect(self):
-        self.run_suite()
-        for file, groups in {
-            "sim/guest/kernel.cc": {"programs"} | USERS_OF_THE_PRODUCT,
-            "protocols/servers/spec.cc": {"programs"} | USERS_OF_THE_PRODUCT,
-            "protocols/saga/spec.cc": {"systems"} | USERS_OF_THE_PRODUCT,
-            "sim/core/event.h": EVERY_GROUP,
-            "scenarios/raft/calm.textproto": {"systems"} | USERS_OF_THE_PRODUCT,
-            "nodes/python/seedbed.py": {"programs"} | USERS_OF_THE_PRODUCT,
-            "docs/STYLE.md": {"manual", "tree"},
-            "web/src/main.ts": {"commands", "tree"},
-            "integrations/hunt.sh": USERS_OF_THE_PRODUCT,
-            "tests/raft/cluster.cc": {"systems", "tree"},
-            "tools/dev/setup.sh": EVERY_GROUP,  # these two belong to no group
-            "CMakeLists.txt": EVERY_GROUP,
-        }.items():
-            with self.subTest(file):
-                self.append(file, "\n")
-                self.assertEqual(self.run_suite(), groups)
-                self.assertIn(f"tree: {file} changed", self.output)
-
-    def test_a_new_permission_and_a_deleted_file_are_changes(self):
-        self.run_suite()
-        (self.clone / "tests/raft/cluster.cc").chmod(0o755)
-        self.assertEqual(self.run_suite(), {"systems", "tree"})
-        (self.clone / "tests/raft/cluster.cc").unlink()
-        self.assertEqual(self.run_suite(), {"systems", "tree"})
+    def test_only_the_modes_that_use_linters_and_slurm_ask_for_them(self):
+        for mode, expected in (("--fast", set()), ("--ci", {"clang-tidy"}),
+                               ("--full", {"clang-tidy", "slurmd"})):
+            self.run_suite(mode, "pages")
+            packages = set((self.answers / "packages").read_text().split())
+            self.assertEqual(packages & {"clang-tidy", "slurmd"}, expected)
 
 
 class Record(Case):
-    def test_a_run_with_an_untracked_file_records_nothing(self):
+    def test_a_page_runs_the_tests_of_pages_and_any_other_file_runs_all(self):
         self.run_suite()
+        for file, ran in ("docs/STYLE.md", PAGES), ("docs/reference/faults.md", CODE | PAGES):
+            self.append(file, "\n")
+            self.assertEqual(self.run_suite(), ran)
+        (self.clone / "tests/raft/cluster.cc").chmod(0o755)
+        self.assertEqual(self.run_suite(), CODE | PAGES)
+        (self.clone / "tests/raft/cluster.cc").unlink()
+        self.assertEqual(self.run_suite(), CODE | PAGES)
+
+    def test_a_run_with_an_untracked_file_records_nothing(self):
         self.append("tests/raft/new.cc", "")
         for _ in range(2):
-            self.assertEqual(self.run_suite(), {"systems", "tree"})
+            self.assertEqual(self.run_suite("tests"), CODE)
             self.assertIn("tests/raft/new.cc is untracked", self.output)
 
     def test_a_file_that_changes_during_the_run_has_not_passed(self):
-        self.answer("smoke", f"echo edit >>{self.clone}/tests/raft/cluster.cc")
-        self.run_suite()
-        self.answer("smoke", "")
+        self.answer("raft", f"echo edit >>{self.clone}/tests/raft/cluster.cc")
+        self.run_suite("tests")
+        self.answer("raft", "")
         self.git("checkout", ".")
-        self.assertEqual(self.run_suite(), {"systems", "tree"})
+        self.assertEqual(self.run_suite("tests"), CODE)
 
     def test_a_pass_holds_only_for_the_same_tools_settings_and_mode(self):
-        self.run_suite()
+        self.run_suite("tests")
         self.script("../bin/new-server", "true")
-        self.assertEqual(self.run_suite(), EVERY_GROUP)
+        self.assertEqual(self.run_suite("tests"), CODE)
         self.variables["GTEST_FILTER"] = "Nothing"
-        self.assertEqual(self.run_suite(), EVERY_GROUP)
-        self.assertEqual(self.run_suite("--ci"), EVERY_GROUP)
-        self.assertIn("slow", self.ran)
+        self.assertEqual(self.run_suite("tests"), CODE)
+        self.assertEqual(self.run_suite("--ci", "tests"), CODE)
 
     def test_a_damaged_record_is_no_pass(self):
         self.run_suite()
-        for record in (self.place / ".cache/seedbed").rglob("engine-*.json"):
-            record.write_text(record.read_text()[:50])
-        self.assertEqual(self.run_suite(), {"engine"})
+        for record in (self.place / ".cache/seedbed").rglob("pages/*.json"):
+            record.write_text(record.read_text()[:10])
+        self.assertEqual(self.run_suite(), PAGES)
 
-    def test_the_full_suite_leaves_nothing_out(self):
-        for preset in "O0", "asan", "clang":
-            shutil.copytree(self.clone / "fake_build", self.clone / "build" / preset)
-        for _ in range(2):
-            self.assertEqual(self.run_suite("--full"), EVERY_GROUP)
-        self.assertRegex((self.answers / "hashes").read_text(), "clang-asan.* calvin/calm")
+    def test_the_full_suite_continues_with_the_stages_that_have_not_passed(self):
+        self.assertEqual(self.run_suite("--full", "packages"), {"consumer"})
+        self.answer("newest", "exit 4")
+        self.assertEqual(self.run_suite("--full"), CODE - {"consumer"} | PAGES)
+        self.assertIn("skipped:  Seedbed builds with the newest", self.output)
+        self.answer("newest", "")
+        self.run_suite("--full")
+        self.assertEqual(self.ran, ["newest"])
+        for preset in "clang-asan", "clang", "newest":
+            self.assertRegex((self.answers / "hashes").read_text(), f"/{preset}/.* calvin/calm")
 
 
 class Ci(Case):
     def test_a_tool_that_fails_or_cannot_run_fails_it(self):
-        for tool, status, name in (("lint", 4, "the linters"), ("site", 1, "the site"),
-                                   ("site", 4, "the site"), ("clang-format", 127, "clang-format"),
-                                   ("release", 1, "the pins"), ("build", 1, "build/release")):
-            with self.subTest(tool):
-                self.append("tools/dev/release", "\n")
+        names = {"lint": "the linters", "site": "the site", "clang-format": "clang-format",
+                 "aarch64": "the syntax of sim/guest/kernel.cc"}
+        for status in 4, 1:
+            for tool in names:
                 self.answer(tool, f"exit {status}")
-                self.run_suite("--ci", status=1)
+            self.run_suite("--ci", status=1)
+            for name in names.values():
                 self.assertIn(f"FAILED:   {name}", self.output)
-                self.answer(tool, "")
+            names["release"] = "the pins"  # which may be skipped, but may not fail
 
-    def test_processor_time_over_a_budget_is_only_reported(self):
-        self.answer("raft", 'echo raft 1000 test >>"$SEEDBED_PROCESSOR_TIME"')
-        self.run_suite("--ci")
-        self.assertIn("than their budget for raft", self.output)
-
-    def test_a_warning_keeps_every_group_from_passing(self):
-        self.answer("warnings", "a.cc:1:1: warning: unused\n")
+    def test_a_broken_build_ends_it(self):
+        self.answer("build", "exit 1")
         self.run_suite("--ci", status=1)
-        self.assertEqual(self.run_suite("--ci", status=1), EVERY_GROUP)
+        self.assertEqual(self.ran, ["build"])
+
+    def test_a_warning_fails_it_although_an_earlier_build_compiled_the_file(self):
+        self.append("sim/guest/kernel.cc", "#warning planted\n")
+        self.run_suite("tests")
+        compiled = (self.clone / "build/release/kernel.o").stat().st_mtime_ns
+        self.run_suite("--ci", "tests", status=1)
+        self.assertRegex(self.output, "FAILED: .* has no warnings\n.*planted")
+        self.assertEqual((self.clone / "build/release/kernel.o").stat().st_mtime_ns, compiled)
+        self.git("checkout", ".")
+        self.run_suite("--ci", "tests")
 
     def test_a_report_of_a_sanitizer_fails_it_although_every_test_passes(self):
-        self.answer("guest", "case $PWD in */clang-asan/*) "
-                             "echo heap-buffer-overflow >../../sanitizer_reports/report.2 ;; esac")
-        self.run_suite("--ci", status=1)
-        self.assertIn("of clang-asan report nothing\n    heap-buffer-overflow", self.output)
-        self.assertIn("programs", self.run_suite("--ci", status=1))
+        self.answer("guest", "echo heap-buffer-overflow >../../sanitizer_reports/report.2")
+        for _ in range(2):
+            self.run_suite("--ci", "sanitizers", status=1)
+            self.assertIn("of clang-asan report nothing\n    heap-buffer-overflow", self.output)
 
-    def test_sanitizers_compare_the_hashes_of_raft_and_of_the_systems_that_changed(self):
-        self.append("protocols/saga/spec.cc", "\n")
+    def test_sanitizers_compare_the_hashes_of_raft_and_of_the_systems_that_changed_most(self):
+        for file in "saga/a", "saga/b", "dynamo/a", "cache/a", "cache/b", "outbox/a", "outbox/b":
+            self.append(f"protocols/{file}.cc", "\n")
         self.commit()
-        self.run_suite("--ci")
+        self.run_suite("--ci", "sanitizers")
         hashes = (self.answers / "hashes").read_text()
-        self.assertEqual(sorted(re.findall(r"clang-asan.* (\w+)/calm", hashes)), ["raft", "saga"])
+        self.assertEqual(sorted(re.findall(r"clang-asan.* (\w+)/calm", hashes)),
+                         ["cache", "outbox", "raft", "saga"])
+        self.assertIn("only --full sanitizes: dynamo\n", self.output)
 
     def test_snapshots_are_sanitized_once_their_code_has_changed(self):
-        self.answer("servers", "case $PWD in */clang-ubsan/*) exit 1 ;; esac")
-        self.run_suite("--ci")
+        self.answer("servers", "exit 1")
+        self.run_suite("--ci", "snapshots")
         self.append("sim/guest/snapshot/snapshot.cc", "\n")
         self.commit()
-        self.run_suite("--ci", status=1)
+        self.run_suite("--ci", "snapshots", status=1)
+
+
+class Pages(unittest.TestCase):
+    def test_a_page_that_a_test_of_the_code_reads_counts_as_code(self):
+        named = set()
+        for file in ROOT.glob("tests/**/*_test.*"):
+            if file.parent.name not in {*PAGES, "suite"}:
+                named.update(re.findall(r'"[./]*(?:docs/)?(\w+/[\w/]+\.md)"', file.read_text()))
+        pages = {path for name in named for path in (name, f"docs/{name}")
+                 if (ROOT / path).exists()}
+        self.assertIn("docs/guide/real_servers.md", pages)
+        self.assertEqual(set(filter(is_page, pages)), set())
+
+
+class Parts(unittest.TestCase):
+    def run_part(self, *parts):
+        script = Path(self.enterContext(tempfile.TemporaryDirectory())) / "a_test.py"
+        script.write_text("import unittest\nclass A(unittest.TestCase):\n"
+                          "    def test_long_hunt(self): print('long')\n"
+                          "    def test_short_run(self): print('short')\n"
+                          "unittest.main()\n")
+        done = subprocess.run([sys.executable, ROOT / "tools/dev/cmake/python_cases.py", script,
+                               *parts], capture_output=True, text=True, check=False)
+        return done.stderr if done.returncode else done.stdout
+
+    def test_a_case_that_is_registered_apart_runs_only_there(self):
+        self.assertEqual(self.run_part("A", "A", "A.test_long", "B"), "short\n")
+        self.assertEqual(self.run_part("A.test_long", "A", "A.test_long", "B"), "long\n")
+
+    def test_a_case_without_a_part_and_a_part_without_a_case_fail(self):
+        self.assertIn("not register A.test_short_run", self.run_part("A.test_long", "A.test_long"))
+        self.assertIn("A.test_gone, which has no case", self.run_part("A", "A", "A.test_gone"))
+
+
+class Timer(unittest.TestCase):
+    def test_a_script_pays_for_a_child_that_has_lost_its_parent(self):
+        work = "import time\nwhile time.process_time() < 0.2: pass"
+        script = 'child=$("$0" -c "$1" & echo $!); while kill -0 $child; do sleep 0.1; done; exit 7'
+        timer = Path(os.environ["SEEDBED"]).with_name("timed_test")
+        done = subprocess.run([timer, "folder", "name", "sh", "-c", script, sys.executable, work],
+                              env={**os.environ, "SEEDBED_PROCESSOR_TIME": "/dev/stdout"},
+                              capture_output=True, text=True, check=False)
+        folder, _, seconds, name = done.stdout.split()
+        self.assertEqual((done.returncode, folder, name), (7, "folder", "name"))
+        self.assertGreaterEqual(float(seconds), 0.2)
 
 
 if __name__ == "__main__":

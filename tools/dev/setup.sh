@@ -11,18 +11,19 @@ source "$root/tools/dev/setup/requirements.sh"
 packages_build=(g++ cmake ninja-build libboost-context-dev libprotobuf-dev protobuf-compiler
   libfmt-dev libcli11-dev nlohmann-json3-dev libsqlite3-dev zlib1g-dev libsodium-dev
   libzydis-dev libelf-dev libdw-dev libyaml-dev libre2-dev libarchive-dev)
-packages_test=(libgtest-dev git file dpkg-dev python3 redis-tools python3-redis)
-# Without these some checks are skipped, and say so.
-packages_optional=(libbenchmark-dev valgrind clang libclang-rt-dev clang-tidy clang-format-14
-  python3-venv etcd-client python3-etcd3 python3-psycopg2 libicu72 libxml2 tzdata chromium
-  libraft-dev gdb ccache)
+packages_test=(libgtest-dev git python3)
+# What each mode of tools/test adds. A test whose package is absent is skipped, and says so.
+packages_quick=(ccache gdb musl-tools procps python3-redis python3-venv python3-yaml redis-tools
+  zstd)
+# A pass holds only for the same packages, so the linters must not install theirs during the run.
+packages_ci=(clang libclang-rt-dev clang-tidy clang-format-14 checkstyle shellcheck valgrind
+  g++-aarch64-linux-gnu libbenchmark-dev libraft-dev chromium python3-psycopg2 libicu72 libxml2
+  tzdata)
+packages_full=(file dpkg-dev iproute2 e2fsprogs xfsprogs etcd-client python3-etcd3 rsync
+  libmunge2 libhwloc15 libnuma1 liblz4-1)
 # Installing these would start a service, so the tests get their programs by unpack_servers().
-packages_servers=(etcd-server postgresql-15
-  parallel munge slurmctld slurmd slurm-client slurm-wlm-basic-plugins)
-# For tests/integrations, and for the programs of Slurm and GNU parallel.
-packages_optional+=(python3-yaml rsync procps libmunge2 libhwloc15 libnuma1 liblz4-1)
-# The tests of images build one with this C library, and compress a layer.
-packages_optional+=(musl-tools zstd)
+servers_ci=(postgresql-15)
+servers_full=(etcd-server parallel munge slurmctld slurmd slurm-client slurm-wlm-basic-plugins)
 
 exit_internal=3  # the build is broken
 exit_usage=4     # something that only the user can change

@@ -10,7 +10,7 @@ target_link_options(counted_guest PRIVATE LINKER:--as-needed)
 add_executable(counted_supervisor supervisor.cc)
 target_link_libraries(counted_supervisor PRIVATE seedbed::servers seedbed::guest seedbed_options)
 target_link_options(counted_supervisor PRIVATE LINKER:--wrap=clock_gettime,--wrap=timer_settime)
-seedbed_compile_as(cold counted_supervisor)
+seedbed_compile_as(protocol counted_supervisor)
 add_dependencies(counted_supervisor counted_guest)
 # One target builds all that tools/dev/instructions runs.
 add_dependencies(counted_work counted_supervisor)

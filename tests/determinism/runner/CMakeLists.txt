@@ -3,15 +3,17 @@ target_link_libraries(determinism_runner PRIVATE
   seedbed::registry leaky processor_time sanitizer_reports seedbed_options)
 seedbed_compile_as(cold determinism_runner)
 
-# Three runs of every scenario are what they were; tools/test --full compares all ten. A test for
-# each folder of scenarios.
+# The first run of every scenario is what it was; tools/test --full compares all ten. A test
+# for each folder of scenarios.
 if(NOT SEEDBED_LIBRARY_ONLY)
   file(GLOB folders CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/scenarios
     ${PROJECT_SOURCE_DIR}/scenarios/*)
   list(REMOVE_ITEM folders regressions servers)
   foreach(folder IN LISTS folders)
-    seedbed_script_test(Baseline.IsWhatRunsDo/${folder} LABELS slow
-      COMMAND determinism_runner --seeds 3 ${folder}/
-      PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    # The runner notes its processor time itself, for the protocol of each scenario.
+    add_test(NAME Baseline.IsWhatRunsDo/${folder} COMMAND determinism_runner --seeds 1 ${folder}/
+      WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    set_tests_properties(Baseline.IsWhatRunsDo/${folder} PROPERTIES
+      LABELS slow TIMEOUT ${seedbed_seconds_until_hung})
   endforeach()
 endif()

@@ -127,8 +127,10 @@ int compare_all(const std::vector<Scenario>& all, uint64_t seeds) {
   for (const Scenario& scenario : all) {
     const double began = processor_seconds();
     const std::vector<RunTold> told = run_seeds(runner, scenario, seeds);
-    note_processor_time(scenario.protocol->name, processor_seconds() - began,
-                        name_of(scenario.name));
+    note_processor_time({.folder = "determinism",
+                         .protocol = scenario.protocol->name,
+                         .seconds = processor_seconds() - began,
+                         .test = name_of(scenario.name)});
     if (told.empty()) ++differences;
     for (uint64_t seed = 1; seed <= told.size(); ++seed, ++runs) {
       if (baseline.agrees(name_of(scenario.name), seed, told[seed - 1].digest)) continue;

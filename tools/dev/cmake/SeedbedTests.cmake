@@ -5,12 +5,12 @@ include_guard(GLOBAL)
 # A timeout only ends a test that hangs, so it is far above what a busy machine needs.
 set(seedbed_seconds_until_hung 1800)
 
-# seedbed_test(NAME DEPENDS targets... [LABELS labels...] [SLOW filters...]): every .cc and .proto
-# of the folder and its parts, in one binary. Its tests are called NAME:Suite.Test. All of them get
-# LABELS, and those that a filter names (as --gtest_filter takes them) get the label `slow`. If all
-# are slow, the binary exists only with SEEDBED_SLOW_TESTS.
+# seedbed_test(NAME DEPENDS targets... [LABELS labels...] [SLOW filters...] [FULL filters...]):
+# every .cc and .proto of the folder and its parts, in one binary. Its tests are called
+# NAME:Suite.Test. Those that a filter names (as --gtest_filter takes them) get the label `full` or
+# else `slow`, and the others get LABELS. If all are slow, the binary needs SEEDBED_SLOW_TESTS.
 function(seedbed_test name)
-  cmake_parse_arguments(ARG "" "" "DEPENDS;LABELS;SLOW" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "DEPENDS;LABELS;SLOW;FULL" ${ARGN})
   if(slow IN_LIST ARG_LABELS AND NOT SEEDBED_SLOW_TESTS)
     return()
   endif()
@@ -28,14 +28,18 @@ function(seedbed_test name)
   seedbed_compile_as(test ${name}_test)
   set(discovery DISCOVERY_TIMEOUT ${seedbed_seconds_until_hung} TEST_PREFIX ${name}:
     NO_PRETTY_VALUES)
-  set(quick "")
-  if(ARG_SLOW)
-    list(JOIN ARG_SLOW ":" slow)
-    gtest_discover_tests(${name}_test ${discovery} TEST_LIST ${name}_slow_tests
-      TEST_FILTER "${slow}" PROPERTIES TIMEOUT ${seedbed_seconds_until_hung} LABELS slow COST 1)
-    set(quick TEST_FILTER "-${slow}")
-  endif()
-  gtest_discover_tests(${name}_test ${discovery} ${quick}
+  set(labelled "")  # the filters that have had their turn
+  foreach(label IN ITEMS full slow)
+    string(TOUPPER ARG_${label} filters)
+    if(${filters})
+      list(JOIN ${filters} ":" filter)
+      gtest_discover_tests(${name}_test ${discovery} TEST_LIST ${name}_${label}_tests
+        TEST_FILTER "${filter}-${labelled}"
+        PROPERTIES TIMEOUT ${seedbed_seconds_until_hung} LABELS ${label} COST 1)
+      string(APPEND labelled ${filter}:)
+    endif()
+  endforeach()
+  gtest_discover_tests(${name}_test ${discovery} TEST_FILTER "*-${labelled}"
     PROPERTIES TIMEOUT ${seedbed_seconds_until_hung} LABELS "${ARG_LABELS}")
 endfunction()
 
@@ -43,33 +47,31 @@ endfunction()
 # that exits with 77 if it cannot run here. Scripts take long, so ctest starts them first.
 function(seedbed_script_test name)
   cmake_parse_arguments(ARG "" "" "COMMAND;LABELS;PROPERTIES" ${ARGN})
-  add_test(NAME ${name} COMMAND ${ARG_COMMAND})
+  cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME folder)
+  add_test(NAME ${name} COMMAND timed_test ${folder} ${name} ${ARG_COMMAND})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${seedbed_seconds_until_hung}
     SKIP_RETURN_CODE 77 COST 2 LABELS "${ARG_LABELS}" ${ARG_PROPERTIES})
 endfunction()
 
-# seedbed_python_test(NAME SCRIPT [ARGUMENTS words...] [LABELS labels...] [ENVIRONMENT settings...])
-# runs a script of the current folder, which finds the command in $SEEDBED. It takes Debian's
-# interpreter, for which the packages of the servers' clients are installed.
-function(seedbed_python_test name script)
-  cmake_parse_arguments(ARG "" "" "ARGUMENTS;LABELS;ENVIRONMENT" ${ARGN})
-  seedbed_script_test(${name} LABELS ${ARG_LABELS}
-    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARG_ARGUMENTS})
-  set_property(TEST ${name} PROPERTY ENVIRONMENT SEEDBED=$<TARGET_FILE:seedbed> ${ARG_ENVIRONMENT})
-endfunction()
-
 # seedbed_python_suites(PREFIX SCRIPT [QUICK suites...] [SLOW suites...] [FULL suites...]
 #                       [ENVIRONMENT settings...]): a test PREFIX.SUITE for each suite of a script.
+# SUITE.test_BEGINNING takes the cases whose names begin so out of their suite, into a test of their
+# own, so that they can run in another mode. The script finds the command in $SEEDBED. It takes
+# Debian's interpreter, for which the packages of the servers' clients are installed.
 function(seedbed_python_suites prefix script)
   cmake_parse_arguments(ARG "" "" "QUICK;SLOW;FULL;ENVIRONMENT" ${ARGN})
-  foreach(suite IN LISTS ARG_QUICK ARG_SLOW ARG_FULL)
+  set(parts ${ARG_QUICK} ${ARG_SLOW} ${ARG_FULL})
+  foreach(suite IN LISTS parts)
     set(label "")
     if(suite IN_LIST ARG_SLOW)
       set(label slow)
     elseif(suite IN_LIST ARG_FULL)
       set(label slow full)
     endif()
-    seedbed_python_test(${prefix}.${suite} ${script} ARGUMENTS ${suite} LABELS ${label}
-      ENVIRONMENT ${ARG_ENVIRONMENT})
+    seedbed_script_test(${prefix}.${suite} LABELS ${label}
+      COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/python_cases.py
+        ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${suite} ${parts})
+    set_property(TEST ${prefix}.${suite}
+      PROPERTY ENVIRONMENT SEEDBED=$<TARGET_FILE:seedbed> ${ARG_ENVIRONMENT})
   endforeach()
 endfunction()

@@ -5,10 +5,14 @@ import re
 import subprocess
 from pathlib import Path
 
-from suite.results import Results, Test
+from suite.results import Outcome, Results
 from suite.tree import ROOT
 
 JOBS = int(os.environ.get("SEEDBED_JOBS") or len(os.sched_getaffinity(0)))
+
+
+class BrokenReleaseError(Exception):
+    """The release build has failed, which is already among the results."""
 
 
 def folder_of(preset: str) -> Path:
@@ -29,17 +33,46 @@ def call_setup(function: str, *arguments: str) -> bool:
 def configure(preset: str, settings: dict[str, str], results: Results) -> bool:
     """Gives the variables of CMake in `settings` their values."""
     definitions = [f"-D{name}={value}" for name, value in settings.items()]
-    return results.expect(Test(f"build/{preset} can be configured"),
+    return results.expect(f"build/{preset} can be configured",
                           call_setup("configure", preset, *definitions))
 
 
+def has_clang(preset: str, results: Results) -> bool:
+    """Otherwise the preset counts as skipped."""
+    absent = next(filter(is_absent, ["clang", "libclang-rt-dev"]), None)
+    if absent:
+        results.add(f"build/{preset}", Outcome.SKIPPED, f"package {absent} is not installed")
+    return absent is None
+
+
 def build(preset: str, targets: list[str], results: Results) -> bool:
-    with results.stage(f"building {preset}"):
-        return results.expect(Test(f"build/{preset} builds"), call_setup("build", preset, *targets))
+    with results.step(f"building {preset}"):
+        return results.expect(f"build/{preset} builds", call_setup("build", preset, *targets))
 
 
-def expect_no_warnings(preset: str, results: Results) -> None:
-    """Judges the preset's last build."""
-    log = (folder_of(preset) / "build.log").read_text(errors="replace")
-    warnings = re.findall(r".* warning: .*", log)
-    results.expect(Test(f"build/{preset} has no warnings"), not warnings, "\n".join(warnings))
+def build_release(targets: list[str], results: Results) -> None:
+    if not build("release", targets, results):
+        raise BrokenReleaseError
+
+
+def products_of(preset: str, targets: list[str]) -> set[str]:
+    """The files that compilers and linkers write for `targets`, relative to the build's folder."""
+    commands = subprocess.run(["ninja", "-t", "commands", *targets], cwd=folder_of(preset),
+                              stdout=subprocess.PIPE, text=True, check=True).stdout
+    return set(re.findall(r" -o (\S+)", commands))
+
+
+def expect_no_warnings(preset: str, targets: list[str], results: Results) -> None:
+    """Reads what tools/dev/cmake/keep_warnings has kept, whichever build compiled the files."""
+    files = [folder_of(preset) / f"{product}.warnings" for product in products_of(preset, targets)]
+    warnings = [line for file in sorted(files) if file.exists()
+                for line in re.findall(r".*\bwarning: .*", file.read_text(errors="replace"))]
+    results.expect(f"build/{preset} has no warnings", not warnings, "\n".join(warnings))
+
+
+def build_without_warnings(preset: str, targets: list[str], results: Results) -> bool:
+    """Returns whether the targets were built. A warning is a failure, but they can still run."""
+    is_built = build(preset, targets, results)
+    if is_built:
+        expect_no_warnings(preset, targets, results)
+    return is_built

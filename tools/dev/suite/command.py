@@ -1,105 +1,69 @@
-"""Runs the suite in one mode: quick, ci or full. tools/test calls it after the set-up."""
+"""Runs the suite in one mode: quick, ci or full. tools/test calls it after the set-up.
 
-import os
-import re
-import subprocess
+    python3 -m suite.command MODE [STAGE...]
+"""
+
 import sys
 import traceback
 
-from suite import builds, sanitizers
-from suite.checks import run_checks, thorough_checks
-from suite.ctest import registered_in, run_tests
-from suite.groups import GROUPS, group_of, groups_in
-from suite.plan import Plan
-from suite.results import Outcome, Results, Test
-from suite.tree import ROOT
+from suite import builds, costs
+from suite.record import Pass, Record, read_pass
+from suite.results import Outcome, Results
+from suite.stages import Stage, stages_of
 
-LABELS_LEFT_OUT = {"quick": {"slow", "full"}, "ci": {"full"}, "full": set()}
-PROCESSOR_TIME = builds.folder_of("release") / "processor_time.txt"
+USAGE_ERROR = 4
 
 
-def folders_to_test(plan: Plan) -> list[str]:
-    """A folder that no group names is always tested."""
-    folders = sorted(f"tests/{file.parent.name}/" for file in ROOT.glob("tests/*/CMakeLists.txt"))
-    return [folder for folder in folders if not groups_in(folder)
-            or any(plan.needs(group, f"release/{folder}") for group in groups_in(folder))]
+def run_stage(stage: Stage, record: Record, results: Results) -> None:
+    """Leaves the stage out if it has passed on the same sources, and otherwise records its pass."""
+    file = record.file_for(stage) if stage.is_remembered else None
+    if file and (earlier := read_pass(file)):
+        results.say("left out", f"{stage.name}: {earlier.passed} tests passed before, "
+                                "and nothing has changed for them")
+        for test, reason in earlier.skipped.items():
+            results.add(test, Outcome.SKIPPED, reason)
+        return
+    results.say("stage", stage.name)
+    counts_before, skips_before = results.counts.copy(), len(results.skips)
+    has_run = stage.run(results)
+    counts = results.counts - counts_before
+    if file and has_run and not counts[Outcome.FAILED]:
+        new = Pass(counts[Outcome.PASSED], dict(results.skips[skips_before:]))
+        if obstacle := record.add(stage, file, new):
+            results.say("record", f"the pass of {stage.name} is not recorded: {obstacle}")
 
 
-def tests_in(folders: list[str], mode: str, plan: Plan) -> list[Test]:
-    tests = [Test(test.name, group_of(folder, test.name), f"release/{folder}")
-             for folder in folders
-             for test in registered_in(builds.folder_of("release") / folder)
-             if LABELS_LEFT_OUT[mode].isdisjoint(test.labels)]
-    return [test for test in tests if plan.runs(test)]
-
-
-def expect_real_names(tests: list[Test], results: Results) -> None:
-    """A name tells a reader which case failed, and may decide the test's group."""
-    numbered = [test.name for test in tests if re.search(r"/\d+$", test.name)]
-    results.expect(Test("every case of a parameterised test has a name"), not numbered,
-                   "\n".join(numbered))
-
-
-def report_processor_time(results: Results) -> None:
-    if PROCESSOR_TIME.exists():
-        report = subprocess.run([ROOT / "tools/dev/budgets", PROCESSOR_TIME], capture_output=True,
-                                text=True, check=False).stdout
-        results.log(report)
-        for over in re.findall(r"^over budget: (.*)", report, re.MULTILINE):
-            results.say("note", f"the tests took more processor time than their budget for {over}")
-
-
-def run_suite(mode: str, results: Results) -> None:
-    is_thorough, is_full = mode != "quick", mode == "full"
-    switch = "ON" if is_thorough else "OFF"
+def run_suite(mode: str, stages: list[Stage], results: Results) -> None:
+    switch = "OFF" if mode == "quick" else "ON"
     settings = {"SEEDBED_TESTS": "ON", "SEEDBED_SLOW_TESTS": switch, "SEEDBED_BENCHMARKS": switch}
     if not builds.configure("release", settings, results):
         return
-    plan = Plan(mode, results)
-    folders = folders_to_test(plan)
-    checks = [check for check in thorough_checks(is_full) if is_thorough and plan.runs(check.test)]
-    places = {*folders, *(check.test.place.removeprefix("release/") for check in checks)} - {""}
-    if not builds.build("release", ["seedbed", *sorted(f"{p}all" for p in places)], results):
-        return
-    tests = tests_in(folders, mode, plan)
-    with plan.blaming(*(group.name for group in GROUPS)):
-        expect_real_names(tests, results)
-        if is_thorough:
-            builds.expect_no_warnings("release", results)
-    if is_thorough and builds.is_absent("libbenchmark-dev"):
-        results.add(Test("benchmarks"), Outcome.SKIPPED,
-                    "package libbenchmark-dev is not installed")
-    PROCESSOR_TIME.unlink(missing_ok=True)
-    os.environ["SEEDBED_PROCESSOR_TIME"] = str(PROCESSOR_TIME)
-    if results.expect(Test("build/release has tests"), bool(tests)):
-        run_tests("release", tests, results)
-    del os.environ["SEEDBED_PROCESSOR_TIME"]
-    report_processor_time(results)
-    if is_thorough:
-        run_checks("linters, counts and other checks", checks, results)
-        with plan.blaming("programs", "systems"):
-            sanitizers.run_under_both_sanitizers(is_full, plan, results)
-        if is_full or sanitizers.snapshots_have_changed():
-            with plan.blaming("programs"):
-                sanitizers.run_snapshots_under_one_sanitizer(plan, results)
-        else:
-            results.say("note", "the code of snapshots is unchanged, so only --full sanitizes it")
-    if is_full:
-        sanitizers.run_rest_of_matrix(results)
-    plan.record_passes()
-    plan.tell_left_out()
+    record = Record(mode)
+    for stage in stages:
+        run_stage(stage, record, results)
+    if mode != "full" and (over := costs.over_budget(results.costs)):
+        results.say("note", "the tests took more processor time than their budget for "
+                            + ", ".join(over))
 
 
 def main() -> int:
+    mode, *names = sys.argv[1:]
+    stages = {stage.name: stage for stage in stages_of(mode)}
+    if unknown := [name for name in names if name not in stages]:
+        print(f"tools/test: there is no stage '{unknown[0]}'; this mode has {', '.join(stages)}",
+              file=sys.stderr)
+        return USAGE_ERROR
     results = Results()
     try:
-        run_suite(sys.argv[1], results)
+        run_suite(mode, [stages[name] for name in names or stages], results)
+    except builds.BrokenReleaseError:
+        results.say("note", "the other stages need that build, and did not run")
     except KeyboardInterrupt:
-        results.add(Test("the suite was interrupted"), Outcome.FAILED)
+        results.add("the suite was interrupted", Outcome.FAILED)
     except Exception:  # the closing line must say that the suite failed, whatever went wrong
-        results.add(Test("the suite broke down"), Outcome.FAILED, traceback.format_exc())
+        results.add("the suite broke down", Outcome.FAILED, traceback.format_exc())
     results.close()
-    return 1 if results.failures() else 0
+    return 1 if results.counts[Outcome.FAILED] else 0
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
-"""The record of the groups that have passed on this machine.
+"""The record of the stages that have passed on this machine.
 
 It lies in the user's cache folder, so that it serves every clone. Each pass is a file whose name is
-a digest of the group's sources, the mode and the machine.
+a digest of the sources and the machine.
 """
 
 import hashlib
@@ -10,22 +10,47 @@ import os
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from suite.groups import Group
-from suite.tree import Tree
+from suite.machine import digest_of_machine
+from suite.stages import Stage
+from suite.tree import read_tree, untracked_files
 
-PASSES_KEPT = 20  # of each group in each mode
+PASSES_KEPT = 20  # of each stage in each mode
 
 
 @dataclass(frozen=True)
 class Pass:
-    machine: str
-    files: dict[str, str]  # digests by relative path
     passed: int
-    skipped: dict[str, list[str]]  # the names of tests, by their place
+    skipped: dict[str, str]  # the reasons, by the names of the tests
 
 
-def files_of(group: Group, tree: Tree) -> dict[str, str]:
-    return {path: digest for path, digest in tree.digests.items() if group.depends_on(path)}
+class Record:
+    def __init__(self, mode: str) -> None:
+        cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+        self._folder = cache / "seedbed/passed_tests" / mode
+        self._machine = digest_of_machine()
+
+    def file_for(self, stage: Stage) -> Path | None:
+        """Where a pass of the stage on the present sources belongs. None outside a git clone."""
+        tree = read_tree()
+        if tree is None:
+            return None
+        key = f"{self._machine} {tree.code} {tree.pages if stage.reads_pages else ''}"
+        return self._folder / stage.name / f"{hashlib.sha256(key.encode()).hexdigest()[:32]}.json"
+
+    def add(self, stage: Stage, file: Path, new: Pass) -> str | None:
+        """`file` is what file_for() gave before the stage ran. Returns why nothing was recorded."""
+        if untracked := untracked_files():
+            return f"{untracked[0]} is untracked"  # some tests read only the files that git knows
+        if file != self.file_for(stage):
+            return "a file changed while it ran"
+        try:
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text(json.dumps(asdict(new)))
+            for old in sorted(file.parent.iterdir(), key=os.path.getmtime)[:-PASSES_KEPT]:
+                old.unlink(missing_ok=True)
+        except OSError as error:
+            return str(error)
+        return None
 
 
 def read_pass(file: Path) -> Pass | None:
@@ -34,42 +59,3 @@ def read_pass(file: Path) -> Pass | None:
         return Pass(**json.loads(file.read_text()))
     except (OSError, ValueError, TypeError):
         return None
-
-
-class Record:
-    def __init__(self, mode: str, machine: str) -> None:
-        cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-        self.folder = cache / "seedbed/passed_tests" / mode
-        self.machine = machine
-
-    def find(self, group: Group, files: dict[str, str]) -> Pass | None:
-        return read_pass(self._file(group, files))
-
-    def why_it_runs(self, group: Group, files: dict[str, str]) -> str:
-        """Says how `files` and the machine differ from the group's latest pass."""
-        latest = next(filter(None, map(read_pass, self._newest_first(group))), None)
-        if latest is None:
-            return "no pass is recorded"
-        changed = sorted({path for path, _ in files.items() ^ latest.files.items()})
-        if not changed:
-            return "the machine's tools or settings have changed"
-        others = f" and {len(changed) - 1} more" if len(changed) > 1 else ""
-        return f"{changed[0]}{others} changed"
-
-    def add(self, group: Group, files: dict[str, str], passed: int,
-            skipped: dict[str, list[str]]) -> None:
-        """Raises OSError if the cache folder cannot be written."""
-        file = self._file(group, files)
-        self.folder.mkdir(parents=True, exist_ok=True)
-        unfinished = file.with_suffix(f".{os.getpid()}")
-        unfinished.write_text(json.dumps(asdict(Pass(self.machine, files, passed, skipped))))
-        unfinished.replace(file)
-        for old in self._newest_first(group)[PASSES_KEPT:]:
-            old.unlink(missing_ok=True)
-
-    def _file(self, group: Group, files: dict[str, str]) -> Path:
-        key = json.dumps([self.machine, files], sort_keys=True)
-        return self.folder / f"{group.name}-{hashlib.sha256(key.encode()).hexdigest()[:32]}.json"
-
-    def _newest_first(self, group: Group) -> list[Path]:
-        return sorted(self.folder.glob(f"{group.name}-*.json"), key=os.path.getmtime, reverse=True)

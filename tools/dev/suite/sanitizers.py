@@ -1,4 +1,4 @@
-"""The builds with sanitizers, and the other builds of the determinism matrix.
+"""The builds with sanitizers.
 
 A sanitizer ends a process with status 1, which is also the status of a finding. So every program of
 these builds writes its reports into one folder (tests/sanitizers), and a file there is a failure.
@@ -10,11 +10,9 @@ from pathlib import Path
 
 from suite import builds
 from suite.checks import comparisons, run_checks, runner_of
-from suite.ctest import registered_in, run_tests
-from suite.groups import SMOKE_TESTS, folders
-from suite.plan import Plan
-from suite.results import Outcome, Results, Test
-from suite.systems import changed_files, protocols_of, scenario_names, scenarios_to_sanitize
+from suite.ctest import run_tests, tests_in
+from suite.results import Results
+from suite.systems import changed_files, changed_systems, protocols_of, scenario_names, scenarios_of
 from suite.tree import ROOT
 
 BOTH_SANITIZERS = "clang-asan"
@@ -24,16 +22,8 @@ SNAPSHOT_TESTS = "servers:Snapshots."
 SNAPSHOT_SOURCES = ("sim/guest/snapshot/", "sim/programs/node/snapshots.", "sim/run/branch/",
                     "tests/servers/snapshot_test.cc")
 # The code that reads what other programs wrote, and a short list of commands.
-SANITIZED_TESTS = (*folders("tests", "compose fuzz guest history images traffic"), SMOKE_TESTS)
-
-
-def can_build(preset: str, group: str, results: Results) -> bool:
-    needed = ["clang", "libclang-rt-dev"] if preset.startswith("clang") else []
-    absent = next(filter(builds.is_absent, needed), None)
-    if absent:
-        results.add(Test(f"build/{preset}", group, preset), Outcome.SKIPPED,
-                    f"package {absent} is not installed")
-    return absent is None
+SANITIZED_TESTS = ("compose", "fuzz", "guest", "history", "images", "smoke", "traffic")
+CHANGED_SYSTEMS_IN_CI = 3  # each takes over a core-minute, and a shared part changes most systems
 
 
 def reports_folder(preset: str) -> Path:
@@ -51,7 +41,7 @@ def expect_planted_report(preset: str, mistake: str, results: Results) -> None:
     forget_reports(preset)
     subprocess.run([builds.folder_of(preset) / "bin/planted_mistake", mistake], env={},
                    capture_output=True, check=False)
-    results.expect(Test(f"the sanitizers of {preset} report a planted {mistake}"),
+    results.expect(f"the sanitizers of {preset} report a planted {mistake}",
                    any(reports_folder(preset).iterdir()))
     forget_reports(preset)
 
@@ -61,55 +51,50 @@ def expect_no_reports(preset: str, results: Results) -> None:
     for report in reports:
         results.log(f"{report.name}:\n{report.read_text(errors='replace')}")
     beginning = reports[0].read_text(errors="replace").splitlines()[:30] if reports else []
-    results.expect(Test(f"the sanitizers of {preset} report nothing"), not reports, "\n".join(
+    results.expect(f"the sanitizers of {preset} report nothing", not reports, "\n".join(
         [*beginning, f"{len(reports)} reports are in {reports_folder(preset).relative_to(ROOT)}"]))
 
 
-def expect_planted_difference(plan: Plan, results: Results) -> None:
+def expect_planted_difference(results: Results) -> None:
     """Compilers differ in the order in which they evaluate arguments.
 
     A comparison that does not notice a protocol that depends on that order is worth nothing.
     """
-    test = Test("the two compilers differ on a planted order of evaluation", "systems")
-    if not plan.runs(test):
-        return
+    builds.build_release(["determinism_runner"], results)
     gcc, clang = (subprocess.run([runner_of(preset), "--planted"], capture_output=True,
                                  check=False).stdout for preset in ("release", BOTH_SANITIZERS))
-    results.expect(test, bool(gcc and clang and gcc != clang))
+    results.expect("the two compilers differ on a planted order of evaluation",
+                   bool(gcc and clang and gcc != clang))
 
 
-def quick_tests(preset: str, folder: str, plan: Plan) -> list[Test]:
-    tests = [Test(test.name, "programs", preset)
-             for test in registered_in(builds.folder_of(preset) / folder)
-             if "slow" not in test.labels]
-    return [test for test in tests if plan.runs(test)]
+def scenarios_of_ci(results: Results) -> list[str]:
+    changed = changed_systems()
+    if others := changed[CHANGED_SYSTEMS_IN_CI:]:
+        results.say("note", f"these changed too, but only --full sanitizes: {', '.join(others)}")
+    systems = ["raft", "maelstrom", *changed[:CHANGED_SYSTEMS_IN_CI]]
+    return sorted({name for system in systems for name in scenarios_of(system)})
 
 
-def run_under_both_sanitizers(is_full: bool, plan: Plan, results: Results) -> None:
+def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
     preset = BOTH_SANITIZERS
-    groups = [group for group in ("programs", "systems")
-              if plan.needs(group, preset) and can_build(preset, group, results)]
-    if not groups:
-        return
-    scenarios = scenario_names() if is_full else scenarios_to_sanitize()
+    if not builds.has_clang(preset, results):
+        return False
+    scenarios = scenario_names() if is_full else scenarios_of_ci(results)
     linked = sorted({"servers"}.union(*map(protocols_of, scenarios)))
     results.say("runs", f"under sanitizers: {', '.join(linked)}")
-    test_folders = SANITIZED_TESTS if "programs" in groups else ()
-    targets = ["planted_mistake", "determinism_runner", *(f"{f}all" for f in test_folders)]
-    if not (builds.configure(preset, {"SEEDBED_PROTOCOLS": ";".join(linked)}, results)
-            and builds.build(preset, targets, results)):
-        return
-    builds.expect_no_warnings(preset, results)
-    expect_planted_report(preset, "read", results)
-    expect_planted_report(preset, "overflow", results)
-    if tests := [test for folder in test_folders for test in quick_tests(preset, folder, plan)]:
-        run_tests(preset, tests, results)
-    checks = comparisons(f"in {preset}", [runner_of(preset), "--seeds", "3" if is_full else "1"],
-                         preset, scenarios)
-    run_checks(f"the comparison of hashes in {preset}",
-               [check for check in checks if plan.runs(check.test)], results)
-    expect_planted_difference(plan, results)
-    expect_no_reports(preset, results)
+    targets = ["planted_mistake", "determinism_runner", "timed_test",
+               *(f"tests/{folder}/all" for folder in SANITIZED_TESTS)]
+    if (builds.configure(preset, {"SEEDBED_PROTOCOLS": ";".join(linked)}, results)
+            and builds.build_without_warnings(preset, targets, results)):
+        expect_planted_report(preset, "read", results)
+        expect_planted_report(preset, "overflow", results)
+        run_tests(preset, tests_in(preset, SANITIZED_TESTS, "quick"), results)
+        command = [runner_of(preset), "--seeds", "3" if is_full else "1"]
+        run_checks(f"the comparison of hashes in {preset}",
+                   comparisons(f"in {preset}", command, scenarios), results)
+        expect_planted_difference(results)
+        expect_no_reports(preset, results)
+    return True
 
 
 def snapshots_have_changed() -> bool:
@@ -117,27 +102,16 @@ def snapshots_have_changed() -> bool:
     return files is None or any(file.startswith(SNAPSHOT_SOURCES) for file in files)
 
 
-def run_snapshots_under_one_sanitizer(plan: Plan, results: Results) -> None:
+def run_snapshots_under_one_sanitizer(is_full: bool, results: Results) -> bool:
     preset = UNDEFINED_BEHAVIOR_ALONE
-    if not (plan.needs("programs", preset) and can_build(preset, "programs", results)
-            and builds.configure(preset, {}, results)
-            and builds.build(preset, ["planted_mistake", "servers_test"], results)):
-        return
-    builds.expect_no_warnings(preset, results)
-    expect_planted_report(preset, "overflow", results)
-    tests = [Test(test.name, "programs", preset)
-             for test in registered_in(builds.folder_of(preset) / "tests/servers")
-             if test.name.startswith(SNAPSHOT_TESTS)]
-    if results.expect(Test(f"build/{preset} has tests of snapshots"), bool(tests)):
-        run_tests(preset, [test for test in tests if plan.runs(test)], results)
-    expect_no_reports(preset, results)
-
-
-def run_rest_of_matrix(results: Results) -> None:
-    for preset in ("O0", "asan", "clang"):
-        if (can_build(preset, "systems", results)
-                and builds.build(preset, ["determinism_runner"], results)):
-            builds.expect_no_warnings(preset, results)
-            command = [runner_of(preset), "--seeds", "3"]
-            run_checks(f"the comparison of hashes in {preset}",
-                       comparisons(f"in {preset}", command, preset, scenario_names()), results)
+    if not (is_full or snapshots_have_changed()):
+        results.say("note", "the code of snapshots is unchanged, so only --full sanitizes it")
+        return False
+    if not builds.has_clang(preset, results):
+        return False
+    if builds.build_without_warnings(preset, ["planted_mistake", "servers_test"], results):
+        expect_planted_report(preset, "overflow", results)
+        run_tests(preset, [test for test in tests_in(preset, ["servers"], "full")
+                           if test.startswith(SNAPSHOT_TESTS)], results)
+        expect_no_reports(preset, results)
+    return True

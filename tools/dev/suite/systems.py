@@ -4,8 +4,9 @@ import re
 import subprocess
 from functools import cache
 
-from suite.groups import CASE_OF_A_PROGRAM
-from suite.tree import ROOT, git_paths
+from suite.tree import ROOT, git_paths, untracked_files
+
+PROTOCOLS_OF_PROGRAMS = ("maelstrom", "servers")
 
 
 @cache
@@ -14,7 +15,7 @@ def protocols() -> list[str]:
 
 
 def built_in_systems() -> list[str]:
-    return [name for name in protocols() if not CASE_OF_A_PROGRAM.fullmatch(name)]
+    return [name for name in protocols() if name not in PROTOCOLS_OF_PROGRAMS]
 
 
 def scenario_names() -> list[str]:
@@ -46,8 +47,7 @@ def changed_files() -> list[str] | None:
     base = subprocess.run(["bash", "-c", script], cwd=ROOT, capture_output=True, text=True,
                           check=False).stdout.strip()
     changed = git_paths("diff", "-z", "--name-only", "--no-renames", base, "--")
-    untracked = git_paths("ls-files", "-z", "--others", "--exclude-standard")
-    return None if changed is None or untracked is None else changed + untracked
+    return None if changed is None else changed + untracked_files()
 
 
 def scenarios_of(system: str) -> list[str]:
@@ -57,12 +57,14 @@ def scenarios_of(system: str) -> list[str]:
     return [name for name, count in others.items() if count == min(others.values())]
 
 
-def scenarios_to_sanitize() -> list[str]:
-    """Those of Raft and maelstrom, and those of each system whose code changed."""
+def changed_systems() -> list[str]:
+    """Those other than Raft whose code changed, in the order of most changed files."""
     files = changed_files()
+    others = [system for system in built_in_systems() if system != "raft"]
     if files is None:
-        return scenario_names()
-    changed = [system for system in built_in_systems()
-               if any(file.startswith(folder) for folder in own_folders(system) for file in files)]
-    names = {name for system in ("raft", "maelstrom", *changed) for name in scenarios_of(system)}
-    return [name for name in scenario_names() if name in names]
+        return others
+    counts = {}
+    for system in others:
+        folders = tuple(own_folders(system))
+        counts[system] = sum(file.startswith(folders) for file in files)
+    return sorted(filter(counts.get, others), key=lambda system: -counts[system])

@@ -1,12 +1,32 @@
-"""The files of the working tree, as git lists them."""
+"""Two digests of the working tree: one of the manual's pages, and one of everything else."""
 
 import hashlib
 import os
+import re
 import subprocess
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
+PAGE = re.compile(r"[^/]+\.md|(docs|results)/.+\.(md|png|svg)")
+# Tests of the code run or compare these pages, so they count as code. tests/suite checks the list.
+TESTED_WITH_THE_CODE = {
+    "docs/guide/install.md",
+    "docs/guide/outside_services.md",
+    "docs/guide/real_servers.md",
+    "docs/guide/your_own_workload.md",
+    "docs/reference/faults.md",
+    "docs/reference/isolation.md",
+    "docs/reference/libraries/server_clients.md",
+    "docs/reference/syscalls.md",
+}
+
+
+@dataclass(frozen=True)
+class Tree:
+    pages: str
+    code: str
 
 
 def git_paths(*arguments: str) -> list[str] | None:
@@ -15,27 +35,34 @@ def git_paths(*arguments: str) -> list[str] | None:
     return os.fsdecode(done.stdout).split("\0")[:-1] if done.returncode == 0 else None
 
 
-def digest_of(path: Path) -> str:
-    """Covers what git tracks: the contents or a link's target, and the permission to execute."""
-    if path.is_symlink():
-        content = b"link " + os.fsencode(os.readlink(path))
-    elif path.is_file():
-        content = (b"program " if path.stat().st_mode & 0o100 else b"file ") + path.read_bytes()
-    else:
-        content = b"missing"
-    return hashlib.sha256(content).hexdigest()[:32]
+def is_page(path: str) -> bool:
+    return bool(PAGE.fullmatch(path)) and path not in TESTED_WITH_THE_CODE
 
 
-@dataclass(frozen=True)
-class Tree:
-    digests: dict[str, str]  # by relative path, also of untracked files, which a build may read
-    untracked: list[str]
+def digest_of(paths: Iterable[str]) -> str:
+    """Covers what git tracks: names, contents or links' targets, and the permission to execute."""
+    digest = hashlib.sha256()
+    for path in sorted(paths):
+        file = ROOT / path
+        if file.is_symlink():
+            content = b"link " + os.fsencode(os.readlink(file))
+        elif file.is_file():
+            content = (b"program " if file.stat().st_mode & 0o100 else b"file ") + file.read_bytes()
+        else:
+            continue
+        digest.update(os.fsencode(path) + b"\0" + hashlib.sha256(content).digest())
+    return digest.hexdigest()
+
+
+def untracked_files() -> list[str]:
+    return git_paths("ls-files", "-z", "--others", "--exclude-standard") or []
 
 
 def read_tree() -> Tree | None:
-    """None if the sources are not a git clone."""
+    """None if the sources are not a git clone. Untracked files count: a build may read them."""
     tracked = git_paths("ls-files", "-z")
-    untracked = git_paths("ls-files", "-z", "--others", "--exclude-standard")
-    if not tracked or untracked is None:
+    if not tracked:
         return None
-    return Tree({path: digest_of(ROOT / path) for path in tracked + untracked}, untracked)
+    paths = {*tracked, *untracked_files()}
+    pages = set(filter(is_page, paths))
+    return Tree(pages=digest_of(pages), code=digest_of(paths - pages))
