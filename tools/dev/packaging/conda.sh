@@ -47,12 +47,9 @@ add_zydis() {
 # configure_with_toolchain LINKER_FLAGS [-DNAME=VALUE...]: configures $work/build so that it finds
 # no library of this machine.
 configure_with_toolchain() {
-  # The command looks for its libraries in ../lib/seedbed, in the build tree too.
-  mkdir -p "$work/build/lib"
-  ln -sfn "$toolchain/lib" "$work/build/lib/seedbed"
   step "configuring" cmake -S "$root" --preset release -B "$work/build" -DCCACHE=OFF \
     -DCMAKE_CXX_COMPILER="$tools-g++" -DCMAKE_PREFIX_PATH="$toolchain" \
-    -DCMAKE_IGNORE_PREFIX_PATH="/;/usr;/usr/local" -DCMAKE_BUILD_RPATH="$toolchain/lib" \
+    -DCMAKE_IGNORE_PREFIX_PATH="/;/usr;/usr/local" \
     -DCMAKE_CXX_FLAGS="-isystem $toolchain/include -ffile-prefix-map=$root/=" \
-    -DCMAKE_EXE_LINKER_FLAGS="$1 -L$toolchain/lib -Wl,-rpath-link,$toolchain/lib" "${@:2}"
+    -DCMAKE_EXE_LINKER_FLAGS="$1 -L$toolchain/lib -Wl,-rpath,$toolchain/lib" "${@:2}"
 }
