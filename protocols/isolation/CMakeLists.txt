@@ -1,3 +1,4 @@
-seedbed_library(isolation
+# With less optimisation, its runs exceed their budget of instructions.
+seedbed_library(isolation OPTIMISED
   DEPENDS seedbed::core seedbed::world seedbed::trace seedbed::history seedbed::check seedbed::run
           seedbed::storage seedbed::locks seedbed::calls seedbed::machine)
