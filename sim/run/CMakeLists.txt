@@ -1,6 +1,10 @@
-# These files mostly read and check a scenario, or judge a finished run.
-set(once_in_a_run plan/ text/ assignment defaults field_place gaps mistakes options other_notation
-  rates scenario suggest)
+# These files mostly read and check a scenario, prepare a run, or judge a finished one.
+set(once_in_a_run plan/ text/ progress/timing components/component_rules
+  components/components components/composed_protocol
+  branch/branch branch/command_start branch/dated_script branch/program branch/seed_runner
+  branch/variant_runner
+  assignment attempts defaults draw field_place gaps mistakes options other_notation protocol rates
+  recheck run scenario script simulation standard_checks suggest swarm verdict)
 list(JOIN once_in_a_run "|" once_in_a_run)
 seedbed_library(run DEPENDS seedbed::core seedbed::world seedbed::trace seedbed::fault
                             seedbed::history seedbed::formats seedbed::check seedbed::workload

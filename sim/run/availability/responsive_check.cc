@@ -18,6 +18,7 @@
 #include "sim/check/text.h"
 #include "sim/history/history.h"
 #include "sim/run/availability/conditions.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed {
 namespace {
