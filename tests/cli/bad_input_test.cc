@@ -34,6 +34,15 @@ TEST(BadInput, UnknownNamesComeWithTheNearestOne) {
                  {"seedbed hunt kv/calm kv/fault", "did you mean 'kv/faults'?"}});
 }
 
+TEST(BadInput, AFileIsValidatedWithItsSettings) {
+  const Shell shell;
+  shell.write("none.textproto", "protocol: 'kv'\nservers: 0\nworkload { kind: 'register' }\n");
+  expect_errors(shell, {{"seedbed run ./none.textproto", "none.textproto:2"},
+                        {"seedbed run ./none.textproto --set clients=2", "none.textproto:2"}});
+  const Ran mended = shell.run("seedbed run ./none.textproto --set servers=1 --seed 1");
+  EXPECT_EQ(mended.code, 0) << mended.out << mended.err;
+}
+
 TEST(BadInput, ImpossibleValuesAreNamed) {
   expect_errors(Shell(),
                 {{"seedbed run kv/calm --seed minus", "--seed minus"},

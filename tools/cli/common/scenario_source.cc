@@ -1,5 +1,8 @@
 #include "tools/cli/common/scenario_source.h"
 
+#include <string>
+#include <vector>
+
 #include "sim/compose/host_databases.h"
 #include "sim/compose/project.h"
 #include "sim/core/check.h"
@@ -9,6 +12,21 @@
 #include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed {
+namespace {
+
+bool is_valid_with(Scenario scenario, TypedSettings settings) {
+  std::vector<std::string> unapplied(settings.begin(), settings.end());
+  std::erase_if(unapplied, is_kit_setting);
+  if (unapplied.empty()) return false;
+  try {
+    set_fields(scenario, unapplied);
+  } catch (const ConfigError&) {
+    return false;
+  }
+  return true;
+}
+
+}  // namespace
 
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
                                   const Context& context, TypedSettings settings) {
@@ -35,7 +53,12 @@ Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std
     throw ConfigError(std::string("--set: ") + error.what());
   }
   programs::expand_server_kit(scenario, settings, place_of_field(text, place, "options"));
-  finish_scenario(scenario, text, place);
+  try {
+    finish_scenario(scenario, text, place);
+  } catch (const ConfigError&) {
+    // Only the scenario that runs must be valid. The caller applies the settings.
+    if (!is_valid_with(scenario, settings)) throw;
+  }
   return scenario;
 }
 
