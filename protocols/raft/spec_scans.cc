@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "protocols/raft/checks/log_order.h"
 #include "protocols/raft/client/scanning.h"
 #include "sim/run/defaults.h"
 #include "sim/run/scenario.pb.h"
@@ -57,7 +58,11 @@ std::unique_ptr<Client> make_scanning_client(Env& env, const Setup& setup,
 }
 
 CheckSpec linearizable_with_scans() {
-  CheckSpec check = standard_check("Linearizable");
+  // The operations of a few clients are judged as they happen, and need not be kept.
+  constexpr size_t kFewClients = 8;
+  CheckSpec check = standard_check("Linearizable", [](const Setup& setup, const MakeChecker& make) {
+    return setup.clients.size() <= kFewClients ? make() : make_linearizable_by_log("Linearizable");
+  });
   check.make = [make = std::move(check.make)](Setup setup) {
     if (setup.workload == kScans) setup.workload = "register";
     return make(setup);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/check/linear/linearizability.h"
+#include "sim/check/linear/proposed_order.h"
 #include "tests/check/how_many.h"
 #include "tests/check/toy.h"
 
@@ -53,6 +54,40 @@ TEST_P(LinearTruth, NeverRefusesWhatHappenedOneAfterTheOther) {
     ASSERT_EQ(outcome.status, CheckStatus::kPass) << i << ' ' << to_string(toy);
     ASSERT_TRUE(explains(toy, outcome.keys[0].order)) << i;
   }
+}
+
+TEST_P(LinearTruth, AcceptsAProposedOrderThatExplainsTheHistory) {
+  for (uint64_t i = 1; i <= how_many(300); ++i) {
+    const ToyHistory toy =
+        random_history(seed_of(i), {.object = GetParam(), .most = 24, .lies = 0});
+    const CheckOutcome outcome = check_linearizable(toy.history, model());
+    if (outcome.keys.size() != 1) continue;
+    const std::vector<uint64_t>& order = outcome.keys[0].order;
+    const auto position = [&](const Entry& entry) -> std::optional<uint64_t> {
+      const auto place = std::find(order.begin(), order.end(), entry.id);
+      return place == order.end() ? std::nullopt : std::optional(place - order.begin());
+    };
+    ASSERT_EQ(verify_proposed_order(toy.history, model(), position), outcome.operations)
+        << i << '\n'
+        << to_string(toy);
+  }
+}
+
+TEST_P(LinearTruth, AcceptsNoProposedOrderOfAnIllegalHistory) {
+  uint64_t illegal = 0;
+  for (uint64_t i = 1; i <= how_many(500); ++i) {
+    const ToyHistory toy = random_history(seed_of(i), {.object = GetParam(), .most = 5, .lies = 3});
+    if (linearizable(toy)) continue;
+    ++illegal;
+    Dice dice(i);
+    const auto position = [&](const Entry& /*entry*/) -> std::optional<uint64_t> {
+      return dice.one_in(8) ? std::nullopt : std::optional(dice.below(100));
+    };
+    for (int proposal = 0; proposal < 20; ++proposal) {
+      ASSERT_FALSE(verify_proposed_order(toy.history, model(), position)) << to_string(toy);
+    }
+  }
+  EXPECT_GT(illegal, 0);
 }
 
 TEST_P(LinearTruth, NamesTheReturnAtWhichItBecameIllegal) {
