@@ -130,6 +130,7 @@ std::vector<ProbeSpec> probes() {
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "cache", .summary = "sharded cache with leases, in front of any store"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = [](const Setup& setup) { return backing::objection_to_store(setup, "cache"); };
   spec.workloads = {"key_value", "lookup"};

@@ -12,8 +12,10 @@
 #include "protocols/raft/raft.pb.h"
 #include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -101,6 +103,18 @@ Tolerance survives(const Setup& setup) {
           .survives_power_loss = true,
           .clock_drift_ppm = 1'000'000,
           .clock_error = 24h};
+}
+
+// A transaction is replicated, its batch is fetched by the other partitions, and they exchange
+// their reads.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const TimeoutNeed request{.option = "request_timeout_ms",
+                            .value_ms = options_of(setup).request_timeout_ms(),
+                            .round_trips = 8,
+                            .syncs = 4,
+                            .expiries = 1};
+  return first_unfit_timeout(setup,
+                             {election_timeout(options_of(setup).election_timeout_ms()), request});
 }
 
 // Without the last server of a partition, keys would move to other partitions.
@@ -204,9 +218,9 @@ std::vector<CheckSpec> checks_of_the_order() {
       seen_if_synchronous("TrueAnswers",
                           "a client gets the answer that a serial execution in log order gives",
                           make_true_answers),
-      seen_in_the_world("Finishes",
-                        "once the faults are over, every server executes the logs to their end",
-                        make_finishes),
+      {"Finishes", "once the faults are over, every server executes the logs to their end",
+       Evidence::kWorld,
+       [](const Setup& setup) { return metered(make_finishes(reports_of(setup)), *setup.views); }},
       {"Durable",
        "a transaction is answered only when it is in a durable, replicated log",
        Evidence::kWorld,
@@ -249,6 +263,8 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "calvin",
                     .summary = "deterministic transactions, ordered before they run"};
+  spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};

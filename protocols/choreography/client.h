@@ -2,6 +2,7 @@
 // outcome.
 #pragma once
 
+#include "protocols/parts/calls/round_trip.h"
 #include "sim/workload/client.h"
 #include "sim/world/env.h"
 
@@ -23,6 +24,8 @@ class ShopClient final : public Client {
  private:
   Env& env_;
   ShopOptions options_;
+  calls::RoundTrip to_bus_;
+  calls::RoundTrip to_monitor_;
 };
 
 }  // namespace seedbed::choreography

@@ -156,7 +156,8 @@ Answer Participant::commit(const Request& request, const std::string& why, uint6
 
 void Participant::ask_outside(uint64_t post) {
   machine_.await();
-  const services::Outside outside{.who = options_.outside, .rules = service_rules_};
+  const services::Outside outside{
+      .who = options_.outside, .rules = service_rules_, .round_trip = &to_provider_};
   const auto answer = services::ask_outside(env_, outside, machine_.state(), post);
   if (!answer) return;
   const uint64_t number = begin_transaction();
@@ -249,7 +250,8 @@ void Participant::keep_telling() {
     }
     if (service_rules_.publishes_only_durable()) machine_.await();
     services::Pauses pauses(env_, kJitter);
-    while (!env_.call<wire::Publish>(options_.bus, request, services::kAnswerTime)) pauses.wait();
+    const calls::Patience patience{.least = services::kAnswerTime};
+    while (!to_bus_.call<wire::Publish>(env_, options_.bus, request, patience)) pauses.wait();
     Transaction transaction;
     transaction.published = to;
     (void)machine_.change(services::kTransaction, encode(transaction));

@@ -250,6 +250,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "choreography",
                     .summary = "orders across four services, driven by events"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"purchases"};
   spec.survives = saga::survives;

@@ -12,6 +12,7 @@
 #include "protocols/crdt/checks/exchanges.h"
 #include "protocols/crdt/checks/invariants.h"
 #include "protocols/crdt/checks/last_writer.h"
+#include "protocols/crdt/checks/missing_dots.h"
 #include "protocols/crdt/checks/names.h"
 #include "protocols/crdt/checks/possible_reads.h"
 #include "protocols/crdt/checks/traffic.h"
@@ -87,7 +88,8 @@ bool survives_wipes(const Setup& setup) {
 std::optional<Objection> objection_to(const Setup& setup) {
   if (setup.scenario == nullptr || setup.servers.size() < 2) return std::nullopt;
   const int interval = setup.options_as<wire::Options>().gossip_interval_ms();
-  const int settle = VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms);
+  if (!setup.scenario->limits().has_settle_ms()) return std::nullopt;
+  const int settle = setup.scenario->limits().settle_ms();
   const wire::Options& defaults = default_options_of<wire::Options, option_specs>();
   if (interval <= std::max(settle, defaults.gossip_interval_ms())) return std::nullopt;
   return Objection{.field = "options.gossip_interval_ms",
@@ -120,8 +122,15 @@ Shown shown_of(const Setup& setup) { return setup.views->get<ShownStates>(); }
 DisksPtr disks_of(const Setup& setup) { return setup.views->get<Disks>(); }
 History history_of(const Setup& setup) { return setup.views->get<TrueHistory>(); }
 
+// For the checks of the final state.
+void await_convergence(const Setup& setup) {
+  const Duration interval = 1ms * setup.options_as<wire::Options>().gossip_interval_ms();
+  setup.views->get<MissingDots>(setup.views.get(), setup.servers, interval);
+}
+
 std::unique_ptr<Checker> converged(const Setup& setup) {
   if (setup.servers.size() < 2) return nullptr;
+  await_convergence(setup);
   auto checker = std::make_unique<ConvergenceChecker>(
       "Converged",
       [shown = shown_of(setup)](const TraceEvent& event) { return digest_of(shown.get(), event); });
@@ -254,6 +263,7 @@ std::vector<CheckSpec> checks_of_clients() {
        Evidence::kClients,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!has_final_reads(setup) || setup.servers.size() < 2) return nullptr;
+         await_convergence(setup);
          return std::make_unique<final_reads::FinalReadsAgree>(setup.servers,
                                                                settle_time(*setup.scenario));
        }},
@@ -346,6 +356,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "crdt",
                     .summary = "sets, maps, registers and counters that merge (CRDT)"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"objects", "editing", "carts"};

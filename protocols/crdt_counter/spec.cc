@@ -11,6 +11,7 @@
 #include "protocols/crdt_counter/invariants.h"
 #include "protocols/crdt_counter/invariants_accounts.h"
 #include "protocols/crdt_counter/invariants_clients.h"
+#include "protocols/crdt_counter/invariants_missing.h"
 #include "protocols/crdt_counter/invariants_rights.h"
 #include "protocols/crdt_counter/invariants_views.h"
 #include "protocols/crdt_counter/replica.h"
@@ -81,6 +82,12 @@ std::unique_ptr<Process> make_replica(Env& env, const Setup& setup, Version vers
 }
 
 Reports reports_of(const Setup& setup) { return setup.views->get<ReportedStates>(); }
+
+// For the checks of the final state.
+void await_convergence(const Setup& setup) {
+  const Duration interval = 1ms * setup.options_as<Options>().gossip_interval_ms();
+  setup.views->get<MissingCounts>(setup.views.get(), setup.servers, interval);
+}
 
 bool has_escrow(const Setup& setup) { return setup.options_as<Options>().escrow(); }
 
@@ -170,6 +177,7 @@ std::vector<CheckSpec> checks_of_counters() {
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (setup.servers.size() < 2) return nullptr;
+         await_convergence(setup);
          return std::make_unique<ConvergenceChecker>(
              "Converged", [reports = reports_of(setup)](const TraceEvent& event) {
                return reports->digest_in(event);
@@ -209,7 +217,8 @@ std::optional<Objection> objection_to(const Setup& setup) {
   }
   if (setup.scenario == nullptr || setup.servers.size() < 2) return std::nullopt;
   const int interval = setup.options_as<Options>().gossip_interval_ms();
-  const int settle = VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms);
+  if (!setup.scenario->limits().has_settle_ms()) return std::nullopt;
+  const int settle = setup.scenario->limits().settle_ms();
   if (interval <= std::max(settle, default_options().gossip_interval_ms())) return std::nullopt;
   return Objection{.field = "options.gossip_interval_ms",
                    .what = fmt::format("replicas that gossip every {} ms cannot converge within "
@@ -235,6 +244,7 @@ std::vector<CheckSpec> checks_of_clients() {
        Evidence::kClients,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!has_final_reads(setup) || setup.servers.size() < 2) return nullptr;
+         await_convergence(setup);
          return std::make_unique<final_reads::FinalReadsAgree>(setup.servers,
                                                                settle_time(*setup.scenario));
        }},
@@ -364,6 +374,7 @@ Mutant mutant_from(std::string_view name) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "crdt_counter",
                     .summary = "replicated counters that merge without conflicts (CRDT)"};
+  spec.ends_by_progress = true;
   declare_options<Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"counter", "bank"};

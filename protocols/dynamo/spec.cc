@@ -227,6 +227,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "dynamo",
                     .summary = "leaderless key-value store: sloppy quorums and siblings"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.own_workloads = own_workloads();

@@ -211,6 +211,7 @@ std::optional<bool> leads_partition(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "event_log",
                     .summary = "partitioned, replicated logs with consumer groups"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {std::string(kEventsWorkload), "register", "lookup"};

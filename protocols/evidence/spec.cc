@@ -219,6 +219,7 @@ std::vector<CheckSpec> checks() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "evidence",
                     .summary = "key-value store whose values carry verifiable proofs"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"documents", "lookup"};

@@ -172,6 +172,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "isolation",
                     .summary = "transactions on one server, at four isolation levels"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};

@@ -173,6 +173,7 @@ void add_findings(ProtocolSpec& spec) {
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "journey", .summary = "a whole shop: login, cart, payment and stock"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"journey", "shopping"};

@@ -214,6 +214,7 @@ void add_words(ProtocolSpec& spec) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "migration",
                     .summary = "moves a live store to another one, without downtime"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.survives = survives;

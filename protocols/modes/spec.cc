@@ -158,6 +158,7 @@ std::vector<CheckSpec> checks() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "modes",
                     .summary = "a service that degrades by modes, with stated guarantees"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"mixed", "register", "lookup", "append"};

@@ -287,6 +287,7 @@ std::string caption(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "outbox",
                     .summary = "stateless service with transactional outbox, queue, inbox"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.needs_server = needs_server;

@@ -286,6 +286,7 @@ std::string caption(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "primary_backup",
                     .summary = "key-value store with primary, backups and failover"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.needs_server = needs_server;

@@ -19,6 +19,7 @@
 #include "protocols/raft/words.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/coherence.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
 #include "sim/run/recovery_check.h"
@@ -362,10 +363,10 @@ std::vector<CheckSpec> checks_of_the_machine() {
        Evidence::kWorld,
        [](const Setup& setup) {
          // Where links stay lost, StableLeader says who must have applied what.
-         const bool stability = setup.options_as<wire::Options>().judge_stability();
-         return stability ? nullptr
-                          : make_replicas_agree(founders(setup), time_to_apply(setup),
-                                                settle_time(setup));
+         if (setup.options_as<wire::Options>().judge_stability()) return std::unique_ptr<Checker>();
+         return metered(
+             make_replicas_agree(founders(setup), time_to_apply(setup), settle_time(setup)),
+             *setup.views);
        }},
       standard_check("Progress",
                      [](const Setup& setup, const MakeChecker&) {
@@ -514,8 +515,10 @@ ProtocolSpec spec() {
   ProtocolSpec spec;
   spec.name = "raft";
   spec.summary = "consensus: a replicated log under a key-value store";
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
+  spec.unmet_timing = unmet_timing;
   spec.needs_server = is_needed_founder;
   spec.workloads = {"register", "lookup", "append", "list_append", "registers",
                     "bank",     "books",  "orders", "scans"};

@@ -6,6 +6,7 @@
 
 #include "protocols/raft/spec_transactions.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 
 namespace seedbed::raft {
 
@@ -64,6 +65,22 @@ std::optional<Objection> objection_to(const Setup& setup) {
                                  setup.workload, setup.start_version)};
   }
   return std::nullopt;
+}
+
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  if (options.heartbeat_interval_ms() >= options.election_timeout_ms()) {
+    return Objection{"options.election_timeout_ms",
+                     fmt::format("is {}, but must be above options.heartbeat_interval_ms = {}",
+                                 options.election_timeout_ms(), options.heartbeat_interval_ms())};
+  }
+  // A command travels to the leader, and on to the followers, whose disks may be busy with a sync.
+  const TimeoutNeed request{.option = "request_timeout_ms",
+                            .value_ms = options.request_timeout_ms(),
+                            .round_trips = 4,
+                            .syncs = 4,
+                            .expiries = 1};
+  return first_unfit_timeout(setup, {election_timeout(options.election_timeout_ms()), request});
 }
 
 }  // namespace seedbed::raft

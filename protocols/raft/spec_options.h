@@ -13,5 +13,7 @@ const wire::Options& default_options();
 std::vector<OptionSpec> option_specs();
 // ProtocolSpec::objects_to.
 std::optional<Objection> objection_to(const Setup& setup);
+// For ProtocolSpec::unmet_timing.
+std::optional<Objection> unmet_timing(const Setup& setup);
 
 }  // namespace seedbed::raft

@@ -223,6 +223,7 @@ std::optional<bool> is_master_from(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "redis_cluster",
                     .summary = "hash slots, gossip, failover and asynchronous replication"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"register", "lookup", "append", "commands", "all_commands"};

@@ -16,6 +16,7 @@
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -55,6 +56,17 @@ std::vector<OptionSpec> option_specs() {
            1'000'000'000, 200},
       });
   return options;
+}
+
+// An order that outlasts one attempt is asked for again, so the request needs only one round trip.
+std::optional<seedbed::Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  std::vector<TimeoutNeed> needs{{.option = "request_timeout_ms",
+                                  .value_ms = options.request_timeout_ms(),
+                                  .round_trips = 2,
+                                  .syncs = 2}};
+  if (options.orchestrators() > 1) needs.push_back(election_timeout(options.election_timeout_ms()));
+  return first_unfit_timeout(setup, needs);
 }
 
 std::vector<ProbeSpec> probes() {
@@ -113,6 +125,8 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 
 ProtocolSpec orchestrated(std::string name, std::string summary) {
   ProtocolSpec spec{.name = std::move(name), .summary = std::move(summary)};
+  spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.survives = survives;
   spec.mutants = mutant_specs(mutants());

@@ -190,6 +190,7 @@ std::vector<Embedded> groups_of(const Setup& setup) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "sharding",
                     .summary = "key-value store on many Raft groups, resharded under load"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.survives = survives;

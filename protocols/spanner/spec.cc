@@ -238,6 +238,7 @@ std::vector<ProbeSpec> probes() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "spanner",
                     .summary = "transactions ordered by TrueTime and commit wait"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",

@@ -151,6 +151,7 @@ std::vector<CheckSpec> checks_of_timelines() {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "timeline",
                     .summary = "posts fan out to timelines, search and edge caches"};
+  spec.ends_by_progress = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"social", "viral"};

@@ -10,14 +10,17 @@
 #include "protocols/two_phase_commit/checks/cleanup.h"
 #include "protocols/two_phase_commit/checks/decisions.h"
 #include "protocols/two_phase_commit/checks/invariants.h"
+#include "protocols/two_phase_commit/checks/votes.h"
 #include "protocols/two_phase_commit/client.h"
 #include "protocols/two_phase_commit/coordinator.h"
 #include "protocols/two_phase_commit/participant.h"
 #include "protocols/two_phase_commit/spans.h"
 #include "protocols/two_phase_commit/words.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -71,6 +74,28 @@ std::optional<Objection> objection_to(const Setup& setup) {
                    fmt::format("servers = {} leaves no participant: options.coordinators times "
                                "options.replicas is {}",
                                setup.servers.size(), last_coordinating(setup))};
+}
+
+// The coordinator works on one participant after the other. In a group, each sync of the journal
+// takes a round trip as well.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const wire::Options& options = options_of(setup);
+  const Roles roles = roles_for(setup);
+  const int participants = static_cast<int>(roles.participants.size());
+  const auto need = [&](std::string_view option, int64_t value_ms, int calls, int syncs) {
+    return TimeoutNeed{.option = option,
+                       .value_ms = value_ms,
+                       .round_trips = roles.are_groups() ? calls + syncs : calls,
+                       .syncs = syncs};
+  };
+  std::vector<TimeoutNeed> needs{
+      need("vote_wait_ms", options.vote_wait_ms(), 2, 2),
+      need("lock_wait_ms", options.lock_wait_ms(), 1, 0),
+      need("inquire_after_ms", options.inquire_after_ms(), 1, 0),
+      need("idle_ms", options.idle_ms(), 2 * participants, 0),
+      need("request_timeout_ms", options.request_timeout_ms(), 2 * (participants + 2), 4)};
+  if (roles.are_groups()) needs.push_back(election_timeout(options.election_timeout_ms()));
+  return first_unfit_timeout(setup, needs);
 }
 
 // A run needs a coordinator and a participant.
@@ -163,9 +188,17 @@ std::unique_ptr<Checker> ac1_for(const Setup& setup) {
 
 std::unique_ptr<Checker> ac5_for(const Setup& setup) {
   const wire::Options& options = options_of(setup);
-  return options.strict_liveness()
-             ? make_strict_ac5(ledger_of(setup), ms(options.inquire_after_ms()))
-             : make_ac5(ledger_of(setup));
+  return metered(options.strict_liveness()
+                     ? make_strict_ac5(ledger_of(setup), ms(options.inquire_after_ms()))
+                     : make_ac5(ledger_of(setup)),
+                 *setup.views);
+}
+
+// Half of each timeout is allowed for, because a clock may run twice as fast as it should.
+std::unique_ptr<Checker> ac4_for(const Setup& setup) {
+  return make_ac4_within(
+      roles_for(setup),
+      {.first_attempt = kAnswerTime / 2, .all_attempts = ms(options_of(setup).vote_wait_ms()) / 2});
 }
 
 std::unique_ptr<Checker> cleanup_for(const Setup& setup) {
@@ -204,8 +237,7 @@ std::vector<CheckSpec> checks_of_the_protocol() {
       {"AC3", "a transaction commits only if all participants that wrote voted YES (AC3)",
        Evidence::kWorld, [](const Setup& setup) { return make_ac3(ledger_of(setup)); }},
       {"AC4", "if all votes are YES and arrive in time, the coordinator commits (AC4)",
-       Evidence::kWorld,
-       [](const Setup& setup) { return make_ac4(roles_for(setup), kAnswerTime / 2); }},
+       Evidence::kWorld, ac4_for},
       {"AC5", "once the faults are over, every participant learns every decision (AC5)",
        Evidence::kWorld, ac5_for},
       {"LockHold", "the writes of an in-doubt transaction stay locked", Evidence::kWorld,
@@ -271,6 +303,7 @@ std::vector<ProbeSpec> probes() {
       {"two_phase_commit.undone_at_restart",
        "a restarted participant rolled back an unprepared transaction"},
       {"two_phase_commit.took_over", "a member of a group began to lead it"},
+      {"raft.group_deposed", "the leader of a group lost its leadership while it was up"},
       {"two_phase_commit.told_again", "a restarted coordinator sent a decision again"},
       {"two_phase_commit.abort_presumed",
        "presumed abort: the coordinator did not know the transaction"},
@@ -307,6 +340,8 @@ std::string caption(const TraceEvent& event) {
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "two_phase_commit",
                     .summary = "atomic commit across participants, with locks and logs"};
+  spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.needs_server = needs_server;

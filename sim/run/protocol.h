@@ -266,6 +266,12 @@ struct ProtocolSpec {
   std::vector<ServiceSpec> services_of_roles;
   // With `runs_commands`: the programs have their own sockets and files, and snapshots.
   bool runs_real_servers = false;
+  // After the faults, a run goes on for as long as its outstanding work shrinks, unless the
+  // scenario states a deadline. Otherwise the default deadlines end it.
+  bool ends_by_progress = false;
+  // Names a timeout that the design needs to be longer than the scenario's network or disks allow.
+  // Such a scenario runs, but missing progress is then a broken assumption. May be empty.
+  std::function<std::optional<Objection>(const Setup& setup)> unmet_timing = {};
 };
 
 // Its default options; an empty message if it has none.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "sim/core/event_stream.h"
@@ -11,6 +12,8 @@
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/host_trouble.h"
 #include "sim/run/plan/program_roles.h"
+#include "sim/run/progress/timing.h"
+#include "sim/run/progress/work_progress.h"
 #include "sim/run/simulation.h"
 #include "sim/run/tallies.h"
 
@@ -108,6 +111,12 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   std::vector<EventSink*> sinks{&ending, &tallies};
   const auto checkers = make_checkers(scenario, setup);
   for (const auto& checker : checkers) sinks.push_back(checker.get());
+  std::optional<WorkProgress> progress;
+  if (ends_by_progress(scenario)) {
+    progress.emplace(&scenario, &setup);
+    for (EventSink* sink : progress->sinks()) sinks.push_back(sink);
+    sinks.push_back(&progress->sampler());
+  }
   std::unique_ptr<EventSink> coverage;
   if (scenario.protocol->make_coverage) {
     coverage = scenario.protocol->make_coverage(
@@ -137,6 +146,8 @@ RunResult recheck(TraceReader& reader, const RecordedRun& recorded) {
   } else {
     decide(result, operations_needed_in(recorded, setup, ending.outside()));
   }
+  if (progress) progress->name_the_bound(result);
+  excuse_by_timing(result, scenario, setup);
   withdraw_after_shortage(result, Shortage::kNone);
   if (!recorded.script) warn_of_gaps(result, scenario.data);
   return result;

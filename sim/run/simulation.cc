@@ -29,6 +29,8 @@
 #include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/plan/test_evidence.h"
+#include "sim/run/progress/timing.h"
+#include "sim/run/progress/work_progress.h"
 #include "sim/run/rates.h"
 #include "sim/run/tallies.h"
 #include "sim/workload/sites.h"
@@ -45,7 +47,7 @@ Duration us(int64_t count) { return std::chrono::microseconds(count); }
 
 Ratio percent(int64_t parts) { return {static_cast<uint64_t>(parts), 100}; }
 
-// From the origin until the time limit.
+// From the origin until the time limit, unless progress extends that.
 Duration longest_run(const run::Scenario& data) {
   return faults_end(data) + finish_bound(data) + settle_time(data) + 1s;
 }
@@ -160,6 +162,12 @@ class SeenEnough final : public EventSink {
   const Checker* checker_;
   Time time_;
 };
+
+// Null if the run ends by deadlines. The first call must come after the checkers are made.
+WorkProgress* progress_of(const Scenario& scenario, const Setup& setup) {
+  if (!ends_by_progress(scenario)) return nullptr;
+  return setup.views->get<WorkProgress>(&scenario, &setup).get();
+}
 
 bool lists(const google::protobuf::RepeatedPtrField<std::string>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -368,6 +376,10 @@ void Simulation::add_checkers(const std::vector<EventSink*>& watchers) {
   checkers_ = make_checkers(scenario_, setup_);
   for (const auto& checker : checkers_) stream.watch(*checker);
   if (scenario_.data.limits().settle_early()) stream.watch(*setup_.views->get<Settling>(checkers_));
+  if (WorkProgress* progress = progress_of(scenario_, setup_)) {
+    progress->control(scheduler_);
+    for (EventSink* sink : progress->sinks()) stream.watch(*sink);
+  }
   if (scenario_.protocol->make_coverage) {
     coverage_ = scenario_.protocol->make_coverage(
         setup_, [this](std::string_view probe) { tallies_->reached(probe); });
@@ -511,6 +523,7 @@ void Simulation::watch_steps(StepWatcher& watcher) { steering_->set_watcher(watc
 void Simulation::finish() {
   scheduler_.stop(RunEnd::kStopped);
   const RunEnd end = scheduler_.end();
+  announce_unmet_timing(scenario_, setup_, scheduler_.stream());
   scheduler_.stream().emit({.kind = EventKind::kEnd,
                             .value = static_cast<uint64_t>(end),
                             .bytes = scheduler_.end_message()});
@@ -520,6 +533,8 @@ void Simulation::finish() {
 void Simulation::direct() {
   const Time end_of_faults = kStart + origin_of(setup_phase_) + faults_end(scenario_.data);
   scheduler_.sleep(end_of_faults - scheduler_.now());
+  WorkProgress* const progress = progress_of(scenario_, setup_);
+  if (progress != nullptr) scheduler_.stream().watch(progress->sampler());
   const std::shared_ptr<RunHold> hold =
       subject_of(scenario_).has_own_io ? setup_.views->get<RunHold>() : nullptr;
   if (hold != nullptr && hold->patience > Duration::zero())
@@ -538,11 +553,14 @@ void Simulation::direct() {
   }
   // The time limit is for the clients. Once they are done, the servers get the settling time.
   scheduler_.extend_time_limit(scheduler_.now() + settle_time(scenario_.data) + 1s);
+  const auto await_servers = [progress] {
+    if (progress != nullptr) progress->await_servers();
+  };
   // Final reads take the whole settling time: their checks cannot know when replicas converged.
   const auto final_reads = setup_.views->get<FinalReads>(&scheduler_);
   for (const NodeId client : setup_.clients) {
     if (!final_reads->can_read(client) || contains(injector_->clients_outside(), client)) continue;
-    final_reads->settle(settle_time(scenario_.data), client, setup_.servers);
+    final_reads->settle(settle_time(scenario_.data), client, setup_.servers, await_servers);
     return scheduler_.stop(RunEnd::kCompleted);
   }
   if (scenario_.data.limits().settle_early()) {
@@ -550,6 +568,7 @@ void Simulation::direct() {
   } else {
     scheduler_.sleep(settle_time(scenario_.data));
   }
+  await_servers();
   if (hold != nullptr && hold->patience > Duration::zero())
     await_late_state(*hold, end_of_faults + hold->patience + settle_time(scenario_.data));
   if (hold != nullptr && hold->is_held) return;
@@ -671,6 +690,8 @@ void Simulation::report(RunResult& result) const {
   } else {
     decide(result, operations_needed());
   }
+  if (const auto* progress = progress_of(scenario_, setup_)) progress->name_the_bound(result);
+  excuse_by_timing(result, scenario_, setup_);
   withdraw_after_shortage(result, host_shortage());
   if (faults_wait_for_setup(scenario_.data))
     count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);

@@ -176,8 +176,9 @@ TEST(Components, MustEachDoEnoughWork) {
 
 TEST(Components, AreNotBlamedForTheSlowClientsOfAnother) {
   Scenario scenario = two_groups();
-  set_fields(scenario, std::vector<std::string>{"component[right].workload.final_operations=5000",
-                                                "limits.progress_ms=2000"});
+  set_fields(scenario,
+             std::vector<std::string>{"component[right].workload.final_operations=5000",
+                                      "limits.progress_ms=2000", "limits.finish_ms=2000"});
   const RunResult result = Runner().run(scenario, 1);
   EXPECT_EQ(result.verdict, Verdict::kLiveness);
   EXPECT_EQ(result.reason_check, "right:Progress");

@@ -101,6 +101,7 @@ class CountThreads final : public EventSink {
 };
 
 TEST_P(Scenarios, HaveTheVerdictThatTheyExpectHoweverMessagesTravel) {
+  for (const Doubt& doubt : doubts_about(scenario)) ADD_FAILURE() << "warning: " << doubt.what;
   CountThreads threads;
   const uint64_t seeds = is_full_suite() ? 4 : 1;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {

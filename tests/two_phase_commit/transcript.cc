@@ -333,6 +333,10 @@ class Stage final : public EventSink {
       to_wire(id, decide.mutable_id());
       in >> word;
       decide.set_outcome(word == "commit" ? wire::OUTCOME_COMMITTED : wire::OUTCOME_ABORTED);
+      if (in >> word && word == "ended") {
+        decide.mutable_ended()->set_incarnation(id.incarnation);
+        decide.mutable_ended()->set_n(id.n);
+      }
       coordinator.call<wire::Decide>(decide);
     } else if (verb == "ask") {
       wire::AskPeer::Request question;

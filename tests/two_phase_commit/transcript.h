@@ -10,7 +10,7 @@
 //
 //   participant [MUTANT] | coordinator [MUTANT]      which of them is real
 //   work T STEP...      STEP: x+5, x-5 (a transfer's half), x (a read)
-//   prepare T [alone]   decide T commit|abort        ask T
+//   prepare T [alone]   decide T commit|abort [ended]   ask T
 //   begin               run STEP...                  inquire       of the transaction begun last
 //   n2 says yes|no|nothing|commit|abort|pending      to whatever it is asked from now on; also
 //           works (but does not vote), deaf (votes, and does not hear the decision)

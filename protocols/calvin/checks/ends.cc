@@ -11,6 +11,7 @@
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/checks/reports.h"
 #include "protocols/calvin/procedures/reference.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/core/limits.h"
 
 namespace seedbed::calvin {
@@ -93,7 +94,7 @@ class RestartTracker {
   Time healed_at_;
 };
 
-class Finishes final : public ReportChecker {
+class Finishes final : public ReportChecker, public WorkMeter {
  public:
   explicit Finishes(ReportsPtr reports) : ReportChecker("Finishes", std::move(reports)) {}
 
@@ -144,6 +145,20 @@ class Finishes final : public ReportChecker {
       }
     }
     return !has_restarts() || track_restarts().pending().empty();
+  }
+
+  WorkLeft work_left() const override {
+    WorkLeft left{.unit = "unexecuted epochs and restarts"};
+    for (uint32_t number = 0; number < order().layout().partitions(); ++number) {
+      const Epoch due = order().last_change(Partition{number}, Time::max());
+      for (const NodeId server : order().layout().members(Partition{number})) {
+        if (!up_.contains(server) || outside_.contains(server)) continue;
+        const auto epoch = epochs_.find(server);
+        left.amount += due - std::min(due, epoch == epochs_.end() ? Epoch{} : epoch->second);
+      }
+    }
+    if (has_restarts()) left.amount += track_restarts().pending().size();
+    return left;
   }
 
   void finish() override {

@@ -7,11 +7,12 @@
 #pragma once
 
 #include "protocols/parts/calls/retries.h"
+#include "protocols/parts/calls/round_trip.h"
 #include "sim/world/env.h"
 
 namespace seedbed::services {
 
-// The timeout of one attempt.
+// The shortest timeout of one attempt.
 inline constexpr Duration kAnswerTime = 120ms;
 // The longest backoff between two attempts.
 inline constexpr Duration kLongestPause = 160ms;
@@ -41,6 +42,7 @@ class Pauses {
 struct Errand {
   NodeId to{};
   NodeTime deadline{};
+  calls::RoundTrip* round_trip = nullptr;  // to the target; null: each attempt gets kAnswerTime
 };
 
 // Blocks until a response arrives, and returns it. Fails with kTimeout at the deadline; the request
@@ -51,7 +53,10 @@ Result<typename Rpc::Response> call_until(Env& env, const Site& jitter, const Er
                                           MakeRequest make_request) {
   calls::Retries retries(env, retry_policy(jitter), errand.deadline);
   for (; retries.next(); retries.back_off()) {
-    auto answer = env.call<Rpc>(errand.to, make_request(retries.attempt()), retries.timeout());
+    calls::RoundTrip unknown;
+    calls::RoundTrip& round_trip = errand.round_trip != nullptr ? *errand.round_trip : unknown;
+    auto answer = round_trip.call<Rpc>(env, errand.to, make_request(retries.attempt()),
+                                       {.least = kAnswerTime, .deadline = errand.deadline});
     if (answer) return answer;
   }
   return Error::kTimeout;

@@ -12,6 +12,7 @@
 #include "protocols/parts/services/invariants_progress.h"
 #include "protocols/parts/shop/checks/invariants.h"
 #include "protocols/parts/shop/checks/isolated.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/core/check.h"
 #include "sim/run/defaults.h"
 #include "sim/run/scenario.pb.h"
@@ -82,7 +83,7 @@ std::vector<CheckSpec> checks_of_sagas(std::initializer_list<std::string_view> n
          .assumes = {}});
     if (row->make != make_all_end) continue;
     specs.back().make = [disks_of](const Setup& setup) {
-      return make_all_end_within(disks_of(setup), settling_time(setup));
+      return metered(make_all_end_within(disks_of(setup), settling_time(setup)), *setup.views);
     };
   }
   return specs;

@@ -14,6 +14,7 @@
 #include "protocols/raft/core/ready.h"
 #include "protocols/raft/raft.pb.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/check/text.h"
 #include "sim/core/limits.h"
 
@@ -23,18 +24,26 @@ namespace {
 // At the end, every healed member has applied the entries that it had time to
 // apply, and the leader is not a removed server. Servers that were removed,
 // were never added, or are cut off from the leader are exempt.
-class ReplicasAgree final : public Checker {
+class ReplicasAgree final : public Checker, public WorkMeter {
  public:
   ReplicasAgree(const std::vector<NodeId>& founders, Duration grace, Duration settle)
       : Checker("ReplicasAgree"), entries_(grace, settle), configurations_(founders) {}
 
-  EventKinds interests() const override { return DueEntries::interests().with(EventKind::kCut); }
+  EventKinds interests() const override {
+    return DueEntries::interests().with(EventKind::kCut).with(EventKind::kSend);
+  }
   bool needs(Topic topic) const override {
+    if (topic.kind == EventKind::kSend) return is_about<wire::InstallSnapshotResponse>(topic);
     return is_about<wire::Applied, wire::Restored, wire::RoleChanged, wire::ConfigurationChanged>(
         topic);
   }
 
   void on_event(const TraceEvent& event) override {
+    if (event.kind == EventKind::kSend) {
+      const auto* response = payload_as<wire::InstallSnapshotResponse>(event);
+      if (response != nullptr) snapshot_bytes_[event.node] = response->offset();
+      return;
+    }
     entries_.follow(event);
     configurations_.follow(event);
     if (event.kind == EventKind::kCrash) {
@@ -61,6 +70,18 @@ class ReplicasAgree final : public Checker {
       return !entries_.expects(server) || !is_linked(server) ||
              entries_.applied_by(server).index == entries_.latest();
     });
+  }
+
+  // A follower that waits for a snapshot advances by its bytes.
+  WorkLeft work_left() const override {
+    WorkLeft left{.unit = "missing entries"};
+    for (const NodeId server : configurations_.latest_committed().members()) {
+      if (!entries_.expects(server) || !is_linked(server)) continue;
+      left.amount += entries_.latest() - entries_.applied_by(server).index;
+      const auto received = snapshot_bytes_.find(server);
+      if (received != snapshot_bytes_.end()) left.steps_done += received->second;
+    }
+    return left;
   }
 
   void finish() override {
@@ -144,8 +165,9 @@ class ReplicasAgree final : public Checker {
 
   DueEntries entries_;
   ConfigurationsSeen configurations_;
-  std::set<std::pair<NodeId, NodeId>> cut_;  // from, to
-  std::optional<NodeId> leader_;             // of the latest term
+  std::set<std::pair<NodeId, NodeId>> cut_;    // from, to
+  std::map<NodeId, uint64_t> snapshot_bytes_;  // that each server has of the last one sent to it
+  std::optional<NodeId> leader_;               // of the latest term
   uint64_t term_ = 0;
   bool leads_ = false;  // leader_ is still the leader
   bool healed_ = false;

@@ -13,6 +13,7 @@
 #include "protocols/two_phase_commit/checks/tables.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 
 namespace seedbed::two_phase_commit {
 namespace {
@@ -22,7 +23,7 @@ constexpr Duration kTimeToLearn = 2s;
 // For a healthy disk to make a record durable.
 constexpr Duration kTimeToLog = 500ms;
 
-class Ac5 final : public Checker {
+class Ac5 final : public Checker, public WorkMeter {
  public:
   // With `inquire_after`, the rules of make_strict_ac5() apply.
   Ac5(LedgerPtr ledger, std::optional<Duration> inquire_after)
@@ -58,6 +59,13 @@ class Ac5 final : public Checker {
       last_ = event.index;
       now_ = event.time;
     }
+  }
+
+  WorkLeft work_left() const override {
+    const auto can_learn = [](const InDoubt& doubt) { return !doubt.hopeless; };
+    const auto in_doubt = std::ranges::count_if(blocking_.in_doubt(), can_learn);
+    return {.unit = "undelivered decisions",
+            .amount = static_cast<uint64_t>(in_doubt) + blocking_.untold().size()};
   }
 
   void finish() override {

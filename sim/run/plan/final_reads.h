@@ -3,12 +3,13 @@
 // replicas that a late request has just changed.
 //
 //   setup.views->get<FinalReads>(&scheduler)->host(env, reader, std::move(process));  // a client
-//   if (final_reads->can_read(client)) final_reads->settle(2s, client, servers);      // the run
+//   final_reads->settle(2s, client, servers, await_servers);                          // the run
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
@@ -41,10 +42,13 @@ class FinalReads : public std::enable_shared_from_this<FinalReads> {
   bool can_read(NodeId client) const { return readers_.contains(client); }
 
   // Lets `settle_time` pass, but at least kRound, and has `client` read `servers`. Blocks until the
-  // second round is over.
-  void settle(Duration settle_time, NodeId client, const std::vector<NodeId>& servers) {
+  // second round is over. `await_servers` may block, to put off the first round.
+  void settle(Duration settle_time, NodeId client, const std::vector<NodeId>& servers,
+              const std::function<void()>& await_servers) {
     scheduler_.extend_time_limit(scheduler_.now() + settle_time + 3 * kRound);
     scheduler_.sleep(std::max(settle_time, kRound) - kRound);
+    await_servers();
+    scheduler_.extend_time_limit(scheduler_.now() + 3 * kRound);
     start_round(1, client, servers);
     scheduler_.sleep(kRound);
     start_round(2, client, std::exchange(answered_, {}));

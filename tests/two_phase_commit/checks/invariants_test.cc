@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "protocols/two_phase_commit/checks/votes.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/two_phase_commit.pb.h"
 #include "sim/core/hash.h"
@@ -254,8 +255,10 @@ TEST(LocksKept, LetsOthersUseWhatWasVotedOn) {
 }
 
 // Asks two for their votes, and aborts.
-CheckResult aborted_after(wire::Vote first, wire::Vote second, Duration wait) {
-  Stage stage(make_ac4(roles_of({NodeId{1}, NodeId{2}, NodeId{3}}, 1), 60ms));
+CheckResult aborted_after(wire::Vote first, wire::Vote second, Duration wait,
+                          Duration all_attempts = {}) {
+  Stage stage(make_ac4_within(roles_of({NodeId{1}, NodeId{2}, NodeId{3}}, 1),
+                              {.first_attempt = 60ms, .all_attempts = all_attempts}));
   stage.send(1, 2, about<wire::Prepare::Request>(1));
   stage.send(1, 3, about<wire::Prepare::Request>(1));
   const uint64_t one = stage.send(2, 1, vote(1, first));
@@ -271,6 +274,15 @@ TEST(AC4, RefusesAnAbortIfAllSaidYesInTime) {
   EXPECT_EQ(aborted_after(wire::VOTE_YES, wire::VOTE_READ, 0ms).status, CheckStatus::kViolation);
   EXPECT_NE(aborted_after(wire::VOTE_YES, wire::VOTE_NO, 0ms).status, CheckStatus::kViolation);
   EXPECT_NE(aborted_after(wire::VOTE_YES, wire::VOTE_YES, 100ms).status, CheckStatus::kViolation);
+}
+
+TEST(AC4, RefusesAnEarlyAbortAfterSlowVotes) {
+  const auto status = [](wire::Vote second, Duration wait) {
+    return aborted_after(wire::VOTE_YES, second, wait, /*all_attempts=*/200ms).status;
+  };
+  EXPECT_EQ(status(wire::VOTE_YES, 150ms), CheckStatus::kViolation);
+  EXPECT_NE(status(wire::VOTE_NO, 150ms), CheckStatus::kViolation);
+  EXPECT_NE(status(wire::VOTE_YES, 250ms), CheckStatus::kViolation);
 }
 
 }  // namespace

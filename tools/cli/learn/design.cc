@@ -15,6 +15,7 @@
 #include "sim/report/chart/scale.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/phases.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/common/selection.h"
 
@@ -69,6 +70,9 @@ Scenario place_in_story(std::vector<run::Component> components, run::Scenario st
     *story.add_component() = component;
   }
   story.clear_clients();
+  // A story's deadlines are part of its task, so the default ones are binding too.
+  story.mutable_limits()->set_finish_ms(static_cast<int32_t>(finish_bound(story) / 1ms));
+  story.mutable_limits()->set_settle_ms(static_cast<int32_t>(settle_time(story) / 1ms));
   std::string text;
   CHECK(google::protobuf::TextFormat::PrintToString(story, &text));
   return parse_scenario(text, name, name, context.protocols);

@@ -12,6 +12,7 @@
 #include "protocols/parts/shop/checks/course.h"
 #include "protocols/parts/shop/checks/invariants.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/core/hash_map.h"
 #include "sim/core/limits.h"
 
@@ -205,7 +206,7 @@ std::string end_stays(const Course& course, const Record& /*record*/) {
   return complain_if(course.ended, "it had ended");
 }
 
-class AllEnd final : public Checker {
+class AllEnd final : public Checker, public WorkMeter {
  public:
   AllEnd(DisksPtr disks, Duration bound)
       : Checker("AllEnd"), disks_(std::move(disks)), bound_(bound) {}
@@ -238,6 +239,19 @@ class AllEnd final : public Checker {
     return healed_ && std::ranges::all_of(disks_->courses().all(), [&](const auto* one) {
              return one->second.ended || disks_->waits_for_operator(one->first);
            });
+  }
+  // Without one of its services, a saga may stay open for good.
+  WorkLeft work_left() const override {
+    WorkLeft left{.unit = "open sagas"};
+    if (service_lost_ || !disks_->places().complete) return left;
+    left.amount = std::ranges::count_if(disks_->courses().all(), [&](const auto* one) {
+      return !one->second.ended && !disks_->waits_for_operator(one->first);
+    });
+    if (left.amount == 0) return left;
+    left.steps_done = std::ranges::count_if(disks_->log(), [](const auto& logged) {
+      return logged.record.kind == Kind::kStepDone || logged.record.kind == Kind::kCompDone;
+    });
+    return left;
   }
   void finish() override {
     const Courses& courses = disks_->courses();

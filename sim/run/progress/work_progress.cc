@@ -1,0 +1,152 @@
+#include "sim/run/progress/work_progress.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/history/history.h"
+#include "sim/run/components/components.h"
+#include "sim/run/plan/phases.h"
+#include "sim/run/progress/reason.h"
+
+namespace seedbed {
+namespace {
+
+constexpr Duration kWorkSamplePeriod = 100ms;
+
+bool has_answer(const TraceEvent& returned) {
+  return outcome_from(returned.value) == Outcome::kOk || response_from(returned).is_answer();
+}
+
+}  // namespace
+
+bool ends_by_progress(const Scenario& scenario) {
+  const ProtocolSpec& protocol = *scenario.protocol;
+  if (protocol.components.empty()) return protocol.ends_by_progress;
+  return std::ranges::all_of(protocol.components, [](const ComponentSpec& component) {
+    return component.protocol->ends_by_progress;
+  });
+}
+
+WorkProgress::WorkProgress(const Scenario* scenario, const Setup* setup)
+    : data_(scenario->data), setup_(*setup) {
+  track(setup_, nullptr);
+  for (const auto& component : setup_.components) track(component->setup, component.get());
+}
+
+void WorkProgress::track(const Setup& setup, const Component* component) {
+  for (const WorkMeters::Entry& entry : setup.views->get<WorkMeters>()->all) {
+    Tracked work{.entry = entry, .patience = progress_bound(data_)};
+    if (!data_.limits().has_progress_ms())
+      work.patience = std::max(work.patience, entry.meter->longest_pause());
+    if (component != nullptr) {
+      work.entry.check = qualified(component->name, entry.check);
+      if (entry.sink != nullptr)
+        work.entry.sink = &component_sinks_.emplace_back(*component, *entry.sink);
+    }
+    tracked_.push_back(std::move(work));
+  }
+}
+
+std::vector<EventSink*> WorkProgress::sinks() {
+  std::vector<EventSink*> all{this};
+  for (const Tracked& work : tracked_) {
+    if (work.entry.sink != nullptr) all.push_back(work.entry.sink);
+  }
+  return all;
+}
+
+// Each client has a bounded number of operations, so answers cannot prolong a run for ever. The
+// operations that servers perform on other components have no such bound, and do not count.
+void WorkProgress::on_event(const TraceEvent& event) {
+  if (event.kind == EventKind::kHeal) {
+    is_healed_ = true;
+    return measure_anew(event.time);
+  }
+  if (event.kind != EventKind::kReturn || !is_healed_) return;
+  if (!std::ranges::binary_search(setup_.clients, event.node)) return;
+  measure_anew(event.time);  // the operation may have given the servers more to do
+  if (!has_answer(event)) return;
+  last_answer_ = event.time;
+  if (scheduler_ != nullptr && !data_.limits().has_finish_ms())
+    scheduler_->extend_time_limit(event.time + progress_bound(data_));
+}
+
+// Most work is done within half of the quiet time, and then a single sample is enough.
+void WorkProgress::measure_anew(Time now) {
+  next_sample_ = now + std::max(settle_time(data_) / 2, kWorkSamplePeriod);
+  for (Tracked& work : tracked_) {
+    work.lowest.reset();
+    work.since = next_sample_;
+    work.has_fallen = false;
+  }
+}
+
+void WorkProgress::sample(Time now) {
+  next_sample_ = now + kWorkSamplePeriod;
+  for (Tracked& work : tracked_) {
+    if (work.lowest && work.lowest->amount == 0) continue;
+    const WorkLeft left = work.entry.meter->work_left();
+    if (work.lowest && !left.is_less_than(*work.lowest)) continue;
+    work.has_fallen = work.lowest.has_value();
+    work.since = now;
+    work.lowest = left;
+  }
+}
+
+void WorkProgress::await_servers() {
+  CHECK(scheduler_ != nullptr);
+  if (data_.limits().has_settle_ms()) return;
+  const auto may_advance = [this](const Tracked& work) {
+    return scheduler_->now() < work.stalls_at() && work.entry.meter->work_left().amount > 0;
+  };
+  while (std::ranges::any_of(tracked_, may_advance)) {
+    scheduler_->extend_time_limit(scheduler_->now() + 2 * kWorkSamplePeriod);
+    scheduler_->sleep(kWorkSamplePeriod);
+  }
+}
+
+std::string WorkProgress::bound_on_clients(const RunResult& result) const {
+  if (result.verdict != Verdict::kLiveness) return {};
+  if (!last_answer_) {
+    if (!result.reason_check.empty()) return {};  // a check has said as much
+    return fmt::format("no operation was answered after the faults (limits.progress_ms = {})",
+                       progress_bound(data_) / 1ms);
+  }
+  const Duration silence = result.end - *last_answer_;
+  if (silence >= progress_bound(data_)) {
+    return fmt::format("no operation was answered in the last {} ms (limits.progress_ms = {})",
+                       silence / 1ms, progress_bound(data_) / 1ms);
+  }
+  if (!data_.limits().has_finish_ms()) return {};  // the trace of an earlier release
+  return fmt::format(
+      "the work was still advancing when limits.finish_ms = {} ended the run, {} ms after the last "
+      "answer",
+      data_.limits().finish_ms(), silence / 1ms);
+}
+
+std::string WorkProgress::bound_on_servers(const RunResult& result) const {
+  const auto work = std::ranges::find_if(
+      tracked_, [&](const Tracked& one) { return one.entry.check == result.reason_check; });
+  if (work == tracked_.end()) return {};
+  const WorkLeft left = work->entry.meter->work_left();
+  if (left.amount == 0) return {};
+  if (!data_.limits().has_settle_ms()) {
+    const Duration standstill = result.end - work->since;
+    if (result.end < work->stalls_at()) return {};  // the trace of an earlier release
+    return fmt::format("the {} have not become fewer for {} ms (limits.progress_ms = {})",
+                       left.unit, standstill / 1ms, progress_bound(data_) / 1ms);
+  }
+  if (!work->has_fallen) return {};  // it stood still in the later half of the quiet time
+  return fmt::format(
+      "the work was still advancing when limits.settle_ms = {} ended the run ({}: {})",
+      data_.limits().settle_ms(), left.unit, left.amount);
+}
+
+void WorkProgress::name_the_bound(RunResult& result) const {
+  if (result.verdict != Verdict::kLiveness && result.verdict != Verdict::kViolation) return;
+  if (result.run_end == RunEnd::kTimeLimit) add_to_reason(result, bound_on_clients(result));
+  if (result.run_end == RunEnd::kCompleted) add_to_reason(result, bound_on_servers(result));
+}
+
+}  // namespace seedbed
