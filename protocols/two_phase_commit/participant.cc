@@ -446,7 +446,7 @@ void Participant::await_decision(const TxnId& id) {
 wire::Outcome Participant::find_out(const TxnId& id) {
   wire::Inquire::Request inquiry;
   to_wire(id, inquiry.mutable_id());
-  // Whoever is asked is probably down, so a longer wait would delay the questions to the others.
+  // The coordinator is probably down, so a longer timeout would only delay asking the peers.
   const Duration longest = std::max(kAnswerTime, options_.inquire_after * 4 / 5);
   const auto answer =
       directory_.call_any<wire::Inquire>(id.coordinator, inquiry, kAnswerTime, longest);

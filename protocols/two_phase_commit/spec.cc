@@ -194,7 +194,7 @@ std::unique_ptr<Checker> ac5_for(const Setup& setup) {
                  *setup.views);
 }
 
-// Half of each timeout is allowed for, because a clock may run twice as fast as it should.
+// The check uses half of each timeout, because a clock may run twice as fast as it should.
 std::unique_ptr<Checker> ac4_for(const Setup& setup) {
   return make_ac4_within(
       roles_for(setup),

@@ -39,8 +39,8 @@ TEST(BadInput, AFileIsValidatedWithItsSettings) {
   shell.write("none.textproto", "protocol: 'kv'\nservers: 0\nworkload { kind: 'register' }\n");
   expect_errors(shell, {{"seedbed run ./none.textproto", "none.textproto:2"},
                         {"seedbed run ./none.textproto --set clients=2", "none.textproto:2"}});
-  const Ran mended = shell.run("seedbed run ./none.textproto --set servers=1 --seed 1");
-  EXPECT_EQ(mended.code, 0) << mended.out << mended.err;
+  const Ran valid = shell.run("seedbed run ./none.textproto --set servers=1 --seed 1");
+  EXPECT_EQ(valid.code, 0) << valid.out << valid.err;
 }
 
 TEST(BadInput, ImpossibleValuesAreNamed) {

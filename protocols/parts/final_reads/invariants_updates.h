@@ -56,8 +56,8 @@ class MissingUpdates : public WorkMeter, public EventSink {
     return {.unit = "missing updates", .amount = count_missing(judged) + unreported};
   }
 
-  // A replica picks one of its peers at random in each round. It misses a certain one for so many
-  // rounds with odds below one in a million.
+  // A replica gossips with one random peer in each round. The probability that it never picks a
+  // given peer during this time is below one in a million.
   Duration longest_pause() const final {
     constexpr int64_t kRoundsPerPeer = 16;
     return kRoundsPerPeer * peers_ * gossip_interval_;

@@ -56,8 +56,8 @@ std::vector<EventSink*> WorkProgress::sinks() {
   return all;
 }
 
-// Each client has a bounded number of operations, so answers cannot prolong a run for ever. The
-// operations that servers perform on other components have no such bound, and do not count.
+// Each client has a bounded number of operations, so answers extend the time limit only finitely
+// often. The operations that servers perform on other components are unbounded, and do not count.
 void WorkProgress::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kHeal) {
     is_healed_ = true;
