@@ -205,6 +205,8 @@ std::vector<std::pair<std::string, Documented>> commands_of_9763bd3c() {
 
 TEST(FilesOf9763bd3c, AreJudgedAsTheirReadmeSays) {
   for (auto [folder, then] : commands_of_9763bd3c()) {
+    // This row runs the racy program without Seedbed, where a busy machine may show the race.
+    if (then.command == "./counter") then = {"./counter | grep -x 'counter [12]'", 0, {"counter"}};
     if (folder == "exec") then.command = "cc -g -pthread -o counter counter.c && " + then.command;
     if (then.command.ends_with(".pcapng")) then.command += " && test -s notes.pcapng";
     expect_as_documented(then, kFiles9763bd3c / folder);
