@@ -7,13 +7,13 @@
 
 namespace seedbed::crdt_counter {
 
-size_t CounterTable::place_of(std::string_view key) const {
+[[gnu::flatten]] size_t CounterTable::place_of(std::string_view key) const {
   const auto before = [&](const Row& row) { return row.key < key; };
   return static_cast<size_t>(std::partition_point(rows_.begin(), rows_.end(), before) -
                              rows_.begin());
 }
 
-const PNCounter* CounterTable::find(std::string_view key) const {
+[[gnu::flatten]] const PNCounter* CounterTable::find(std::string_view key) const {
   const size_t place = place_of(key);
   return place < rows_.size() && rows_[place].key == key ? &rows_[place].counter : nullptr;
 }

@@ -66,7 +66,7 @@ std::vector<uint64_t> fields_of(const Counter& counter) {
 }
 
 // True if read() would produce `tally` from `counter`. A false negative only costs a read().
-bool is(const Tally& tally, const Counter& counter) {
+[[gnu::flatten]] bool is(const Tally& tally, const Counter& counter) {
   if (tally.fields.size() != number_of_fields(counter)) return false;
   const uint64_t* field = tally.fields.data();
   if (*field++ != static_cast<uint64_t>(counter.entries_size())) return false;
@@ -82,7 +82,7 @@ bool is(const Tally& tally, const Counter& counter) {
   }
   return tally.key == counter.key();
 }
-bool is(const Tally& tally, const std::string& bytes) {
+[[gnu::flatten]] bool is(const Tally& tally, const std::string& bytes) {
   return !bytes.empty() && tally.bytes == bytes;
 }
 
@@ -94,7 +94,8 @@ std::optional<Tally> read(const std::string& bytes, Counter& counter) {
   return Tally{.key = counter.key(), .version = version_of(counter), .bytes = bytes};
 }
 
-Tallies::List::const_iterator place_of(const Tallies::List& all, std::string_view key) {
+[[gnu::flatten]] Tallies::List::const_iterator place_of(const Tallies::List& all,
+                                                        std::string_view key) {
   return std::partition_point(all.begin(), all.end(),
                               [&](const Shared& tally) { return tally->key < key; });
 }
@@ -221,7 +222,7 @@ const Tallies::List& Tallies::changed_since(uint64_t state) const {
   return state + 1 == number ? changed : whole();
 }
 
-const StateVersion& Tallies::version(std::string_view key) const {
+[[gnu::flatten]] const StateVersion& Tallies::version(std::string_view key) const {
   static const StateVersion nothing;
   if (log) {
     const auto counter = log->counters.find(key);

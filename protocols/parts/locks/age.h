@@ -17,7 +17,7 @@ struct TxnId {
   uint64_t n = 0;
 
   auto fields() const { return std::tuple(coordinator, incarnation, n); }
-  auto operator<=>(const TxnId&) const = default;
+  [[gnu::always_inline]] auto operator<=>(const TxnId&) const = default;
 };
 
 // The order in which transactions may wound each other: the earlier one is the older. By whose

@@ -27,14 +27,15 @@ void EndsHeard::follow(const TraceEvent& event) {
   }
 }
 
-void EndsHeard::carries(uint64_t message, const wire::TxnId& about, const wire::Ended& ended) {
+[[gnu::noinline]] void EndsHeard::carries(uint64_t message, const wire::TxnId& about,
+                                          const wire::Ended& ended) {
   if (ended.incarnation() == 0) return;
   on_their_way_[message] = {.coordinator = NodeId{about.coordinator()},
                             .incarnation = ended.incarnation(),
                             .n = ended.n()};
 }
 
-void EndsHeard::receive(NodeId machine, const TxnId& last) {
+[[gnu::noinline]] void EndsHeard::receive(NodeId machine, const TxnId& last) {
   TxnId& heard = last_heard_.try_emplace({machine, last.coordinator}, last).first->second;
   heard = std::max(heard, last);
 }

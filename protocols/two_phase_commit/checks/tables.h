@@ -22,7 +22,7 @@ namespace seedbed::two_phase_commit {
 template <class T>
 class ByTxn {
  public:
-  const T& get(const TxnId& id) const {
+  [[gnu::always_inline]] const T& get(const TxnId& id) const {
     if (const auto* stray = strays_.empty() ? nullptr : strays_.find(id)) return stray->second;
     const size_t life = life_of(id);
     return life < lives_.size() && id.n < lives_[life].by_n.size() ? lives_[life].by_n[id.n]
