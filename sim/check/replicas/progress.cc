@@ -54,10 +54,15 @@ void ProgressChecker::on_event(const TraceEvent& event) {
     }
   } else if (event.kind == EventKind::kReturn && waiting.invocations.erase(event.id) != 0) {
     const Outcome outcome = outcome_from(event.value);
+    // A server that uses a component may have nothing to ask until the bound is nearly over.
+    const Duration least = bound_ / 4;
+    const Time first_asked = waiting.facts.front().time;
+    const bool was_idle = first_asked - waiting.last_return > least;
+    const Time due = std::max(healed_at_ + bound_, was_idle ? first_asked + least : kStart);
     waiting.last_return = event.time;
     if (is_answer(event)) {
       evaluated();
-      waiting.served = waiting.served || event.time <= healed_at_ + bound_;
+      waiting.served = waiting.served || event.time <= due;
     }
     if (waiting.facts.size() < kFactsPerClient) {
       waiting.facts.push_back(
@@ -78,6 +83,7 @@ void ProgressChecker::follow_before(const TraceEvent& event) {
     before.function = event.name;
   } else if (event.kind == EventKind::kCrash ||
              (event.kind == EventKind::kReturn && event.id == before.id)) {
+    if (before.event != kNoEvent) client->second.last_return = event.time;
     before.event = kNoEvent;
   }
 }
@@ -92,7 +98,8 @@ void ProgressChecker::conclude_waiting(NodeId client, const Asked& asked) {
                        seconds(bound_)),
            {fact}, last_,
            {.actual = fmt::format("{} has no answer", with_article(asked.function)),
-            .expected = fmt::format("an answer within {} after the faults", seconds(bound_))});
+            .expected = fmt::format("an answer within {} after the faults (limits.progress_ms)",
+                                    seconds(bound_))});
 }
 
 void ProgressChecker::conclude_unserved(NodeId client, const Waiting& waiting) {
@@ -106,12 +113,14 @@ void ProgressChecker::conclude_unserved(NodeId client, const Waiting& waiting) {
                                 number(client), seconds(asked_until - healed_at_), seconds(bound_)),
                     waiting.facts, waiting.facts.back().event);
   }
-  conclude(CheckStatus::kLiveness,
-           fmt::format("c{} got no operation done within {} after the faults were over",
-                       number(client), seconds(bound_)),
-           waiting.facts, waiting.facts.back().event,
-           {.actual = "no operation ended ok",
-            .expected = fmt::format("one that does, within {} after the faults", seconds(bound_))});
+  conclude(
+      CheckStatus::kLiveness,
+      fmt::format("c{} got no operation done within {} after the faults were over", number(client),
+                  seconds(bound_)),
+      waiting.facts, waiting.facts.back().event,
+      {.actual = "no operation ended ok",
+       .expected = fmt::format("one that does, within {} after the faults (limits.progress_ms)",
+                               seconds(bound_))});
 }
 
 void ProgressChecker::finish() {

@@ -55,6 +55,22 @@ TEST_F(ProgressTest, HoldsWhenAnOperationEndsOkInTime) {
   EXPECT_EQ(finish(), CheckStatus::kPass);
 }
 
+TEST_F(ProgressTest, HoldsForAClientThatHadNothingToAskUntilAfterTheBound) {
+  at(1s, EventKind::kHeal);
+  at(12s, EventKind::kInvoke, 1);
+  at(13s, EventKind::kReturn, 1);
+  EXPECT_EQ(finish(), CheckStatus::kPass);
+}
+
+TEST_F(ProgressTest, FailsForAClientThatAskedLateBecauseItWasWaiting) {
+  at(0s, EventKind::kInvoke, 1);
+  at(1s, EventKind::kHeal);
+  at(12s, EventKind::kReturn, 1, Outcome::kInfo);
+  at(12s, EventKind::kInvoke, 2);
+  at(13s, EventKind::kReturn, 2);
+  EXPECT_EQ(finish(), CheckStatus::kLiveness);
+}
+
 TEST_F(ProgressTest, FailsWhenNothingIsAnswered) {
   at(1s, EventKind::kHeal);
   at(2s, EventKind::kInvoke, 1);
